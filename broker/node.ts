@@ -38,6 +38,8 @@ export interface NodeOptions {
   readonly onFatal: (error: Error) => void
   /** Sees every request that arrives on a listener before its handler does, and decides what becomes of it. */
   readonly interceptor?: RequestInterceptor
+  /** The node has applied the metadata log up to this offset. */
+  readonly onPublished?: (lastOffset: number) => void
 }
 
 /** `controlled`: the cluster goes on without this node. `whole-cluster`: all nodes end now. */
@@ -253,6 +255,7 @@ export class BrokerNode {
         this.#noteReady()
       },
       onPublished: (lastOffset) => {
+        this.#options.onPublished?.(lastOffset)
         this.#controller?.onPublished(lastOffset)
         this.#broker?.onPublished()
         this.#noteReady()

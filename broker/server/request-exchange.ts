@@ -71,6 +71,11 @@ export class RequestExchange {
     return listener === 'controller' || isNodeClient(clientId)
   }
 
+  /** False only for a Produce with acks=0. */
+  get wantsAnswer(): boolean {
+    return this.api !== 'Produce' || (this.request as RequestOf<'Produce'>).acks !== 0
+  }
+
   /** The node's: who waits must wait on it, so that nothing happens after the node has ended. */
   get clock(): Clock {
     return this.#context.services.clock
@@ -106,7 +111,7 @@ export class RequestExchange {
    */
   refusal(code: number): unknown {
     const { api } = this.#handler
-    if (api.name === 'Produce' && (this.request as RequestOf<'Produce'>).acks === 0) return 'close'
+    if (!this.wantsAnswer) return 'close'
     return errorAnswer(api, this.version, this.request, { code, name: errorName(code) })
   }
 

@@ -274,12 +274,13 @@ describe('kafkette features', () => {
 describe('kafkette client-metrics and broker-api-versions', () => {
   it('subscribe to metrics, and show what brokers serve', async () => {
     await run(clientMetricsTool, '--alter --name all --interval 1000 --metrics a,b')
-    const shown =
-      'Client metrics configs for all are:\n  interval.ms=1000\n  match=\n  metrics=a,b\n'
-    const described = await run(clientMetricsTool, '--describe --name all')
-    expect(described.out.replace(/  match=.*\n/, '  match=\n')).toBe(shown)
+    await shown(
+      clientMetricsTool,
+      '--describe --name all',
+      /^Client metrics configs for all are:\n {2}interval\.ms=1000\n {2}match=.*\n {2}metrics=a,b\n$/,
+    )
     await run(clientMetricsTool, '--delete --name all')
-    expect((await run(clientMetricsTool, '--list')).out).toBe('\n')
+    await shown(clientMetricsTool, '--list', '\n')
     const { out } = await run(brokerApiVersionsTool, '')
     expect(out.match(/\tMetadata\(3\): 0 to 13 \[usable: 13\]/g)).toHaveLength(3)
   })
