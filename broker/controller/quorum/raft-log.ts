@@ -65,9 +65,9 @@ export class RaftLog {
     return this.#log.logEndOffset
   }
 
-  /** Epoch of the last batch; 0 for an empty log. */
+  /** Epoch of the last batch, or of the snapshot that stands for it; 0 when there was none. */
   get lastEpoch(): LeaderEpoch {
-    return Math.max(0, this.#log.latestEpoch)
+    return Math.max(this.#log.latestEpoch, this.#startSnapshot?.epoch ?? 0)
   }
 
   /** All below is known to be committed; it starts anew with the process. */
@@ -78,6 +78,11 @@ export class RaftLog {
   /** All below survives a crash. Bytes found at the start count only after an fsync of this process. */
   get durableEnd(): Offset {
     return this.#durableEnd
+  }
+
+  /** The one that ends where the log begins. Older ones may still lie beside it. */
+  get #startSnapshot(): SnapshotId | null {
+    return this.snapshots.endingAt(this.startOffset)
   }
 
   /** Appends one batch of the leader; returns its last offset. Throws `DiskError`. */
@@ -123,13 +128,13 @@ export class RaftLog {
    * what it lacks; null when it can go on with records (KIP-630).
    */
   snapshotFor(offset: Offset, epoch: LeaderEpoch): SnapshotId | null {
-    const { earliest, latest } = this.snapshots
-    if (earliest === null || this.startOffset === 0) return null
+    const start = this.#startSnapshot
+    if (start === null) return null
     const isCovered =
       offset < this.startOffset ||
-      epoch < earliest.epoch ||
-      (offset === this.startOffset && epoch !== earliest.epoch)
-    return isCovered ? latest : null
+      epoch < start.epoch ||
+      (offset === this.startOffset && epoch !== start.epoch)
+    return isCovered ? this.snapshots.latest : null
   }
 
   /**
@@ -141,6 +146,7 @@ export class RaftLog {
     const from = this.endOffset
     followSnapshot(this.#log, this.snapshots)
     if (this.startOffset !== endOffset) return
+    this.snapshots.removeBelow(endOffset)
     this.#generation += 1
     this.#durableEnd = this.endOffset
     this.updateHighWatermark(endOffset)
@@ -173,8 +179,8 @@ export class RaftLog {
   divergenceFrom(offset: Offset, epoch: LeaderEpoch): EpochEnd | null {
     if (offset === 0 && epoch === 0 && this.startOffset === 0) return null
     // Where this log begins, at the end of a snapshot, it may not know the epoch any more.
-    const { earliest } = this.snapshots
-    if (offset === earliest?.endOffset && epoch === earliest.epoch) return null
+    const start = this.#startSnapshot
+    if (offset === start?.endOffset && epoch === start.epoch) return null
     const end = this.endOfEpoch(epoch)
     return end.epoch === epoch && end.endOffset >= offset ? null : end
   }

@@ -43,12 +43,12 @@ export class SnapshotFiles {
     return this.#ids
   }
 
-  get earliest(): SnapshotId | null {
-    return this.#ids[0] ?? null
-  }
-
   get latest(): SnapshotId | null {
     return this.#ids.at(-1) ?? null
+  }
+
+  endingAt(offset: Offset): SnapshotId | null {
+    return this.#ids.find(({ endOffset }) => endOffset === offset) ?? null
   }
 
   has({ endOffset, epoch }: SnapshotId): boolean {
@@ -111,10 +111,13 @@ export class SnapshotFiles {
     }
   }
 
-  #pathOf({ endOffset, epoch }: SnapshotId): string {
-    const end = String(endOffset).padStart(20, '0')
-    return `${this.#directory}/${end}-${String(epoch).padStart(10, '0')}.checkpoint`
+  #pathOf(id: SnapshotId): string {
+    return `${this.#directory}/${snapshotFileName(id)}`
   }
+}
+
+export function snapshotFileName({ endOffset, epoch }: SnapshotId): string {
+  return `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`
 }
 
 /** A snapshot that is being written or fetched. */

@@ -4,6 +4,7 @@ import { committedBatches } from '../../../../../broker/controller/quorum/commit
 import { leaderChangeBatch } from '../../../../../broker/controller/quorum/leader-change.ts'
 import { openMetadataLog } from '../../../../../broker/controller/quorum/metadata-log.ts'
 import { RaftLog } from '../../../../../broker/controller/quorum/raft-log.ts'
+import type { SnapshotId } from '../../../../../broker/controller/quorum/snapshot-files.ts'
 import { CommittedLossError, DiskError, WireError } from '../../../../../src/base/errors.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -212,5 +213,42 @@ describe('committed batches', () => {
     const value = Buffer.from([1, 200, 1, 0])
     const bytes = writeBatch({ records: [{ key: null, value }], timestampMs: 0 })
     expect(() => committedBatches(bytes)).toThrow(WireError)
+  })
+})
+
+describe('a metadata log that begins at a snapshot', () => {
+  const INSTALLED = { endOffset: 5, epoch: 2 }
+
+  function keep(world: SimWorld, raftLog: RaftLog, id: SnapshotId): void {
+    raftLog.snapshots.create(id).finish(() => {})
+    world.runFor(100)
+  }
+
+  function installed(world: SimWorld): RaftLog {
+    const raftLog = logOf(world, 'a', [1, 1])
+    keep(world, raftLog, { endOffset: 1, epoch: 1 })
+    keep(world, raftLog, INSTALLED)
+    raftLog.installSnapshot(INSTALLED)
+    raftLog.appendAsLeader(batchOf('after it'), 3)
+    return raftLog
+  }
+
+  it('ends in the epoch of the snapshot when all its records were cut off', () => {
+    const raftLog = installed(new SimWorld({ seed: 1 }))
+    raftLog.truncateTo(INSTALLED)
+    expect([raftLog.endOffset, raftLog.lastEpoch]).toEqual([5, 2])
+  })
+
+  it('lets go the snapshots before it', () => {
+    expect(installed(new SimWorld({ seed: 1 })).snapshots.ids).toEqual([INSTALLED])
+  })
+
+  it('holds replicas against that snapshot, also when an older one has become durable since', () => {
+    const world = new SimWorld({ seed: 1 })
+    const raftLog = installed(world)
+    keep(world, raftLog, { endOffset: 2, epoch: 1 })
+    // Five records of epoch 1 are another history than the one that ends in epoch 2.
+    expect(raftLog.snapshotFor(5, 1)).toEqual(INSTALLED)
+    expect([raftLog.snapshotFor(5, 2), raftLog.divergenceFrom(5, 2)]).toEqual([null, null])
   })
 })
