@@ -1,7 +1,8 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, TimestampMs } from '../../src/base/ids.ts'
+import { isBatchCrcValid } from '../../src/wire/batch-header.ts'
 import type { DecodedRecord, RecordInput } from '../../src/wire/batch-records.ts'
-import { controlRecord, ControlType } from '../../src/wire/control-record.ts'
+import { controlRecord, ControlType, controlTypeOf } from '../../src/wire/control-record.ts'
 import { snapshotFooterRecord, snapshotHeaderRecord } from '../../src/wire/messages/data.ts'
 import { decodeMetadataRecord, encodeMetadataRecord } from '../../src/wire/metadata-record.ts'
 import { forEachBatch, readRecords, writeBatch } from '../../src/wire/record-batch.ts'
@@ -61,6 +62,17 @@ export function visitSnapshot(bytes: Buffer, { onRecord, onControl }: SnapshotVi
       else if (record.value !== null) onRecord?.(decodeMetadataRecord(record.value))
     }
   })
+}
+
+/** Throws `WireError` unless every batch has its CRC and the last one is the footer: half a snapshot reads as a smaller cluster. */
+export function checkSnapshot(bytes: Buffer): void {
+  const ends: (number | null)[] = []
+  forEachBatch(bytes, (header, position) => {
+    if (!isBatchCrcValid(bytes, position)) throw new WireError(`wrong CRC at byte ${position}`)
+    const last = header.isControl ? readRecords(bytes, position).at(-1) : undefined
+    ends.push(last === undefined ? null : controlTypeOf(last))
+  })
+  if (ends.at(-1) !== ControlType.SNAPSHOT_FOOTER) throw new WireError('it ends before its footer')
 }
 
 /** What the header says, which is the first record of the first batch. Throws `WireError` when there is none. */

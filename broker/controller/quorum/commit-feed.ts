@@ -47,7 +47,9 @@ export class CommitFeed {
 
   #deliverSnapshot(id: SnapshotId): void {
     const records: MetadataRecord[] = []
-    visitSnapshot(this.#log.snapshots.read(id), { onRecord: (record) => records.push(record) })
+    visitSnapshot(this.#log.snapshots.readChecked(id), {
+      onRecord: (record) => records.push(record),
+    })
     this.#nextOffset = id.endOffset
     this.#listener.onSnapshot({ ...id, records })
   }

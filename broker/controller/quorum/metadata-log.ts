@@ -21,12 +21,17 @@ export interface MetadataLog {
   readonly snapshots: SnapshotFiles
 }
 
-/** Opens the log. One that ends before the newest snapshot, which a crash has left so, goes on behind it. */
+/**
+ * Opens the log. One that ends before the newest snapshot, which a crash has left so, goes on behind it. Throws
+ * `CorruptionError` for a damaged snapshot.
+ */
 export function openMetadataLog(options: MetadataLogOptions): MetadataLog {
   const { disk, clock, events } = options.ports
   const { segmentBytes = DEFAULT_LOG_CONFIG.segmentBytes, isCleanStart = false } = options
   disk.makeDirectory(METADATA_DIRECTORY)
   const snapshots = new SnapshotFiles(disk, METADATA_DIRECTORY)
+  // Before any of them decides what becomes of the log.
+  for (const id of snapshots.ids) snapshots.readChecked(id)
   const log = PartitionLog.open({
     disk,
     directory: METADATA_DIRECTORY,

@@ -80,6 +80,11 @@ export class RaftLog {
     return this.#durableEnd
   }
 
+  /** A snapshot holds only what is committed, which an earlier life may have known. */
+  get #committedEnd(): Offset {
+    return Math.max(this.#highWatermark, this.snapshots.latest?.endOffset ?? 0)
+  }
+
   /** The one that ends where the log begins. Older ones may still lie beside it. */
   get #startSnapshot(): SnapshotId | null {
     return this.snapshots.endingAt(this.startOffset)
@@ -142,7 +147,7 @@ export class RaftLog {
    * than it holds is committed here, and `DiskError`.
    */
   installSnapshot({ endOffset, epoch }: SnapshotId): void {
-    if (endOffset < this.#highWatermark) throw this.#committedLoss(endOffset, epoch)
+    if (endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
     const from = this.endOffset
     followSnapshot(this.#log, this.snapshots)
     if (this.startOffset !== endOffset) return
@@ -203,7 +208,7 @@ export class RaftLog {
     const limit = leaderEnd.epoch === 0 ? this.endOffset : own.endOffset
     const offset = isSameEpoch ? Math.min(limit, leaderEnd.endOffset) : own.endOffset
     if (offset >= this.endOffset) return
-    if (offset < this.#highWatermark) throw this.#committedLoss(offset, leaderEnd.epoch)
+    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
     const from = this.endOffset
     this.#log.truncateTo(offset)
     this.#generation += 1
@@ -214,7 +219,7 @@ export class RaftLog {
   }
 
   #committedLoss(to: Offset, epoch: LeaderEpoch): CommittedLossError {
-    const highWatermark = this.#highWatermark
+    const highWatermark = this.#committedEnd
     this.#events.emit('quorum.committed-lost', { to, highWatermark, epoch })
     return new CommittedLossError(
       `the metadata log is to be cut at ${to}, and is committed up to ${highWatermark}: the leader has lost the rest`,

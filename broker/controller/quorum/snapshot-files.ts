@@ -1,8 +1,13 @@
 import { assert } from '../../../src/base/assert.ts'
-import { DiskError, type DiskErrorCode } from '../../../src/base/errors.ts'
+import {
+  CorruptionError,
+  DiskError,
+  WireError,
+  type DiskErrorCode,
+} from '../../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../../src/base/ids.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
-import { lastContainedTimestampOf } from '../../metadata/snapshot-batches.ts'
+import { checkSnapshot, lastContainedTimestampOf } from '../../metadata/snapshot-batches.ts'
 
 /** A snapshot stands for all records below `endOffset`; `epoch` is that of the last of them. */
 export interface SnapshotId {
@@ -74,6 +79,18 @@ export class SnapshotFiles {
     return this.#reading(id, (file) =>
       file.read(position, Math.min(maxBytes, file.size() - position)),
     )
+  }
+
+  /** All of it. Throws `CorruptionError` when it is damaged, and `DiskError`. */
+  readChecked(id: SnapshotId): Buffer {
+    const bytes = this.read(id)
+    try {
+      checkSnapshot(bytes)
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error
+      throw new CorruptionError(`the snapshot ${this.#pathOf(id)} is damaged: ${error.message}`)
+    }
+    return bytes
   }
 
   /** Begins the file of a snapshot that is not here yet. Throws `DiskError`. */

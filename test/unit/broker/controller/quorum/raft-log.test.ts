@@ -5,6 +5,7 @@ import { leaderChangeBatch } from '../../../../../broker/controller/quorum/leade
 import { openMetadataLog } from '../../../../../broker/controller/quorum/metadata-log.ts'
 import { RaftLog } from '../../../../../broker/controller/quorum/raft-log.ts'
 import type { SnapshotId } from '../../../../../broker/controller/quorum/snapshot-files.ts'
+import { snapshotBatches } from '../../../../../broker/metadata/snapshot-batches.ts'
 import { CommittedLossError, DiskError, WireError } from '../../../../../src/base/errors.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -53,6 +54,10 @@ function copy(leader: RaftLog, follower: RaftLog): number {
     }
   }
   throw new Error('the logs do not converge')
+}
+
+function withTopicRenamed(batch: Buffer): Buffer {
+  return Buffer.from(batch.toString('latin1').replace('orders', 'Orders'), 'latin1')
 }
 
 function rising(values: readonly number[]): number[] {
@@ -219,8 +224,13 @@ describe('committed batches', () => {
 describe('a metadata log that begins at a snapshot', () => {
   const INSTALLED = { endOffset: 5, epoch: 2 }
 
-  function keep(world: SimWorld, raftLog: RaftLog, id: SnapshotId): void {
-    raftLog.snapshots.create(id).finish(() => {})
+  const records = [metadataRecord('TopicRecord', { name: 'orders' })]
+  const BATCHES = snapshotBatches({ epoch: 2, lastContainedTimestampMs: 0, nowMs: 0, records })
+
+  function keep(world: SimWorld, raftLog: RaftLog, id: SnapshotId, batches = BATCHES): void {
+    const file = raftLog.snapshots.create(id)
+    file.append(batches)
+    file.finish(() => {})
     world.runFor(100)
   }
 
@@ -238,6 +248,28 @@ describe('a metadata log that begins at a snapshot', () => {
     raftLog.truncateTo(INSTALLED)
     expect([raftLog.endOffset, raftLog.lastEpoch]).toEqual([5, 2])
   })
+
+  it('is not cut below a snapshot, though a new life has no high watermark yet', () => {
+    const world = new SimWorld({ seed: 1 })
+    const raftLog = logOf(world, 'a', [1, 1, 1])
+    keep(world, raftLog, { endOffset: 2, epoch: 1 })
+    const older = { endOffset: 1, epoch: 1 }
+    expect(() => raftLog.truncateTo(older)).toThrow(CommittedLossError)
+    expect(() => raftLog.installSnapshot(older)).toThrow(CommittedLossError)
+  })
+
+  it.each([
+    ['is empty', () => []],
+    ['lacks its last batches', (batches) => batches.slice(0, 1)],
+    ['has a flipped bit', (batches) => batches.map((batch) => withTopicRenamed(batch))],
+  ] satisfies [string, (batches: readonly Buffer[]) => readonly Buffer[]][])(
+    'is not opened when the snapshot %s',
+    (_, damage) => {
+      const world = new SimWorld({ seed: 1 })
+      keep(world, logOf(world, 'a', [1]), INSTALLED, damage(BATCHES))
+      expect(() => open(world, 'a')).toThrow(/0005-0000000002\.checkpoint is damaged/)
+    },
+  )
 
   it('lets go the snapshots before it', () => {
     expect(installed(new SimWorld({ seed: 1 })).snapshots.ids).toEqual([INSTALLED])
