@@ -1,18 +1,15 @@
-import { execFileSync } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { present } from '../../base/assert.ts'
 import { MAX_FAILURES, runCampaign, type CampaignResult } from '../campaign/campaign.ts'
 import { reportLines, reportOf } from '../campaign/campaign-report.ts'
 import { CampaignState } from '../campaign/campaign-state.ts'
+import { commitHere } from '../campaign/commit-here.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { isFailure, type SeedOutcome } from '../campaign/seed-outcome.ts'
 import { WorkerProcess } from '../campaign/worker-process.ts'
 import { swarmFlags } from '../swarm/swarm-profile.ts'
 import type { SimOptions } from './options.ts'
-
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** Runs a campaign and prints its report; false when it found something or is not complete. */
 export async function campaignCommand(options: SimOptions, signal: AbortSignal): Promise<boolean> {
@@ -84,18 +81,4 @@ function outcomeLine({
   const why =
     reason === null ? '' : ` at ${(atMs / 1000).toFixed(3)} s: ${reason.split('\n', 1)[0]}`
   return `seed ${seed} (${profile ?? 'no plan'}, ${Math.round(wallMs)} ms): ${what}${why}`
-}
-
-/** A seed means something only together with the code; outside of git there is nothing to compare with. */
-function commitHere(): string {
-  try {
-    const answer = execFileSync('git', ['rev-parse', 'HEAD'], {
-      cwd: ROOT,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    })
-    return answer.trim()
-  } catch {
-    return 'unknown'
-  }
 }

@@ -1,6 +1,8 @@
 import { ConfigError } from '../../base/errors.ts'
 import { didYouMean } from '../../base/nearest-name.ts'
+import { commitHere } from '../campaign/commit-here.ts'
 import { createProgress } from '../campaign/progress.ts'
+import { readHuntRecord, withHunt, writeHuntRecord } from '../mutants/hunt-record.ts'
 import { areAllKilled, huntLine, huntSummary } from '../mutants/hunt-report.ts'
 import { huntMutants, plantedWorker, type Hunt } from '../mutants/hunt.ts'
 import type { Mutant } from '../mutants/mutant.ts'
@@ -14,6 +16,7 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
   const mutants = chosen(options.only)
   const progress = createProgress(mutants.length, 'mutants')
   const keepGoing = options.keepGoing === true
+  const recorded = options.record === true ? { commit: commitHere(), keepGoing } : null
   let ended = 0
   const hunts = await huntMutants({
     mutants,
@@ -27,6 +30,7 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
     onSeed: (mutant, seeds) => progress.show(ended, `${mutant.name}: ${seeds} seeds`),
     onHunt: (hunt) => {
       ended += 1
+      if (recorded !== null) writeHuntRecord(withHunt(readHuntRecord(), hunt, recorded))
       progress.print(huntLine(hunt))
       progress.show(ended, hunt.mutant.name)
     },

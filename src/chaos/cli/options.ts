@@ -17,6 +17,7 @@ export interface SimOptions extends Swarm {
   readonly determinism?: number
   readonly mutants?: true
   readonly only?: readonly string[]
+  readonly record?: true
   readonly mutant?: string
   readonly maxSeeds?: number
   readonly listMutants?: true
@@ -64,6 +65,7 @@ export const DETAILS: readonly Option[] = [
     'do not end a campaign after 20 failures; with --mutants: hunt each bug until every check that it names has found it',
   ),
   new Option('--only <names...>', 'with --mutants: only these'),
+  new Option('--record', 'with --mutants: note each hunt in docs/reference/planted-bugs.json'),
   new Option('--mutant <name>', 'with --seed or --replay: with this bug planted'),
   new Option('--max-seeds <count>', 'with --mutants: a mutant survives after so many').argParser(
     count,
