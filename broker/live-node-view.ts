@@ -134,6 +134,10 @@ class LiveQuorumView implements QuorumView {
   get log(): PartitionLog {
     return this.#quorum.log
   }
+
+  get snapshots(): QuorumView['snapshots'] {
+    return this.#quorum.snapshots
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Partition } from './replica/partition.ts'
 import type { MetadataImage } from './metadata/image.ts'
 import type { RoleKind } from './controller/quorum/quorum-state.ts'
+import type { SnapshotId } from './controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from './log/partition-log.ts'
 
 /** The quorum as one node has it. */
@@ -18,6 +19,8 @@ export interface QuorumView {
   readonly durableEndOffset: number
   /** The metadata log. Read only. */
   readonly log: PartitionLog
+  /** Its snapshots, by their end. Another array after each change. */
+  readonly snapshots: readonly SnapshotId[]
 }
 
 /**

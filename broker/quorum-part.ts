@@ -7,6 +7,7 @@ import { openMetadataLog, type MetadataLog } from './controller/quorum/metadata-
 import { Raft, type CommittedBatch, type CommittedSnapshot } from './controller/quorum/raft.ts'
 import type { ListenerPlan } from './listener-config.ts'
 import { MetadataSnapshots } from './metadata-snapshots.ts'
+import type { SnapshotId } from './controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from './log/partition-log.ts'
 import { MetadataPublisher } from './metadata/publisher.ts'
 import { QuorumTransport } from './server/raft-transport.ts'
@@ -51,7 +52,9 @@ export class QuorumPart {
   constructor(options: QuorumPartOptions) {
     this.#options = options
     const { config, isCleanStart, ports } = options
-    const segmentBytes = config.int('metadata.log.segment.bytes')
+    const segmentBytes =
+      config.nullableNumber('internal.metadata.log.segment.bytes') ??
+      config.int('metadata.log.segment.bytes')
     this.#metadataLog = openMetadataLog({ ports, segmentBytes, isCleanStart })
     this.#snapshots = new MetadataSnapshots({ config, clock: ports.clock, raft: () => this.raft })
     this.#transport = this.#createTransport()
@@ -60,6 +63,10 @@ export class QuorumPart {
 
   get log(): PartitionLog {
     return this.#metadataLog.log
+  }
+
+  get snapshots(): readonly SnapshotId[] {
+    return this.#metadataLog.snapshots.ids
   }
 
   get publisher(): MetadataPublisher {

@@ -204,8 +204,10 @@ export class BrokerLifecycle {
 
   #settleDirectory(id: Uuid): void {
     const timer = this.#offlineDirectories.get(id) ?? null
-    if (timer !== null) this.#options.clock.cancel(timer)
+    if (timer === null) return
+    this.#options.clock.cancel(timer)
     this.#offlineDirectories.set(id, null)
+    this.#options.events.emit('log-directory.reported', { id })
   }
 
   #scheduleHeartbeat(): void {

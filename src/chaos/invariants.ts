@@ -59,6 +59,7 @@ export const INVARIANTS = {
   Q6: 'all nodes apply the same metadata',
   Q7: 'the metadata high watermark is held by a majority, by an entry of the leader’s own epoch',
   Q8: 'the metadata high watermark never decreases',
+  Q9: 'the metadata log begins at a snapshot, and a snapshot is the fold of the committed records before it',
   Q10: 'the metadata log is not truncated below its high watermark',
   Q11: 'only what is not committed is truncated, a voter never takes back what it acknowledged',
   Q12: 'a broker applies metadata forward only, as a prefix of the controller’s',

@@ -66,6 +66,7 @@ export class BenchNode implements NodeView {
       },
       durableEndOffset: Infinity,
       log,
+      snapshots: [],
     }
   }
 

@@ -106,4 +106,14 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     replace: '',
     maxSeeds: 1000,
   },
+  {
+    name: 'reassignment-waits-for-those-that-leave',
+    says: 'a reassignment ends when all replicas are in the new ISR, also those that it takes away: never',
+    invariants: ['L7'],
+    profile: 'data',
+    file: 'broker/controller/partition-election.ts',
+    find: 'staying.every((id) => isr.includes(id))',
+    replace: 'replicas.every((id) => isr.includes(id))',
+    maxSeeds: 1000,
+  },
 ]

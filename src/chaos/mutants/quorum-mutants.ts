@@ -123,7 +123,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
     invariants: ['Q10', 'Q11', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
-    find: `    if (offset < this.#highWatermark) throw this.#committedLoss(offset, leaderEnd.epoch)
+    find: `    if (offset < this.#committedEnd) throw this.#committedLoss(offset, leaderEnd.epoch)
     const from = this.endOffset
     this.#log.truncateTo(offset)
     this.#generation += 1
@@ -171,6 +171,27 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
     replace: `  end(): void {
     this.#isAlive = Boolean(this)
   }`,
+    maxSeeds: 1000,
+  },
+  {
+    name: 'snapshot-forgets-the-fence',
+    says: 'a snapshot of the metadata does not say which brokers are fenced',
+    invariants: ['Q9'],
+    profile: 'quorum',
+    file: 'broker/metadata/image-records.ts',
+    find: 'const brokers = [...image.brokers.values()].map(registerBrokerRecord)',
+    replace:
+      'const brokers = [...image.brokers.values()].map((each) => registerBrokerRecord({ ...each, isFenced: false }))',
+    maxSeeds: 1000,
+  },
+  {
+    name: 'metadata-let-go-beyond-the-snapshot',
+    says: 'the metadata log lets go all that is committed, not only what a snapshot stands for',
+    invariants: ['Q9'],
+    profile: 'quorum',
+    file: 'broker/controller/quorum/raft-log.ts',
+    find: 'this.#log.incrementLogStartOffset(next.endOffset)',
+    replace: 'this.#log.incrementLogStartOffset(this.#highWatermark)',
     maxSeeds: 1000,
   },
 ]

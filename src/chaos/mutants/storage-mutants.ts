@@ -32,7 +32,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'offline-directory-not-heard',
     says: 'the controller does not hear that a log directory has failed, so that its replicas go on leading',
-    invariants: ['L2', 'L1', 'L3'],
+    invariants: ['R16'],
     profile: 'data',
     file: 'broker/controller/replica-changes.ts',
     find: 'broker.logDirs.filter((id) => offline.includes(id))',

@@ -103,7 +103,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-writes-join-the-open-transaction',
     says: 'while a producer has a transaction open on a partition, what comes late of an older one is taken into it',
-    invariants: ['P3', 'T5', 'P1', 'T1'],
+    invariants: ['P3', 'T5', 'T1'],
     profile: 'transactions',
     file: 'broker/log/producer-state.ts',
     find: 'producer.txnFirstOffset >= 0 && producer.epoch === epoch',

@@ -184,26 +184,16 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
     undefined,
     NOWHERE,
   ),
-  quorum(
-    'snapshot-taken',
-    'quorum.snapshot-taken',
-    'a snapshot of the metadata',
-    undefined,
-    NOWHERE,
-  ),
+  quorum('snapshot-taken', 'quorum.snapshot-taken', 'a snapshot of the metadata'),
   quorum(
     'snapshot-fetching',
     'quorum.snapshot-fetching',
     'a node began to fetch a snapshot of the metadata',
-    undefined,
-    NOWHERE,
   ),
   quorum(
     'snapshot-installed',
     'quorum.snapshot-installed',
     'a snapshot took the place of metadata that a node had missed',
-    undefined,
-    NOWHERE,
   ),
   quorum('failed', 'quorum.failed', 'a controller stopped because of its disk', undefined, NOWHERE),
 ]

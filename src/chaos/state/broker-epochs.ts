@@ -41,7 +41,7 @@ export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
 
   atBarrier(): void {
     const { report, state } = this.#metadata
-    if (this.#metadata.isLost || !state.budget.holdsQuorum) return
+    if (!this.#metadata.isWithinBudget) return
     const owners = new Map<number, number>()
     for (const { nodeId, brokerEpoch } of state.nodes.values()) {
       if (brokerEpoch === -1) continue

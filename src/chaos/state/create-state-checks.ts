@@ -18,6 +18,7 @@ import { IsrSanityCheck } from './isr-sanity.ts'
 import { LeadershipCheck } from './leadership.ts'
 import { LogStartCheck } from './log-start.ts'
 import { MetadataImagesCheck } from './metadata-images.ts'
+import { MetadataSnapshotsCheck } from './metadata-snapshots.ts'
 import { MetadataWatch } from './metadata-watch.ts'
 import { PartitionDecisionsCheck } from './partition-decisions.ts'
 import { ProducerReplayCheck } from './producer-replay.ts'
@@ -59,6 +60,7 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
     new IsrCompletenessCheck(metadata, replicas),
     new BrokerEpochsCheck(metadata),
     new MetadataImagesCheck(metadata),
+    new MetadataSnapshotsCheck(metadata),
     leadership,
     truncation,
     new LogStartCheck(replicas),

@@ -1,8 +1,11 @@
 import { isActiveBroker } from '../../../broker/metadata/cluster-image.ts'
+import { assignedDirectory } from '../../../broker/metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../../../broker/metadata/image.ts'
 import { LeaderRecoveryState, NO_LEADER } from '../../../broker/metadata/partition-state.ts'
+import type { NodeEvent } from '../../ports/events.ts'
 import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
 import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
+import { nodeIdOf } from './node-names.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -11,7 +14,8 @@ import type { StateCheck } from './state-check.ts'
  * eligible beside it (KIP-966); the partition epoch rises with each record (which is what compare-and-set stands on); a new
  * leader raises the leader epoch (R6) and comes from the ISR before, or from the eligible ones when that was empty or is
  * gone. When nobody of them is left it is who led last, or the election was an unclean one, which a plan must allow. After
- * each batch no fenced broker and none that shuts down is in an ISR of several.
+ * each batch no fenced broker and none that shuts down is in an ISR of several. When the controller has answered a broker
+ * that told of a failed log directory, no replica in that directory is in one either (KIP-858).
  */
 export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObserver {
   readonly invariants = ['R16', 'R6'] as const
@@ -53,6 +57,20 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
   onApplied(image: MetadataImage): void {
     for (const topic of image.topicsById.values()) {
       for (const state of topic.partitions.values()) this.#checkMembers(state, image)
+    }
+  }
+
+  onEvent({ kind, node, fields }: NodeEvent): void {
+    if (kind !== 'log-directory.reported' || !this.#metadata.isWithinBudget) return
+    const { image, report } = this.#metadata
+    const broker = nodeIdOf(node) ?? -1
+    for (const topic of image.topicsById.values()) {
+      for (const state of topic.partitions.values()) {
+        if (state.isr.length < 2 || !state.isr.includes(broker)) continue
+        if (assignedDirectory(state, broker) !== fields['id']) continue
+        const who = `${state.topic}-${state.partition}: ${broker} of the ISR [${state.isr.join()}]`
+        report.violated('R16', `${who} has told the controller that its log directory has failed`)
+      }
     }
   }
 

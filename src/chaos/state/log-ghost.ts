@@ -80,7 +80,7 @@ export class LogGhost {
     const { state } = this.#options
     if (state.readFile === undefined) this.#readThroughLog(end)
     else this.#readFiles(end)
-    if (this.endOffset < end) this.#lose(end)
+    if (this.endOffset < end) this.lose(end)
     this.#isWatching = true
     return Math.min(from, this.batches.length)
   }
@@ -90,13 +90,20 @@ export class LogGhost {
     this.#segmentBase = NOWHERE
     // Cut above what was looked at so far: nothing of that is touched.
     if (offset >= this.endOffset && this.log.logStartOffset < offset) return
-    if (offset > this.endOffset) this.#lose(offset)
+    if (offset > this.endOffset) this.lose(offset)
     for (let last = this.last; last !== null && last.end > offset; last = this.last) {
       this.batches.pop()
     }
     this.endOffset = offset
     const knownEnd = this.last?.end ?? (this.#isRooted ? 0 : offset)
-    if (knownEnd !== offset) this.#lose(offset)
+    if (knownEnd !== offset) this.lose(offset)
+  }
+
+  /** The log goes on from these batches, which are all from the first one on, though its files no longer have them. */
+  rootOn(batches: readonly Batch[]): void {
+    this.lose(batches.at(-1)?.end ?? 0)
+    for (const batch of batches) this.batches.push(batch)
+    this.#isRooted = true
   }
 
   /** Files have been written anew; what is known of the log stays. */
@@ -186,7 +193,7 @@ export class LogGhost {
     if (!isBatchCrcValid(bytes, position)) {
       // Found so at the start of a life it may have been damaged since it was written.
       if (this.#isWatching) this.#report('checksum', batch, 'was written with a wrong CRC')
-      this.#lose(batch.end)
+      this.lose(batch.end)
       return
     }
     const last = this.last
@@ -203,14 +210,14 @@ export class LogGhost {
     if (same === undefined) {
       if (!this.#isRooted) return
       // What was left of a batch by compaction is not what others are held to.
-      if (!isComparable) return this.#lose(batch.end)
+      if (!isComparable) return this.lose(batch.end)
       known.set(place, batch)
     } else if (this.#isRooted ? same.chain !== batch.chain : same.crc !== batch.crc) {
       const isOther = same.crc !== batch.crc || batch.base > this.log.logStartOffset
       if (isOther && isComparable) {
         this.#report('match', batch, 'is not what another replica has there')
       }
-      if (isOther) return this.#lose(batch.end)
+      if (isOther) return this.lose(batch.end)
       // What lies before may be of an epoch that its leader has no record of any more; nobody is given it.
       this.batches.length = 0
     }
@@ -225,7 +232,7 @@ export class LogGhost {
   }
 
   /** What lies below is unknown from here on. */
-  #lose(end: number): void {
+  lose(end: number): void {
     this.batches.length = 0
     this.#isRooted = end === 0
     this.endOffset = end

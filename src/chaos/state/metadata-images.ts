@@ -1,5 +1,6 @@
 import type { NodeView } from '../../../broker/index.ts'
 import type { MetadataImage } from '../../../broker/metadata/image.ts'
+import { dumpOfImage, imageDifference } from './image-dump.ts'
 import type { MetadataWatch } from './metadata-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
@@ -31,8 +32,8 @@ export class MetadataImagesCheck implements StateCheck {
     const before = this.#applied.get(nodeId) ?? -1
     if (now === before) return
     this.#applied.set(nodeId, now)
-    const { report, state, committedEnd } = this.#metadata
-    if (this.#metadata.isLost || !state.budget.holdsQuorum) return
+    const { report, committedEnd } = this.#metadata
+    if (!this.#metadata.isWithinBudget) return
     report.evaluated('Q12')
     if (now < before) {
       report.violated('Q12', `node ${nodeId} went from metadata offset ${before} back to ${now}`)
@@ -44,48 +45,24 @@ export class MetadataImagesCheck implements StateCheck {
 
   atBarrier(): void {
     const { report, state, image } = this.#metadata
-    if (this.#metadata.isLost || !state.budget.holdsQuorum || image.isInTransaction) return
+    if (!this.#metadata.isWithinBudget || image.isInTransaction) return
     for (const node of state.nodes.values()) {
       const offset = node.image.lastOffset
       if (offset < 0 || offset !== image.lastOffset) continue
       if (this.#compared.get(node.nodeId) === offset) continue
       this.#compared.set(node.nodeId, offset)
       report.evaluated('Q6')
-      const own = dumpOf(node.image)
-      const expected = this.#expected(image)
-      if (own === expected) continue
-      report.violated('Q6', `node ${node.nodeId} at offset ${offset}: ${difference(own, expected)}`)
+      const difference = imageDifference(dumpOfImage(node.image), this.#expected(image))
+      if (difference === null) continue
+      report.violated('Q6', `node ${node.nodeId} at offset ${offset}: ${difference}`)
     }
   }
 
   #expected(image: MetadataImage): string {
     if (this.#dumpOffset !== image.lastOffset) {
       this.#dumpOffset = image.lastOffset
-      this.#dump = dumpOf(image)
+      this.#dump = dumpOfImage(image)
     }
     return this.#dump
   }
-}
-
-/** Equal images, equal text. A snapshot does not say where a broker has registered: there it counts as its end. */
-function dumpOf(image: MetadataImage): string {
-  const lines: string[] = []
-  for (const { registrationOffset: _, ...broker } of image.brokers.values()) {
-    lines.push(JSON.stringify(broker))
-  }
-  for (const controller of image.controllers.values()) lines.push(JSON.stringify(controller))
-  for (const topic of image.topicsById.values()) {
-    const configs = [...image.topicConfig(topic.name)].map(([name, value]) => `${name}=${value}`)
-    lines.push(`${topic.name} ${topic.id} ${configs.sort().join()}`)
-    for (const state of topic.partitions.values()) lines.push(JSON.stringify(state))
-  }
-  const features = [...image.features].map(([name, level]) => `${name}=${level}`)
-  lines.push(`${features.sort().join()} ${image.nextProducerId}`)
-  return lines.sort().join('\n')
-}
-
-function difference(own: string, expected: string): string {
-  const theirs = new Set(expected.split('\n'))
-  const odd = own.split('\n').find((line) => !theirs.has(line))
-  return odd === undefined ? 'something is missing' : `${odd} is not what the records say`
 }

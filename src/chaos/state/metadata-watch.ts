@@ -78,6 +78,11 @@ export class MetadataWatch implements StateCheck {
     return this.#isLost
   }
 
+  /** No fault has gone beyond what a quorum has to stand. */
+  get isWithinBudget(): boolean {
+    return this.state.budget.holdsQuorum && !this.#isLost
+  }
+
   /** A leader lacks something that is committed, and the budget allows that. */
   noteLost(): void {
     if (!this.#isLost) this.report.metadataLost()
@@ -104,6 +109,7 @@ export class MetadataWatch implements StateCheck {
     }
     const { log } = quorum
     const { highWatermark } = node.quorum
+    if (!log.isRooted) this.#rootOnSnapshot(log, node)
     if (log.log.logEndOffset !== log.endOffset) this.#readNew(quorum, node)
     if (highWatermark === quorum.highWatermark) return
     const before = quorum.highWatermark
@@ -118,8 +124,12 @@ export class MetadataWatch implements StateCheck {
     const quorum = nodeId === null ? undefined : this.nodes.get(nodeId)
     const to = event.fields['to']
     if (quorum === undefined || typeof to !== 'number') return
+    // While a log is opened the ghost is still that of the life before.
+    if (!this.state.nodes.has(quorum.nodeId)) return
     for (const observer of this.#observers) observer.onMetadataTruncating?.(quorum, to)
     quorum.log.truncated(to)
+    // A snapshot has taken the place of all that was there, which may have been another history.
+    if (to === quorum.log.log.logStartOffset) quorum.log.lose(to)
   }
 
   #ghostOf(node: NodeView): QuorumGhost {
@@ -143,6 +153,14 @@ export class MetadataWatch implements StateCheck {
       },
     })
     return { nodeId, isVoter: quorum.isVoter, log, highWatermark: 0 }
+  }
+
+  /** A snapshot stands for the committed batches before its end; that it holds them is Q9. */
+  #rootOnSnapshot(log: LogGhost, { quorum }: NodeView): void {
+    const snapshot = quorum.snapshots.find(({ endOffset }) => endOffset >= log.endOffset)
+    if (snapshot === undefined) return
+    const batches = this.committed.slice(0, indexAt(this.committed, snapshot.endOffset))
+    if (batches.at(-1)?.end === snapshot.endOffset) log.rootOn(batches)
   }
 
   #readNew(quorum: QuorumGhost, node: NodeView): void {

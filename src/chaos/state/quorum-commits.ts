@@ -39,7 +39,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const node = nodeId === null ? undefined : this.#metadata.state.nodes.get(nodeId)
     if (node === undefined) return
     if (event.kind === 'quorum.elected' && this.#isLossExcused) this.#noteLoss(node)
-    if (!this.#isWithinBudget) return
+    if (!this.#metadata.isWithinBudget) return
     if (event.kind === 'quorum.elected') this.#checkComplete(node)
     if (event.kind === 'quorum.committed' && node.quorum.role === 'leader') this.#checkRule(node)
   }
@@ -66,7 +66,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
       const leader = this.#elections.leaders.get(epoch)
       if (leader === undefined || this.#written.has(epoch)) continue
       const isLeaderUp = this.#metadata.state.nodes.has(leader)
-      if (!isLeaderUp || !this.#isWithinBudget) continue
+      if (!isLeaderUp || !this.#metadata.isWithinBudget) continue
       this.#written.set(epoch, quorum.nodeId)
       this.#metadata.report.evaluated('Q13')
       if (quorum.nodeId === leader) continue
@@ -80,7 +80,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const from = indexAt(batches, to)
     const durable = this.#durable.get(quorum.nodeId) ?? 0
     this.#durable.set(quorum.nodeId, Math.min(durable, to))
-    if (from === batches.length || !this.#isWithinBudget) return
+    if (from === batches.length || !this.#metadata.isWithinBudget) return
     const { report, committed } = this.#metadata
     const where = `the metadata log of node ${quorum.nodeId} was cut at ${to}`
     report.evaluated('Q10')
@@ -96,7 +96,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
 
   onMetadataCommitted(quorum: QuorumGhost, _node: NodeView, before: number): void {
     const { report, committed, committedEnd } = this.#metadata
-    if (!this.#isWithinBudget) return
+    if (!this.#metadata.isWithinBudget) return
     const { highWatermark, nodeId, log } = quorum
     report.evaluated('Q8')
     if (highWatermark < before) {
@@ -117,17 +117,13 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
 
   atBarrier(): void {
     const last = this.#metadata.committed.at(-1)
-    if (last === undefined || !this.#isWithinBudget) return
+    if (last === undefined || !this.#metadata.isWithinBudget) return
     const voters = [...this.#metadata.nodes.values()].filter(({ isVoter }) => isVoter)
     const holders = voters.filter(({ log }) => hasBatch(log.batches, last)).length
     this.#metadata.report.evaluated('Q11')
     if (holders * 2 > voters.length) return
     const message = `the committed entry ${last.base} is on ${holders} of ${voters.length} voters`
     this.#metadata.report.violated('Q11', message)
-  }
-
-  get #isWithinBudget(): boolean {
-    return this.#metadata.state.budget.holdsQuorum && !this.#metadata.isLost
   }
 
   get #isLossExcused(): boolean {

@@ -5,6 +5,9 @@ import { KEYED_TOPIC } from './topics-of-seed.ts'
 
 const EAGER_CLEANER_PERMILLE = 200
 const SEVERAL_LOG_DIRS_PERMILLE = 120
+const SNAPSHOTS_PERMILLE = 150
+
+export const BYTES_BETWEEN_SNAPSHOTS = 'metadata.log.max.record.bytes.between.snapshots'
 
 /** Size, layout, time-outs, limits, links and disks of the cluster of a seed. */
 export function clusterOfSeed(draw: Draw, profile: Profile, rule: SizeRule): ClusterPlan {
@@ -73,7 +76,12 @@ function propertiesOf(
     'min.insync.replicas': Math.min(brokers, draw.pick('min.isr', [1, 2])),
     'auto.create.topics.enable': false,
   }
-  const all = { ...values, ...cleanerOf(draw.part('cleaner')), ...logDirsOf(draw) }
+  const all = {
+    ...values,
+    ...cleanerOf(draw.part('cleaner')),
+    ...logDirsOf(draw),
+    ...snapshotsOf(draw.part('snapshots')),
+  }
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, String(value)]))
 }
 
@@ -91,6 +99,16 @@ function cleanerOf(draw: Draw): Readonly<Record<string, number>> {
     'log.cleaner.backoff.ms': draw.pick('backoff', [100, 400]),
     'log.cleaner.min.cleanable.ratio': draw.pick('ratio', [0.01, 0.3]),
     'log.roll.ms': draw.pick('roll', [300, 1000]),
+  }
+}
+
+/** With Kafka's 20 MiB between them no seed would see a snapshot of the metadata. */
+function snapshotsOf(draw: Draw): Readonly<Record<string, number>> {
+  if (!draw.chance('frequent', SNAPSHOTS_PERMILLE)) return {}
+  return {
+    [BYTES_BETWEEN_SNAPSHOTS]: draw.pick('between', [100, 400, 1500]),
+    'metadata.max.retention.bytes': draw.pick('retention', [1, 1, 10_000]),
+    'internal.metadata.log.segment.bytes': draw.pick('segment', [4096, 1_048_576]),
   }
 }
 

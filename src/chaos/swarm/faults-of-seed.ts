@@ -17,6 +17,7 @@ const MOVERS: ReadonlySet<FaultKind> = new Set([
   'cut',
   'shutdown',
   'client-crash',
+  'log-dir-failure',
 ])
 const MOVER_ENABLED_PERMILLE = 750
 const MOVER_WEIGHT = 3

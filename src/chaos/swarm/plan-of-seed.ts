@@ -4,7 +4,12 @@ import { budgetOf } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
 import { clusterOfSeed, withCleaner } from './cluster-of-seed.ts'
 import { Draw } from './draw.ts'
-import { BOUNDARY_PROBES, TRANSACTION_BOUNDARY_PROBES } from './boundary-probes.ts'
+import {
+  BOUNDARY_PROBES,
+  snapshotBoundaryProbes,
+  TRANSACTION_BOUNDARY_PROBES,
+} from './boundary-probes.ts'
+import { withTaskFailureOnly } from './failure-of-a-task.ts'
 import { DAMAGE_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
 import { withRoomForFollowers } from './room-for-followers.ts'
 import { profileOf, type Swarm } from './swarm-profile.ts'
@@ -16,6 +21,7 @@ import { workloadOfSeed } from './workload-of-seed.ts'
 
 const OVER_BUDGET_PERMILLE = 150
 const RESTARTS_ONLY_PERMILLE = 40
+const TASK_FAILURE_ONLY_PERMILLE = 60
 const HEAL_LIMIT_MS = 60_000
 
 /**
@@ -48,10 +54,11 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
       chaosMs,
       calmPermille: rule.calmPermille,
       firstRoundMs: rule.firstRoundMs,
-      probes:
-        profile === 'transactions'
-          ? [...BOUNDARY_PROBES, ...TRANSACTION_BOUNDARY_PROBES]
-          : BOUNDARY_PROBES,
+      probes: [
+        ...BOUNDARY_PROBES,
+        ...(profile === 'transactions' ? TRANSACTION_BOUNDARY_PROBES : []),
+        ...snapshotBoundaryProbes(cluster),
+      ],
     },
   )
   const plan: Plan = {
@@ -67,7 +74,9 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   }
   const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
   if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
-  return isOverBudget ? plan : withinBudget(plan)
+  const allowed = isOverBudget ? plan : withinBudget(plan)
+  const isOfOneTask = draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
 }
 
 /** Leaves out damage, from the end, until what is left costs no acknowledged record. */

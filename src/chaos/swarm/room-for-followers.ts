@@ -7,8 +7,8 @@ const AMPLE_BYTES = '1048576'
 /** What a batch and a record of it take besides the value, roughly. */
 const BATCH_BYTES = 70
 const RECORD_BYTES = 20
-/** Of what a follower can fetch, producers may send so much: it has to catch up, too. */
-const LOAD_PERMILLE = 600
+/** Of what a follower can fetch, producers may send so much: it has to catch up, too, and what comes in pieces takes longer. */
+const LOAD_PERMILLE = 400
 
 /**
  * Limits so low that a fetch brings a batch or two, over links so slow that producers send more than that meanwhile,
