@@ -15,7 +15,8 @@ const LIMITS = {
   cold: ['import, 3 brokers, a record written and read', 150],
   uncached: ['the same without kept code', 150],
   second: ['one more cluster of 3 brokers', 30],
-  reset: ['k.reset()', 5],
+  reset: ['k.reset() after a test with a topic of its own', 5],
+  renew: ['k.reset() after one that wrote to a first topic', 5],
   fork: ['k.fork() of 100,000 records', 20],
 } as const
 const MEMORY_LIMIT_MIB = 60

@@ -41,16 +41,9 @@ const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[
     return costs(repeats, () => startCluster({ brokers: 3 }), stopped)
   },
 
-  reset: async (repeats) => {
-    const { startCluster } = await load()
-    const k = await startCluster({ brokers: 3, topics: { orders: { partitions: 3 } } })
-    const used = async (): Promise<void> => {
-      await k.produce(await k.topic(), ['text'])
-      await k.admin.groups.alterOffsets('group', [{ topic: 'orders', partition: 0, offset: 1 }])
-    }
-    await used()
-    return costs(repeats, () => k.reset(), used)
-  },
+  reset: (repeats) => resets(repeats, (k) => k.topic()),
+
+  renew: (repeats) => resets(repeats, () => Promise.resolve('orders')),
 
   fork: async (repeats) => {
     const { startCluster } = await load()
@@ -112,6 +105,21 @@ async function firstCluster(): Promise<Kafkette.Cluster> {
 async function load(): Promise<typeof Kafkette> {
   const built = fileURLToPath(new URL('../../dist/src/index.js', import.meta.url))
   return (await import(built)) as typeof Kafkette
+}
+
+/** After tests that write to a topic and commit an offset. */
+async function resets(
+  repeats: number,
+  topicOf: (k: Kafkette.Cluster) => Promise<string>,
+): Promise<readonly Cost[]> {
+  const { startCluster } = await load()
+  const k = await startCluster({ brokers: 3, topics: { orders: { partitions: 3 } } })
+  const used = async (): Promise<void> => {
+    await k.produce(await topicOf(k), ['text'])
+    await k.admin.groups.alterOffsets('group', [{ topic: 'orders', partition: 0, offset: 1 }])
+  }
+  await used()
+  return costs(repeats, () => k.reset(), used)
 }
 
 async function costs<T>(
