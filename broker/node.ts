@@ -20,6 +20,7 @@ import { QuorumPart } from './quorum-part.ts'
 import type { CompactionSummary } from './replica/log-cleaner.ts'
 import { Acceptor } from './server/acceptor.ts'
 import { connectionLimitOf } from './server/connection-limit.ts'
+import { RequestBudget } from './server/request-budget.ts'
 import type { ListenerKind } from './server/request-context.ts'
 import type { RequestInterceptor } from './server/request-exchange.ts'
 import { ProtocolCap } from './server/protocol-cap.ts'
@@ -307,6 +308,7 @@ export class BrokerNode {
       broker: this.#broker,
       controller: this.#controller,
     })
+    const budget = new RequestBudget(clock.steady, this.config.long('queued.max.request.bytes'))
     const acceptor = (kind: ListenerKind, listener: NamedListener): Acceptor => {
       const { address, guard } = listenerSecurity({
         listener,
@@ -331,6 +333,7 @@ export class BrokerNode {
         // Like Kafka's, a broker that starts lets clients wait: it would tell them what was true of an empty cluster.
         isHeld: kind === 'broker',
         maxFrameBytes: this.config.int('socket.request.max.bytes'),
+        budget,
         maxIdleMs: this.config.long('connections.max.idle.ms'),
         maxConnections: () => this.config.int('max.connections'),
         maxConnectionsOf: (host) =>

@@ -10,6 +10,7 @@ import type {
 } from '../../src/ports/network.ts'
 import { ServerConnection } from './connection.ts'
 import type { FrameRoute } from './frame-route.ts'
+import type { RequestBudget } from './request-budget.ts'
 
 export interface AcceptorOptions {
   readonly network: Network
@@ -20,6 +21,8 @@ export interface AcceptorOptions {
   /** Where the requests of a new connection go. */
   readonly openRoute: () => FrameRoute
   readonly maxFrameBytes: number
+  /** One for all listeners of the node. */
+  readonly budget: RequestBudget
   readonly maxIdleMs: number
   /** max.connections; a further one is closed at once. Asked for at each connection: it can change while the broker runs. */
   readonly maxConnections: () => number
@@ -81,7 +84,7 @@ export class Acceptor {
       this.#options.clock.after(0, 'acceptor.closed', () => connection.destroy())
       return IGNORING
     }
-    const { name, openRoute, clock, events, maxFrameBytes, maxIdleMs } = this.#options
+    const { name, openRoute, clock, events, maxFrameBytes, budget, maxIdleMs } = this.#options
     const maxConnections = this.#options.maxConnections()
     const { host } = connection.remote
     const server = new ServerConnection({
@@ -91,6 +94,7 @@ export class Acceptor {
       clock,
       events,
       maxFrameBytes,
+      budget,
       maxIdleMs,
       isHeld: this.#isHeld,
       onClosed: () => {

@@ -4,6 +4,7 @@ import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
 import { FrameCutter } from '../../src/wire/frame.ts'
 import type { FrameRoute, RouteOutcome } from './frame-route.ts'
+import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
 
 export interface ServerConnectionOptions {
   readonly connection: Connection
@@ -13,6 +14,7 @@ export interface ServerConnectionOptions {
   readonly events: EventSink
   /** socket.request.max.bytes */
   readonly maxFrameBytes: number
+  readonly budget: RequestBudget
   /** connections.max.idle.ms */
   readonly maxIdleMs: number
   readonly onClosed: () => void
@@ -30,7 +32,7 @@ const MIN_IDLE_CHECK_MS = 1000
  * other, as the Java broker does; that order is what keeps pipelined idempotent producers correct.
  * A frame that cannot be read ends the connection with one event; the broker goes on.
  */
-export class ServerConnection implements ConnectionHandler {
+export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
   readonly #cutter: FrameCutter
   readonly #queue: Buffer[] = []
@@ -42,6 +44,8 @@ export class ServerConnection implements ConnectionHandler {
   #isDispatching = false
   #isWriteBlocked = false
   #isPaused = false
+  /** The budget knows of this connection; one with small requests never asks it. */
+  #isCounted = false
   #isClosed = false
   #lastActivityMs: number
   #idleTimer: Timer | null = null
@@ -84,6 +88,10 @@ export class ServerConnection implements ConnectionHandler {
     this.#end()
   }
 
+  onRoom(): void {
+    this.#next()
+  }
+
   /** From now on requests are answered, those that wait first. */
   serve(): void {
     this.#isHeld = false
@@ -117,6 +125,7 @@ export class ServerConnection implements ConnectionHandler {
       const frame = this.#queue.shift()
       if (frame === undefined) break
       this.#queuedBytes -= frame.length
+      if (this.#isCounted) this.#options.budget.release(this)
       this.#dispatch(frame)
     }
     this.#isDispatching = false
@@ -160,8 +169,20 @@ export class ServerConnection implements ConnectionHandler {
 
   #throttleReading(): void {
     if (this.#isClosed) return
-    const shouldPause =
-      this.#queue.length > MAX_QUEUED_FRAMES || this.#queuedBytes > MAX_QUEUED_BYTES
+    const { budget } = this.#options
+    const wasCounted = this.#isCounted
+    const heldBytes = this.#queuedBytes + this.#cutter.heldBytes
+    this.#isCounted = heldBytes > FREE_BYTES
+    const isReady = !this.#isBusy && !this.#isWriteBlocked && !this.#isHeld
+    const hasRoom =
+      !this.#isCounted || budget.hold(this, heldBytes, isReady ? this.#cutter.frameBytes : null)
+    this.#setPaused(
+      !hasRoom || this.#queue.length > MAX_QUEUED_FRAMES || this.#queuedBytes > MAX_QUEUED_BYTES,
+    )
+    if (wasCounted) budget.wake()
+  }
+
+  #setPaused(shouldPause: boolean): void {
     if (shouldPause === this.#isPaused) return
     this.#isPaused = shouldPause
     if (shouldPause) this.#options.connection.pauseReading()
@@ -187,6 +208,9 @@ export class ServerConnection implements ConnectionHandler {
     this.#queue.length = 0
     this.#queuedBytes = 0
     if (this.#idleTimer !== null) this.#options.clock.cancel(this.#idleTimer)
+    this.#cutter.discard()
+    this.#options.budget.release(this)
+    this.#options.budget.wake()
     this.#options.onClosed()
     this.#onDisconnect?.()
   }

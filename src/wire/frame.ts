@@ -24,6 +24,23 @@ export class FrameCutter {
     this.onFrame = onFrame
   }
 
+  /** What has come of the unfinished frame. */
+  get heldBytes(): number {
+    return this.partialBytes
+  }
+
+  /** What the unfinished frame will be in the end, as far as that is known. */
+  get frameBytes(): number {
+    return this.neededBytes
+  }
+
+  /** Lets go of the unfinished frame. */
+  discard(): void {
+    this.partial = NOTHING
+    this.partialBytes = 0
+    this.neededBytes = SIZE_BYTES
+  }
+
   /** Throws `WireError` on a size below 0 or above the limit; the stream is then of no more use. */
   push(chunk: Buffer): void {
     let position = 0
@@ -62,9 +79,7 @@ export class FrameCutter {
 
   private finishPartial(): void {
     const frame = this.partial.subarray(SIZE_BYTES, this.neededBytes)
-    this.partial = NOTHING
-    this.partialBytes = 0
-    this.neededBytes = SIZE_BYTES
+    this.discard()
     this.onFrame(frame)
   }
 

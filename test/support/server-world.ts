@@ -1,4 +1,5 @@
 import { Acceptor } from '../../broker/server/acceptor.ts'
+import { RequestBudget } from '../../broker/server/request-budget.ts'
 import type {
   ApiHandler,
   ListenerKind,
@@ -27,6 +28,7 @@ export interface ServerWorldOptions {
   readonly handlers?: readonly AnyHandler[]
   readonly listener?: ListenerKind
   readonly maxFrameBytes?: number
+  readonly maxQueuedBytes?: number
   readonly maxIdleMs?: number
   readonly maxConnectionsOf?: number
   readonly maxConnections?: number
@@ -43,6 +45,7 @@ export class ServerWorld {
   readonly held: HeldRequest[] = []
   readonly events: NodeEvent[] = []
   readonly acceptor: Acceptor
+  readonly budget: RequestBudget
 
   constructor(options: ServerWorldOptions = {}) {
     const { highWaterBytes } = options
@@ -57,6 +60,7 @@ export class ServerWorld {
     // The handlers of these tests need nothing of a node but its events.
     const services = { events } as unknown as NodeServices
     const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
+    this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
     this.acceptor = new Acceptor({
       network,
       clock,
@@ -65,6 +69,7 @@ export class ServerWorld {
       address: SERVER_ADDRESS,
       openRoute: () => new Router(handlers, options.listener ?? 'broker', services),
       maxFrameBytes: options.maxFrameBytes ?? 1_000_000,
+      budget: this.budget,
       maxIdleMs: options.maxIdleMs ?? 600_000,
       maxConnections: () => options.maxConnections ?? 1000,
       isHeld: options.isHeld ?? false,

@@ -54,12 +54,27 @@ export async function neverRead(
     sentBytes += request.length
     if (socket.write(request)) continue
     const isDrained = await Promise.race([
-      once(socket, 'drain').then(() => true),
+      once(socket, 'drain').then(
+        () => true,
+        () => false,
+      ),
       pause(STOPPED_AFTER_MS, false),
     ])
     if (!isDrained) return { socket, isStopped: true }
   }
   return { socket, isStopped: false }
+}
+
+/**
+ * Sends the first `sentBytes` of a frame of 100 MB and never the rest. Resolves with the connection when the broker has
+ * taken them, or takes no more.
+ */
+export async function leaveUnfinished(address: BrokerAddress, sentBytes: number): Promise<Socket> {
+  // Only in the first piece is this a size.
+  const piece = Buffer.alloc(1_000_000)
+  piece.writeInt32BE(100_000_000)
+  const { socket } = await neverRead(address, piece, sentBytes)
+  return socket
 }
 
 /** So long without taking a byte means that the broker has stopped reading. */

@@ -12,7 +12,7 @@ import type { Api, Input } from '../../../src/wire/schema.ts'
 import { batch } from '../cases/data-scenes.ts'
 import { OurNode } from '../our-node.ts'
 import { Target } from '../target.ts'
-import { neverRead, openIdle, throwAt, type BrokerAddress } from './bad-clients.ts'
+import { leaveUnfinished, neverRead, openIdle, throwAt, type BrokerAddress } from './bad-clients.ts'
 import { bombs } from './bombs.ts'
 import { brokenFrames, wholeFrames } from './broken-frames.ts'
 
@@ -25,6 +25,10 @@ const CONNECTIONS = 10_000
 const OWN_FILES = 200
 const FRAMES_AT_ONCE = 40
 const UNREAD_BYTES = 64 * MIB
+const UNFINISHED_FRAMES = 32
+const UNFINISHED_BYTES = 60_000_000
+/** Nearly the megabyte that producers send at most unless told otherwise. */
+const FULL_BATCH_RECORDS = 45_000
 const COMPACTED = 'compacted'
 const PLAIN = 'data'
 
@@ -43,6 +47,7 @@ export async function runFuzz({ seconds, seed }: FuzzOptions): Promise<number> {
   const run = new FuzzRun(node)
   try {
     await run.prepare()
+    await run.phase('large frames left unfinished', () => run.leaveFrames())
     await run.phase('decompression bombs', () => run.sendBombs())
     await run.phase('idle and half-open connections', () => run.holdConnections())
     await run.phase('a client that never reads', () => run.stopReading())
@@ -127,6 +132,21 @@ class FuzzRun {
     }
   }
 
+  async leaveFrames(): Promise<string> {
+    const sockets = await Promise.all(
+      Array.from({ length: UNFINISHED_FRAMES }, () =>
+        leaveUnfinished(this.#address, UNFINISHED_BYTES),
+      ),
+    )
+    try {
+      const probeMs = Math.round(await this.#probe(batch(FULL_BATCH_RECORDS)))
+      if (probeMs > PROBE_LIMIT_MS) throw new Error(`another client waited ${probeMs} ms`)
+      return `${sockets.length} of ${UNFINISHED_BYTES / 1e6} MB each, another client's full batch waits ${probeMs} ms`
+    } finally {
+      for (const socket of sockets) socket.destroy()
+    }
+  }
+
   async stopReading(): Promise<string> {
     await this.#produce(PLAIN, batch(2000))
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: MIB }]
@@ -163,10 +183,10 @@ class FuzzRun {
   }
 
   /** How long a client that does nothing wrong waits to store a record and to learn where topics are. */
-  async #probe(): Promise<number> {
+  async #probe(records = batch()): Promise<number> {
     const startedMs = performance.now()
     await this.#ask(metadataApi, 12, { topics: [{ name: PLAIN }] })
-    const { errorCode } = await this.#produce(PLAIN, batch())
+    const { errorCode } = await this.#produce(PLAIN, records)
     if (errorCode !== ErrorCode.NONE) throw new Error(`another client got ${errorName(errorCode)}`)
     return performance.now() - startedMs
   }
