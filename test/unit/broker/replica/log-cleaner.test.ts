@@ -5,7 +5,7 @@ import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
 import type { CompactionSummary } from '../../../../broker/replica/log-cleaner.ts'
 import { ReplicaCluster } from '../../../support/replica-cluster.ts'
-import { readWhole } from '../../../support/log-world.ts'
+import { readAll, readWhole } from '../../../support/log-world.ts'
 
 const PROPERTIES = { 'log.cleanup.policy': 'compact', 'log.cleaner.backoff.ms': '1000' }
 const TIME_MS = 1_700_000_000_000
@@ -27,12 +27,17 @@ function create(brokers: ReplicaCluster, topic: string): void {
 }
 
 /** Writes a record of each key and closes the segment. */
-function write(brokers: ReplicaCluster, topic: string, keys: readonly string[]): void {
+function write(
+  brokers: ReplicaCluster,
+  topic: string,
+  keys: readonly string[],
+  timestampMs = TIME_MS,
+): void {
   for (const key of keys) {
     const value = Buffer.alloc(100, key)
     const records = writeBatch({
       records: [{ key: Buffer.from(key), value }],
-      timestampMs: TIME_MS,
+      timestampMs,
     })
     brokers.broker(1).manager.append({
       requiredAcks: 1,
@@ -42,7 +47,7 @@ function write(brokers: ReplicaCluster, topic: string, keys: readonly string[]):
       respond: () => undefined,
     })
   }
-  brokers.partition(1, topic).log.rollActive(TIME_MS)
+  brokers.partition(1, topic).log.rollActive(timestampMs)
 }
 
 function many(count: number, prefix = 'k'): readonly string[] {
@@ -86,6 +91,20 @@ describe('the cleaner', () => {
     brokers.until(() => summary !== null, 'compacted on call', 3000)
     expect(summary).toMatchObject({ partitions: 1 })
     expect(log.cleanedTo).toBe(45)
+  })
+
+  it('compacts a small dirty part when it has waited for max.compaction.lag.ms', () => {
+    const brokers = cluster({ 'log.cleaner.max.compaction.lag.ms': '10000' })
+    const { clock } = brokers.broker(1).node.ports
+    create(brokers, 't')
+    write(brokers, 't', many(40), clock.wallMs())
+    const { log } = brokers.partition(1, 't')
+    brokers.until(() => log.cleanedTo === 40, 'compacted', 3000)
+    write(brokers, 't', many(5), clock.wallMs())
+    brokers.world.runFor(9900)
+    expect(log.cleanedTo).toBe(40)
+    brokers.until(() => log.cleanedTo === 45, 'compacted for its age', 2000)
+    expect(readAll(log)).toHaveLength(40)
   })
 
   it('does nothing by itself when it is switched off', () => {
