@@ -11,6 +11,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   'local.retention.ms': 'log.local.retention.ms',
   'local.retention.bytes': 'log.local.retention.bytes',
   'max.message.bytes': 'message.max.bytes',
+  'max.decompressed.message.bytes': 'max.decompressed.message.bytes',
   'index.interval.bytes': 'log.index.interval.bytes',
   'delete.retention.ms': 'log.cleaner.delete.retention.ms',
   'min.compaction.lag.ms': 'log.cleaner.min.compaction.lag.ms',

@@ -12,6 +12,8 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   readonly segmentIndexBytes: number
   readonly maxMessageBytes: number
+  /** Of one record of a compressed batch. */
+  readonly maxDecompressedMessageBytes: number
   /** compression.type: what clients send is stored in this codec; null: as it came. */
   readonly compressionCodec: CodecId | null
   /** compression.*.level of that codec; null: its default. */
@@ -47,6 +49,7 @@ export const DEFAULT_LOG_CONFIG: LogConfig = {
   indexIntervalBytes: 4096,
   segmentIndexBytes: 10_485_760,
   maxMessageBytes: 1_048_588,
+  maxDecompressedMessageBytes: 2_147_483_639,
   compressionCodec: null,
   compressionLevel: null,
   messageTimestampType: 'CreateTime',

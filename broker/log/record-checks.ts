@@ -75,12 +75,13 @@ export function summarizeRecords(
 
 function readAll(reader: Reader, header: BatchHeader, rules: RecordRules): RecordSummary {
   const isAppendTime = header.timestampType === 1
+  const maxRecordBytes = header.codec === 0 ? Infinity : rules.config.maxDecompressedMessageBytes
   const errors: RecordError[] = []
   let isUntimely = false
   let hasPlainOffsets = true
   let maxTimestamp = NO_TIMESTAMP
   for (let batchIndex = 0; batchIndex < header.recordCount; batchIndex += 1) {
-    const record = readFields(reader)
+    const record = readFields(reader, maxRecordBytes)
     const timestampMs = isAppendTime
       ? header.maxTimestamp
       : header.baseTimestamp + record.timestampDelta
@@ -100,8 +101,13 @@ function readAll(reader: Reader, header: BatchHeader, rules: RecordRules): Recor
   return { kind: 'read', maxTimestamp, hasPlainOffsets, errors, isUntimely }
 }
 
-function readFields(reader: Reader): RecordFields {
+function readFields(reader: Reader, maxBytes: number): RecordFields {
   const sizeBytes = startOfRecord(reader)
+  if (sizeBytes > maxBytes) {
+    throw new WireError(
+      `a record of ${sizeBytes} bytes; max.decompressed.message.bytes is ${maxBytes}`,
+    )
+  }
   const start = reader.position
   reader.advance(1)
   const timestampDelta = reader.varlong()

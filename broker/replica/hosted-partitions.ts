@@ -242,7 +242,7 @@ export class HostedPartitions {
     const noted = isThere ? logStarts.offset(key) : 0
     const cleanedTo = checkpoints.cleanedTo(key) ?? (isThere ? cleanerOffsets.offset(key) : 0)
     const log = PartitionLog.open({
-      disk: removals.diskFor(directory),
+      disk: removals.diskFor(directory, () => this.#configOf(state.topic).fileDeleteDelayMs),
       directory: key,
       topic: state.topic,
       partition: state.partition,

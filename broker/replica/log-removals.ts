@@ -29,7 +29,7 @@ interface Waiting {
  */
 export class LogRemovals {
   readonly #options: LogRemovalsOptions
-  /** Oldest first; the delay may change meanwhile, for those that come later. */
+  /** In the order in which they are due; a delay that changes holds for those that come later. */
   readonly #waiting: Waiting[] = []
   #timer: Timer | null = null
   #isClosed = false
@@ -45,16 +45,23 @@ export class LogRemovals {
     return folder
   }
 
-  /** The disk of the directory for logs whose files are removed after the delay, too. */
-  diskFor(directory: LogDirectory): Disk {
-    return new DeferredRemovalDisk(directory.disk, (path) => this.removeLater(directory, path))
+  /** The disk of the directory for a log whose files are removed after its topic's file.delete.delay.ms. */
+  diskFor(directory: LogDirectory, delayMs: () => number): Disk {
+    return new DeferredRemovalDisk(directory.disk, (path) =>
+      this.removeLater(directory, path, delayMs()),
+    )
   }
 
   /** The folder or file goes after the delay. */
-  removeLater(directory: LogDirectory, path: string): void {
-    const { clock, config } = this.#options
-    const delayMs = config.long('log.segment.delete.delay.ms')
-    this.#waiting.push({ dueMs: clock.monoMs() + delayMs, directory, path })
+  removeLater(
+    directory: LogDirectory,
+    path: string,
+    delayMs = this.#options.config.long('log.segment.delete.delay.ms'),
+  ): void {
+    const dueMs = this.#options.clock.monoMs() + delayMs
+    const index = this.#waiting.findLastIndex((other) => other.dueMs <= dueMs) + 1
+    this.#waiting.splice(index, 0, { dueMs, directory, path })
+    if (index === 0) this.#disarm()
     this.#arm()
   }
 
@@ -76,6 +83,10 @@ export class LogRemovals {
 
   close(): void {
     this.#isClosed = true
+    this.#disarm()
+  }
+
+  #disarm(): void {
     if (this.#timer !== null) this.#options.clock.cancel(this.#timer)
     this.#timer = null
   }

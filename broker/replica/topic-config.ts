@@ -8,6 +8,7 @@ export interface TopicConfig {
   readonly log: LogConfig
   readonly minInsyncReplicas: number
   readonly isUncleanLeaderElectionEnabled: boolean
+  readonly fileDeleteDelayMs: number
 }
 
 const MINUTE_MS = 60_000
@@ -36,6 +37,11 @@ export function topicConfigOf(config: Config, overrides: ReadonlyMap<string, str
       config.int('log.index.size.max.bytes'),
     ),
     maxMessageBytes: own.number('max.message.bytes', 'int', config.int('message.max.bytes')),
+    maxDecompressedMessageBytes: own.number(
+      'max.decompressed.message.bytes',
+      'int',
+      config.int('max.decompressed.message.bytes'),
+    ),
     ...compressionOf(own, config),
     messageTimestampType: timestampType(
       own.string('message.timestamp.type', config.string('log.message.timestamp.type')),
@@ -60,6 +66,11 @@ export function topicConfigOf(config: Config, overrides: ReadonlyMap<string, str
   }
   return {
     log,
+    fileDeleteDelayMs: own.number(
+      'file.delete.delay.ms',
+      'long',
+      config.long('log.segment.delete.delay.ms'),
+    ),
     minInsyncReplicas: own.number('min.insync.replicas', 'int', config.int('min.insync.replicas')),
     isUncleanLeaderElectionEnabled: own.boolean(
       'unclean.leader.election.enable',

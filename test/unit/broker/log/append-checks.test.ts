@@ -47,6 +47,13 @@ function storedHeaders(log: PartitionLog): readonly BatchHeader[] {
 }
 
 describe('what a client sends', () => {
+  it('is held to max.decompressed.message.bytes record by record, when it is compressed', () => {
+    const config = { maxDecompressedMessageBytes: 200 }
+    expect(send(batch({ codec: 1, valueBytes: 200 }), config).error).toBe(ErrorCode.INVALID_RECORD)
+    expect(send(batch({ codec: 1, valueBytes: 150, count: 9 }), config).error).toBe(ErrorCode.NONE)
+    expect(send(batch({ valueBytes: 200 }), config).error).toBe(ErrorCode.NONE)
+  })
+
   it('is taken when it is one good batch, in any codec', () => {
     for (const codec of [0, 1, 2, 3, 4] as const) {
       expect(send(batch({ codec, count: 3 })).error).toBe(ErrorCode.NONE)

@@ -55,9 +55,9 @@ describe('LogRemovals', () => {
   })
 
   it('renames the files of segments that a log removes, and removes all others at once', () => {
-    const { world, create, node } = setUp({ 'log.segment.delete.delay.ms': '5000' })
+    const { world, create, node } = setUp()
     const { removals, directory } = create()
-    const disk = removals.diskFor(directory)
+    const disk = removals.diskFor(directory, () => 5000)
     const segment = ['log', 'index', 'timeindex'].map((kind) => `t-0/${'0'.repeat(20)}.${kind}`)
     const names = (): readonly string[] => node.disk.tree.list('a/t-0')
     for (const path of [...segment, 't-0/leader-epoch-checkpoint']) disk.open(path).close()
@@ -73,6 +73,18 @@ describe('LogRemovals', () => {
     world.runFor(1999)
     expect(names()).toHaveLength(3)
     world.runFor(2)
+    expect(names()).toEqual([])
+  })
+
+  it('does not let a short delay wait behind a long one', () => {
+    const { world, create, names } = setUp()
+    const { removals, directory } = create()
+    for (const name of ['late', 'soon']) directory.disk.makeDirectory(name)
+    removals.removeLater(directory, 'late')
+    removals.removeLater(directory, 'soon', 10)
+    world.runFor(11)
+    expect(names()).toEqual(['late'])
+    world.runFor(60_000)
     expect(names()).toEqual([])
   })
 

@@ -18,6 +18,7 @@ describe('topicConfigOf', () => {
     expect(configOf({})).toEqual({
       minInsyncReplicas: 1,
       isUncleanLeaderElectionEnabled: false,
+      fileDeleteDelayMs: 60_000,
       log: {
         segmentBytes: 1_073_741_824,
         segmentMs: 604_800_000,
@@ -25,6 +26,7 @@ describe('topicConfigOf', () => {
         indexIntervalBytes: 4096,
         segmentIndexBytes: 10_485_760,
         maxMessageBytes: 1_048_588,
+        maxDecompressedMessageBytes: 2_147_483_639,
         compressionCodec: null,
         compressionLevel: null,
         messageTimestampType: 'CreateTime',
@@ -43,6 +45,18 @@ describe('topicConfigOf', () => {
         flushMs: Infinity,
       },
     })
+  })
+
+  it('has the limit of decompressed records of the topic, or else of the broker', () => {
+    const name = 'max.decompressed.message.bytes'
+    expect(configOf({ [name]: '5' }).log.maxDecompressedMessageBytes).toBe(5)
+    expect(configOf({ [name]: '5' }, { [name]: '7' }).log.maxDecompressedMessageBytes).toBe(7)
+  })
+
+  it('has the delay of deleted files of the topic, or else of the broker', () => {
+    const broker = { 'log.segment.delete.delay.ms': '5' }
+    expect(configOf(broker).fileDeleteDelayMs).toBe(5)
+    expect(configOf(broker, { 'file.delete.delay.ms': '7' }).fileDeleteDelayMs).toBe(7)
   })
 
   it('knows the codec and its level, of the topic or else of the broker', () => {
