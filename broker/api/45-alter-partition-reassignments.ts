@@ -2,7 +2,7 @@
 // Behaviour: gives partitions other replicas, or with null stops a move (KIP-455): those to come are added, and when all
 //   that stay are in the ISR those to go are removed.
 // Added: v1 a move may be forbidden to change the replication factor (KIP-860).
-// Not done: nothing known.
+// Not done: the throttles of replication are stored and described, but not enforced.
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,

@@ -312,7 +312,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     request: TxnOffsetCommitRequest,
     respond: Respond<TxnOffsetCommitResponse>,
   ): void {
-    const { commit, answer } = splitTransactionalCommit(request, this.#options.topics)
+    const { commit, answer } = splitTransactionalCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
       respond(answer({ error: ErrorCode.NONE, topics: [] }))
       return

@@ -7,6 +7,7 @@ export type GroupType = 'classic' | 'consumer' | 'share'
 
 /** Who commits offsets, as far as it tells. */
 export interface Committer {
+  /** Of OffsetCommit; for a TxnOffsetCommit the one that has the same errors. */
   readonly version: number
   /** Generation of a classic group, member epoch of a consumer group; negative without a group. */
   readonly generation: number

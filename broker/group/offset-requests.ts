@@ -20,6 +20,8 @@ import type { TopicDirectory } from './topic-directory.ts'
 
 /** OffsetCommit and OffsetFetch name topics by id from here on (KIP-848). */
 const TOPIC_ID_VERSION = 10
+/** And TxnOffsetCommit from here on (KIP-1319). */
+const TXN_TOPIC_ID_VERSION = 6
 /** OffsetFetch asks for several groups from here on. */
 const GROUPS_VERSION = 8
 /** OffsetFetch has an error of its own from here on; before, it stands in every partition. */
@@ -77,12 +79,14 @@ export function splitCommit(
   return { commit, answer }
 }
 
-/** The same of a TxnOffsetCommit, which names topics in all versions that are served. */
+/** The same of a TxnOffsetCommit, which has the errors of the first OffsetCommit or, with topic ids, of that with them. */
 export function splitTransactionalCommit(
+  version: number,
   request: TxnOffsetCommitRequest,
   directory: TopicDirectory,
 ): SplitCommit {
-  return splitCommit(0, { ...request, retentionTimeMs: -1 }, directory)
+  const likeVersion = version >= TXN_TOPIC_ID_VERSION ? TOPIC_ID_VERSION : 0
+  return splitCommit(likeVersion, { ...request, retentionTimeMs: -1 }, directory)
 }
 
 /** What a request asks of one group, and how that part is answered. */

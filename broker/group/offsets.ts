@@ -295,7 +295,7 @@ function commitRefusal(group: Group | null, commit: Commit, isTransactional: boo
     return group.refusalOfCommit({ ...commit, isTransactional }, committedPartitions(commit))
   }
   if (commit.generation < 0) return ErrorCode.NONE
-  return commit.version >= GROUP_ID_NOT_FOUND_VERSION && !isTransactional
+  return commit.version >= GROUP_ID_NOT_FOUND_VERSION
     ? ErrorCode.GROUP_ID_NOT_FOUND
     : ErrorCode.ILLEGAL_GENERATION
 }

@@ -168,7 +168,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
       return ErrorCode.UNSUPPORTED_VERSION
     }
     if (generation === member.memberEpoch) return ErrorCode.NONE
-    const stale = isTransactional ? ErrorCode.ILLEGAL_GENERATION : staleError(member)
+    const stale = version < MEMBER_EPOCH_VERSION ? ErrorCode.ILLEGAL_GENERATION : staleError(member)
     if (generation > member.memberEpoch) return stale
     for (const { topicId, partition } of partitions) {
       const epoch = assignmentEpochOf(member, topicId, partition)

@@ -41,10 +41,15 @@ export const REASSIGN_OPTIONS: readonly OptionSpec[] = [
   ),
   option('broker-list', 'The brokers to spread these topics over, with commas.', 'brokerlist'),
   flag('disable-rack-aware', 'Pay no attention to racks.'),
-  option('throttle', 'Bytes a second between brokers at most.', 'throttle', {
-    type: 'Long',
-    defaultValue: '-1',
-  }),
+  option(
+    'throttle',
+    'Bytes a second between brokers at most; those of Kafkette do not enforce it.',
+    'throttle',
+    {
+      type: 'Long',
+      defaultValue: '-1',
+    },
+  ),
   option(
     'replica-alter-log-dirs-throttle',
     'Bytes a second between directories of a broker at most.',

@@ -14,7 +14,8 @@ import { deleteGroupsApi } from '../../../../src/wire/messages/42-delete-groups.
 import { offsetDeleteApi } from '../../../../src/wire/messages/47-offset-delete.ts'
 import { readBatchHeader } from '../../../../src/wire/record-batch.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { GroupWorld } from '../../../support/group-world.ts'
+import { heartbeat } from '../../../support/consumer-members.ts'
+import { FOO_ID, GroupWorld } from '../../../support/group-world.ts'
 
 interface Sketch {
   readonly version?: number
@@ -36,7 +37,7 @@ function commitHeld(world: GroupWorld, producerId: number, offset: number, sketc
     groupId: 'g',
     producerId,
     producerEpoch: 0,
-    topics: [{ name: topic, partitions: [committed] }],
+    topics: [{ name: topic, topicId: FOO_ID, partitions: [committed] }],
     ...request,
   }
   return world.call(txnOffsetCommitApi, version, full, (coordinator, decoded, respond) =>
@@ -74,7 +75,7 @@ function ask(world: GroupWorld, requireStable: boolean, partition = 0) {
 const UNSTABLE = [-1, ErrorCode.UNSTABLE_OFFSET_COMMIT]
 
 describe('TxnOffsetCommit', () => {
-  it.each([0, 1, 2, 3, 4, 5])('v%i is pending until the transaction is committed', (version) => {
+  it.each([0, 1, 2, 3, 4, 5, 6])('v%i is pending until the transaction is committed', (version) => {
     const world = new GroupWorld()
     expect(commit(world, 7, 42, { version })).toBe(ErrorCode.NONE)
     expect(ask(world, true)).toEqual(UNSTABLE)
@@ -138,6 +139,26 @@ describe('TxnOffsetCommit', () => {
     const unknown = { groupId: 'none', memberId, generationIdOrMemberEpoch: 1 }
     expect(as(unknown)).toBe(ErrorCode.ILLEGAL_GENERATION)
     expect(as({ groupId: '' })).toBe(ErrorCode.INVALID_GROUP_ID)
+  })
+
+  it('v6 tells an unknown topic id, an unknown group and a stale epoch by their names', () => {
+    const world = new GroupWorld()
+    const topics = [{ topicId: 'bm9uZW5vbmVub25lbm9uZQ', partitions: [{ partitionIndex: 0 }] }]
+    expect(commit(world, 7, 42, { version: 6, request: { topics } })).toBe(
+      ErrorCode.UNKNOWN_TOPIC_ID,
+    )
+    const request = { memberId: 'm', generationIdOrMemberEpoch: 99 }
+    const errors = () => [5, 6].map((version) => commit(world, 7, 42, { version, request }))
+    expect(errors()).toEqual([ErrorCode.ILLEGAL_GENERATION, ErrorCode.GROUP_ID_NOT_FOUND])
+    const join = {
+      groupId: 'g',
+      memberId: 'm',
+      rebalanceTimeoutMs: 1000,
+      subscribedTopicNames: ['foo'],
+      topicPartitions: [],
+    }
+    heartbeat(world, join)
+    expect(errors()).toEqual([ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH])
   })
 
   it('refuses long metadata and topics that do not exist alone', () => {
