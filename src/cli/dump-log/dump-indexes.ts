@@ -232,11 +232,11 @@ export function dumpProducerSnapshot(path: string, io: ToolIo): void {
     const batch =
       lastOffset < 0
         ? ''
-        : `firstSequence: ${lastSequence - offsetDelta} lastSequence: ${lastSequence} ` +
+        : ` firstSequence: ${lastSequence - offsetDelta} lastSequence: ${lastSequence} ` +
           `lastOffset: ${lastOffset} offsetDelta: ${offsetDelta} timestamp: ${timestampMs}`
     io.out(
       `producerId: ${producerId} producerEpoch: ${epoch} coordinatorEpoch: ${coordinatorEpoch} ` +
-        `currentTxnFirstOffset: ${transaction} lastTimestamp: ${timestampMs} ${batch}`,
+        `currentTxnFirstOffset: ${transaction} lastTimestamp: ${timestampMs}${batch}`,
     )
   }
 }

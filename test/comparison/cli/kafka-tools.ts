@@ -1,7 +1,9 @@
-import { spawn, type ChildProcessByStdio } from 'node:child_process'
+import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { jarsDirectory } from '../../../tools/apache-kafka/jars.ts'
+import { findJava, MissingRequirementError } from '../../../tools/apache-kafka/requirements.ts'
 import type { ToolOutcome } from '../../support/tool-run.ts'
 
 const TOOLS = 'org.apache.kafka.tools'
@@ -28,6 +30,17 @@ export const KAFKA_TOOLS = {
 
 export type ToolName = keyof typeof KAFKA_TOOLS
 
+/** Those that read and write records and files, which our-data.test.ts gives ours. */
+const DATA_TOOLS = {
+  'console-producer': `${TOOLS}.ConsoleProducer`,
+  'console-consumer': `${TOOLS}.consumer.ConsoleConsumer`,
+  'dump-log': `${TOOLS}.DumpLogSegments`,
+  storage: 'kafka.tools.StorageTool',
+} as const
+const MAIN_CLASSES = { ...KAFKA_TOOLS, ...DATA_TOOLS }
+
+export type DataToolName = keyof typeof DATA_TOOLS
+
 export interface KafkaRuntime {
   readonly java: string
   /** Directory of the jars. */
@@ -44,6 +57,7 @@ const JVM_FLAGS = [
 
 /** A tool that has exited leaves its client behind, so that no JVM lives for ever. */
 const RUNS_PER_JVM = 50
+const ALONE_TIMEOUT_MS = 100_000
 
 interface Runner {
   readonly child: ChildProcessByStdio<Writable, Readable, null>
@@ -61,14 +75,26 @@ export class KafkaTools implements Disposable {
   }
 
   /** Runs one to its end; words stand between spaces. The code is -1 when its JVM died. */
-  async run(tool: ToolName, line: string): Promise<ToolOutcome> {
+  async run(tool: ToolName | DataToolName, line: string): Promise<ToolOutcome> {
     const words = line.split(' ').filter((word) => word !== '')
     const { promise, resolve } = Promise.withResolvers<string>()
     const runner = this.#next()
     this.#waiting.push(resolve)
-    runner.child.stdin.write(`${[KAFKA_TOOLS[tool], ...words].join('\t')}\n`)
+    runner.child.stdin.write(`${[MAIN_CLASSES[tool], ...words].join('\t')}\n`)
     const [code, out, err] = (await promise).split(' ')
     return { code: Number(code), out: textOf(out), err: textOf(err) }
+  }
+
+  /** In a JVM of its own, for a tool that reads standard input or does its last work when the JVM ends. */
+  runAlone(tool: DataToolName, line: string, input = ''): Promise<ToolOutcome> {
+    const { java, jars } = this.#runtime
+    const words = [...JVM_FLAGS, '-cp', `${jars}/*`, MAIN_CLASSES[tool], ...line.split(' ')]
+    return new Promise((resolve) => {
+      const child = execFile(java, words, { timeout: ALONE_TIMEOUT_MS }, (_, out, err) => {
+        resolve({ code: child.exitCode ?? -1, out, err })
+      })
+      child.stdin?.on('error', () => undefined).end(input)
+    })
   }
 
   [Symbol.dispose](): void {
@@ -103,6 +129,26 @@ export class KafkaTools implements Disposable {
     this.#runner = runner
     return runner
   }
+}
+
+/** Null, with a line that says what is missing and how to get it. */
+export async function findRuntime(): Promise<KafkaRuntime | null> {
+  try {
+    const java = findJava(process.env)
+    const jars = await jarsDirectory(process.env, (path) => {
+      console.warn(`Maven fetches the jars of Apache Kafka into ${path}, once`)
+    })
+    return { java, jars }
+  } catch (error) {
+    if (!(error instanceof MissingRequirementError)) throw error
+    console.warn(`skipped: ${error.message}`)
+    return null
+  }
+}
+
+/** All are, unless KAFKETTE_TOOL names some. */
+export function isWanted(tool: string): boolean {
+  return process.env['KAFKETTE_TOOL']?.split(',').includes(tool) ?? true
 }
 
 /** What follows the mark, in base64. */

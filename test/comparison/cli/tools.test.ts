@@ -25,13 +25,11 @@ import { createClient, type Client } from '../../../src/client/index.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { jarsDirectory } from '../../../tools/apache-kafka/jars.ts'
 import { PlainCluster } from '../../../tools/apache-kafka/plain-cluster.ts'
-import { findJava, MissingRequirementError } from '../../../tools/apache-kafka/requirements.ts'
 import { leaveTransactionOpen } from '../../support/hanging-transaction.ts'
 import { runLine, runPlainLine, runWith, type ToolOutcome } from '../../support/tool-run.ts'
 import { CASES, FILES } from './cases.ts'
-import { KafkaTools, type KafkaRuntime, type ToolName } from './kafka-tools.ts'
+import { findRuntime, isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
 import { LiveGroups } from './live-groups.ts'
 import { sameWords } from './same-words.ts'
 
@@ -66,21 +64,6 @@ let cluster: PlainCluster
 let kafkaTools: KafkaTools | undefined
 let groups: LiveGroups | undefined
 let watcher: Client | undefined
-
-/** Null, with a line that says what is missing and how to get it. */
-async function findRuntime(): Promise<KafkaRuntime | null> {
-  try {
-    const java = findJava(process.env)
-    const jars = await jarsDirectory(process.env, (path) => {
-      console.warn(`Maven fetches the jars of Apache Kafka into ${path}, once`)
-    })
-    return { java, jars }
-  } catch (error) {
-    if (!(error instanceof MissingRequirementError)) throw error
-    console.warn(`skipped: ${error.message}`)
-    return null
-  }
-}
 
 function lineFor(line: string, name: string): string {
   return line
@@ -146,35 +129,37 @@ async function prepare(): Promise<void> {
   }
 }
 
-const wanted = process.env['KAFKETTE_TOOL']?.split(',')
-const tools = (Object.keys(CASES) as ToolName[]).filter((tool) => wanted?.includes(tool) ?? true)
+const tools = (Object.keys(CASES) as ToolName[]).filter(isWanted)
 
-describe.skipIf(runtime === null)('the command-line tools beside those of Apache Kafka', () => {
-  beforeAll(async () => {
-    cluster = await PlainCluster.start({ ...runtime!, brokers: 3, properties: PROPERTIES })
-    await prepare()
-    groups = await LiveGroups.start(cluster.bootstrapServers, NAMES, runtime!, directory)
-    kafkaTools = new KafkaTools(runtime!)
-    watcher = newClient()
-  })
-
-  afterAll(async () => {
-    kafkaTools?.[Symbol.dispose]()
-    await watcher?.close()
-    await groups?.stop()
-    await cluster?.stop()
-    rmSync(directory, { recursive: true, force: true })
-  })
-
-  describe.each(tools)('%s', (tool) => {
-    it.each(CASES[tool])('%s', async (line) => {
-      const [theirs, ours] = NAMES
-      const kafka = await kafkaTools!.run(tool, lineFor(line, theirs))
-      if (tool === 'reassign-partitions') await untilNothingMoves()
-      const kafkette = await OURS[tool](lineFor(line, ours))
-      const tidy = (outcome: ToolOutcome): ToolOutcome =>
-        sameWords(outcome, tool, NAMES, line.includes('--list') || tool === 'broker-api-versions')
-      expect(tidy(kafkette)).toEqual(tidy(kafka))
+describe.skipIf(runtime === null || tools.length === 0)(
+  'the command-line tools beside those of Apache Kafka',
+  () => {
+    beforeAll(async () => {
+      cluster = await PlainCluster.start({ ...runtime!, brokers: 3, properties: PROPERTIES })
+      await prepare()
+      groups = await LiveGroups.start(cluster.bootstrapServers, NAMES, runtime!, directory)
+      kafkaTools = new KafkaTools(runtime!)
+      watcher = newClient()
     })
-  })
-})
+
+    afterAll(async () => {
+      kafkaTools?.[Symbol.dispose]()
+      await watcher?.close()
+      await groups?.stop()
+      await cluster?.stop()
+      rmSync(directory, { recursive: true, force: true })
+    })
+
+    describe.each(tools)('%s', (tool) => {
+      it.each(CASES[tool])('%s', async (line) => {
+        const [theirs, ours] = NAMES
+        const kafka = await kafkaTools!.run(tool, lineFor(line, theirs))
+        if (tool === 'reassign-partitions') await untilNothingMoves()
+        const kafkette = await OURS[tool](lineFor(line, ours))
+        const tidy = (outcome: ToolOutcome): ToolOutcome =>
+          sameWords(outcome, tool, NAMES, line.includes('--list') || tool === 'broker-api-versions')
+        expect(tidy(kafkette)).toEqual(tidy(kafka))
+      })
+    })
+  },
+)
