@@ -10,6 +10,7 @@ export type BodyValue = string | number | boolean | null | Buffer | readonly Bod
 export interface NeededTopic {
   readonly name: string
   readonly partitions: number
+  readonly settings?: Readonly<Record<string, string>>
 }
 
 /** A request on the way to the one that is compared; its answer is not. */

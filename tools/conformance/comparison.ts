@@ -68,18 +68,18 @@ export class Comparison {
     return pairs
   }
 
-  /** Every pair that Apache advertises on one of its listeners. */
+  /** Every pair that Apache advertises on one of its listeners, or serves without saying so. */
   async #wanted(): Promise<readonly Wanted[]> {
     const { kafka, ours, keys, isShort } = this.#options
     const theirs = merged(await kafka.versions('broker'), await kafka.versions('controller'))
     const own = merged(await ours.versions('broker'), await ours.versions('controller'))
     const wanted: Wanted[] = []
     for (const api of apis as readonly AnyApi[]) {
-      const range = theirs.get(api.key)
+      const range = theirs.get(api.key) ?? UNADVERTISED.get(api.key)
       if (range === undefined || (keys.size > 0 && !keys.has(api.key))) continue
       // Old versions of Produce are advertised for the sake of librdkafka, and not served.
       const min = Math.max(range.min, api.request.validVersions[0])
-      const served = own.get(api.key)
+      const served = own.get(api.key) ?? UNADVERTISED.get(api.key)
       for (let version = min; version <= range.max; version += 1) {
         if (isShort && version !== min && version !== range.max) continue
         const isServed = served !== undefined && version >= served.min && version <= served.max
@@ -247,6 +247,10 @@ export class Comparison {
   }
 }
 
+/** Telemetry: a broker without an exporter leaves it out of ApiVersions, and answers all the same. */
+const UNADVERTISED: ReadonlyMap<number, VersionRange> = new Map(
+  [71, 72].map((key) => [key, { min: 0, max: 0 }]),
+)
 /** The key type of share partitions. */
 const SHARE = 2
 const MAX_ATTEMPTS = 100

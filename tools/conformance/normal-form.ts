@@ -22,7 +22,6 @@ const OWN_NUMBERS: readonly RegExp[] = [
   /^brokerEpoch$/,
   /^(total|usable)Bytes$/,
   /^producerId(Start)?$/,
-  /^subscriptionId$/,
   /^finalizedFeaturesEpoch$/,
 ]
 const QUORUM_KEYS: ReadonlySet<number> = new Set([52, 53, 54, 55, 82])
@@ -122,6 +121,8 @@ function number(field: Field, value: number, { key, target }: Scope): Normal {
   }
   // 0 says that there is no fetch session, every other id that there is one.
   if (name === 'sessionId' && value > 0) return '<sessionId>'
+  // A hash of a random id, of either sign.
+  if (name === 'subscriptionId' && value !== 0) return '<subscriptionId>'
   if (OWN_NUMBERS.some((pattern) => pattern.test(name)) && value >= 0) return `<${name}>`
   if (QUORUM_KEYS.has(key) && QUORUM_NUMBERS.test(name) && value >= 0) return `<${name}>`
   if (field.type === 'int64' && value > SMALLEST_TIME && value < 4 * SMALLEST_TIME) return '<time>'

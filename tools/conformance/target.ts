@@ -99,9 +99,13 @@ export class Target {
   }
 
   /** Creates a topic and waits for its leaders; one that exists stays as it is. */
-  async needTopic({ name, partitions }: NeededTopic, caseNumber: number): Promise<void> {
+  async needTopic(
+    { name, partitions, settings = {} }: NeededTopic,
+    caseNumber: number,
+  ): Promise<void> {
     const topic = named(name, caseNumber)
-    const topics = [{ name: topic, numPartitions: partitions, replicationFactor: 1 }]
+    const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
+    const topics = [{ name: topic, numPartitions: partitions, replicationFactor: 1, configs }]
     await this.#ask(createTopicsApi, 7, { timeoutMs: 5000, topics }, 'broker')
     await this.topicId(topic, partitions)
   }

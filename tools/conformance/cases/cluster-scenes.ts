@@ -41,16 +41,28 @@ export const TELEMETRY_SCENES: readonly Scene[] = [
   { name: 'a new client', body: { clientInstanceId: ZERO_UUID } },
 ]
 
+/** Each case has a client of its own: Kafka remembers when one has pushed. */
+const subscribe = {
+  key: 71,
+  version: 0,
+  body: { clientInstanceId: ZERO_UUID },
+  capture: { instance: 'clientInstanceId', subscription: 'subscriptionId' },
+}
+const push = {
+  clientInstanceId: '$instance',
+  subscriptionId: '$subscription',
+  terminating: false,
+  compressionType: 0,
+  metrics: Buffer.from('none'),
+}
+
 export const PUSH_TELEMETRY_SCENES: readonly Scene[] = [
+  { name: 'of a new client', before: [subscribe], body: push },
   {
-    name: 'an unknown subscription',
-    body: {
-      clientInstanceId: 'conformanceinstancexxA',
-      subscriptionId: 1,
-      terminating: false,
-      compressionType: 0,
-      metrics: Buffer.from('none'),
-    },
+    name: 'again at once',
+    before: [subscribe, { key: 72, version: 0, body: push }],
+    body: push,
+    isVaried: false,
   },
 ]
 

@@ -1,5 +1,5 @@
 import { writeBatch } from '../../../src/wire/record-batch.ts'
-import type { Body, NeededTopic, Scene } from '../case.ts'
+import type { Body, NeededTopic, Scene, Step } from '../case.ts'
 import { withPayload } from '../fuzz/bombs.ts'
 
 /** Of this run, since retention would take older records away. */
@@ -42,6 +42,28 @@ const produce = (name: string, body: Body): Scene => ({
   topics: [{ name: 'p-{c}', partitions: 1 }],
   isVaried: name === 'one batch',
 })
+
+const APPEND_TIME = { 'message.timestamp.type': 'LogAppendTime' }
+const ZSTD = 4
+
+function batchAt(timestampMs: number, codec: 0 | typeof ZSTD = 0): Buffer {
+  return writeBatch({ records: [{ key: null, value: Buffer.from('v') }], timestampMs, codec })
+}
+
+/** What makes a scene begin with a topic `p-{c}` of these settings, and these records in it. */
+function written(
+  settings: Readonly<Record<string, string>>,
+  ...batches: readonly Buffer[]
+): Omit<Scene, 'name' | 'body'> {
+  const until = ['responses.0.partitionResponses.0.errorCode', 0] as const
+  const before = batches.map((records): Step => ({
+    key: 0,
+    version: 9,
+    body: produceBody('p-{c}', records),
+    until,
+  }))
+  return { topics: [{ name: 'p-{c}', partitions: 1, settings }], before, isVaried: false }
+}
 
 export const PRODUCE_SCENES: readonly Scene[] = [
   produce('one batch', produceBody('p-{c}', batch())),
@@ -97,6 +119,11 @@ export const PRODUCE_SCENES: readonly Scene[] = [
       produceBody('p-{c}', withPayload(codec, Buffer.from('no such data'), TIME_MS)),
     ),
   ),
+  {
+    name: 'LogAppendTime, a time far ahead',
+    ...written(APPEND_TIME),
+    body: produceBody('p-{c}', batchAt(2 * TIME_MS)),
+  },
   produce('an unknown partition', {
     acks: -1,
     timeoutMs: 5000,
@@ -106,22 +133,33 @@ export const PRODUCE_SCENES: readonly Scene[] = [
   }),
 ]
 
-const fetchBody: Body = {
+const fetchOf = (topic: string): Body => ({
   maxWaitMs: 0,
   minBytes: 0,
   maxBytes: 1_000_000,
   topics: [
     {
-      topic: 'data',
-      topicId: '$topicId:data',
+      topic,
+      topicId: `$topicId:${topic}`,
       partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }],
     },
   ],
   forgottenTopicsData: [],
-}
+})
+const fetchBody = fetchOf('data')
 
 export const FETCH_SCENES: readonly Scene[] = [
   { name: 'from the start', body: fetchBody },
+  {
+    name: 'of a topic in zstd',
+    ...written({ 'compression.type': 'zstd' }, batchAt(TIME_MS, ZSTD)),
+    body: fetchOf('p-{c}'),
+  },
+  {
+    name: 'of a batch that its producer gave in zstd',
+    ...written({}, batchAt(TIME_MS, ZSTD)),
+    body: fetchOf('p-{c}'),
+  },
   { name: 'no session', body: { ...fetchBody, sessionId: 0, sessionEpoch: -1 }, isVaried: false },
   {
     name: 'committed only',
@@ -130,17 +168,20 @@ export const FETCH_SCENES: readonly Scene[] = [
   },
 ]
 
-const offsetsOf = (timestamp: number): Body => ({
+const offsetsOf = (timestamp: number, name = 'data'): Body => ({
   replicaId: -1,
   isolationLevel: 0,
   timeoutMs: 1000,
-  topics: [
-    { name: 'data', partitions: [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp }] },
-  ],
+  topics: [{ name, partitions: [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp }] }],
 })
 
 export const LIST_OFFSETS_SCENES: readonly Scene[] = [
   { name: 'latest', body: offsetsOf(-1) },
+  {
+    name: 'LogAppendTime, later than the time that was sent',
+    ...written(APPEND_TIME, batchAt(1000)),
+    body: offsetsOf(2000, 'p-{c}'),
+  },
   ...[-2, -3, -4, -5, -6, -7, 0, TIME_MS, TIME_MS + 1].map((timestamp) => ({
     name:
       timestamp < TIME_MS
