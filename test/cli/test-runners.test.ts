@@ -55,3 +55,22 @@ it.each([
   expect(stderr).not.toContain('did not exit')
   expect(code).toBe(0)
 })
+
+it("Node's test runner: a fault that never happened fails its test", async () => {
+  const file = pathOf('test/runners/unfired/node.test.ts')
+  await using run = new CliProcess('--test-reporter=tap', [file])
+  const { stdout } = await run.end()
+  expect(stdout).toMatch(/^not ok 1 - unfired$.*no client sent a Produce.*^ok 2 - next$/ms)
+})
+
+it('jest: a fault that never happened fails its test', async () => {
+  const config = JSON.stringify({
+    rootDir: pathOf('test/runners/unfired'),
+    testRegex: 'jest.test.cjs',
+    testEnvironment: pathOf('src/fixture/runners/jest.ts'),
+    transform: {},
+  })
+  await using run = new CliProcess(pathOf('node_modules/jest/bin/jest.js'), ['--config', config])
+  const { stderr } = await run.end()
+  expect(stderr).toMatch(/● unfired.*no client sent a Produce.*^Tests: +1 failed, 1 passed/ms)
+})

@@ -1,0 +1,7 @@
+// The first test must fail, and only that.
+import { test } from 'node:test'
+import { useCluster } from '../../../src/fixture/runners/node-test.ts'
+
+const k = await useCluster()
+void test('unfired', () => void k.fault({ api: 'Produce', disconnect: true }))
+void test('next', () => undefined)
