@@ -4,6 +4,7 @@
  * @module kafkette
  */
 export { startCluster } from './fixture/start-cluster.ts'
+export { faults, type FaultScope } from './fixture/faults/fault-builders.ts'
 export type { Cluster } from './fixture/cluster.ts'
 export type { ClusterSnapshot } from './fixture/cluster-snapshot.ts'
 export type { Broker, CompactionSummary } from './fixture/brokers/broker-handle.ts'
