@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-// Packs the build, installs the package into an empty project and uses it as a stranger would: types, one broker,
-// the command line.
+// Packs the build, lints the package, installs it into an empty project and uses it as a stranger would: types, one
+// broker, the command line.
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-release-'))
@@ -99,6 +99,9 @@ try {
     (name) => !/^(dist\/|README\.md|CHANGELOG\.md|package\.json|LICENSE)/.test(name),
   )
   if (foreign.length > 0) throw new Error(`the package carries ${foreign.join(', ')}`)
+  run(join(ROOT, 'node_modules/.bin/publint'), ['--strict', filename], directory)
+  // The package has ES modules only.
+  run(join(ROOT, 'node_modules/.bin/attw'), [filename, '--profile', 'esm-only'], directory)
   writeFileSync(join(directory, 'package.json'), '{"type":"module","private":true}')
   writeFileSync(join(directory, 'use.ts'), USER_CODE)
   writeFileSync(join(directory, 'plugin.js'), PLUGIN_CODE)
@@ -109,7 +112,7 @@ try {
   const cli = join(directory, 'node_modules/.bin/kafkette')
   expectText(run(process.execPath, [cli, '--help'], directory), 'connect-standalone')
   process.stdout.write(
-    `release check: ${names.length} files, types, code and command line work from the package\n`,
+    `release check: ${names.length} files, publint and attw find nothing; types, code and command line work from the package\n`,
   )
 } finally {
   rmSync(directory, { recursive: true, force: true })
