@@ -61,7 +61,8 @@ const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[
     const handles = process.getActiveResourcesInfo().length
     const run = async (count: number): Promise<void> => {
       for (let index = 0; index < count; index += 1) {
-        const k = await startCluster({ brokers: 3, topics: { orders: {} } })
+        // Node lists only the handles that keep it alive.
+        const k = await startCluster({ keepAlive: true, brokers: 3, topics: { orders: {} } })
         await k.produce('orders', ['text'])
         await k.stop()
       }

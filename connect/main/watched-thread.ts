@@ -41,6 +41,8 @@ export class WatchedThread<Sent, Received> {
     })
     this.#thread.on('error', (error) => this.#lose(`its thread died: ${error.message}`, error))
     this.#thread.on('exit', () => this.#lose('it ended its thread'))
+    // Whether it keeps the process alive is up to the clock of the pulse.
+    this.#thread.unref()
     this.#look()
   }
 

@@ -29,6 +29,8 @@ export interface RestServerOptions {
   readonly env?: Readonly<Record<string, string | undefined>>
   /** Default: 90 s, as in Kafka Connect. */
   readonly requestTimeoutMs?: number
+  /** Whether listeners and their connections let the process end. Default false. */
+  readonly unref?: boolean
 }
 
 /** Kafka Connect's REST API on the `listeners` of a worker, and on its `admin.listeners`. */
@@ -81,6 +83,9 @@ export class RestServer implements RestApi {
     const listener = parseListener(text)
     const app = await createRestApp(this.#appOptions(worker, setting, listener, routes))
     this.#apps.push(app)
+    if (this.#options.unref === true) {
+      app.server.unref().on('connection', (socket) => socket.unref())
+    }
     const { protocol, host, port } = listener
     try {
       await listenOn(app, host, port)

@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../ports/clock.ts'
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1
 
 export interface NodeClockOptions {
-  /** Whether pending timers let the process end; false unless given. */
+  /** Whether timers with a delay let the process end; false unless given. */
   readonly unref?: boolean
 }
 
@@ -57,8 +57,8 @@ class NodeTimer implements Timer {
   arm(delayMs: number): void {
     if (delayMs === Infinity) return
     if (delayMs === 0) {
+      // Never unref'd: the event loop would sleep until something else wakes it.
       this.#immediate = setImmediate(() => this.#fire())
-      if (this.#unref) this.#immediate.unref()
       return
     }
     const timeoutMs = Math.min(Math.ceil(delayMs), LONGEST_TIMEOUT_MS)

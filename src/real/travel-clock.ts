@@ -43,7 +43,7 @@ class TravelTimer implements Timer {
  */
 export class TravelClock implements Clock {
   readonly steady: Clock
-  readonly #machine = new NodeClock()
+  readonly #machine: NodeClock
   readonly #timers = new Set<TravelTimer>()
   /** Between the epoch and the machine's monotonic time. Taken once: a test that changes `Date` does not change the cluster. */
   readonly #epochMs: number
@@ -51,7 +51,8 @@ export class TravelClock implements Clock {
   #last: Promise<void> = Promise.resolve()
 
   /** `aheadMs`: how far it is ahead of the machine to begin with. */
-  constructor(aheadMs = 0) {
+  constructor(aheadMs = 0, machine = new NodeClock()) {
+    this.#machine = machine
     this.#aheadMs = aheadMs
     this.#epochMs = this.#machine.wallMs() - this.#machine.monoMs()
     this.steady = new SteadyFace(this.#machine, () => this.wallMs())

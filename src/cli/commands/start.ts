@@ -166,6 +166,7 @@ async function startUnlessAsked(
       requestLog: controlPort !== undefined,
       // Clients come and go as they please.
       leaks: 'ignore',
+      keepAlive: true,
       onEvent: warn,
       signal: stop.signal,
     })
