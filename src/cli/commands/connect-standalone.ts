@@ -12,6 +12,7 @@ import { colors } from '../../real/colors.ts'
 import { NodeClock } from '../../real/node-clock.ts'
 import { NodeNetwork } from '../../real/node-network.ts'
 import { NodeRandom } from '../../real/node-random.ts'
+import { surviveStrayErrors } from '../connect/stray-errors.ts'
 import { printError, printWorkerEvent } from '../connect/worker-output.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 
@@ -48,6 +49,7 @@ async function run(files: readonly string[]): Promise<void> {
     process.exitCode = USAGE
     return
   }
+  surviveStrayErrors()
   const stop = untilAskedToStop({ endsWithStdin: false })
   const worker = await startOrExplain(workerFile, connectorFiles, stop)
   if (worker === null) return
