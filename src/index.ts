@@ -14,7 +14,7 @@ export type {
   ConnectorStatus,
   ConnectWorkers,
 } from './fixture/connect/connect-workers.ts'
-export type { ConnectWorker } from './fixture/connect/connect-worker.ts'
+export type { ConnectWorker, Metric } from './fixture/connect/connect-worker.ts'
 export type { CheckOptions, Checks, ExactlyOnceOptions } from './fixture/check/checks.ts'
 export type { LeakAction, LeakReport } from './fixture/leaks.ts'
 export type { DiskFault, DiskFaultOptions } from './fixture/faults/disk-fault.ts'

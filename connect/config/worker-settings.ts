@@ -52,20 +52,26 @@ const OF_ALL: readonly Row[] = [
     'low',
     'Converts values of headers, for connectors that name no converter.',
   ],
-  ['key.converter.plugin.version', 'string', null, 'low', 'Which version of the key converter.'],
+  [
+    'key.converter.plugin.version',
+    'string',
+    null,
+    'low',
+    'Which versions of the key converter will do; with another the worker does not start.',
+  ],
   [
     'value.converter.plugin.version',
     'string',
     null,
     'low',
-    'Which version of the value converter.',
+    'Which versions of the value converter will do; with another the worker does not start.',
   ],
   [
     'header.converter.plugin.version',
     'string',
     null,
     'low',
-    'Which version of the header converter.',
+    'Which versions of the header converter will do; with another the worker does not start.',
   ],
   [
     'task.shutdown.graceful.timeout.ms',
@@ -163,7 +169,7 @@ const OF_ALL: readonly Row[] = [
     'string',
     'INFO',
     'low',
-    'Which metrics are recorded.',
+    'Without effect here: all metrics are recorded at both levels.',
     '[INFO, DEBUG]',
   ],
   [

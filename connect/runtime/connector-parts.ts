@@ -4,11 +4,13 @@ import type {
   ConnectRecord,
   Converter,
   HeaderConverter,
+  Plugin,
   Predicate,
   Properties,
   Transform,
 } from '../api.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
+import { versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { Named } from './task-options.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
@@ -40,7 +42,7 @@ export function parts(
   }
 }
 
-/** Finds and makes the worker's own converters, so that a wrong name stops the worker before anything runs. */
+/** Finds and makes the worker's own converters, so that a wrong name or version stops the worker before anything runs. */
 export function checkConverters(worker: WorkerConfig, plugins: Plugins): void {
   converterOf(worker, {}, plugins, 'key.converter')
   converterOf(worker, {}, plugins, 'value.converter')
@@ -55,6 +57,7 @@ function converterOf(
 ): Named<Converter> {
   const { className, settings } = chosen(worker, connector, name)
   const plugin = plugins.find(['converter'], className, name)
+  checkVersion(plugin, settings, name)
   const use = name === 'key.converter' ? 'key' : 'value'
   return { className: plugin.className, it: named(name, () => plugin.create(settings, use)) }
 }
@@ -67,8 +70,14 @@ function headerConverterOf(
   const name = 'header.converter'
   const { className, settings } = chosen(worker, connector, name)
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
+  checkVersion(plugin, settings, name)
   const it = named(name, () => plugin.create(settings, 'header'))
   return { className: plugin.className, it }
+}
+
+function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetting): void {
+  const problem = versionProblem(plugin, settings['plugin.version'] ?? null)
+  if (problem !== null) throw new ConfigError(`${name}.plugin.version: ${problem}`)
 }
 
 /** A connector that names a converter gets none of the worker's settings for it. */

@@ -14,7 +14,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { until } from '../../scenarios/lib/until.ts'
-import { createClient } from '../../src/client/index.ts'
+import { ConfigResourceType, createClient } from '../../src/client/index.ts'
 import { startCluster } from '../../src/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
@@ -113,6 +113,16 @@ describe('kafkette connect-distributed', () => {
       await until({ what: text, timeoutMs: 40_000, state }, () => read().endsWith(text))
     }
     await copied('one\n')
+    for (const [name, count] of [
+      ['connect-config', 1],
+      ['connect-offset', 25],
+      ['connect-status', 5],
+    ] as const) {
+      const [topic] = await cluster.admin.topics.describeByMetadata([name])
+      expect(topic?.partitions).toHaveLength(count)
+      const configs = await cluster.admin.configs.describe({ type: ConfigResourceType.TOPIC, name })
+      expect(configs.find((each) => each.name === 'cleanup.policy')?.value).toBe('compact')
+    }
     await workers[0]!.stop('SIGKILL')
     appendFileSync(input, 'two\n')
     await copied('two\n')
