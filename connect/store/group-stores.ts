@@ -60,7 +60,7 @@ export function createGroupStores(
         admin,
         consumer: internalConsumerSettings(properties, client, isolation),
         producer: internalProducerSettings(properties, client),
-        prepare: () => ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS),
+        prepare: (isWanted) => ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS, isWanted),
         startsBeforeOpen: storage === 'offset',
         onRecord,
         onProblem,
@@ -143,7 +143,8 @@ function connectorOffsets(
         admin,
         consumer: reader,
         producer,
-        prepare: () => ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS),
+        prepare: (isWanted) =>
+          ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS, isWanted),
         startsBeforeOpen: true,
         onRecord,
         onProblem,

@@ -35,23 +35,27 @@ const NOT_FOR_US: ReadonlySet<number> = new Set([
 
 /**
  * Creates the topic, compacted, unless it exists. One that exists and is not compacted is refused, as it would lose
- * state some day: `ConfigError`. Tries again while brokers are missing, for at most `timeoutMs`.
+ * state some day: `ConfigError`. Tries again while brokers are missing, for at most `timeoutMs` and while it `isWanted`.
  */
 export async function ensureInternalTopic(
   admin: Admin,
   clock: Clock,
   topic: InternalTopic,
   timeoutMs: number,
+  isWanted: () => boolean = () => true,
 ): Promise<void> {
   const untilMs = clock.monoMs() + timeoutMs
-  for (;;) {
+  while (isWanted()) {
     const problem = await createTopic(admin, topic)
     if (problem === null) return
     if (problem === 'exists') return checkCleanup(admin, topic)
     if (!mayPass(problem) || clock.monoMs() >= untilMs) {
-      throw new ConnectError(`Error while attempting to create/find topic(s) '${topic.name}'`, {
-        cause: problem,
-      })
+      throw new ConnectError(
+        `Error while attempting to create/find topic(s) '${topic.name}': ${problem.message}`,
+        {
+          cause: problem,
+        },
+      )
     }
     await new Promise<void>((resolve) => {
       clock.after(RETRY_MS, 'connect.topic.retry', resolve)

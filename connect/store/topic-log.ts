@@ -57,8 +57,8 @@ export interface KafkaTopicLogOptions {
   readonly consumer: Properties
   /** Null: it only reads. */
   readonly producer: Properties | null
-  /** Runs before the first read, to create the topic for instance. */
-  readonly prepare?: () => Promise<void>
+  /** Runs before the first read, to create the topic for instance; it is not wanted once the log was stopped. */
+  readonly prepare?: (isWanted: () => boolean) => Promise<void>
   /**
    * The start does not wait for open transactions: their producers may be dead, and who starts is the one to fence them.
    * Later reads to the end do wait.
@@ -102,7 +102,7 @@ export class KafkaTopicLog implements TopicLog {
 
   async start(): Promise<void> {
     const { prepare, ports, consumer, producer, topic } = this.#options
-    await prepare?.()
+    await prepare?.(() => !this.#isStopped)
     if (this.#isStopped) throw stopped()
     if (producer !== null) this.#producer = new Producer(producer, ports)
     const reader = new Consumer(consumer, ports)

@@ -8,6 +8,7 @@ import { parseClientConfig, type Properties } from './client-config.ts'
 import type { ClientPorts } from './client-ports.ts'
 import { Cluster } from './cluster.ts'
 import { Coordinator, CoordinatorType } from './coordinator.ts'
+import { isRetriableError } from './kafka-error.ts'
 import { MetadataUpdater } from './metadata-updater.ts'
 import { asPromise, withRetries } from './retry.ts'
 
@@ -86,6 +87,7 @@ export class AdminChannel {
         random: this.#ports.random,
         backoff: this.cluster.retryBackoff,
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
+        isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
         done,
         attempt: (_remainingMs, tried) => {
           const landed = (error: Error | null, response: Res | null, version: number): void => {

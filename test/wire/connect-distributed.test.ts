@@ -140,10 +140,18 @@ describe('kafkette connect-distributed', () => {
     const topic = propertiesFile('topic', bootstrapServers, [
       'status.storage.topic=kept-for-a-week',
     ])
+    // The config topic waits for more brokers while the offset topic is refused for good.
+    const refused = propertiesFile('refused', bootstrapServers, [
+      'config.storage.topic=waiting',
+      'config.storage.replication.factor=3',
+      'offset.storage.topic=refused',
+      'offset.storage.no.such.setting=1',
+    ])
     const cases: readonly (readonly [readonly string[], number, string])[] = [
       [[], 1, 'usage: kafkette connect-distributed'],
       [['/no/such/worker.properties'], 2, 'cannot read /no/such/worker.properties'],
       [[wrong], 2, 'connect.protocol'],
+      [[refused], 1, 'no.such.setting'],
       [[topic], 1, "is required to have 'cleanup.policy=compact'"],
     ]
     const results = await Promise.all(

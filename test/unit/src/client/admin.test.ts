@@ -226,7 +226,7 @@ describe('Admin', () => {
     expect(scripted.broker(2).requests(heartbeatApi)).toHaveLength(1)
     await done(admin.close())
     const late = admin.request(heartbeatApi, {}, 'any', { timeoutMs: 100 })
-    await expect(done(late)).rejects.toMatchObject({ code: 'TIMEOUT' })
+    await expect(done(late)).rejects.toMatchObject({ code: 'CONNECTION' })
   })
 })
 
