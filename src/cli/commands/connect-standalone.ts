@@ -12,6 +12,7 @@ import { colors } from '../../real/colors.ts'
 import { NodeClock } from '../../real/node-clock.ts'
 import { NodeNetwork } from '../../real/node-network.ts'
 import { NodeRandom } from '../../real/node-random.ts'
+import { keepHeapSmall } from '../connect/small-heap.ts'
 import { surviveStrayErrors } from '../connect/stray-errors.ts'
 import { printError, printWorkerEvent } from '../connect/worker-output.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
@@ -56,6 +57,7 @@ async function run(files: readonly string[]): Promise<void> {
   process.stdout.write(
     `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Ctrl-C stops it.')}\n`,
   )
+  keepHeapSmall()
   const reason = await stop.asked
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()
