@@ -1,4 +1,4 @@
-import type { DiskErrorCode } from '../../src/base/errors.ts'
+import { diskErrorIn, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -109,7 +109,10 @@ export class LogFlusher {
     }
     if (epochs.isDirty) this.fileReplaced(epochs.path)
     epochs.isDirty = false
-    for (const path of this.#replaced) this.#syncFile(path, flush)
+    for (const path of this.#replaced) {
+      const error = diskErrorIn(() => this.#syncFile(path, flush))
+      flush.error ??= error
+    }
     this.#replaced.clear()
     if (this.#isDirectoryDirty) {
       this.#isDirectoryDirty = false
@@ -129,8 +132,8 @@ export class LogFlusher {
   }
 
   #syncFile(path: string, flush: Flush): void {
-    flush.waiting += 1
     const file = this.#options.disk.open(path)
+    flush.waiting += 1
     file.fsync((error) => {
       file.close()
       this.#synced(flush, error)

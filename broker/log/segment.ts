@@ -1,5 +1,5 @@
 import { present } from '../../src/base/assert.ts'
-import { CorruptionError, DiskError, type DiskErrorCode } from '../../src/base/errors.ts'
+import { CorruptionError, DiskError, diskErrorIn, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { Disk, DiskFile } from '../../src/ports/disk.ts'
 import {
@@ -318,12 +318,15 @@ export class Segment {
    */
   fsync(isActive: boolean, done: (error: DiskErrorCode | null) => void): number {
     this.isDirty = false
-    this.log.fsync(done)
+    // An index that cannot even be opened is told of with the log.
+    let unopened: DiskErrorCode | null = null
+    this.log.fsync((error) => done(error ?? unopened))
     if (isActive) return 1
     const indexes = [this.offsetIndex.file, this.timeIndex.file, this.aborted.file]
     const stored = indexes.filter((file) => file.isStored)
-    for (const file of stored) file.fsync(done)
-    return 1 + stored.length
+    const errors = stored.flatMap((file) => diskErrorIn(() => file.fsync(done)) ?? [])
+    unopened = errors[0] ?? null
+    return 1 + stored.length - errors.length
   }
 
   /** A clean stop. */

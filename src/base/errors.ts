@@ -73,3 +73,14 @@ export class ConnectionError extends KafketteError {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
+
+/** The code of the `DiskError` that the action throws; null when it throws none. */
+export function diskErrorIn(action: () => void): DiskErrorCode | null {
+  try {
+    action()
+    return null
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error
+    return error.code
+  }
+}
