@@ -14,7 +14,6 @@ const READER_REFUSES: Expectation = shows(
     ).length
     return { isMet: refused > 0, detail: `${refused} times` }
   },
-  { modes: ['sim'] },
 )
 
 const ONLY_WHAT_WAS_SENT: Expectation = shows('nobody reads what nobody sent', (evidence) => {
@@ -32,8 +31,7 @@ export const bitFlip = scenario('bit-flip', {
   number: 18,
   summary: 'bits flip in old segments of two replicas: nobody copies or believes them',
   lesson: 'Checksums are for the reader: every hop checks, so damage stays where it happened.',
-  // Over processes nobody mends a file at the end, and a damaged node is stopped for it: another story.
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { partitions: 1, configs: { 'internal.segment.bytes': '20000' } })],
   workload: [
@@ -50,7 +48,7 @@ export const bitFlip = scenario('bit-flip', {
   ],
   chaos: '15s',
   expect: [
-    shows('a follower refuses what it cannot check', refusedCopies, { modes: ['sim'] }),
+    shows('a follower refuses what it cannot check', refusedCopies),
     READER_REFUSES,
     ONLY_WHAT_WAS_SENT,
     LOSES_NOTHING,

@@ -14,7 +14,7 @@ export const diskFull = scenario('disk-full', {
   number: 19,
   summary: 'the disk of a leader is full: it stops, its partitions move, and it returns with space',
   lesson: 'A broker that cannot write must not lead; half an append is none.',
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],
   workload: [producers(3), readers(1)],

@@ -13,7 +13,7 @@ export const fsyncFails = scenario('fsync-fails', {
   number: 20,
   summary: 'one fsync of a leader fails and the next would not: the broker does not believe it',
   lesson: 'After a failed fsync the only safe copy is on another machine (fsyncgate).',
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '8000' } })],
   workload: [producers(3), readers(1)],

@@ -17,7 +17,7 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
   summary:
     'the last in-sync replica loses its tail, and a complete one from outside of the ISR leads',
   lesson: 'In sync is one way to be complete: KIP-966 remembers the other, and nothing is lost.',
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3({ 'replica.lag.time.max.ms': '1500' }),
   topics: [topic('t', { partitions: 1 })],
   workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],

@@ -20,7 +20,7 @@ export const slowDisk = scenario('slow-disk', {
   summary:
     'the disk of a follower stalls for ten seconds: acks wait for it, until the ISR does not',
   lesson: 'Slow is worse than dead: nobody notices it but those who wait (gray failure).',
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3({ 'broker.session.timeout.ms': '15000' }),
   topics: [topic('t', { partitions: 1, configs: { 'internal.segment.bytes': '8000' } })],
   workload: [

@@ -13,7 +13,7 @@ export const tornWrite = scenario('torn-write', {
   number: 16,
   summary: 'a leader loses power in the middle of an append: its log ends in half a batch',
   lesson: 'A log is as long as its checksums hold; the rest comes back from the others.',
-  modes: ['sim'],
+  modes: ['sim', 'real'],
   cluster: c3(),
   topics: [
     topic('t', { configs: { 'internal.segment.bytes': '100000' } }),

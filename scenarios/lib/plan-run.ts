@@ -7,7 +7,7 @@ import type { Plan } from '../../src/chaos/plan/plan.ts'
 import { PROBES } from '../../src/chaos/probes/index.ts'
 import { startExternalStage } from '../../src/chaos/real/external-stage.ts'
 import type { LiveStage } from '../../src/chaos/real/live-stage.ts'
-import { outOfReach } from '../../src/chaos/real/process-fault-kinds.ts'
+import { outOfReach, type FaultReach } from '../../src/chaos/real/process-fault-kinds.ts'
 import { startRealStage } from '../../src/chaos/real/real-stage.ts'
 import { runOnStage } from '../../src/chaos/real/run-on-stage.ts'
 import { ProbeCounter } from '../../src/chaos/run/probe-counter.ts'
@@ -89,8 +89,7 @@ export async function carryOut(
     fired: result.fired,
     probes: probes.counts(),
   }
-  const reach = choice.bootstrapServers === null ? 'processes' : 'clients-only'
-  const skipped = choice.mode === 'sim' ? [] : outOfReach(plan, reach)
+  const skipped = choice.mode === 'sim' ? [] : outOfReach(plan, reachOf(choice))
   const expectations = scenario.expect.map((expectation) => ({
     name: expectation.name,
     ...(skipped.length > 0
@@ -119,6 +118,11 @@ export async function carryOut(
       history: result.history,
     },
   }
+}
+
+function reachOf({ mode, bootstrapServers }: RunChoice): FaultReach {
+  if (mode === 'real') return 'disks'
+  return bootstrapServers === null ? 'processes' : 'clients-only'
 }
 
 async function runIn(

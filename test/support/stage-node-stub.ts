@@ -4,7 +4,7 @@ import type { NodeAddresses, StageNode } from '../../src/chaos/real/stage-node.t
 export class StageNodeStub implements StageNode {
   readonly id = 1
   readonly isVoter = true
-  readonly directory = 'data'
+  readonly directories = ['data']
   readonly isPaused = false
   readonly addresses: NodeAddresses = {
     host: 'n1',

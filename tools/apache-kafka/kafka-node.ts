@@ -31,7 +31,7 @@ export class KafkaNode implements StageNode {
   readonly name: string
   readonly isVoter: boolean
   readonly addresses: NodeAddresses
-  readonly directory: string
+  readonly directories: readonly string[]
   readonly #options: KafkaNodeOptions
   readonly #propertiesFile: string
   #process: JavaProcess | null = null
@@ -44,7 +44,7 @@ export class KafkaNode implements StageNode {
     this.name = layout.name
     this.isVoter = layout.isVoter
     this.addresses = layout.addresses
-    this.directory = layout.directory
+    this.directories = layout.directories
     this.#propertiesFile = join(dirname(layout.directory), `${layout.name}.properties`)
     const lines = Object.entries(options.properties).map(([name, value]) => `${name}=${value}`)
     writeFileSync(this.#propertiesFile, `${lines.join('\n')}\n`)
@@ -120,9 +120,9 @@ export class KafkaNode implements StageNode {
 
   /** A directory that is empty has to be given to the cluster first, also one that was wiped. */
   async #format(): Promise<void> {
-    if (existsSync(join(this.directory, 'meta.properties'))) return
-    mkdirSync(this.directory, { recursive: true })
-    const { clusterId } = this.#options
+    const { clusterId, layout } = this.#options
+    if (existsSync(join(layout.directory, 'meta.properties'))) return
+    mkdirSync(layout.directory, { recursive: true })
     const parameters = ['format', '--cluster-id', clusterId, '--config', this.#propertiesFile]
     const format = this.#run('kafka.tools.StorageTool', parameters)
     await format.ended
@@ -131,13 +131,13 @@ export class KafkaNode implements StageNode {
   }
 
   #run(mainClass: string, parameters: readonly string[]): JavaProcess {
-    const { java, jars } = this.#options
+    const { java, jars, layout } = this.#options
     return new JavaProcess({
       java,
       jars,
       mainClass,
       parameters,
-      directory: dirname(this.directory),
+      directory: dirname(layout.directory),
     })
   }
 

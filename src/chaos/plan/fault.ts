@@ -50,6 +50,9 @@ export type FaultKind = (typeof FAULT_KINDS)[number]
 
 export type FaultParams = Readonly<Record<string, number | string | boolean>>
 
+/** Of params that are left out. */
+export const FAULT_DEFAULTS = { stallMs: 300, index: 2 } as const
+
 /**
  * One row of a schedule. `target` is a node's name (`b2`, `c1`, `n3`, `client-1`) or a symbol that is resolved
  * when the fault fires: `leader(t-0)`, `follower(t-0,0)` (in-sync first, by id), `replica(t-0,1)`,

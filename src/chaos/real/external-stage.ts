@@ -55,7 +55,7 @@ class ForeignNode implements StageNode {
   readonly name: string
   readonly isVoter = false
   readonly addresses: NodeAddresses
-  readonly directory = ''
+  readonly directories = []
   readonly isUp = true
   readonly isPaused = false
 

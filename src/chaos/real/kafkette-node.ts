@@ -1,6 +1,7 @@
 import { Broker } from '../../fixture/brokers/broker-handle.ts'
 import { ProcessBroker } from '../../fixture/brokers/process-broker.ts'
 import type { NodeEvent } from '../../ports/events.ts'
+import { NodeDisks } from './node-disks.ts'
 import type { NodeLayout } from './stage-layout.ts'
 import type { NodeAddresses, StageNode } from './stage-node.ts'
 
@@ -12,6 +13,8 @@ export interface KafketteNodeOptions {
   readonly onEvent: (event: NodeEvent) => void
   /** Its process ended although nobody asked it to. */
   readonly onDied: (reason: string) => void
+  /** Instead of that: its disk was made to fail, and it said that it cannot go on. */
+  readonly onGaveUp: (node: StageNode) => void
 }
 
 /** A broker process of the fixture, as a node of a stage. */
@@ -20,16 +23,19 @@ export class KafketteNode implements StageNode {
   readonly name: string
   readonly isVoter: boolean
   readonly addresses: NodeAddresses
-  readonly directory: string
+  readonly directories: readonly string[]
+  readonly disks: NodeDisks
   readonly #broker: Broker
   #isPaused = false
+  #hasGivenUp = false
 
   constructor({ layout, ...options }: KafketteNodeOptions) {
     this.id = layout.id
     this.name = layout.name
     this.isVoter = layout.isVoter
     this.addresses = layout.addresses
-    this.directory = layout.directory
+    this.directories = layout.directories
+    this.disks = new NodeDisks(layout.directories.length)
     const { name } = layout
     const spec = {
       clusterId: options.clusterId,
@@ -46,9 +52,15 @@ export class KafketteNode implements StageNode {
         new ProcessBroker({
           id: layout.id,
           spec,
-          onEvent: (event) => options.onEvent({ ...event, node: name }),
+          disks: this.disks,
+          onEvent: (event) => {
+            if (event.kind === 'node.failed') this.#hasGivenUp = this.disks.hasFailed
+            options.onEvent({ ...event, node: name })
+          },
           onDied: (reason) => {
-            if (this.#broker.died()) options.onDied(reason)
+            if (!this.#broker.died()) return
+            if (this.#hasGivenUp) options.onGaveUp(this)
+            else options.onDied(reason)
           },
         }),
     })
@@ -64,6 +76,8 @@ export class KafketteNode implements StageNode {
 
   start(): Promise<void> {
     this.#isPaused = false
+    this.#hasGivenUp = false
+    this.disks.beginLife()
     return this.#broker.start()
   }
 

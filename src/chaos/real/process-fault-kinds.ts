@@ -1,26 +1,25 @@
 import { FAULT_KINDS, type FaultKind } from '../plan/fault.ts'
 import type { Plan } from '../plan/plan.ts'
 
-/**
- * Faults that need a disk or a clock under the harness's control: no process can be given them without root. Where
- * the page cache survives a SIGKILL there is no power cut either.
- */
+/** Faults that no process is given. */
 const SIMULATION_ONLY: ReadonlySet<FaultKind> = new Set<FaultKind>([
-  'power-cut',
   'power-cut-all',
   'stale-disk',
   'lose-write',
   'misdirect-write',
   'read-error',
   'write-error',
-  'fsync-error',
   'lying-fsync',
-  'disk-full',
-  'slow-disk',
-  'log-dir-failure',
   'clock-skew',
   'clock-jump',
   'clock-drift',
+])
+
+/** Faults that come between a node and its files: Kafkette lets them in, another program would need root. */
+const WITHIN_NODE: ReadonlySet<FaultKind> = new Set<FaultKind>([
+  'fsync-error',
+  'disk-full',
+  'slow-disk',
 ])
 
 /** Faults that need nothing but a client: what can be done to a cluster that somebody else started. */
@@ -34,10 +33,12 @@ const CLIENT_SIDE: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'client-pause',
 ])
 
-export type FaultReach = 'processes' | 'clients-only'
+/** Each reaches all that the next one does. */
+export type FaultReach = 'disks' | 'processes' | 'clients-only'
 
 export function canInject(kind: FaultKind, reach: FaultReach): boolean {
-  return reach === 'clients-only' ? CLIENT_SIDE.has(kind) : !SIMULATION_ONLY.has(kind)
+  if (reach === 'clients-only') return CLIENT_SIDE.has(kind)
+  return WITHIN_NODE.has(kind) ? reach === 'disks' : !SIMULATION_ONLY.has(kind)
 }
 
 /** Kinds of the plan's faults that cannot be injected there, in the order of the catalogue. */

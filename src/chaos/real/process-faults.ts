@@ -3,27 +3,22 @@ import type { Fault } from '../plan/fault.ts'
 import type { ClientHost } from './client-host.ts'
 import type { LinkProxy } from './link-proxy.ts'
 import { isHost, type LinkMatch, type LinkTable, type Undo } from './link-table.ts'
-import type { NodeLives } from './node-lives.ts'
 import type { ProxiedConnection } from './proxied-connection.ts'
-import { corruptIndexes, flipBit, wipe, type FlipWhere } from './process-files.ts'
+import { injectOnDisks, type DiskWorld } from './process-disk-faults.ts'
 import type { StageNode } from './stage-node.ts'
 
 /** One-way time on a loopback that a latency factor is taken of. */
 const BASE_LATENCY_MS = 0.5
 /** A slow node runs for this long, then stands still for `factor - 1` times as long. */
 const SLOW_SLICE_MS = 5
-const LONGEST_STANDSTILL_MS = 500
 /** Between two links of a clog. */
 const CLOG_STEP_MS = 150
 
-export interface FaultWorld {
+export interface FaultWorld extends DiskWorld {
   readonly nodes: readonly StageNode[]
   readonly clients: ReadonlyMap<string, ClientHost>
   readonly table: LinkTable
   readonly proxies: readonly LinkProxy[]
-  readonly random: Random
-  /** Who starts and ends nodes; a start that fails is the stage's to tell. */
-  readonly lives: NodeLives
   /** Begins another life of the client, and of its actor. */
   readonly startClient: (client: ClientHost) => void
 }
@@ -79,24 +74,10 @@ async function injectOnProcess(
       return { undo: () => node.resume() }
     case 'slow-node':
       return { undo: slowDown(node, Number(fault.params?.['factor'] ?? 5)) }
-    case 'wipe-disk':
-      await lives.kill(node)
-      wipe(node.directory)
-      return restart
-    case 'corrupt-index':
-      await lives.kill(node)
-      corruptIndexes(node.directory, world.random)
-      return restart
-    case 'bit-flip': {
-      await lives.kill(node)
-      const where = String(fault.params?.['where'] ?? 'any') as FlipWhere
-      const damage = flipBit(node.directory, where, world.random)
-      // The page cache of a process that lives would hide the damage: it is stopped for it, and goes on.
-      lives.start(node)
-      return damage === null ? null : NOTHING_TO_UNDO
+    default: {
+      const undo = await injectOnDisks(node, fault, world)
+      return undo === null ? null : { undo }
     }
-    default:
-      return null
   }
 }
 
@@ -161,7 +142,7 @@ export function clog(
 function slowDown(node: StageNode, factor: number): Undo {
   let isOver = false
   let timer: NodeJS.Timeout | null = null
-  const standstillMs = Math.min(LONGEST_STANDSTILL_MS, SLOW_SLICE_MS * Math.max(0, factor - 1))
+  const standstillMs = SLOW_SLICE_MS * Math.max(0, factor - 1)
   const run = (): void => {
     node.resume()
     if (!isOver) timer = setTimeout(stand, SLOW_SLICE_MS)
@@ -169,7 +150,7 @@ function slowDown(node: StageNode, factor: number): Undo {
   const stand = (): void => {
     if (isOver || !node.isUp) return
     node.pause()
-    timer = setTimeout(run, standstillMs)
+    timer = setTimeout(run, standstillMs).unref()
   }
   stand()
   return () => {

@@ -1,44 +1,91 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import type { Random } from '../../ports/random.ts'
+import { NodeDisk } from '../../real/node-disk.ts'
+import { batchesIn, type StoredBatch } from '../../real/stored-batches.ts'
+import type { FaultParams } from '../plan/fault.ts'
+import type { Undo } from './link-table.ts'
 
-/** Which bytes of a log are damaged: of closed segments, of the active one, of either. */
-export type FlipWhere = 'closed' | 'tail' | 'any'
-
-/** Log, index and snapshot files of user topics, sorted: internal topics and metadata are other experiments. */
-function partitionFiles(directory: string, ending: RegExp): readonly string[] {
-  if (!existsSync(directory)) return []
-  const found: string[] = []
-  for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (!entry.isDirectory() || entry.name.startsWith('__')) continue
-    for (const file of readdirSync(join(directory, entry.name)).sort()) {
-      if (ending.test(file)) found.push(join(directory, entry.name, file))
-    }
-  }
-  return found.sort()
+interface Segment {
+  readonly path: string
+  /** The newest of its log. */
+  readonly isTail: boolean
 }
 
-/** Flips one bit of one segment of a node that is stopped; says where, or null when there was nothing to damage. */
-export function flipBit(directory: string, where: FlipWhere, random: Random): string | null {
-  const all = partitionFiles(directory, /^\d+\.log$/)
-  const isLast = (path: string, index: number): boolean =>
-    all[index + 1]?.slice(0, path.lastIndexOf('/')) !== path.slice(0, path.lastIndexOf('/'))
-  const fits = all.filter((path, index) => {
-    if (statSync(path).size === 0) return false
-    return where === 'any' || isLast(path, index) === (where === 'tail')
+/**
+ * Flips a bit of a record, also under a node that runs; null when there is none. `where` is `closed`, `tail` or `any`
+ * segment. The undo mends it, unless the node has got rid of it.
+ */
+export function flipBit(
+  directories: readonly string[],
+  { where = 'any', topic, partition }: FaultParams,
+  random: Random,
+): Undo | null {
+  const fitting = segmentsIn(directories).filter(({ path, isTail }) => {
+    const [, name, number] = /^(.+)-(\d+)$/.exec(basename(dirname(path))) ?? []
+    const isOfLog = (topic ?? name) === name && String(partition ?? number) === number
+    return isOfLog && (where === 'any' || isTail === (where === 'tail'))
   })
-  const path = fits[random.below(Math.max(1, fits.length))]
-  if (path === undefined) return null
-  const bytes = readFileSync(path)
-  const position = random.below(bytes.length)
-  bytes[position] = (bytes[position] ?? 0) ^ (1 << random.below(8))
-  writeFileSync(path, bytes)
-  return `${path.slice(directory.length + 1)} at ${position}`
+  const batches = fitting.flatMap(({ path }) => batchesOf(path).map((batch) => ({ path, batch })))
+  const found = batches[random.below(Math.max(1, batches.length))]
+  if (found === undefined) return null
+  const position = found.batch.position + found.batch.sizeBytes - 2
+  // Stays open: a file that takes its name later is not the damaged one.
+  const file = openSync(found.path, 'r+')
+  const right = byteAt(file, position) ?? 0
+  const wrong = right ^ (1 << random.below(8))
+  writeSync(file, Uint8Array.of(wrong), 0, 1, position)
+  return () => {
+    if (byteAt(file, position) === wrong) writeSync(file, Uint8Array.of(right), 0, 1, position)
+    closeSync(file)
+  }
+}
+
+/**
+ * What a power cut leaves of the logs of a node that was killed. The page cache survives a SIGKILL, so it is made up:
+ * a broker that runs syncs when it begins a segment, and the newest one ends within a batch of its second half.
+ */
+export function loseTails(
+  directories: readonly string[],
+  random: Random,
+): readonly { readonly path: string; readonly lostBytes: number }[] {
+  return segmentsIn(directories).flatMap(({ path, isTail }) => {
+    const batches = isTail ? batchesOf(path) : []
+    const torn = batches.at(-1 - random.below(Math.max(1, Math.floor(batches.length / 2))))
+    if (torn === undefined) return []
+    const keptBytes = torn.position + 1 + random.below(torn.sizeBytes - 1)
+    const lostBytes = statSync(path).size - keptBytes
+    truncateSync(path, keptBytes)
+    return [{ path: join(basename(dirname(path)), basename(path)), lostBytes }]
+  })
+}
+
+/** Puts a file in the place of a directory: nothing can be opened in it any more, not even by root. */
+export function takeAway(directory: string): Undo {
+  const away = `${directory}.away`
+  renameSync(directory, away)
+  writeFileSync(directory, '')
+  return () => {
+    wipe([directory])
+    renameSync(away, directory)
+  }
 }
 
 /** Damages or removes every index of a node that is stopped. */
-export function corruptIndexes(directory: string, random: Random): number {
-  const paths = partitionFiles(directory, /\.(index|timeindex|snapshot)$/)
+export function corruptIndexes(directories: readonly string[], random: Random): void {
+  const paths = partitionFiles(directories, /\.(index|timeindex|snapshot)$/)
   for (const path of paths) {
     if (random.below(2) === 0) {
       rmSync(path, { force: true })
@@ -47,9 +94,44 @@ export function corruptIndexes(directory: string, random: Random): number {
     const size = statSync(path).size
     writeFileSync(path, random.bytes(Math.max(8, Math.min(size, 4096))))
   }
-  return paths.length
 }
 
-export function wipe(directory: string): void {
-  rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
+export function wipe(directories: readonly string[]): void {
+  for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 3 })
+}
+
+/** Log, index and snapshot files of user topics, sorted: internal topics and metadata are other experiments. */
+function partitionFiles(directories: readonly string[], ending: RegExp): readonly string[] {
+  const found: string[] = []
+  for (const directory of directories.filter((path) => existsSync(`${path}/`))) {
+    for (const entry of readdirSync(directory, { withFileTypes: true })) {
+      if (!entry.isDirectory() || entry.name.startsWith('__')) continue
+      const files = readdirSync(join(directory, entry.name)).filter((file) => ending.test(file))
+      found.push(...files.map((file) => join(directory, entry.name, file)))
+    }
+  }
+  return found.sort()
+}
+
+function segmentsIn(directories: readonly string[]): readonly Segment[] {
+  const paths = partitionFiles(directories, /^\d+\.log$/)
+  return paths.map((path, index) => ({
+    path,
+    isTail: dirname(paths[index + 1] ?? '') !== dirname(path),
+  }))
+}
+
+function batchesOf(path: string): readonly StoredBatch[] {
+  const file = new NodeDisk(dirname(path)).open(basename(path))
+  try {
+    return batchesIn(file)
+  } finally {
+    file.close()
+  }
+}
+
+/** Null behind the end. */
+function byteAt(file: number, position: number): number | null {
+  const byte = Buffer.alloc(1)
+  return readSync(file, byte, 0, 1, position) === 1 ? byte.readUInt8() : null
 }

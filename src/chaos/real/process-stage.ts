@@ -83,7 +83,9 @@ export class ProcessStage implements LiveStage {
       port: client.proxyPort,
     }))
     this.#proxies =
-      this.#reach === 'processes' ? this.nodes.flatMap((node) => proxiesOf(node, this.#table)) : []
+      this.#reach === 'clients-only'
+        ? []
+        : this.nodes.flatMap((node) => proxiesOf(node, this.#table))
     this.#watch = new ClusterWatch(this.nodes, (event) => this.hear(event))
     this.admin = new StageAdmin(this.bootstrap)
     this.#stopListening = onExit(() => {
@@ -156,6 +158,11 @@ export class ProcessStage implements LiveStage {
   /** For the nodes of the stage: a process ended although nobody asked it to. */
   nodeDied(name: string, reason: string): void {
     this.#failure ??= `${name} died: ${reason}`
+  }
+
+  /** For the nodes of the stage: one has stopped because its disk failed, as it should. It is down until the heal. */
+  nodeGaveUp(node: StageNode): void {
+    if (this.#healedMs !== Infinity) this.#lives.start(node)
   }
 
   /** A node that died or could not start again; null while all is well. */
@@ -317,6 +324,7 @@ export class ProcessStage implements LiveStage {
       proxies: this.#proxies,
       random: this.#random,
       lives: this.#lives,
+      tell: (event) => this.hear({ ...event, atMs: performance.now() }),
       startClient: ({ name }) => this.#startClient(name),
     }
   }

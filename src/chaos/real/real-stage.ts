@@ -22,12 +22,14 @@ export async function startRealStage(plan: Plan): Promise<ProcessStage> {
         startTimeoutMs: START_TIMEOUT_MS,
         onEvent: (event) => stage.hear(event),
         onDied: (reason) => stage.nodeDied(layout.name, reason),
+        onGaveUp: (node) => stage.nodeGaveUp(node),
       }),
   )
   const stage: ProcessStage = new ProcessStage({
     mode: 'real',
     plan,
     nodes,
+    reach: 'disks',
     release: () => removeDirectory(directory),
   })
   await stage.start()

@@ -37,7 +37,9 @@ export interface NodeLayout {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
+  /** The first of its log directories, which has the metadata. */
   readonly directory: string
+  readonly directories: readonly string[]
   readonly addresses: NodeAddresses
 }
 
@@ -45,15 +47,18 @@ export interface NodeLayout {
  * Over processes every layout is combined: as many nodes as brokers, `n1`.., of which the first ones are the voters.
  */
 export async function layOut(plan: Plan, directory: string): Promise<readonly NodeLayout[]> {
-  const { brokers, controllers } = plan.cluster
+  const { brokers, controllers, properties } = plan.cluster
+  const [, ...otherDirs] = (properties['log.dirs'] ?? '').split(',')
   const nodes: NodeLayout[] = []
   for (let id = 1; id <= brokers; id += 1) {
     const isVoter = id <= controllers
+    const first = join(directory, `node-${id}`)
     nodes.push({
       id,
       name: `n${id}`,
       isVoter,
-      directory: join(directory, `node-${id}`),
+      directory: first,
+      directories: [first, ...otherDirs.map((_, index) => `${first}-disk-${index + 2}`)],
       addresses: {
         host: HOST,
         client: await portPair(),
@@ -91,7 +96,7 @@ export function propertiesOf(
     'listener.security.protocol.map': `${CLIENT_LISTENER}:PLAINTEXT,${CONTROLLER_LISTENER}:PLAINTEXT`,
     listeners: listeners.join(','),
     'advertised.listeners': `${CLIENT_LISTENER}://${host}:${client.proxyPort}`,
-    'log.dirs': node.directory,
+    'log.dirs': node.directories.join(','),
   }
 }
 

@@ -1,11 +1,15 @@
+import type { NodeDisks } from './node-disks.ts'
+
 /** One node of a stage as a process of the system, whatever program it runs. */
 export interface StageNode {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
   readonly addresses: NodeAddresses
-  /** Where its data lies. */
-  readonly directory: string
+  /** Its log directories. */
+  readonly directories: readonly string[]
+  /** Of a program whose disks can be broken from within. */
+  readonly disks?: NodeDisks
   /** A process of it runs, paused or not. */
   readonly isUp: boolean
   readonly isPaused: boolean

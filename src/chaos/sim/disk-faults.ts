@@ -1,5 +1,5 @@
 import type { DiskOperation } from '../../sim/sim-disk.ts'
-import type { Fault } from '../plan/fault.ts'
+import { FAULT_DEFAULTS, type Fault } from '../plan/fault.ts'
 import {
   numberParam,
   textParam,
@@ -8,7 +8,6 @@ import {
   type Injected,
 } from './fault-context.ts'
 
-const STALL_MS = 300
 const FREE_BYTES = 1024
 const INDEX_FILE = /\.(index|timeindex|txnindex|snapshot)$|\/leader-epoch-checkpoint$/
 const METADATA_DIRECTORY = '__cluster_metadata-0'
@@ -54,13 +53,13 @@ export const DISK_FAULTS = {
   },
   'slow-disk': ({ holds, world }, fault, name) => {
     const { disk } = world.node(name)
-    const stallMs = numberParam(fault, 'stallMs', STALL_MS)
+    const stallMs = numberParam(fault, 'stallMs', FAULT_DEFAULTS.stallMs)
     return holds.value(`stall ${name}`, stallMs, 0, (value) => {
       disk.extraFsyncUs = value * 1000
     })
   },
   'log-dir-failure': ({ cluster, world, holds }, fault, name) => {
-    const folder = cluster.logFolder(name, numberParam(fault, 'index', 2))
+    const folder = cluster.logFolder(name, numberParam(fault, 'index', FAULT_DEFAULTS.index))
     if (folder === null || !cluster.isRunning(name)) return 'idle'
     const { disk } = world.node(name)
     return holds.value(`failed ${folder} of ${name}`, 1, 0, (value) => {

@@ -62,11 +62,17 @@ describe('a target over processes', () => {
     const plan = failover.plan(1)
     const faults = [
       ...plan.faults,
-      at('1s', 'power-cut', 'n1'),
+      at('1s', 'disk-full', 'n1'),
+      at('1s', 'lying-fsync', 'n1'),
       at('1s', 'alter-topic', 'controller'),
     ]
-    expect(outOfReach({ ...plan, faults }, 'processes')).toEqual(['power-cut'])
-    expect(outOfReach({ ...plan, faults }, 'clients-only')).toEqual(['crash', 'power-cut'])
+    expect(outOfReach({ ...plan, faults }, 'processes')).toEqual(['lying-fsync', 'disk-full'])
+    expect(outOfReach({ ...plan, faults }, 'disks')).toEqual(['lying-fsync'])
+    expect(outOfReach({ ...plan, faults }, 'clients-only')).toEqual([
+      'crash',
+      'lying-fsync',
+      'disk-full',
+    ])
     expect(outOfReach(plan, 'processes')).toEqual([])
   })
 })
