@@ -46,6 +46,8 @@ export class GroupGenerationsCheck implements StateCheck {
       this.#changed.add(nodeId)
       if (event.fields['state'] === 'Dead') {
         this.#seen.delete(seenKey(nodeId, String(event.fields['group'])))
+        // An empty group that a member of the other protocol joins is a new one, and counts from 0.
+        this.#told.delete(String(event.fields['group']))
       }
     }
     if (event.kind === 'coordinator.loaded') this.#loaded.add(nodeId)
