@@ -8,6 +8,7 @@ import {
 import type { Coordinator } from '../../client/coordinator.ts'
 import { GroupMember, type AssignmentRound, type JoinedRound } from '../../client/group-member.ts'
 import type { CommitIdentity } from '../../client/group-offsets.ts'
+import { hasMemberEpochs } from '../plan/group-members.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
 import type { ClientLink } from './client-link.ts'
 import { assignCooperatively } from './cooperative-assignor.ts'
@@ -20,6 +21,7 @@ const METADATA_TIMEOUT_MS = 2000
 const RETRY_MS = 100
 /** One round in so many is followed by a commit of the generation before. */
 const PROBE_ONE_IN = 3
+const PROBED_PARTITION = 0
 const FENCED = 'FENCED_INSTANCE_ID'
 
 export interface MembershipOptions {
@@ -201,7 +203,9 @@ export class ClassicMembership implements Membership {
     this.#lastIdentity = this.#member.identity
     partitions.release('revoked', revoked, before)
     partitions.take(assigned, round.generation)
-    this.#probeOldGeneration(before)
+    // Among members of KIP-848 its generation is an epoch, and an older one counts for what it has had since then.
+    const hasHadProbed = [...assigned, ...revoked].includes(PROBED_PARTITION)
+    if (!hasMemberEpochs(this.#plan) || !hasHadProbed) this.#probeOldGeneration(before)
     if (this.#isCooperative && revoked.length > 0) this.#rejoin()
   }
 
@@ -229,7 +233,7 @@ export class ClassicMembership implements Membership {
     const { identity } = this.#member
     const isOlder = generation >= 0 && generation < identity.generation
     if (!isOlder || this.#options.context.random.below(PROBE_ONE_IN) > 0) return
-    this.#partitions.probe({ ...identity, generation }, 0)
+    this.#partitions.probe({ ...identity, generation }, PROBED_PARTITION)
   }
 
   #comeBack(attempt: number): void {
