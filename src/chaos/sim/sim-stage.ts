@@ -252,6 +252,9 @@ export class SimStage implements Stage {
 
   #reviveClient(name: string): void {
     this.#actors.get(name)?.start(this.clientPorts(name))
+    // Promises settle only after an event of a node that awaits, and the end of a fault is none.
+    const { mayAwait, ports } = this.world.node(name)
+    if (mayAwait) ports.clock.after(0, 'client.revived', () => undefined)
   }
 
   #reviveLater(name: string): void {
