@@ -2,6 +2,7 @@ import { present } from '../../base/assert.ts'
 import { messageOf } from '../../base/errors.ts'
 import { encodeRow, type Trace } from '../../sim/trace.ts'
 import { createKafkajsFactory, type KafkajsFactory } from '../kafkajs/kafkajs-actor.ts'
+import { usesKafkajs } from '../plan/client-names.ts'
 import type { Plan } from '../plan/plan.ts'
 import { runPlan, runPlanAsync, type RunOptions } from '../run/run-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
@@ -16,7 +17,7 @@ let sharedKafkajs: KafkajsFactory | null = null
 /** Carries out a plan in the simulated world, in the way that its clients need. */
 export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   if (!needsTurns(plan)) return runPlan(plan, options)
-  if (plan.workload.every(({ kind }) => kind !== 'kafkajs')) return runPlanAsync(plan, options)
+  if (!plan.workload.some(usesKafkajs)) return runPlanAsync(plan, options)
   // Compiled once a process, and only when it is needed: kafkajs is not there for all who run plans.
   const create = (sharedKafkajs ??= createKafkajsFactory())
   return runPlanAsync(plan, {

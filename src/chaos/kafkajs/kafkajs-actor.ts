@@ -1,14 +1,15 @@
-import type { KafkajsPlan } from '../plan/workload-plan.ts'
+import type { KafkajsProgramPlan } from '../plan/workload-plan.ts'
 import type { Actor } from '../run/stage.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload/workload-actor.ts'
 import { CommonjsPackage } from './commonjs-package.ts'
 import { addCodecs } from './kafkajs-codecs.ts'
+import { KafkajsCopier } from './kafkajs-copier.ts'
 import { KafkajsLife, type KafkajsExports } from './kafkajs-life.ts'
 import { SANDBOX_GLOBALS, sandboxNames } from './sandbox-globals.ts'
 import { SandboxProcess } from './sandbox-process.ts'
 
 /** Makes the kafkajs actors of plans; holds nothing but compiled code, so one serves all runs of a process. */
-export type KafkajsFactory = (plan: KafkajsPlan, context: WorkloadContext) => Actor
+export type KafkajsFactory = (plan: KafkajsProgramPlan, context: WorkloadContext) => Actor
 
 /** Throws when kafkajs is not installed. */
 export function createKafkajsFactory(): KafkajsFactory {
@@ -18,6 +19,9 @@ export function createKafkajsFactory(): KafkajsFactory {
       const program = new SandboxProcess(life.ports)
       const kafkajs = library.instantiate(sandboxNames(program.ports)) as KafkajsExports
       addCodecs(kafkajs)
-      return new KafkajsLife(plan, life, { kafkajs, exit: () => program.exit() })
+      const sandbox = { kafkajs, exit: () => program.exit() }
+      return plan.kind === 'copier'
+        ? new KafkajsCopier(plan, life, sandbox)
+        : new KafkajsLife(plan, life, sandbox)
     })
 }

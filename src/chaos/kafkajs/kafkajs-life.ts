@@ -15,7 +15,8 @@ import { decodePayload } from '../history/payload.ts'
 import type { Life, LifeContext } from '../workload/workload-actor.ts'
 import { attempt, nameOf } from './attempt.ts'
 import type { KafkajsCodec } from './kafkajs-codecs.ts'
-import { KafkajsTransactions } from './kafkajs-transactions.ts'
+import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
+import { KafkajsSessions } from './kafkajs-sessions.ts'
 
 /** The part of the package's exports that is used. */
 export interface KafkajsExports {
@@ -34,11 +35,11 @@ export interface KafkajsSandbox {
 
 /** Less than what a run waits for clients that stop. */
 const LEAVING_LIMIT_MS = 15_000
-const REQUEST_TIMEOUT_MS = 3000
-const CONNECTION_TIMEOUT_MS = 1500
-const RETRY = { initialRetryTime: 50, maxRetryTime: 500, retries: 20 }
+/** What becomes of a transaction whose program ends: less than a run waits for. */
+const TRANSACTION_TIMEOUT_MS = 5000
+/** One transaction in so many is aborted on purpose. */
+const ABORTED_ONE_IN = 4
 const SESSION_TIMEOUT_MS = 6000
-const HEARTBEAT_INTERVAL_MS = 500
 const AUTO_COMMIT_INTERVAL_MS = 500
 /** What a consumer that was told to stop says of each fetch that it does not send. */
 const FETCHES_NOTHING = 'consumer not running, exiting'
@@ -56,7 +57,7 @@ export class KafkajsLife implements Life {
   readonly #sandbox: KafkajsSandbox
   readonly #kafka: Kafka
   readonly #consumers = new Set<Consumer>()
-  readonly #transactions: KafkajsTransactions | null
+  readonly #transactions: KafkajsSessions | null
   #sends = 0
   #open: { readonly of: number; readonly operation: SendOperation } | null = null
   #isProducing = true
@@ -73,13 +74,9 @@ export class KafkajsLife implements Life {
     this.#context = context
     this.#sandbox = sandbox
     this.#kafka = new kafkajs.Kafka({
-      clientId: context.process,
-      brokers: context.bootstrap.map(({ host, port }) => `${host}:${port}`),
+      ...kafkaConfigOf(context),
       logLevel: kafkajs.logLevel.NOTHING,
       logCreator: () => (entry) => this.#onLog(entry),
-      retry: RETRY,
-      requestTimeout: REQUEST_TIMEOUT_MS,
-      connectionTimeout: CONNECTION_TIMEOUT_MS,
     })
     this.#transactions = this.#createTransactions()
     void (this.#transactions === null ? this.#produce() : this.#transact(this.#transactions))
@@ -135,21 +132,33 @@ export class KafkajsLife implements Life {
     this.#exitWhenDone()
   }
 
-  #createTransactions(): KafkajsTransactions | null {
+  #createTransactions(): KafkajsSessions | null {
     const { transactionalId } = this.#plan
     if (transactionalId === undefined) return null
-    return new KafkajsTransactions(transactionalId, {
-      plan: this.#plan,
+    return new KafkajsSessions({
+      transactionalId,
+      timeoutMs: TRANSACTION_TIMEOUT_MS,
       context: this.#context,
       kafka: this.#kafka,
       partitioner: this.#sandbox.kafkajs.Partitioners.DefaultPartitioner,
-      pause: () => this.#pause(),
-      isOver: () => this.#isOver(),
     })
   }
 
-  async #transact(transactions: KafkajsTransactions): Promise<void> {
-    await transactions.run()
+  /** Transactions one after the other, a value for each partition in each. */
+  async #transact(sessions: KafkajsSessions): Promise<void> {
+    const { topic, partitions } = this.#plan
+    const sends = partitions.map((partition) => ({ topic, partition, records: [{}] }))
+    let count = 0
+    while (!this.#isOver()) {
+      let isUsable = await sessions.begin()
+      while (isUsable && !this.#isOver()) {
+        count += 1
+        isUsable = await sessions.transact({ sends, isCommit: count % ABORTED_ONE_IN !== 0 })
+        await this.#pause()
+      }
+      sessions.close()
+      if (!isUsable) await this.#pause()
+    }
     this.#isProducing = false
     this.#exitWhenDone()
   }
@@ -234,35 +243,19 @@ export class KafkajsLife implements Life {
     history.end(open.of, process, kind, { ...open.operation, ...outcome })
   }
 
-  /** kafkajs starts a consumer again after some errors; after the others its users make a new one. */
   async #consume(member: number): Promise<void> {
+    const { groupId, sessionTimeoutMs = SESSION_TIMEOUT_MS } = this.#plan
     const name = `${this.#context.process}-${member}`
     while (!this.#isOver()) {
-      const consumer = this.#createConsumer()
+      const consumer = this.#kafka.consumer(consumerConfigOf(groupId, sessionTimeoutMs))
       this.#consumers.add(consumer)
-      const crash = new Promise<void>((resolve) => {
-        consumer.on(consumer.events.CRASH, ({ payload }) => {
-          if (!payload.restart) resolve()
-        })
-      })
+      const crash = lastCrashOf(consumer)
       if (await attempt(() => this.#startConsumer(consumer, name))) await crash
       if (this.#isStopped) return
       this.#consumers.delete(consumer)
       void attempt(() => consumer.disconnect())
       await this.#pause()
     }
-  }
-
-  #createConsumer(): Consumer {
-    return this.#kafka.consumer({
-      groupId: this.#plan.groupId,
-      sessionTimeout: SESSION_TIMEOUT_MS,
-      heartbeatInterval: HEARTBEAT_INTERVAL_MS,
-      rebalanceTimeout: SESSION_TIMEOUT_MS,
-      maxWaitTimeInMs: 500,
-      retry: { ...RETRY, restartOnFailure: () => Promise.resolve(true) },
-      allowAutoTopicCreation: false,
-    })
   }
 
   async #startConsumer(consumer: Consumer, name: string): Promise<void> {
@@ -299,11 +292,7 @@ export class KafkajsLife implements Life {
   }
 
   #pause(): Promise<void> {
-    const { random, ports } = this.#context
-    const everyMs = this.#plan.everyMs
-    return new Promise((resolve) => {
-      ports.clock.after(everyMs / 2 + random.below(everyMs + 1), 'kafkajs.pause', resolve)
-    })
+    return pauseAbout(this.#plan.everyMs, this.#context)
   }
 
   #isOver(): boolean {

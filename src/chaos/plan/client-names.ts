@@ -1,4 +1,4 @@
-import type { WorkloadPlan } from './workload-plan.ts'
+import type { KafkajsProgramPlan, WorkloadPlan } from './workload-plan.ts'
 
 /** Names of the clients that a part of a workload becomes, as targets of faults name them. */
 export function clientNamesOf(plan: WorkloadPlan): readonly string[] {
@@ -18,6 +18,10 @@ export function transactionalIdsOf(workload: readonly WorkloadPlan[]): readonly 
     const id = 'transactionalId' in plan ? plan.transactionalId : undefined
     return id === undefined ? [] : [id]
   })
+}
+
+export function usesKafkajs(plan: WorkloadPlan): plan is KafkajsProgramPlan {
+  return plan.kind === 'kafkajs' || (plan.kind === 'copier' && plan.library === 'kafkajs')
 }
 
 /** It writes in transactions. */

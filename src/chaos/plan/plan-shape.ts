@@ -162,6 +162,7 @@ const workload = byKind({
       sinkOutage: fields({ afterMs: int(0, MAX_MS), forMs: int(1, MAX_MS) }),
       misfortune: fields({ line: int(0), how: oneOf(['throw', 'hang']) }),
       steps: list(connectorStep),
+      restarts: list(fields({ worker: int(1), afterMs: int(0, MAX_MS), downMs: int(0, MAX_MS) })),
     },
   ),
   kafkajs: fields(
@@ -175,7 +176,7 @@ const workload = byKind({
       idempotent: flag,
       everyMs,
     },
-    { transactionalId: text },
+    { transactionalId: text, sessionTimeoutMs: int(1, MAX_MS) },
   ),
   transactional: fields(
     {
@@ -214,7 +215,7 @@ const workload = byKind({
       requestTimeoutMs: int(1, MAX_MS),
       protocol,
     },
-    { rereadPermille: permille },
+    { rereadPermille: permille, library: oneOf(['kafkajs']) },
   ),
 })
 

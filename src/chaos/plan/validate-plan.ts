@@ -1,6 +1,11 @@
 import { ConfigError } from '../../base/errors.ts'
 import { didYouMean } from '../../base/nearest-name.ts'
-import { clientNamesOf, internalTopicsOf, transactionalIdsOf } from './client-names.ts'
+import {
+  clientNamesOf,
+  hasTransactions,
+  internalTopicsOf,
+  transactionalIdsOf,
+} from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
 import { FAULT_KINDS, type Fault } from './fault.ts'
 import { isFaultKind, ruleOf, type FaultRule, type ParamType } from './fault-rules.ts'
@@ -83,7 +88,7 @@ function checkWorkload(plan: Plan, names: Names): void {
   for (const [index, part] of plan.workload.entries()) {
     const path = `plan.workload[${index}]`
     if (!('topic' in part)) continue
-    if (part.kind === 'copier') checkCopier(part, names, path)
+    if (part.kind === 'copier') checkCopier(part, plan, names, path)
     if (part.kind === 'group') checkGroup(part, names, path)
     const needsQueue = part.kind === 'connect-group' && part.poisonEvery !== undefined
     if (needsQueue) checkDeadLetters(names, path)
@@ -108,11 +113,23 @@ function checkGroup({ members, late, poison }: GroupPlan, names: Names, path: st
   }
 }
 
-function checkCopier({ topic, into }: CopierPlan, { topics }: Names, path: string): void {
+function checkCopier(
+  { topic, into, partitions, library }: CopierPlan,
+  { workload }: Plan,
+  { topics }: Names,
+  path: string,
+): void {
   if (!topics.has(into)) {
     refuseAt(path, `there is no topic "${into}"${didYouMean(into, topics.keys())}`)
   }
   if (into === topic) refuseAt(path, `it copies ${topic} into itself`)
+  if (library !== 'kafkajs') return
+  const beyond = partitions.find((each) => each >= (topics.get(into) ?? 0))
+  if (beyond !== undefined) refuseAt(path, `${into} has no partition ${beyond}`)
+  const written = workload
+    .filter(hasTransactions)
+    .map((part) => ('into' in part ? part.into : 'topic' in part && part.topic))
+  if (written.includes(topic)) refuseAt(path, `kafkajs may be handed aborted records of ${topic}`)
 }
 
 function checkFault(fault: Fault, names: Names, path: string): void {
@@ -157,6 +174,7 @@ function isOfType(value: string | number | boolean, type: ParamType): boolean {
 function checkTopicOf({ kind, target, params = {} }: Fault, names: Names, path: string): void {
   const given = params['topic'] ?? (kind === 'elect-preferred' ? undefined : target)
   if (given === undefined || names.topics.has(String(given))) return
+  if (kind === 'alter-topic' && names.internalTopics.includes(String(given))) return
   refuseAt(path, `there is no topic "${given}"${didYouMean(String(given), names.topics.keys())}`)
 }
 

@@ -154,6 +154,16 @@ export interface ConnectGroupPlan {
   readonly misfortune?: { readonly line: number; readonly how: 'throw' | 'hang' }
   /** What an operator asks for, in the order of time. */
   readonly steps?: readonly ConnectorStep[]
+  /** Workers that end in order and start again; what is left of these when the faults are over is left out. */
+  readonly restarts?: readonly WorkerRestart[]
+}
+
+export interface WorkerRestart {
+  /** From 1. */
+  readonly worker: number
+  /** From the start of the clients. */
+  readonly afterMs: number
+  readonly downMs: number
 }
 
 export interface ConnectorStep {
@@ -175,6 +185,8 @@ export interface KafkajsPlan {
   readonly everyMs: number
   /** Its records are sent in transactions, each with one for every partition. */
   readonly transactionalId?: string
+  /** Of its consumers; left out: 6 s. */
+  readonly sessionTimeoutMs?: number
 }
 
 /**
@@ -234,7 +246,12 @@ export interface CopierPlan {
   readonly protocol: 1 | 2
   /** After so many commits it asks where to go on, as a member does that a rebalance gives its partitions again. */
   readonly rereadPermille?: number
+  /** Left out: our own client. kafkajs has protocol 1, short values, and rereads after what it has not committed. */
+  readonly library?: 'kafkajs'
 }
+
+/** What runs in a sandbox with kafkajs. */
+export type KafkajsProgramPlan = KafkajsPlan | (CopierPlan & { readonly library: 'kafkajs' })
 
 export type WorkloadPlan =
   | ProducerPlan

@@ -1,3 +1,4 @@
+import { usesKafkajs } from '../plan/client-names.ts'
 import type { WorkloadPlan } from '../plan/workload-plan.ts'
 
 /** Clients that add records; the others read what they wrote. */
@@ -32,13 +33,7 @@ export function isMember({ kind }: WorkloadPlan): boolean {
 }
 
 /** Clients that await promises: their world has to turn the event loop. */
-export function usesPromises({ kind }: WorkloadPlan): boolean {
-  return [
-    'kafkajs',
-    'connect',
-    'connect-group',
-    'lag-watcher',
-    'offset-reset',
-    'share-group',
-  ].includes(kind)
+export function usesPromises(plan: WorkloadPlan): boolean {
+  const kinds = ['connect', 'connect-group', 'lag-watcher', 'offset-reset', 'share-group']
+  return usesKafkajs(plan) || kinds.includes(plan.kind)
 }

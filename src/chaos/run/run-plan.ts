@@ -5,7 +5,7 @@ import type { Trace } from '../../sim/trace.ts'
 import type { Plan } from '../plan/plan.ts'
 import { PROBES } from '../probes/index.ts'
 import { validatePlan } from '../plan/validate-plan.ts'
-import type { KafkajsPlan } from '../plan/workload-plan.ts'
+import type { KafkajsProgramPlan } from '../plan/workload-plan.ts'
 import type { WorkloadContext } from '../workload/workload-actor.ts'
 import { HarnessError } from './harness-error.ts'
 import type { RunResult } from './run-result.ts'
@@ -23,7 +23,7 @@ export interface RunOptions {
   /** Hears every event of every node. */
   readonly onEvent?: (event: NodeEvent) => void
   /** Makes the actors of `kafkajs` plans. */
-  readonly createKafkajs?: (plan: KafkajsPlan, context: WorkloadContext) => readonly Actor[]
+  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
 }
 
 /**

@@ -6,7 +6,7 @@ import { checkHistory } from '../checks/index.ts'
 import { History } from '../history/history.ts'
 import { budgetOf, type FaultBudget } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
-import type { KafkajsPlan, WorkloadPlan } from '../plan/workload-plan.ts'
+import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
 import type { EventProbe } from '../probes/index.ts'
 import { SimStage } from '../sim/sim-stage.ts'
 import { createStateChecks } from '../state/create-state-checks.ts'
@@ -55,7 +55,9 @@ export interface SimRunOptions {
   /** Go on to the end after a broken invariant, to see which others notice. */
   readonly keepGoing: boolean
   readonly onEvent: ((event: NodeEvent) => void) | null
-  readonly createKafkajs: ((plan: KafkajsPlan, context: WorkloadContext) => readonly Actor[]) | null
+  readonly createKafkajs:
+    | ((plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[])
+    | null
 }
 
 /** One run of a plan in a world of its own. Who drives it lets the world go on as `steps` asks. */

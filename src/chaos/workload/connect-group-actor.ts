@@ -1,7 +1,7 @@
 import { startDistributed, type DistributedWorker, type Herder } from '../../../connect/index.ts'
-import { messageOf } from '../../base/errors.ts'
+import { ConfigError, messageOf } from '../../base/errors.ts'
 import { clientNamesOf } from '../plan/client-names.ts'
-import type { ConnectGroupPlan } from '../plan/workload-plan.ts'
+import type { ConnectGroupPlan, WorkerRestart } from '../plan/workload-plan.ts'
 import type { Actor } from '../run/stage.ts'
 import { connectGroupSettings } from './connect-group-settings.ts'
 import { ConnectOperator, connectorNamesOf, reportOf } from './connect-operator.ts'
@@ -36,12 +36,15 @@ export function createConnectGroupActors(
 ): readonly Actor[] {
   const group: Group = { script: new ConnectScript(plan), lines: new GroupLines() }
   return clientNamesOf(plan).map(
-    (name) => new WorkloadActor(name, context, (life) => new WorkerLife(group, life)),
+    (name, index) =>
+      new WorkloadActor(name, context, (life) => new WorkerLife(group, index + 1, life)),
   )
 }
 
 class WorkerLife implements Life {
   readonly #group: Group
+  /** Which worker of the group, from 1. */
+  readonly #number: number
   readonly #context: LifeContext
   readonly #operator: ConnectOperator
   /** Tasks on this worker, with when they began. */
@@ -54,7 +57,8 @@ class WorkerLife implements Life {
   /** What it waits for, as far as it is known. */
   #problem: string | null = null
 
-  constructor(group: Group, context: LifeContext) {
+  constructor(group: Group, number: number, context: LifeContext) {
+    this.#number = number
     this.#group = group
     this.#context = context
     const { ports, process, history } = context
@@ -106,19 +110,37 @@ class WorkerLife implements Life {
 
   /** Of a life that was abandoned no clock ticks any more, so that this stays where it is. */
   async #run(): Promise<void> {
-    const worker = await this.#startWorker()
+    let worker = await this.#startWorker()
     this.#worker = worker
     for (;;) {
       await this.#operator.care(worker.herder, this.#isCalm || this.#isStopped)
       this.#problem = this.#unsettledPart() ?? this.lagBehind()
       if (this.#isStopped && this.#problem === null) break
       await this.#wait(TICK_MS)
+      const restart = this.#dueRestart()
+      if (restart !== null) worker = await this.#restart(worker, restart)
     }
     this.#noteStatuses(worker)
     this.#problem = 'its worker does not end'
     await worker.stop()
     this.#worker = null
     this.#isOver = true
+  }
+
+  #dueRestart(): WorkerRestart | null {
+    if (this.#isCalm || this.#isStopped) return null
+    return this.#group.script.takeRestart(this.#context.ports.clock.wallMs(), this.#number)
+  }
+
+  async #restart(worker: DistributedWorker, { downMs }: WorkerRestart): Promise<DistributedWorker> {
+    this.#problem = 'its worker does not end for a restart'
+    await worker.stop()
+    this.#worker = null
+    this.#problem = null
+    this.#context.ports.events.emit('workload.worker-left', {})
+    await this.#wait(downMs)
+    this.#worker = await this.#startWorker()
+    return this.#worker
   }
 
   /** What the script has under way; null: nothing. */
@@ -155,6 +177,9 @@ class WorkerLife implements Life {
         })
       } catch (error) {
         this.#problem = messageOf(error)
+        if (error instanceof ConfigError) {
+          ports.events.emit('workload.worker-refused', { reason: error.message })
+        }
       }
       await this.#wait(RETRY_MS)
     }

@@ -1,4 +1,4 @@
-import type { ConnectGroupPlan, ConnectorStep } from '../plan/workload-plan.ts'
+import type { ConnectGroupPlan, ConnectorStep, WorkerRestart } from '../plan/workload-plan.ts'
 import type { Line } from './line.ts'
 
 const SETTLED_MS = 1500
@@ -9,6 +9,7 @@ export class ConnectScript {
   /** Counts the settings that connectors were given. */
   #editions = 0
   #steps: readonly ConnectorStep[]
+  readonly #restarts: Set<WorkerRestart>
   /** The process that is about to carry out a step. */
   #holder: string | null = null
   #misfortune: ConnectGroupPlan['misfortune']
@@ -18,6 +19,7 @@ export class ConnectScript {
   constructor(plan: ConnectGroupPlan) {
     this.plan = plan
     this.#steps = plan.steps ?? []
+    this.#restarts = new Set(plan.restarts)
     this.#misfortune = plan.misfortune
   }
 
@@ -54,6 +56,17 @@ export class ConnectScript {
     if (planned === undefined || sequence < planned.line || !task.endsWith('-0')) return null
     this.#misfortune = undefined
     return planned.how
+  }
+
+  /** The restart of this worker that is due; each is given once. */
+  takeRestart(wallMs: number, worker: number): WorkerRestart | null {
+    const sinceMs = wallMs - (this.#beganMs ?? wallMs)
+    for (const restart of this.#restarts) {
+      if (restart.worker !== worker || restart.afterMs > sinceMs) continue
+      this.#restarts.delete(restart)
+      return restart
+    }
+    return null
   }
 
   /** The step that is due, unless another process has not ended the one before. Who has it calls `endStep`. */

@@ -1,5 +1,6 @@
 import { ConfigError } from '../../base/errors.ts'
-import type { KafkajsPlan, WorkloadPlan } from '../plan/workload-plan.ts'
+import { usesKafkajs } from '../plan/client-names.ts'
+import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
 import type { Actor } from '../run/stage.ts'
 import { createAdminActor } from './admin-actor.ts'
 import { createConnectActor } from './connect-actor.ts'
@@ -17,7 +18,7 @@ import type { WorkloadContext } from './workload-actor.ts'
 
 export interface CreateActorsContext extends WorkloadContext {
   /** Makes the actors of `kafkajs` plans, whose sandbox is no part of the core. */
-  readonly createKafkajs?: (plan: KafkajsPlan, context: WorkloadContext) => readonly Actor[]
+  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
 }
 
 /**
@@ -25,6 +26,12 @@ export interface CreateActorsContext extends WorkloadContext {
  * `kafkajs` plan without `createKafkajs`.
  */
 export function createActors(plan: WorkloadPlan, context: CreateActorsContext): readonly Actor[] {
+  if (usesKafkajs(plan)) {
+    if (context.createKafkajs === undefined) {
+      throw new ConfigError(`workload "${plan.name}" is of kafkajs, which cannot be made here`)
+    }
+    return context.createKafkajs(plan, context)
+  }
   switch (plan.kind) {
     case 'producer':
       return [createProducerActor(plan, context)]
@@ -50,10 +57,5 @@ export function createActors(plan: WorkloadPlan, context: CreateActorsContext): 
       return [createTransactionalActor(plan, context)]
     case 'copier':
       return [createCopierActor(plan, context)]
-    case 'kafkajs':
-      if (context.createKafkajs === undefined) {
-        throw new ConfigError(`workload "${plan.name}" is of kafkajs, which cannot be made here`)
-      }
-      return context.createKafkajs(plan, context)
   }
 }

@@ -1,0 +1,45 @@
+import type { Consumer, ConsumerConfig, KafkaConfig } from 'kafkajs'
+import type { LifeContext } from '../workload/workload-actor.ts'
+
+const REQUEST_TIMEOUT_MS = 3000
+const CONNECTION_TIMEOUT_MS = 1500
+const RETRY = { initialRetryTime: 50, maxRetryTime: 500, retries: 20 }
+const HEARTBEAT_INTERVAL_MS = 500
+
+/** What all programs here tell kafkajs: its own times are too long for a run. */
+export function kafkaConfigOf({ process, bootstrap }: LifeContext): KafkaConfig {
+  return {
+    clientId: process,
+    brokers: bootstrap.map(({ host, port }) => `${host}:${port}`),
+    retry: RETRY,
+    requestTimeout: REQUEST_TIMEOUT_MS,
+    connectionTimeout: CONNECTION_TIMEOUT_MS,
+  }
+}
+
+export function consumerConfigOf(groupId: string, sessionTimeoutMs: number): ConsumerConfig {
+  return {
+    groupId,
+    sessionTimeout: sessionTimeoutMs,
+    heartbeatInterval: HEARTBEAT_INTERVAL_MS,
+    rebalanceTimeout: sessionTimeoutMs,
+    maxWaitTimeInMs: 500,
+    retry: { ...RETRY, restartOnFailure: () => Promise.resolve(true) },
+    allowAutoTopicCreation: false,
+  }
+}
+
+/** kafkajs starts a consumer again after some errors; after the others its users make a new one. */
+export function lastCrashOf(consumer: Consumer): Promise<void> {
+  return new Promise((resolve) => {
+    consumer.on(consumer.events.CRASH, ({ payload }) => {
+      if (!payload.restart) resolve()
+    })
+  })
+}
+
+export function pauseAbout(everyMs: number, { random, ports }: LifeContext): Promise<void> {
+  return new Promise((resolve) => {
+    ports.clock.after(everyMs / 2 + random.below(everyMs + 1), 'kafkajs.pause', resolve)
+  })
+}

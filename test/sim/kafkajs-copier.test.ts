@@ -1,0 +1,31 @@
+// Goal: kafkajs copies each record once over a crash, and its next life begins when the plan says so.
+import { describe, expect, it } from 'vitest'
+import { at, producers, topic } from '../../scenarios/lib/plan-builders.ts'
+import { copier, transactional } from '../../scenarios/lib/transaction-builders.ts'
+import { runAnyPlan } from '../../src/chaos/campaign/run-seed.ts'
+import type { Plan } from '../../src/chaos/plan/plan.ts'
+import { validatePlan } from '../../src/chaos/plan/validate-plan.ts'
+import { chaosPlan } from '../support/chaos-plan.ts'
+
+const COPIER = copier({ library: 'kafkajs', protocol: 1, everyMs: 100, abortPermille: 300 })
+const PLAN: Plan = {
+  ...chaosPlan({ faults: [at('600ms', 'client-crash', 'copier', { until: '700ms' })] }),
+  topics: [topic('t'), topic('copy')],
+  workload: [...producers(1, { everyMs: 100 }), COPIER],
+  chaosMs: 2000,
+}
+
+describe('a copier of kafkajs', () => {
+  it('is back at once after a crash, though nobody else awaits a promise, and copies each record once', async () => {
+    const { reason, history, fired, evaluated } = await runAnyPlan(PLAN)
+    expect(reason).toBeNull()
+    expect(evaluated['T8']).toBeGreaterThan(10)
+    const back = history.find(({ process }) => process === 'copier/2')!
+    expect(back.atMs - fired[0]!.atMs).toBeLessThan(500)
+  })
+
+  it('is refused for a topic with transactions', () => {
+    const workload = [transactional('payer'), COPIER]
+    expect(() => validatePlan({ ...PLAN, workload })).toThrow('aborted records of t')
+  })
+})
