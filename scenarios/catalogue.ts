@@ -21,6 +21,7 @@ import { snapshotCatchup } from './snapshot-catchup.ts'
 import { voterDiskWiped } from './voter-disk-wiped.ts'
 import { metadataLag } from './metadata-lag.ts'
 import { controllerMajorityLoss } from './controller-majority-loss.ts'
+import { connectRebalanceStorm } from './connect-rebalance-storm.ts'
 import { connectRollingBounce } from './connect-rolling-bounce.ts'
 import { eosSource } from './eos-source.ts'
 import { connectZombieWorker } from './connect-zombie-worker.ts'
@@ -138,4 +139,5 @@ export const SCENARIOS: readonly Scenario[] = [
   connectLeaderLoss,
   pauseStopResume,
   internalTopicTrouble,
+  connectRebalanceStorm,
 ]

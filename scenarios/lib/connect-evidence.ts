@@ -46,6 +46,18 @@ export function copiesLines(least: number): Expectation {
   })
 }
 
+/** When workers had ended in order, for a restart of the plan. */
+export function leavingsOf({ events }: Evidence): readonly number[] {
+  return events.flatMap(({ atMs, event }) => (event.kind === 'workload.worker-left' ? [atMs] : []))
+}
+
+export function leavesInOrder(least: number): Expectation {
+  return shows(`at least ${least} times a worker ends in order`, (evidence) => {
+    const { length } = leavingsOf(evidence)
+    return { isMet: length >= least, detail: `${length}` }
+  })
+}
+
 /** Tasks that began on another worker than before. */
 export function movesOf(
   evidence: Evidence,

@@ -27,6 +27,7 @@ const WITHOUT_ZOMBIES: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'elect-preferred',
   'create-partitions',
   'reassign-topic',
+  'alter-topic',
   'client-crash',
   'client-pause',
 ])
