@@ -9,7 +9,7 @@ const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
 
 /**
  * Scenario 36 of the catalogue: consume, transform, produce, with the offsets in the transaction. Both coordinators, a
- * leader and the copying client itself die.
+ * leader and the copying client itself die. kafkajs makes a second copy beside it.
  */
 export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   section: 'D',
@@ -19,14 +19,26 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3(),
-  topics: [topic('t'), topic('copy')],
+  topics: [topic('t'), topic('copy'), topic('kjs-copy')],
   workload: [
     producers(2),
     copier({ abortPermille: 50, rereadPermille: 700 }),
+    copier({
+      library: 'kafkajs',
+      name: 'kjs',
+      transactionalId: 'kjs',
+      groupId: 'kjs',
+      into: 'kjs-copy',
+      protocol: 1,
+      abortPermille: 100,
+      requestTimeoutMs: 3000,
+    }),
     readers(1, { topic: 'copy', isolation: 'read_committed' }),
   ],
   faults: [
     at('1s', 'crash', txnCoordinatorOf('copier'), { until: '3500ms' }),
+    // Early enough to be a member again, and at work, when the next broker dies.
+    at('3300ms', 'client-crash', 'kjs', { until: '3400ms' }),
     at('4500ms', 'client-crash', 'copier', { until: '4700ms' }),
     at('6s', 'crash', leaderOf('copy', 0), { until: '8s' }),
     at('9s', 'lose-responses', coordinatorOf('copier')),
@@ -36,7 +48,9 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   chaos: '13s',
   expect: [
     EXACTLY_ONCE,
-    commitsAtLeast(20),
+    copiedExactlyOnce('t', 'kjs-copy'),
+    commitsAtLeast(20, 'copier'),
+    commitsAtLeast(10, 'kjs'),
     sometimes('transaction.session-began'),
     sometimes('coordinator.loaded-much'),
   ],

@@ -4,6 +4,13 @@ import { kafkajs } from './lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from './lib/plan-builders.ts'
 import { scenario, STUCK } from './lib/scenario.ts'
 
+const KAFKAJS = {
+  groupId: 'k',
+  partitions: [0, 1, 2, 3, 4, 5],
+  sessionTimeoutMs: 1500,
+  everyMs: 80,
+}
+
 /** Scenario 43 of the catalogue: members come, leave and crash; in each generation every partition has one owner. */
 export const rebalanceBasic = scenario('rebalance-basic', {
   section: 'E',
@@ -22,9 +29,11 @@ export const rebalanceBasic = scenario('rebalance-basic', {
       late: { members: 1, afterMs: 3000 },
       churnEveryMs: 5000,
     }),
-    kafkajs({ name: 'kjs', groupId: 'k', members: 2, partitions: [0, 1, 2, 3, 4, 5] }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-a', members: 2 }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-b', members: 1 }),
   ],
   faults: [
+    at('3s', 'client-crash', 'kjs-b', { until: '7s' }),
     at('4s', 'client-crash', 'member-2', { until: '9s' }),
     at('7s', 'client-crash', 'member-1', { until: '8s' }),
   ],

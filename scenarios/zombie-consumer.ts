@@ -1,8 +1,18 @@
 import type { Evidence } from './lib/evidence.ts'
 import { shows, sometimes } from './lib/expectation.ts'
-import { ownershipsOf, processedTwice, processesAll } from './lib/group-evidence.ts'
+import {
+  getsWhatWasAcked,
+  ownershipsOf,
+  processedTwice,
+  processesAll,
+} from './lib/group-evidence.ts'
+import { kafkajs } from './lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from './lib/plan-builders.ts'
 import { scenario } from './lib/scenario.ts'
+import { togetherOn } from './lib/span.ts'
+
+/** Two programs in one group, so that one can sleep. */
+const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300 } as const
 
 /** Scenario 47 of the catalogue: a member sleeps through its session, and wakes up with work that it has not committed. */
 export const zombieConsumer = scenario('zombie-consumer', {
@@ -18,9 +28,12 @@ export const zombieConsumer = scenario('zombie-consumer', {
     producers(2),
     group({ sessionTimeoutMs: 1500, commitEveryMs: 700 }),
     group({ name: 'modern', groupId: 'm', groupProtocol: 'consumer', commitEveryMs: 700 }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-a' }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-b' }),
   ],
   faults: [
     at('3s', 'client-pause', 'member-1', { until: '7s' }),
+    at('3s', 'client-pause', 'kjs-a', { until: '7s' }),
     at('4s', 'client-pause', 'modern-1', { until: '8s' }),
   ],
   chaos: '12s',
@@ -42,6 +55,11 @@ export const zombieConsumer = scenario('zombie-consumer', {
     }),
     processesAll('member'),
     processesAll('modern'),
+    getsWhatWasAcked('kjs'),
+    shows('kafkajs takes over from its sleeper', (evidence) => {
+      const count = partitionsReadBy(evidence, 'kjs-b-1')
+      return { isMet: count === 3, detail: `the other reads ${count} of 3 partitions` }
+    }),
   ],
   invariants: ['G3', 'G4', 'G6', 'G1', 'L4'],
   twins: [
@@ -59,6 +77,17 @@ function losses(evidence: Evidence, groupId: string, member: string): number {
   return ownershipsOf(evidence, groupId).filter(
     ({ process, operation }) => process === member && operation.op === 'lost',
   ).length
+}
+
+/** While the sleeper of kafkajs sleeps. */
+function partitionsReadBy(evidence: Evidence, member: string): number {
+  const sleep = togetherOn(evidence, ({ row }) => row.target === 'kjs-a')
+  const partitions = new Set<number>()
+  for (const { atMs, process, operation } of evidence.history) {
+    if (sleep === null || atMs < sleep.fromMs || atMs > sleep.untilMs) continue
+    if (process === member && operation.op === 'poll') partitions.add(operation.partition)
+  }
+  return partitions.size
 }
 
 /** How commits ended that came from a membership that was over. */

@@ -1,4 +1,5 @@
 import { shows, sometimes } from './lib/expectation.ts'
+import { kafkajs } from './lib/kafkajs-clients.ts'
 import { at, c3, readers, topic } from './lib/plan-builders.ts'
 import { scenario } from './lib/scenario.ts'
 import { transactional } from './lib/transaction-builders.ts'
@@ -6,6 +7,7 @@ import { commitsAtLeast, committedValues, transactionCounts } from './lib/transa
 
 /** A coordinator says the one, the leader of a partition the other. */
 const FENCED: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
+const RIVALS = ['kjs-a', 'kjs-b']
 
 /**
  * Scenario 38 of the catalogue: a producer is taken for dead, another takes over its transactional id, and the first goes
@@ -23,6 +25,8 @@ export const zombieProducer = scenario('zombie-producer', {
   workload: [
     transactional('replaced', { zombiePermille: 300, everyMs: 60 }),
     transactional('sleeper', { openMs: 400, timeoutMs: 1500 }),
+    // Two programs with one id take it from each other again and again.
+    ...RIVALS.map((name) => kafkajs({ name, members: 0, transactionalId: 'kjs', everyMs: 200 })),
     readers(1, { isolation: 'read_committed' }),
   ],
   faults: [
@@ -52,6 +56,13 @@ export const zombieProducer = scenario('zombie-producer', {
           seen.has(operation.value),
       )
       return { isMet: refused.size > 0 && found.length === 0, detail: `${found.length} records` }
+    }),
+    shows('kafkajs is refused as well', ({ history }) => {
+      const { length } = history.filter(
+        ({ process, operation }) =>
+          RIVALS.includes(process) && 'error' in operation && FENCED.has(operation.error ?? ''),
+      )
+      return { isMet: length > 0, detail: `${length} times` }
     }),
     commitsAtLeast(20),
   ],
