@@ -17,7 +17,7 @@ import { withRestartsOnly } from './restarts-of-members.ts'
 import { SIZE_RULES } from './swarm-size.ts'
 import { withoutLateRequests } from './late-requests.ts'
 import { topicsOfSeed } from './topics-of-seed.ts'
-import { workloadOfSeed } from './workload-of-seed.ts'
+import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 
 const OVER_BUDGET_PERMILLE = 150
 const RESTARTS_ONLY_PERMILLE = 40
@@ -67,7 +67,10 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
     profile,
     cluster,
     topics,
-    workload: withoutLateRequests(workload, faults, cluster),
+    workload: withKafkajsTransactions(
+      draw.part('kafkajs'),
+      withoutLateRequests(workload, faults, cluster),
+    ),
     faults,
     chaosMs,
     healLimitMs: HEAL_LIMIT_MS,

@@ -25,6 +25,8 @@ import { transactionsOfSeed } from './transactions-of-seed.ts'
 /** Profiles whose seeds may have kafkajs among their clients; of all seeds it is about one in ten. */
 const KAFKAJS_PROFILES: ReadonlySet<Profile> = new Set<Profile>(['data', 'groups'])
 const KAFKAJS_PERMILLE = 150
+/** Of the producers that speak its protocol of transactions. */
+const KAFKAJS_TRANSACTIONS_PERMILLE = 500
 /** Workers of one group, instead of a worker that is alone. */
 const CONNECT_GROUP_PERMILLE = 600
 /** Each has a use of its own. */
@@ -112,6 +114,23 @@ export function workloadOfSeed(
     plans.push(kafkajsOf(draw.part('kafkajs'), topic))
   }
   return plans
+}
+
+/**
+ * kafkajs takes the place, with name and id, of some producers that may speak the first transaction protocol in this seed.
+ * It has no consumers then: 2.2.4 hands out aborted records where transactions of two producers overlap.
+ */
+export function withKafkajsTransactions(
+  draw: Draw,
+  workload: readonly WorkloadPlan[],
+): readonly WorkloadPlan[] {
+  return workload.map((plan) => {
+    if (plan.kind !== 'transactional' || plan.protocol !== 1 || plan.keys !== undefined) return plan
+    const { name, transactionalId, topic, partitions, everyMs } = plan
+    if (!draw.chance(name, KAFKAJS_TRANSACTIONS_PERMILLE)) return plan
+    const kept = { name, transactionalId, topic, partitions, everyMs }
+    return { kind: 'kafkajs', ...kept, groupId: name, members: 0, idempotent: true }
+  })
 }
 
 interface Counts {
@@ -242,7 +261,9 @@ function groupOf(draw: Draw, name: string, topic: TopicPlan): GroupPlan {
     sessionTimeoutMs: draw.pick('session', [600, 1500, 4000]),
     isStatic: draw.chance('static', 250),
     churnEveryMs: draw.pick('churn', [0, 0, 700, 3000]),
-    ...(draw.chance('consumer protocol', 350) && { groupProtocol: 'consumer' as const }),
+    ...(draw.chance('consumer protocol', 350) && {
+      groupProtocol: draw.chance('mixed', 300) ? 'mixed' : 'consumer',
+    }),
   }
 }
 

@@ -61,6 +61,7 @@ describe('planOfSeed', () => {
     expect(new Set(producers.map(({ compression }) => compression)).size).toBe(5)
     expect(new Set(producers.map(({ inFlight }) => inFlight))).toEqual(new Set([1, 2, 5]))
     expect(new Set(groups.map(({ assignor }) => assignor)).size).toBe(3)
+    expect(groups.map(({ groupProtocol }) => groupProtocol)).toContain('mixed')
     expect(
       new Set(plans.map(({ cluster }) => cluster.properties['replica.fetch.max.bytes'])),
     ).toEqual(new Set(['0', '1', '300', '4096', '1048576']))
@@ -138,8 +139,11 @@ describe('planOfSeed', () => {
     const swarm: Swarm = { profile: 'transactions', size: 'small' }
     const drawn = SEEDS.map((seed) => planOfSeed(seed, swarm))
     const old = drawn.filter(({ workload }) =>
-      workload.some((client) => 'protocol' in client && client.protocol === 1),
+      workload.some(
+        (client) => client.kind === 'kafkajs' || ('protocol' in client && client.protocol === 1),
+      ),
     )
+    expect(kindsOfClients(old)).toContain('kafkajs')
     expect(old.length).toBeGreaterThan(20)
     const kinds = new Set(old.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
     for (const late of ['pause', 'hold', 'cut', 'latency']) expect(kinds).not.toContain(late)
