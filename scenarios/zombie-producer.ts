@@ -73,7 +73,7 @@ export const zombieProducer = scenario('zombie-producer', {
       says: 'the new producer is given the epoch of the old one, and both write',
       plant: 'new-producer-keeps-the-epoch',
       seeds: 5,
-      mustFail: ['T4', 'T1', 'T9', 'P1', 'P2', 'P5', 'L3'],
+      mustFail: ['T4', 'T1', 'T9', 'P1', 'P2', 'P5', 'D6', 'L3'],
     },
   ],
 })
