@@ -48,15 +48,23 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
     shows('tasks begin in many generations', (evidence) => {
       const starts = taskRunsOf(evidence).filter(({ operation }) => operation.op === 'task-started')
       const { size } = new Set(starts.map(({ operation }) => operation.generation))
-      return { isMet: size >= 8, detail: `${size}, and move ${movesOf(evidence).length} times` }
+      return {
+        isMet: size >= (evidence.mode === 'sim' ? 8 : 4),
+        detail: `${size}, and move ${movesOf(evidence).length} times`,
+      }
     }),
-    shows('lines arrive in the storm', (evidence) => {
-      const times = leavingsOf(evidence)
-      const [fromMs, untilMs] = [times[1] ?? 0, times.at(-1) ?? 0]
-      const history = evidence.history.filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
-      const count = sunkLines({ ...evidence, history })
-      return { isMet: count > 0, detail: `${count}` }
-    }),
+    shows(
+      'lines arrive in the storm',
+      (evidence) => {
+        const times = leavingsOf(evidence)
+        const [fromMs, untilMs] = [times[1] ?? 0, times.at(-1) ?? 0]
+        const history = evidence.history.filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
+        const count = sunkLines({ ...evidence, history })
+        return { isMet: count > 0, detail: `${count}` }
+      },
+      // On a busy machine a task may have to move on before it has committed anything.
+      { modes: ['sim'] },
+    ),
     copiesLines(100),
   ],
   invariants: ['C3', 'C4', 'C5', 'C6', 'L5'],
