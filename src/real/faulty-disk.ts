@@ -78,7 +78,7 @@ export class DiskFaults {
 
   /** The position of the byte that is wrong; null as long as there is no such record. */
   damageIn(rule: DiskFaultRule, file: DiskFile): number | null {
-    const key = `${rule.id} ${file.path}`
+    const key = `${rule.id} ${folderOf(file.path)}`
     const known = this.#damage.get(key)
     if (known !== undefined) return known
     const { offset } = rule
@@ -94,7 +94,7 @@ export class DiskFaults {
     return position
   }
 
-  /** Cuts the last batch in two, once for each fault. */
+  /** Cuts the last batch in two, once for each fault and log. */
   tear(rule: DiskFaultRule, file: DiskFile): void {
     const key = `${rule.id} ${file.path}`
     const last = batchesIn(file).at(-1)
@@ -109,6 +109,23 @@ function isOf({ topic, partition }: DiskFaultRule, path: string): boolean {
   if (topic === null) return true
   const [, name, number] = /^(.+)-(\d+)\//.exec(path) ?? []
   return name === topic && (partition ?? Number(number)) === Number(number)
+}
+
+function folderOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/'))
+}
+
+/** Whether no later segment of the same log has anything in it. */
+function isLastWritten(disk: Disk, path: string): boolean {
+  const folder = folderOf(path)
+  return disk.list(folder).every((name) => {
+    const other = `${folder}/${name}`
+    if (!name.endsWith('.log') || other <= path) return true
+    const file = disk.open(other)
+    const isEmpty = file.size() === 0
+    file.close()
+    return isEmpty
+  })
 }
 
 /** A disk on which things go wrong. */
@@ -129,7 +146,7 @@ class FaultyDisk implements Disk {
     const file = this.#inner.open(path)
     if (path.endsWith('.log')) {
       const rule = this.#faults.find(['torn'], this.#directory, path)
-      if (rule !== null) this.#faults.tear(rule, file)
+      if (rule !== null && isLastWritten(this.#inner, path)) this.#faults.tear(rule, file)
     }
     return new FaultyFile(file, this)
   }
