@@ -15,7 +15,7 @@ import type { SourceOutput } from './source-output.ts'
 import type { SourceWork } from './source-pipeline.ts'
 import type { TaskLife } from './task-life.ts'
 import type { TransactionBoundary, Verdict } from './transaction-boundary.ts'
-import { settlesWithin } from './waiting.ts'
+import { aborted, settlesWithin } from './waiting.ts'
 
 /** What the herder makes sure of around the moment in which a task takes over its transactional id (KIP-618). */
 export interface ExactlyOnceChecks {
@@ -72,11 +72,13 @@ export class ExactlyOnce implements SourceDelivery {
 
   async prepare(): Promise<void> {
     const { checks, producer, life } = this.#options
-    await checks?.beforeProducer()
+    // Both ask a herder, which may be in the very rebalance that waits for this task to stop.
+    const stopped = aborted(life.signal)
+    await Promise.race([checks?.beforeProducer(), stopped])
     // A task that is over already could fence its successor.
     if (life.isStopping) return
     await producer.initTransactions()
-    await checks?.afterProducer()
+    await Promise.race([checks?.afterProducer(), stopped])
   }
 
   enter(): void {
