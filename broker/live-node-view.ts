@@ -79,6 +79,11 @@ export class LiveNodeView implements NodeView {
     return this.#broker?.replicas.hostedByKey(key) ?? null
   }
 
+  logDirOf(key: string): string | null {
+    const partition = this.partition(key)
+    return partition === null ? null : (this.#broker?.replicas.logDirOf(partition) ?? null)
+  }
+
   groupShards(): Iterable<GroupShardView> {
     return this.#broker === null ? [] : shardViews(this.#broker.groups)
   }

@@ -42,6 +42,8 @@ export interface NodeView {
   /** Replicas that this node hosts; empty on a node that is no broker. */
   partitions(): readonly Partition[]
   partition(key: string): Partition | null
+  /** Which of `log.dirs` holds this replica; null when it is not hosted here. */
+  logDirOf(key: string): string | null
   /** Group state by partition of `__consumer_offsets` that this node coordinates; empty on others. */
   groupShards(): Iterable<GroupShardView>
   /** Transactions by partition of `__transaction_state` that this node coordinates; empty on others. */

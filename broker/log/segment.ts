@@ -1,5 +1,10 @@
 import { present } from '../../src/base/assert.ts'
-import { CorruptionError, DiskError, diskErrorIn, type DiskErrorCode } from '../../src/base/errors.ts'
+import {
+  CorruptionError,
+  DiskError,
+  diskErrorIn,
+  type DiskErrorCode,
+} from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { Disk, DiskFile } from '../../src/ports/disk.ts'
 import {

@@ -324,6 +324,10 @@ export class ReplicaManager {
     return this.#hosted.get(key)
   }
 
+  logDirOf(partition: Partition): string {
+    return this.#hosted.directoryOf(partition).path
+  }
+
   /** The hosted partition, or null. */
   partition(topic: string, index: number): Partition | null {
     return this.#hosted.get(topicPartitionKey(topic, index))

@@ -74,6 +74,10 @@ export class BenchNode implements NodeView {
     return [...this.hosted.values()]
   }
 
+  logDirOf(): null {
+    return null
+  }
+
   partition(key: string): Partition | null {
     return this.hosted.get(key) ?? null
   }

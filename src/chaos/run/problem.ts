@@ -5,8 +5,8 @@ export interface Problem {
   readonly invariant: InvariantId & `L${number}`
   readonly reason: string
   /**
-   * Who has it waits for records that were acknowledged, such as the settings, keys and lines of a Connect group: no failure
-   * where the plan may cost some.
+   * Who has it waits for records that were acknowledged, such as the settings, keys and lines of a Connect group, or
+   * the epoch by which a coordinator can end a transaction: no failure where the plan may cost some.
    */
   readonly needsRecords?: boolean
 }

@@ -4,6 +4,7 @@ import { SimWorld } from '../../sim/sim-world.ts'
 import type { CheckOutcome } from '../checks/history-check.ts'
 import { checkHistory } from '../checks/index.ts'
 import { History } from '../history/history.ts'
+import { hasTransactions } from '../plan/client-names.ts'
 import { budgetOf, type FaultBudget } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { KafkajsProgramPlan, WorkloadPlan } from '../plan/workload-plan.ts'
@@ -357,7 +358,7 @@ export class SimRun {
         const reason = actor.pending()
         if (reason === null) continue
         const invariant = isMember(plan) ? 'L5' : 'L3'
-        const needsRecords = plan.kind === 'connect-group'
+        const needsRecords = plan.kind === 'connect-group' || hasTransactions(plan)
         return { invariant, reason: `${actor.name} does not stop: ${reason}`, needsRecords }
       }
       return null

@@ -110,9 +110,12 @@ export class SimCluster {
   /** Bytes of a file of a log, in whichever of the node's log directories it lies. */
   written(nodeId: number, path: string, position: number, length: number): Buffer {
     const { disk, name } = this.machineOf(nodeId)
-    const count = (this.#member(name).properties['log.dirs'] ?? '').split(',').length
-    for (let index = 2; index <= count; index += 1) {
-      const elsewhere = `${this.logFolder(name, index) ?? ''}/${path}`
+    const further = this.#member(name).properties['log.dirs']?.split(',').slice(1) ?? []
+    for (const logDir of further) {
+      // A directory that has failed keeps the log of an earlier topic of this name.
+      const hosting = this.views.get(nodeId)?.logDirOf(path.slice(0, path.indexOf('/'))) ?? logDir
+      if (hosting !== logDir) continue
+      const elsewhere = `${folderOf(logDir)}/${path}`
       if (disk.tree.file(elsewhere) !== null) return disk.written(elsewhere, position, length)
     }
     return disk.written(path, position, length)

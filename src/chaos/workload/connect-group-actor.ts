@@ -69,6 +69,7 @@ class WorkerLife implements Life {
       history,
       clock: ports.clock,
       isAbandoned: () => this.#isAbandoned,
+      hasCopied: () => group.lines.hasCopied,
     })
     void this.#run()
   }

@@ -22,6 +22,8 @@ export interface ConnectOperatorOptions {
   readonly history: History
   readonly clock: Clock
   readonly isAbandoned: () => boolean
+  /** Steps are about connectors at work, and wait for that: a cluster may be slow to start. */
+  readonly hasCopied: () => boolean
 }
 
 /**
@@ -53,6 +55,7 @@ export class ConnectOperator {
       if (!herder.connectors().includes(name) || isChange) await this.#configure(herder, name)
       else await this.#mend(herder, name)
     }
+    if (!isQuiet && !this.#options.hasCopied()) return
     const step = script.takeStep(clock.wallMs(), this.#options.process)
     if (step !== null) await this.#follow(herder, step)
   }

@@ -16,6 +16,11 @@ export class GroupLines {
   /** In Kafka, and not at the sink yet. */
   readonly #expected = new Set<string>()
 
+  /** The sink has got a line. */
+  get hasCopied(): boolean {
+    return this.#arrived.size > 0
+  }
+
   begin(process: string): LineSource {
     const source = { process, underWay: 0 }
     this.#sources.add(source)
