@@ -13,17 +13,24 @@ export interface GroupTool {
 
 /**
  * A client that does one thing after the other with the admin client, as the command-line tools for groups do. `act` is
- * one round; what fails there goes into the history, nothing is thrown.
+ * one round; what fails there goes into the history, nothing is thrown. Told to stop, it makes `lastRounds` more.
  */
 export class GroupToolLife implements Life {
   readonly #tool: GroupTool
   readonly #everyMs: number
   readonly #act: (tool: GroupTool) => Promise<void>
+  #lastRounds: number
   #isBusy = false
   #isStopped = false
   #isGone = false
 
-  constructor(everyMs: number, context: LifeContext, act: (tool: GroupTool) => Promise<void>) {
+  constructor(
+    everyMs: number,
+    context: LifeContext,
+    act: (tool: GroupTool) => Promise<void>,
+    lastRounds = 0,
+  ) {
+    this.#lastRounds = lastRounds
     this.#everyMs = everyMs
     this.#act = act
     const servers = context.bootstrap.map(({ host, port }) =>
@@ -42,17 +49,22 @@ export class GroupToolLife implements Life {
 
   stop(): void {
     this.#isStopped = true
-    if (!this.#isBusy) void this.#tool.admin.close()
+    if (!this.#isBusy && this.#isOver) void this.#tool.admin.close()
   }
 
   pending(): string | null {
     const { process } = this.#tool.context
-    return this.#isBusy && !this.#isGone ? `${process} waits for an answer` : null
+    const isAtWork = this.#isBusy || (this.#isStopped && !this.#isOver)
+    return isAtWork && !this.#isGone ? `${process} waits for an answer` : null
   }
 
   abandon(): void {
     this.#isGone = true
     this.stop()
+  }
+
+  get #isOver(): boolean {
+    return this.#isGone || (this.#isStopped && this.#lastRounds === 0)
   }
 
   #wait(): void {
@@ -64,11 +76,12 @@ export class GroupToolLife implements Life {
   }
 
   async #round(): Promise<void> {
-    if (this.#isStopped) return
+    if (this.#isOver) return
+    if (this.#isStopped) this.#lastRounds -= 1
     this.#isBusy = true
     await this.#act(this.#tool)
     this.#isBusy = false
-    if (this.#isStopped) await this.#tool.admin.close()
+    if (this.#isOver) await this.#tool.admin.close()
     else this.#wait()
   }
 }

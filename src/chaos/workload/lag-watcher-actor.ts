@@ -7,10 +7,17 @@ import { GroupToolLife, valueOrError, type GroupTool } from './group-tool-life.t
 import { errorNameOf } from './outcome.ts'
 import { WorkloadActor, type WorkloadContext } from './workload-actor.ts'
 
+/** Members are told to stop in the same moment, and commit once more. */
+const LAST_LOOKS = 5
+
 /** Asks for the lag of a group again and again, as `consumer-groups --describe` does. */
 export function createLagWatcherActor(plan: LagWatcherPlan, context: WorkloadContext): Actor {
   const act = (tool: GroupTool): Promise<void> => look(plan, tool)
-  return new WorkloadActor(plan.name, context, (life) => new GroupToolLife(plan.everyMs, life, act))
+  return new WorkloadActor(
+    plan.name,
+    context,
+    (life) => new GroupToolLife(plan.everyMs, life, act, LAST_LOOKS),
+  )
 }
 
 async function look(
