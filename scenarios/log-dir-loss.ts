@@ -60,7 +60,7 @@ export const logDirLoss = scenario('log-dir-loss', {
       name: 'nobody is told',
       says: 'a planted bug keeps the failure from the controller, and the broker stays leader of what it has lost',
       plant: 'offline-directory-not-heard',
-      mustFail: ['every ack within 2000 ms'],
+      mustFail: ['R16'],
     },
   ],
 })

@@ -1,6 +1,3 @@
-import type { ClusterPlan } from '../plan/plan.ts'
-import { BYTES_BETWEEN_SNAPSHOTS } from './cluster-of-seed.ts'
-
 /**
  * Moments of the protocol at which the swarm places faults (`atProbe`): names of probes, each between two
  * steps that belong together. Where one does not occur any more, its row does nothing.
@@ -55,7 +52,8 @@ export const TRANSACTION_BOUNDARY_PROBES: readonly string[] = [
 ]
 
 /** The same of snapshots of the metadata, for a cluster that takes any. */
-export function snapshotBoundaryProbes({ properties }: ClusterPlan): readonly string[] {
-  if (properties[BYTES_BETWEEN_SNAPSHOTS] === undefined) return []
-  return ['quorum.snapshot-taken', 'quorum.snapshot-fetching', 'quorum.snapshot-installed']
-}
+export const SNAPSHOT_BOUNDARY_PROBES: readonly string[] = [
+  'quorum.snapshot-taken',
+  'quorum.snapshot-fetching',
+  'quorum.snapshot-installed',
+]

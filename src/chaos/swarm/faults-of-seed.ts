@@ -173,8 +173,10 @@ function isSafeFor(kind: FaultKind, { cluster }: FaultField): boolean {
 }
 
 function aPair(draw: Draw, { enabled }: FaultWishes, isDamage: boolean): EvilPair | null {
-  const possible = EVIL_PAIRS.filter(
-    (pair) => pair.isDamage === isDamage && pair.kinds.every((kind) => enabled.has(kind)),
+  const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
+  // Rounds of damage are few, and their kinds seldom on together: one brings the other along.
+  const possible = EVIL_PAIRS.filter((pair) => pair.isDamage === isDamage).filter(({ kinds }) =>
+    isDamage ? kinds.some(isEnabled) : kinds.every(isEnabled),
   )
   return possible.length === 0 ? null : draw.pick('which pair', possible)
 }

@@ -2,11 +2,11 @@ import { assert } from '../../base/assert.ts'
 import type { Fault } from '../plan/fault.ts'
 import { budgetOf } from '../plan/fault-budget.ts'
 import type { Plan } from '../plan/plan.ts'
-import { clusterOfSeed, withCleaner } from './cluster-of-seed.ts'
+import { BYTES_BETWEEN_SNAPSHOTS, clusterOfSeed, withCleaner } from './cluster-of-seed.ts'
 import { Draw } from './draw.ts'
 import {
   BOUNDARY_PROBES,
-  snapshotBoundaryProbes,
+  SNAPSHOT_BOUNDARY_PROBES,
   TRANSACTION_BOUNDARY_PROBES,
 } from './boundary-probes.ts'
 import { withTaskFailureOnly } from './failure-of-a-task.ts'
@@ -57,7 +57,7 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
       probes: [
         ...BOUNDARY_PROBES,
         ...(profile === 'transactions' ? TRANSACTION_BOUNDARY_PROBES : []),
-        ...snapshotBoundaryProbes(cluster),
+        ...(BYTES_BETWEEN_SNAPSHOTS in cluster.properties ? SNAPSHOT_BOUNDARY_PROBES : []),
       ],
     },
   )
@@ -78,7 +78,8 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
   if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
   const allowed = isOverBudget ? plan : withinBudget(plan)
-  const isOfOneTask = draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  const isOfOneTask =
+    swarm.size === 'full' && draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
   return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
 }
 

@@ -7,6 +7,7 @@ import { validatePlan } from '../../../../../src/chaos/plan/validate-plan.ts'
 import { PROBES } from '../../../../../src/chaos/probes/index.ts'
 import {
   BOUNDARY_PROBES,
+  SNAPSHOT_BOUNDARY_PROBES,
   TRANSACTION_BOUNDARY_PROBES,
 } from '../../../../../src/chaos/swarm/boundary-probes.ts'
 import { DAMAGE_KINDS } from '../../../../../src/chaos/swarm/faults-of-seed.ts'
@@ -118,7 +119,7 @@ describe('planOfSeed', () => {
       faults.flatMap(({ atProbe }) => atProbe?.name ?? []),
     )
     const known = new Set(PROBES.map(({ name }) => name))
-    const all = [...BOUNDARY_PROBES, ...TRANSACTION_BOUNDARY_PROBES]
+    const all = [...BOUNDARY_PROBES, ...TRANSACTION_BOUNDARY_PROBES, ...SNAPSHOT_BOUNDARY_PROBES]
     expect(new Set(names)).toEqual(new Set(all))
     for (const name of all) expect(known).toContain(name)
   })
