@@ -115,7 +115,11 @@ describe('planOfSeed', () => {
     const transactional = SEEDS.map((seed) =>
       planOfSeed(seed, { profile: 'transactions', size: 'full' }),
     )
-    const names = [...plans, ...transactional].flatMap(({ faults }) =>
+    // Few clusters take snapshots.
+    const more = SEEDS.map((seed) =>
+      planOfSeed(SEEDS.length + seed, { profile: 'quorum', size: 'full' }),
+    )
+    const names = [...plans, ...transactional, ...more].flatMap(({ faults }) =>
       faults.flatMap(({ atProbe }) => atProbe?.name ?? []),
     )
     const known = new Set(PROBES.map(({ name }) => name))
