@@ -2,9 +2,8 @@ import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { jarsDirectory } from '../../../tools/apache-kafka/jars.ts'
-import { findJava, MissingRequirementError } from '../../../tools/apache-kafka/requirements.ts'
 import type { ToolOutcome } from '../../support/tool-run.ts'
+import type { KafkaJars } from '../find-kafka.ts'
 
 const TOOLS = 'org.apache.kafka.tools'
 
@@ -41,12 +40,6 @@ const MAIN_CLASSES = { ...KAFKA_TOOLS, ...DATA_TOOLS }
 
 export type DataToolName = keyof typeof DATA_TOOLS
 
-export interface KafkaRuntime {
-  readonly java: string
-  /** Directory of the jars. */
-  readonly jars: string
-}
-
 const RUNNER = fileURLToPath(new URL('ToolRunner.java', import.meta.url))
 const JVM_FLAGS = [
   '-Xmx384m',
@@ -66,11 +59,11 @@ interface Runner {
 
 /** The tools of Apache Kafka, one after the other in a JVM that is replaced now and then. */
 export class KafkaTools implements Disposable {
-  readonly #runtime: KafkaRuntime
+  readonly #runtime: KafkaJars
   readonly #waiting: ((answer: string) => void)[] = []
   #runner: Runner | null = null
 
-  constructor(runtime: KafkaRuntime) {
+  constructor(runtime: KafkaJars) {
     this.#runtime = runtime
   }
 
@@ -128,21 +121,6 @@ export class KafkaTools implements Disposable {
     })
     this.#runner = runner
     return runner
-  }
-}
-
-/** Null, with a line that says what is missing and how to get it. */
-export async function findRuntime(): Promise<KafkaRuntime | null> {
-  try {
-    const java = findJava(process.env)
-    const jars = await jarsDirectory(process.env, (path) => {
-      console.warn(`Maven fetches the jars of Apache Kafka into ${path}, once`)
-    })
-    return { java, jars }
-  } catch (error) {
-    if (!(error instanceof MissingRequirementError)) throw error
-    console.warn(`skipped: ${error.message}`)
-    return null
   }
 }
 

@@ -4,7 +4,7 @@ import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { JavaProcess } from '../../../tools/apache-kafka/java-process.ts'
 import { until } from '../../../scenarios/lib/until.ts'
-import type { KafkaRuntime } from './kafka-tools.ts'
+import type { KafkaJars } from '../find-kafka.ts'
 
 const POLL_MS = 200
 const PARTITIONS = 2
@@ -30,7 +30,7 @@ export class LiveGroups {
   static async start(
     bootstrapServers: string,
     names: readonly string[],
-    runtime: KafkaRuntime,
+    runtime: KafkaJars,
     directory: string,
   ): Promise<LiveGroups> {
     const sharing = new JavaProcess({

@@ -13,7 +13,8 @@ import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { kafkette } from '../../support/cli-process.ts'
 import { runPlainLine, type ToolOutcome } from '../../support/tool-run.ts'
-import { findRuntime, isWanted, KafkaTools, type DataToolName } from './kafka-tools.ts'
+import { findKafka } from '../find-kafka.ts'
+import { isWanted, KafkaTools, type DataToolName } from './kafka-tools.ts'
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const TOPICS = ['codecs', 'paid', 'kafkas', 'kettes']
@@ -25,7 +26,7 @@ const PROPERTIES = {
   'log.index.interval.bytes': '1',
 }
 
-const runtime = await findRuntime()
+const runtime = await findKafka()
 let directory: string
 let cluster: Awaited<ReturnType<typeof startCluster>>
 let kafkaTools: KafkaTools

@@ -29,7 +29,8 @@ import { PlainCluster } from '../../../tools/apache-kafka/plain-cluster.ts'
 import { leaveTransactionOpen } from '../../support/hanging-transaction.ts'
 import { runLine, runPlainLine, runWith, type ToolOutcome } from '../../support/tool-run.ts'
 import { CASES, FILES } from './cases.ts'
-import { findRuntime, isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
+import { findKafka } from '../find-kafka.ts'
+import { isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
 import { LiveGroups } from './live-groups.ts'
 import { sameWords } from './same-words.ts'
 
@@ -58,7 +59,7 @@ const LOST_PRODUCER = 4711
 /** Brokers that let a transaction hang. */
 const PROPERTIES = { 'transaction.partition.verification.enable': 'false' }
 
-const runtime = await findRuntime()
+const runtime = await findKafka()
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-compare-'))
 let cluster: PlainCluster
 let kafkaTools: KafkaTools | undefined
