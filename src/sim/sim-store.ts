@@ -51,6 +51,11 @@ export class SimStore {
     return this.#cached
   }
 
+  /** What any power cut leaves. */
+  get durableValues(): ReadonlyMap<string, unknown> {
+    return this.#durable
+  }
+
   change(change: Change): void {
     apply(this.#cached, change)
     this.#pending.push(change)

@@ -152,11 +152,18 @@ export class SimRun {
     const { world, stage, history } = this
     const { cluster } = stage
     const watch = this.#watch
+    const keepsSynced = this.#plan.faults.every(
+      ({ kind }) => kind !== 'lying-fsync' && kind !== 'wipe-disk',
+    )
     const state: ClusterState = {
       nowMs: () => this.#nowMs(),
       nodes: cluster.views,
       budget: this.#budget,
       readFile: (nodeId, path, position, length) => cluster.written(nodeId, path, position, length),
+      ...(keepsSynced && {
+        durableValue: (nodeId: number, key: string) =>
+          cluster.machineOf(nodeId).store.durableValues.get(key),
+      }),
     }
     watch.use(createStateChecks(state, watch))
     const { onEvent } = this.#options

@@ -1,3 +1,5 @@
+import { fromStored } from '../../../broker/controller/quorum/election.ts'
+import { QUORUM_STATE_KEY } from '../../../broker/controller/quorum/quorum-state.ts'
 import type { NodeView } from '../../../broker/index.ts'
 import type { NodeEvent } from '../../ports/events.ts'
 import { nodeIdOf } from './node-names.ts'
@@ -74,6 +76,14 @@ export class QuorumElectionsCheck implements StateCheck {
   #onCounted(voterId: number, epoch: number, candidate: number): void {
     this.#onVote(voterId, epoch, candidate)
     this.#voterOf(voterId).counted.set(epoch, candidate)
+    // A power cut in just this moment is too rare to wait for.
+    if (this.#state.durableValue === undefined) return
+    const { leaderEpoch, votedId } = fromStored(this.#state.durableValue(voterId, QUORUM_STATE_KEY))
+    if (leaderEpoch > epoch || (leaderEpoch === epoch && votedId === candidate)) return
+    this.#broken(
+      'Q2',
+      `the vote of node ${voterId} in epoch ${epoch} counts and is not on its disk`,
+    )
   }
 
   #onVote(voterId: number, epoch: number, candidate: number): void {

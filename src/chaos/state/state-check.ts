@@ -15,6 +15,8 @@ export interface ClusterState {
    * up a planted read error (a look must change nothing). Without it checks read through the node's log.
    */
   readonly readFile?: (nodeId: number, path: string, position: number, length: number) => Buffer
+  /** What a node's store has synced under a key. Not there where disks lie or are taken away. */
+  readonly durableValue?: (nodeId: number, key: string) => unknown
 }
 
 /** What checks share and report to. */
