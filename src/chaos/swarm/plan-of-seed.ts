@@ -11,6 +11,7 @@ import {
 } from './boundary-probes.ts'
 import { withTaskFailureOnly } from './failure-of-a-task.ts'
 import { DAMAGE_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
+import { withLateEndsOnly } from './late-ends.ts'
 import { withRoomForFollowers } from './room-for-followers.ts'
 import { profileOf, type Swarm } from './swarm-profile.ts'
 import { withRestartsOnly } from './restarts-of-members.ts'
@@ -22,6 +23,7 @@ import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 const OVER_BUDGET_PERMILLE = 150
 const RESTARTS_ONLY_PERMILLE = 40
 const TASK_FAILURE_ONLY_PERMILLE = 60
+const LATE_ENDS_ONLY_PERMILLE = 50
 const HEAL_LIMIT_MS = 60_000
 
 /**
@@ -78,8 +80,11 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const isCalm = profile === 'groups' && draw.chance('restarts only', RESTARTS_ONLY_PERMILLE)
   if (isCalm) return withRestartsOnly(draw.part('restarts'), plan)
   const allowed = isOverBudget ? plan : withinBudget(plan)
-  const isOfOneTask =
-    swarm.size === 'full' && draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
+  if (swarm.size === 'small') return allowed
+  if (profile === 'transactions' && draw.chance('late ends only', LATE_ENDS_ONLY_PERMILLE)) {
+    return withLateEndsOnly(draw.part('late ends'), allowed)
+  }
+  const isOfOneTask = draw.chance('task failure only', TASK_FAILURE_ONLY_PERMILLE)
   return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
 }
 
