@@ -78,7 +78,7 @@ export class DiskFaults {
 
   /** The position of the byte that is wrong; null as long as there is no such record. */
   damageIn(rule: DiskFaultRule, file: DiskFile): number | null {
-    const key = `${rule.id} ${folderOf(file.path)}`
+    const key = `${rule.id} ${file.path}`
     const known = this.#damage.get(key)
     if (known !== undefined) return known
     const { offset } = rule
@@ -96,7 +96,7 @@ export class DiskFaults {
 
   /** Cuts the last batch in two, once for each fault and log. */
   tear(rule: DiskFaultRule, file: DiskFile): void {
-    const key = `${rule.id} ${file.path}`
+    const key = `${rule.id} ${folderOf(file.path)}`
     const last = batchesIn(file).at(-1)
     if (last === undefined || this.#torn.has(key)) return
     this.#torn.add(key)
