@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process'
 import { cpus, platform, release, totalmem } from 'node:os'
 import Table from 'cli-table3'
+import { commitHere } from '../../src/chaos/campaign/commit-here.ts'
 import type { ClientResult } from './client-programs.ts'
 import type { FoundDifference, Pair, PairState } from './comparison.ts'
 import type { Tolerated } from './tolerated.ts'
@@ -102,7 +102,7 @@ export function record(result: ConformanceResult, now: Date): string {
     '',
     'Written by `npm run conformance -- --record`. Do not edit.',
     '',
-    `- Date: ${now.toISOString().slice(0, 10)}, commit ${commit()}`,
+    `- Date: ${now.toISOString().slice(0, 10)}, commit ${commitHere()}`,
     `- Compared with Apache Kafka ${kafkaVersion}, one node each that is broker and controller`,
     `- Machine: ${cpus().length} x ${cpus()[0]?.model ?? 'unknown'}, ${Math.round(totalmem() / GIB)} GiB, ` +
       `${platform()} ${release()}, Node ${process.versions.node}`,
@@ -163,12 +163,4 @@ function countStates(pairs: readonly Pair[]): Readonly<Record<PairState, number>
 function short(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing'
   return text.length > 160 ? `${text.slice(0, 160)}...` : text
-}
-
-function commit(): string {
-  try {
-    return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim()
-  } catch {
-    return 'unknown'
-  }
 }
