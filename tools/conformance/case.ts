@@ -35,4 +35,6 @@ export interface Scene {
   readonly before?: readonly Step[]
   /** Whether wrong values are tried in each field of it; true unless given. */
   readonly isVaried?: boolean
+  /** No answer is an outcome too, so none is waited for long. */
+  readonly mayBeSilent?: true
 }

@@ -1,13 +1,14 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { WireError } from '../../src/base/errors.ts'
+import { TimeoutError, WireError } from '../../src/base/errors.ts'
 import { apis } from '../../src/wire/messages/index.ts'
 import { encodeToBuffer, type Api, type Input } from '../../src/wire/schema.ts'
 import { SCENES } from './cases/index.ts'
 import { batch, DATA_RECORDS, DATA_TOPIC, produceBody, WIDE_TOPIC } from './cases/data-scenes.ts'
 import type { BodyValue, Scene, Step } from './case.ts'
-import { differencesOf, type Difference } from './differences.ts'
+import type { Difference } from './differences.ts'
 import { normalForm } from './normal-form.ts'
-import { bothOutcomes, type Outcome, type Target, type VersionRange } from './target.ts'
+import { judge, type Play } from './steadiness.ts'
+import { bothOutcomes, SILENCE_MS, type Outcome, type Target, type VersionRange } from './target.ts'
 import type { Tolerated, ToleratedList } from './tolerated.ts'
 import { bodyOfVersion, variationsOf } from './variations.ts'
 
@@ -26,6 +27,8 @@ export interface Pair {
   readonly state: PairState
   readonly cases: number
   readonly differences: readonly FoundDifference[]
+  /** Where Apache Kafka differed once and agreed when it was asked again. */
+  readonly unsteady: readonly FoundDifference[]
 }
 
 export interface ComparisonOptions {
@@ -127,21 +130,26 @@ export class Comparison {
     const about = { key: api.key, api: api.name, version }
     const scenes = SCENES.get(api.key)
     if (!isServed || scenes === undefined) {
-      return { ...about, state: 'not served', cases: 0, differences: [] }
+      return { ...about, state: 'not served', cases: 0, differences: [], unsteady: [] }
     }
     const differences: FoundDifference[] = []
+    const unsteady: FoundDifference[] = []
     let cases = 0
     for (const scene of this.#casesOf(scenes, api, version)) {
-      const found = await this.#compare(scene, api, version)
-      if (found === null) continue
+      const play = (): Promise<Play | null> => this.#play(scene, api, version)
+      const first = await play()
+      if (first === null) continue
       cases += 1
-      for (const difference of found) {
+      const found = (difference: Difference): FoundDifference => {
         const tolerated = this.#options.tolerated.find(api.name, version, scene.name, difference)
-        differences.push({ ...difference, case: scene.name, tolerated })
+        return { ...difference, case: scene.name, tolerated }
       }
+      const judged = await judge(first, play, (difference) => found(difference).tolerated !== null)
+      differences.push(...judged.differences.map(found))
+      unsteady.push(...judged.unsteady.map(found))
     }
     const state = cases === 0 ? 'not compared' : stateOf(differences)
-    return { ...about, state, cases, differences }
+    return { ...about, state, cases, differences, unsteady }
   }
 
   #casesOf(scenes: readonly Scene[], api: AnyApi, version: number): readonly Scene[] {
@@ -154,7 +162,7 @@ export class Comparison {
   }
 
   /** Null when this version cannot carry the body. */
-  async #compare(scene: Scene, api: AnyApi, version: number): Promise<Difference[] | null> {
+  async #play(scene: Scene, api: AnyApi, version: number): Promise<Play | null> {
     this.#caseNumber += 1
     const caseNumber = this.#caseNumber
     const { kafka, ours } = this.#options
@@ -164,18 +172,20 @@ export class Comparison {
     const [theirBody, ourBody] = bodies
     if (theirBody === undefined || ourBody === undefined) return null
     if (!isEncodable(api, version, theirBody) || !isEncodable(api, version, ourBody)) return null
-    const outcomes: [Outcome, Outcome] = await bothOutcomes(
-      kafka.send(api, version, theirBody, scene.listener),
-      ours.send(api, version, ourBody, scene.listener),
-    )
+    const mayBeSilent = scene.mayBeSilent === true
+    const timeoutMs = mayBeSilent ? SILENCE_MS : undefined
+    const theirs = kafka.send(api, version, theirBody, scene.listener, timeoutMs)
+    const own = ours.send(api, version, ourBody, scene.listener, timeoutMs)
+    const outcomes = await (mayBeSilent ? bothOutcomes(theirs, own) : Promise.all([theirs, own]))
     await this.#askAgain(scene, api, version, outcomes, [theirBody, ourBody])
     // What is still to come would be taken for the answer to the next request.
     if (outcomes.some(({ kind }) => kind === 'silent'))
       for (const target of this.#targets) target.close()
-    return differencesOf(
-      normalForm(api, version, outcomes[0], kafka, caseNumber),
-      normalForm(api, version, outcomes[1], ours, caseNumber),
-    )
+    return {
+      caseNumber,
+      kafka: normalForm(api, version, outcomes[0], kafka, caseNumber),
+      ours: normalForm(api, version, outcomes[1], ours, caseNumber),
+    }
   }
 
   /** One that is not ready yet when the other is (a leader just made, a block of ids on its way) is asked again. */
@@ -207,7 +217,7 @@ export class Comparison {
     const api = apiOf(step.key)
     const body = bodyOfVersion(step.body, api.request.fields, step.version)
     const filled = await target.fill(body, caseNumber)
-    const outcome = await this.#sendUntil(step, () =>
+    const outcome = await this.#sendUntil(step, target, () =>
       this.#sendWhenReady(target, api, step.version, filled),
     )
     if (outcome.kind !== 'answer') return
@@ -216,12 +226,19 @@ export class Comparison {
     }
   }
 
-  async #sendUntil({ until }: Step, send: () => Promise<Outcome>): Promise<Outcome> {
+  async #sendUntil(
+    { until }: Step,
+    { name }: Target,
+    send: () => Promise<Outcome>,
+  ): Promise<Outcome> {
     for (let attempt = 1; ; attempt += 1) {
       const outcome = await send()
-      if (until === undefined || outcome.kind !== 'answer' || attempt === MAX_ATTEMPTS)
-        return outcome
-      if (valueAt(outcome.body, until[0]) === until[1]) return outcome
+      if (until === undefined || outcome.kind !== 'answer') return outcome
+      const [path, wanted] = until
+      if (valueAt(outcome.body, path) === wanted) return outcome
+      if (attempt === MAX_ATTEMPTS) {
+        throw new TimeoutError(`${name}: ${path} did not become ${JSON.stringify(wanted)}`)
+      }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
     }
   }
@@ -253,12 +270,12 @@ const UNADVERTISED: ReadonlyMap<number, VersionRange> = new Map(
 )
 /** The key type of share partitions. */
 const SHARE = 2
-const MAX_ATTEMPTS = 100
+const MAX_ATTEMPTS = 400
 const RETRY_MS = 50
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
 const LOADING = /"errorCode":(14|15|16)\b/
 
-const MAX_ASKED_AGAIN = 10
+const MAX_ASKED_AGAIN = 40
 /** NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS. */
 const NOT_READY = /"errorCode":(6|14|51)\b/
 

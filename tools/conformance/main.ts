@@ -38,6 +38,9 @@ const PROPERTIES = {
   // Transactions that time out do so soon.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
   'group.initial.rebalance.delay.ms': '0',
+  // Longer than any case: whether a second member is assigned to at once must not depend on the machine.
+  'group.consumer.assignment.interval.ms': '15000',
+  'group.share.assignment.interval.ms': '15000',
 }
 
 interface Options {

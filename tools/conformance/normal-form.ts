@@ -104,12 +104,12 @@ function text(field: Field, value: string, target: Target): string {
     return value === ZERO_UUID ? 'zero' : (target.placeholders.get(value) ?? '<uuid>')
   }
   let normal = value
-  for (const port of [target.addresses.brokerPort, target.addresses.controllerPort]) {
-    normal = normal.replaceAll(String(port), '<port>')
-  }
   for (const [own, common] of target.placeholders) normal = normal.replaceAll(own, common)
   normal = normal.replaceAll(OWN_DIRECTORY, '<directory>')
-  return normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')
+  normal = normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')
+  // Only after a host: the same digits turn up in ids, settings and the numbers of cases.
+  const { brokerPort, controllerPort } = target.addresses
+  return normal.replaceAll(new RegExp(`:(${brokerPort}|${controllerPort})\\b`, 'g'), ':<port>')
 }
 
 function number(field: Field, value: number, { key, target }: Scope): Normal {

@@ -42,7 +42,12 @@ export function verdict(pairs: readonly Pair[]): string {
 export function printed(result: ConformanceResult): string {
   const lines: string[] = []
   if (result.pairs.length > 0) lines.push(keyTable(result.pairs))
-  for (const pair of result.pairs) lines.push(...differenceLines(pair))
+  for (const pair of result.pairs) {
+    lines.push(...differenceLines(pair, pair.differences))
+    for (const line of differenceLines(pair, pair.unsteady)) {
+      lines.push(`Apache Kafka agreed only when asked again: ${line}`)
+    }
+  }
   for (const { name, state, stepsPassed, reason } of result.clients) {
     lines.push(
       `client ${name}: ${state}, ${stepsPassed} steps${reason === '' ? '' : ` (${reason})`}`,
@@ -77,7 +82,10 @@ function keyTable(pairs: readonly Pair[]): string {
 }
 
 /** One line for each kind of difference, with one example. */
-function differenceLines({ api, version, differences }: Pair): readonly string[] {
+function differenceLines(
+  { api, version }: Pair,
+  differences: readonly FoundDifference[],
+): readonly string[] {
   const kinds = new Map<string, { readonly first: FoundDifference; count: number }>()
   for (const difference of differences) {
     if (difference.tolerated !== null) continue

@@ -2,14 +2,15 @@ import { ConnectionError, TimeoutError, WireError } from '../../src/base/errors.
 import { ClientConnection } from '../../src/client/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
+import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
 import type { Body, BodyValue, ListenerName, NeededTopic } from './case.ts'
 
-/** How long one of two clusters may take when the other has answered. */
-const ANSWER_TIMEOUT_MS = 4000
+/** Where there may be no answer: how long one of two clusters may take when the other has given one. */
+export const SILENCE_MS = 4000
 /** After so long without an answer of either, none is expected (acks=0, for one). */
 const QUIET_MS = 1000
 const SETTLE_TIMEOUT_MS = 20_000
@@ -76,7 +77,7 @@ export class Target {
     version: number,
     body: Input<unknown>,
     listener: ListenerName = 'broker',
-    timeoutMs = ANSWER_TIMEOUT_MS,
+    timeoutMs = SETTLE_TIMEOUT_MS,
   ): Promise<Outcome> {
     return new Promise((resolve) => {
       const connection = this.#connection(listener)
@@ -117,7 +118,12 @@ export class Target {
       const body = { topics: [{ name }], allowAutoTopicCreation: false }
       const [topic] = (await this.#ask(metadataApi, 12, body, 'broker')).topics
       const led = topic?.partitions.filter(({ leaderId }) => leaderId >= 0).length ?? 0
-      if (topic !== undefined && topic.errorCode === 0 && led >= partitions) {
+      if (
+        topic !== undefined &&
+        topic.errorCode === 0 &&
+        led >= partitions &&
+        (await this.#isServed(name, led))
+      ) {
         this.placeholders.set(topic.topicId, `<id of ${name}>`)
         return topic.topicId
       }
@@ -125,6 +131,17 @@ export class Target {
         throw new TimeoutError(`${this.name}: no leader of ${name}`)
       await new Promise((resolve) => setTimeout(resolve, ASK_EVERY_MS))
     }
+  }
+
+  /** Apache Kafka names a leader a moment before that one has the partition. */
+  async #isServed(name: string, count: number): Promise<boolean> {
+    const partitions = Array.from({ length: count }, (_, partitionIndex) => ({
+      partitionIndex,
+      timestamp: -1,
+    }))
+    const body = { replicaId: -1, topics: [{ name, partitions }] }
+    const { topics } = await this.#ask(listOffsetsApi, 1, body, 'broker')
+    return topics.every((topic) => topic.partitions.every(({ errorCode }) => errorCode === 0))
   }
 
   async #fillValue(value: BodyValue, caseNumber: number): Promise<unknown> {
@@ -159,7 +176,7 @@ export class Target {
     body: Input<Req>,
     listener: ListenerName,
   ): Promise<Res> {
-    const outcome = await this.send(api, version, body, listener, SETTLE_TIMEOUT_MS)
+    const outcome = await this.send(api, version, body, listener)
     if (outcome.kind === 'answer') return outcome.body as Res
     throw new WireError(`${this.name}: ${api.name} v${version} was answered by: ${outcome.kind}`)
   }

@@ -32,6 +32,7 @@ export function variationsOf(scene: Scene, fields: readonly Field[], version: nu
     varied.push({
       name: `${scene.name}, ${path} ${shown}`,
       body,
+      mayBeSilent: true,
       ...(listener === undefined ? {} : { listener }),
       ...(topics === undefined ? {} : { topics }),
       ...(before === undefined ? {} : { before }),

@@ -49,7 +49,7 @@ const CLASSIC_JOINED: Step = {
   body: {
     groupId: GROUP,
     sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 1000,
+    rebalanceTimeoutMs: 30_000,
     memberId: '',
     protocolType: 'consumer',
     protocols: [{ name: 'range', metadata: SUBSCRIPTION }],
@@ -192,7 +192,7 @@ const fetchOf = (memberId: string | null, memberEpoch: string | number): Body =>
 const classicJoin: Body = {
   groupId: GROUP,
   sessionTimeoutMs: 30_000,
-  rebalanceTimeoutMs: 1000,
+  rebalanceTimeoutMs: 30_000,
   memberId: '',
   groupInstanceId: null,
   protocolType: 'consumer',

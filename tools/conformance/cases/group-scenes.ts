@@ -7,7 +7,7 @@ const GROUP = 'g-{c}'
 const joinBody: Body = {
   groupId: GROUP,
   sessionTimeoutMs: 30_000,
-  rebalanceTimeoutMs: 1000,
+  rebalanceTimeoutMs: 30_000,
   memberId: '',
   groupInstanceId: null,
   protocolType: 'consumer',
@@ -22,7 +22,7 @@ const JOINED: Step = {
   body: {
     groupId: GROUP,
     sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 1000,
+    rebalanceTimeoutMs: 30_000,
     memberId: '',
     protocolType: 'consumer',
     protocols: [{ name: 'range', metadata: SUBSCRIPTION }],

@@ -100,7 +100,7 @@ const fetchBody: Body = {
   groupId: GROUP,
   memberId: MEMBER,
   shareSessionEpoch: 0,
-  maxWaitMs: 1000,
+  maxWaitMs: 10_000,
   minBytes: 1,
   maxBytes: 1_000_000,
   maxRecords: 500,
@@ -126,7 +126,7 @@ const renewal: Body = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 
 
 export const SHARE_FETCH_SCENES: readonly Scene[] = [
   { name: 'of all there is', body: fetchBody, before: [begun] },
-  named('of a group that never began', { ...fetchBody, maxWaitMs: 2000 }),
+  named('of a group that never began', fetchBody),
   named('of some records', { ...fetchBody, maxRecords: 2 }, [begun]),
   named('of two records at most', { ...fetchBody, maxRecords: 2, shareAcquireMode: 1 }, [begun]),
   named('of what is left', { ...fetchBody, ...noWait, topics: [] }, [begun, fetched]),
@@ -134,10 +134,12 @@ export const SHARE_FETCH_SCENES: readonly Scene[] = [
     begun,
     fetched,
   ]),
-  named('that gives some back', { ...fetchBody, ...noWait, ...acknowledging(1, 2, [2, 1]) }, [
-    begun,
-    fetched,
-  ]),
+  // It waits: what is given back can be had again only when the share coordinator has written that down.
+  named(
+    'that gives some back',
+    { ...fetchBody, shareSessionEpoch: 1, ...acknowledging(1, 2, [2, 1]) },
+    [begun, fetched],
+  ),
   named('that accepts too much', { ...fetchBody, ...noWait, ...acknowledging(0, 9, [1]) }, [
     begun,
     fetched,

@@ -88,12 +88,10 @@ function marker(producerEpoch: number, more: Body = {}): Body {
   }
 }
 
-/** The leader may have the partition a moment after it is known to lead it. */
 const mark: Step = {
   key: 27,
   version: 1,
   body: { markers: [marker(5)] },
-  until: ['markers.0.topics.0.partitions.0.errorCode', 0],
 }
 const marking = (name: string, markers: readonly Body[]): Scene => ({
   name,

@@ -72,6 +72,18 @@ describe('the normal form', () => {
     expect(ofTopics(1, [topic('a'), topic('b')])).toEqual(ofTopics(5, [topic('b'), topic('a')]))
   })
 
+  it('takes digits for a port only after a host', () => {
+    const names = ['0a14796b-0000-4000-8000-000000000000', '2147960', 'h:14796']
+    expect(
+      ofTopics(
+        14_796,
+        names.map((name) => topic(name)),
+      ),
+    ).toMatchObject({
+      topics: [{ name: '2147960' }, { name: '<uuid>' }, { name: 'h:<port>' }],
+    })
+  })
+
   it('names error codes, and leaves out what earlier cases made', () => {
     expect(ofTopics(1, [topic('t-6'), topic('t-7', 3)])).toMatchObject({
       topics: [{ name: 't-7', errorCode: 'UNKNOWN_TOPIC_OR_PARTITION' }],
@@ -141,6 +153,7 @@ describe('the verdict', () => {
     state,
     cases: 1,
     differences: [],
+    unsteady: [],
   })
   const result = (
     pairs: readonly Pair[],
