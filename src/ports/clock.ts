@@ -18,8 +18,8 @@ export interface Clock {
   cancel(timer: Timer): void
   /**
    * The clock for what machines and clients tell each other every moment: heartbeats, elections, time-outs of requests. It has
-   * the same wall time. Where a test moves time on by hours, none of them pass here, so nobody takes a neighbour for dead;
-   * everywhere else it is the clock itself.
+   * the same wall time. Where a test moves time on by hours, or blocks the thread of its brokers, that time does not pass
+   * here, so nobody takes a neighbour for dead; everywhere else it is the clock itself.
    */
   readonly steady: Clock
 }

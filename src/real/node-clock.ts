@@ -7,19 +7,26 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1
 export interface NodeClockOptions {
   /** Whether timers with a delay let the process end; false unless given. */
   readonly unref?: boolean
+  /** Monotonic milliseconds that go no faster than the machine's, which they are unless given. */
+  readonly monoMs?: () => number
+  /** The clock itself unless given. */
+  readonly steady?: Clock
 }
 
 /** The machine's time. A timer never runs early, which `setTimeout` alone does not promise. */
 export class NodeClock implements Clock {
-  readonly steady: Clock = this
+  readonly steady: Clock
+  readonly #monoMs: () => number
   readonly #unref: boolean
 
   constructor(options: NodeClockOptions = {}) {
+    this.steady = options.steady ?? this
+    this.#monoMs = options.monoMs ?? (() => performance.now())
     this.#unref = options.unref ?? false
   }
 
   monoMs(): number {
-    return performance.now()
+    return this.#monoMs()
   }
 
   wallMs(): number {
@@ -28,7 +35,7 @@ export class NodeClock implements Clock {
 
   after(delayMs: number, tag: string, fn: () => void): Timer {
     assert(delayMs >= 0, `${tag}: a delay of ${delayMs} ms`)
-    const timer = new NodeTimer(tag, performance.now() + delayMs, fn, this.#unref)
+    const timer = new NodeTimer(this, tag, this.monoMs() + delayMs, fn, this.#unref)
     timer.arm(delayMs)
     return timer
   }
@@ -41,13 +48,15 @@ export class NodeClock implements Clock {
 
 class NodeTimer implements Timer {
   readonly tag: string
+  readonly #clock: Clock
   readonly #dueMs: number
   readonly #unref: boolean
   #fn: (() => void) | null
   #timeout: NodeJS.Timeout | null = null
   #immediate: NodeJS.Immediate | null = null
 
-  constructor(tag: string, dueMs: number, fn: () => void, unref: boolean) {
+  constructor(clock: Clock, tag: string, dueMs: number, fn: () => void, unref: boolean) {
+    this.#clock = clock
     this.tag = tag
     this.#dueMs = dueMs
     this.#fn = fn
@@ -73,7 +82,7 @@ class NodeTimer implements Timer {
   }
 
   #fire(): void {
-    const leftMs = this.#dueMs - performance.now()
+    const leftMs = this.#dueMs - this.#clock.monoMs()
     if (leftMs > 0) {
       this.arm(leftMs)
       return

@@ -55,7 +55,7 @@ export class TravelClock implements Clock {
     this.#machine = machine
     this.#aheadMs = aheadMs
     this.#epochMs = this.#machine.wallMs() - this.#machine.monoMs()
-    this.steady = new SteadyFace(this.#machine, () => this.wallMs())
+    this.steady = new SteadyFace(machine.steady, () => this.wallMs())
   }
 
   /** How far it is ahead of the machine. */
