@@ -13,7 +13,7 @@ test('an order is shipped', async () => {
     kafka.consumer({ groupId: 'shipping', maxWaitTimeInMs: 100 }),
   ]
   await Promise.all([producer.connect(), consumer.connect()])
-  await consumer.subscribe({ topics: ['orders'] })
+  await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
   const shipped: string[] = []
   await consumer.run({
     eachMessage: async ({ message }) => {
