@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { ZERO_UUID } from '../src/base/uuid.ts'
 import { startCluster, type Cluster, type NodeEvent } from '../src/index.ts'
 import {
   groupSawAll,
@@ -176,13 +177,17 @@ class Stage {
       configEntries: [{ name: 'min.insync.replicas', value: '2' }],
     }
     await admin.createTopics({
-      waitForLeaders: true,
+      waitForLeaders: false,
       topics: [
         { topic: ORDERS, numPartitions: PARTITIONS, ...common },
         { topic: LINES, numPartitions: 1, ...common },
       ],
     })
     await admin.disconnect()
+    // kafkajs would give up on a broker that has not heard of them yet.
+    await cluster.admin.topics.untilBrokersKnow(
+      [ORDERS, LINES].map((name) => ({ name, id: ZERO_UUID })),
+    )
     this.#story.tell(`topics ${ORDERS} and ${LINES}: replication factor 3, min.insync.replicas 2`)
     await workload.start()
     this.#story.tell(`${KEYS} kafkajs producers (acks=all) and a group of 2 consumers at work`)
@@ -225,6 +230,7 @@ class Stage {
     for (const title of ['plain broker', 'active controller']) {
       await pause(LOAD_MS)
       const wantsController = title === 'active controller'
+      if (wantsController) await this.#giveControllerPartition(cluster, view)
       const target = await view.partitionLedBy(
         ORDERS,
         (leader) => (leader === this.#watch.controllerId) === wantsController,
@@ -232,6 +238,14 @@ class Stage {
       rounds.push(await killRound({ ...common, title, ...target }))
     }
     return rounds
+  }
+
+  /** The broker that was killed first leads nothing, and on a busy machine it may have become the controller since. */
+  async #giveControllerPartition(cluster: Cluster, view: ClusterView): Promise<void> {
+    const controller = await cluster.until.quorumLeader()
+    const partitions = await view.partitions(ORDERS)
+    if (partitions.some(({ leader }) => leader === controller)) return
+    await cluster.moveLeader(ORDERS, 0, controller)
   }
 
   async #finish(
