@@ -1,8 +1,15 @@
 import { defineConfig } from 'vitest/config'
 import { packageSources } from './tools/package-sources.ts'
 
-const project = (name: string, include: readonly string[], isolate = true) => ({
-  test: { name, include: [...include], isolate, testTimeout: 60_000, hookTimeout: 60_000 },
+const project = (name: string, include: readonly string[], more = {}) => ({
+  test: {
+    name,
+    include: [...include],
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+    expect: { poll: { timeout: 30_000 } },
+    ...more,
+  },
 })
 
 /** Examples import the package as its users do. */
@@ -17,7 +24,10 @@ export default defineConfig({
     maxWorkers: 3,
     projects: [
       // No module of ours keeps state, so the files of one worker can share what they import.
-      project('unit', ['test/tidy.test.ts', 'test/unit/**/*.test.ts'], false),
+      project('unit', ['test/tidy.test.ts', 'test/unit/**/*.test.ts'], {
+        isolate: false,
+        setupFiles: ['test/support/property-seed.ts'],
+      }),
       project('sim', ['test/sim/**/*.test.ts']),
       project('wire', ['test/wire/**/*.test.ts', 'test/fixture/**/*.test.ts']),
       project('cli', [

@@ -32,13 +32,15 @@ describe('console-producer and console-consumer', () => {
         'Partition:0\tOffset:2\tlast:2\ta\tb\n',
       stderr: 'Processed a total of 3 messages\n',
     })
-    const part = await consume(file!, '--partition', '0', '--offset', '2', '--timeout-ms', '500')
-    expect(part).toMatchObject({
+    const part = await consume(file!, '--partition', '0', '--offset', '2', '--max-messages', '1')
+    expect(part).toMatchObject({ code: 0, stdout: 'b\n' })
+    const rest = await consume(file!, '--partition', '0', '--offset', '3', '--timeout-ms', '500')
+    expect(rest).toMatchObject({
       code: 0,
-      stdout: 'b\n',
+      stdout: '',
       stderr:
         'Error processing message, terminating consumer process: ' +
-        'org.apache.kafka.common.errors.TimeoutException\nProcessed a total of 1 messages\n',
+        'org.apache.kafka.common.errors.TimeoutException\nProcessed a total of 0 messages\n',
     })
   })
 

@@ -103,7 +103,7 @@ describe('npm run sim', () => {
     )
     const rest = await campaign('--seeds', '10', '--from', '905', '--resume').end()
     expect(rest.code).toBe(0)
-    expect(rest.stderr).toMatch(/[3-9] seeds are known from /)
+    expect(rest.stderr).toMatch(/([3-9]|\d\d) seeds are known from /)
     expect(rest.stdout).toContain('10 seeds of profile data: 10 pass')
   })
 

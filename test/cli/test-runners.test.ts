@@ -2,8 +2,11 @@
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { CliProcess } from '../support/cli-process.ts'
+import { PATIENCE_MS } from '../support/eventually.ts'
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url))
+/** Their own five seconds would have to cover the compiling of our sources. */
+const PATIENT = `--testTimeout=${PATIENCE_MS}`
 const FROM_SOURCE = ['--import', new URL('../support/from-source.ts', import.meta.url).href]
 
 it("Node's test runner: each test finds the cluster as it was after its start", async () => {
@@ -23,7 +26,7 @@ it("Node's test runner: says why there is no cluster any more", async () => {
 })
 
 it('vitest: all files share the cluster of the global setup', async () => {
-  const args = ['run', '--root', pathOf('test/runners/shared-cluster')]
+  const args = ['run', PATIENT, '--root', pathOf('test/runners/shared-cluster')]
   await using run = new CliProcess(pathOf('node_modules/vitest/vitest.mjs'), args)
   const { code, stdout } = await run.end()
   expect(stdout).toMatch(/Tests +2 passed/)
@@ -31,7 +34,7 @@ it('vitest: all files share the cluster of the global setup', async () => {
 })
 
 it('vitest: files of one worker that import the same test share its cluster', async () => {
-  const args = ['run', '--root', pathOf('test/runners/one-worker')]
+  const args = ['run', PATIENT, '--root', pathOf('test/runners/one-worker')]
   await using run = new CliProcess(pathOf('node_modules/vitest/vitest.mjs'), args)
   const { code, stdout } = await run.end()
   const clusters = [...stdout.matchAll(/^cluster (\S+)$/gm)].map(([, id]) => id)
@@ -47,7 +50,7 @@ it.each([
   // Sources instead of the package, and no Babel for them.
   const source = ['--testEnvironment', pathOf('src/fixture/runners/jest.ts'), '--transform', '{}']
   const jest = pathOf('node_modules/jest/bin/jest.js')
-  const args = [jest, '--rootDir', pathOf(`examples/jest-${name}`), '--ci', ...source]
+  const args = [jest, PATIENT, '--rootDir', pathOf(`examples/jest-${name}`), '--ci', ...source]
   const config = ['--config', pathOf(`examples/jest-${name}/jest.config.json`)]
   await using run = new CliProcess(flags[0] ?? '--no-warnings', [...args, ...config])
   const { code, stderr } = await run.end()
@@ -70,7 +73,11 @@ it('jest: a fault that never happened fails its test', async () => {
     testEnvironment: pathOf('src/fixture/runners/jest.ts'),
     transform: {},
   })
-  await using run = new CliProcess(pathOf('node_modules/jest/bin/jest.js'), ['--config', config])
+  await using run = new CliProcess(pathOf('node_modules/jest/bin/jest.js'), [
+    PATIENT,
+    '--config',
+    config,
+  ])
   const { stderr } = await run.end()
   expect(stderr).toMatch(/● unfired.*no client sent a Produce.*^Tests: +1 failed, 1 passed/ms)
 })

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { codeBlocks, type CodeBlock } from '../../tools/markdown-code.ts'
 import { GuideFolder } from '../support/guide-folder.ts'
+import { PATIENCE_MS } from '../support/eventually.ts'
 
 const GUIDES = new URL('../../docs/guides/', import.meta.url)
 const IMPORT = /^import [^]*? from '.*'\n/gm
@@ -87,7 +88,8 @@ function testRuns(blocks: readonly CodeBlock[]): readonly Run[] {
   const runs: Run[] = [
     ['node', '--test', '--test-force-exit', 'fragments.test.ts', ...files(ofNode)],
   ]
-  if (ofVitest.length > 0) runs.push(['vitest', 'run', ...files(ofVitest)])
+  if (ofVitest.length > 0)
+    runs.push(['vitest', 'run', `--testTimeout=${PATIENCE_MS}`, ...files(ofVitest)])
   return runs
 }
 

@@ -20,7 +20,8 @@ export async function leaveTransactionOpen(
   const leader = described?.partitions[partition]?.leader ?? -1
   const records = writeBatch({
     records: [{ key: null, value: Buffer.from('open') }],
-    timestampMs: Date.now(),
+    // Open for some time, also for who asks within the same millisecond.
+    timestampMs: Date.now() - 1000,
     producerId,
     producerEpoch: 0,
     baseSequence: 0,

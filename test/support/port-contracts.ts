@@ -4,6 +4,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { Store } from '../../src/ports/store.ts'
+import { PATIENCE_MS } from './eventually.ts'
 
 /** What every harness of a port contract can do besides giving the port. */
 export interface PortHarness {
@@ -24,11 +25,9 @@ export interface ClockHarness extends PortHarness {
   readonly clock: Clock
 }
 
-const REAL_LIMIT_MS = 5000
-
 /** `until` for ports that live in the event loop of this process. */
 export async function untilInEventLoop(condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + REAL_LIMIT_MS
+  const deadline = performance.now() + PATIENCE_MS
   while (!condition()) {
     if (performance.now() > deadline) throw new Error('the awaited condition never held')
     await new Promise((resolve) => setImmediate(resolve))
@@ -323,10 +322,12 @@ export function describeClock(name: string, create: () => ClockHarness): void {
           if (clock.monoMs() < dueMs) early.push(tag)
         })
       }
-      set(60, 'third')
       set(0, 'first')
-      set(30.5, 'second')
       expect(ran).toEqual([])
+      await until(() => ran.length === 1)
+      // Far apart, since the machine may stall between the two calls.
+      set(1500, 'third')
+      set(30.5, 'second')
       await until(() => ran.length === 3)
       expect(ran).toEqual(['first', 'second', 'third'])
       expect(early).toEqual([])

@@ -2,13 +2,13 @@
 // real HTTP, and the answers that workers of Apache Kafka gave to them (test/vectors/connect-rest-*.json, written by
 // KAFKETTE_RECORD=1 npm run compare:connect).
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startDistributed, startStandalone, type DistributedWorker } from '../../connect/index.ts'
 import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
 import { startCluster, type Cluster } from '../../src/index.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
@@ -109,7 +109,7 @@ describe.each([
 
 describe('the listeners of a worker', () => {
   it('have no loggers when there are admin listeners, which have nothing else', async () => {
-    const port = await freePort()
+    const port = await findFreePort()
     const worker = await start('standalone', await newCluster(), {
       'admin.listeners': `http://127.0.0.1:${port}`,
       'offset.storage.file.filename': join(directory, 'other-offsets'),
@@ -127,11 +127,3 @@ describe('the listeners of a worker', () => {
     await worker.stop()
   })
 })
-
-async function freePort(): Promise<number> {
-  const probe = createServer()
-  await new Promise<void>((resolve) => probe.listen(0, '127.0.0.1', resolve))
-  const { port } = probe.address() as AddressInfo
-  await new Promise((resolve) => probe.close(resolve))
-  return port
-}

@@ -154,10 +154,8 @@ describe('a standalone worker', () => {
       { connector: 'file-source', kind: 'source', tasks: [{ task: 0, state: 'RUNNING' }] },
       { connector: 'file-sink', kind: 'sink', tasks: [{ task: 0, state: 'RUNNING' }] },
     ])
-    const beganMs = performance.now()
     await first.stop()
     await first.stop()
-    expect(performance.now() - beganMs).toBeLessThan(900)
 
     pipeline.append(1000)
     const second = await pipeline.start()

@@ -178,9 +178,9 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     post('/connectors/src/tasks/5/restart'),
     remove('/connectors/src'),
     remove('/connectors/src'),
-    get('/connectors/src/status'),
-    get('/connectors/src/tasks/0/status'),
-    get('/connectors/src/topics'),
+    until('/connectors/src/status', 'No status found'),
+    until('/connectors/src/tasks/0/status', 'No status found'),
+    until('/connectors/src/topics', '"topics":[]'),
     get('/connectors'),
   ],
   'offsets of a source': [
@@ -218,7 +218,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     remove(OFFSETS),
     get(OFFSETS),
     remove('/connectors/src'),
-    get(OFFSETS),
+    until(OFFSETS, 'not found'),
   ],
   'a sink and its offsets': [
     post('/connectors', { name: 'snk', config: sink, initial_state: 'paused' }),

@@ -3,8 +3,9 @@ import { fstatSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { openOwned } from '../../../../connect/connectors/owned-file.ts'
+import { eventually } from '../../../support/eventually.ts'
 
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
@@ -20,7 +21,7 @@ it('a file whose owner is gone is closed, without a warning of Node', async () =
   process.on('warning', note)
   const fd = await openAndForget()
   expect(fstatSync(fd).isFile()).toBe(true)
-  await vi.waitFor(() => {
+  await eventually(() => {
     collect()
     expect(() => fstatSync(fd)).toThrow('EBADF')
   })

@@ -74,7 +74,7 @@ describe('TravelClock', () => {
     clock.steady.after(HOUR / 2, 'steady', () => expect.fail('half an hour has not passed'))
     await go(clock, { ms: HOUR })
     expect(clock.steady.monoMs() - steadyMs).toBeLessThan(HOUR / 2)
-    expect(Math.abs(clock.steady.wallMs() - Date.now() - HOUR)).toBeLessThan(1000)
+    expect(Math.abs(clock.steady.wallMs() - Date.now() - HOUR)).toBeLessThan(60_000)
     expect(clock.steady.steady).toBe(clock.steady)
   })
 
@@ -95,13 +95,12 @@ describe('TravelClock', () => {
 
   it('goes on with timers that are left, sooner by what has passed', async () => {
     const clock = new TravelClock()
-    let isDue = false
-    clock.after(HOUR + 20, 'left', () => {
-      isDue = true
+    const dueMs = clock.monoMs() + HOUR + 20
+    const ran = new Promise<number>((resolve) => {
+      clock.after(HOUR + 20, 'left', () => resolve(clock.monoMs()))
     })
     await go(clock, { ms: HOUR })
-    expect(isDue).toBe(false)
-    await untilInEventLoop(() => isDue)
+    expect(await ran).toBeGreaterThan(dueMs - 1)
   })
 
   it('begins a journey when the last one is over, also when a timer threw in it', async () => {

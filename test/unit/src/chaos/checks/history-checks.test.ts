@@ -700,10 +700,10 @@ describe('cost (X4)', () => {
   }
 
   function costMs(entries: readonly HistoryEntry[]): number {
-    const beganMs = performance.now()
+    const began = process.threadCpuUsage()
     for (const { verdict: answer } of checkHistory(evidenceOf(entries)))
       expect(answer).toBe('valid')
-    return performance.now() - beganMs
+    return process.threadCpuUsage(began).user / 1000
   }
 
   it('grows about as the history does', () => {

@@ -1,6 +1,7 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { ClientHost } from '../../../../../src/chaos/real/client-host.ts'
 import { SimRandom } from '../../../../../src/sim/sim-random.ts'
+import { eventually } from '../../../../support/eventually.ts'
 
 function host(): ClientHost {
   return new ClientHost('client-1', SimRandom.ofSeed(1), () => undefined)
@@ -13,10 +14,10 @@ describe('the machine of a client', () => {
     const seen: string[] = []
     client.pause()
     clock.after(0, 'a', () => seen.push('a'))
-    const cancelled = clock.after(1, 'b', () => seen.push('b'))
-    clock.after(2, 'c', () => seen.push('c'))
+    const cancelled = clock.after(0, 'b', () => seen.push('b'))
+    clock.after(0, 'c', () => seen.push('c'))
     await new Promise((resolve) => {
-      setTimeout(resolve, 10)
+      setImmediate(resolve)
     })
     expect(seen).toEqual([])
     clock.cancel(cancelled)
@@ -33,7 +34,7 @@ describe('the machine of a client', () => {
     expect(client.isUp).toBe(false)
     const second = client.begin()
     second.clock.after(1, 'new', () => seen.push('new'))
-    await vi.waitFor(() => expect(seen).toEqual(['new']))
+    await eventually(() => expect(seen).toEqual(['new']))
     expect(client.isUp).toBe(true)
   })
 })

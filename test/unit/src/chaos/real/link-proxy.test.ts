@@ -1,10 +1,11 @@
 // Real sockets on the loopback: a small server that answers each frame, a proxy before it, a client that says who it is.
 import { createServer, Socket, type Server } from 'node:net'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
 import { LinkProxy } from '../../../../../src/chaos/real/link-proxy.ts'
 import { LinkTable } from '../../../../../src/chaos/real/link-table.ts'
 import { hostOf } from '../../../../../src/chaos/real/stage-layout.ts'
 import { findFreePort } from '../../../../../src/real/free-port.ts'
+import { eventually } from '../../../../support/eventually.ts'
 
 const HOST = '127.0.0.1'
 
@@ -87,9 +88,9 @@ describe('a link proxy', () => {
     const { socket, answers } = dial()
     const bytes = request('client-1', 'ping')
     socket.write(bytes.subarray(0, 6))
-    await vi.waitFor(() => expect(socket.bytesWritten).toBe(6))
+    await eventually(() => expect(socket.bytesWritten).toBe(6))
     socket.write(bytes.subarray(6))
-    await vi.waitFor(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(answers).toEqual(['echo ping']))
     expect(received).toEqual(['ping'])
   })
 
@@ -100,10 +101,10 @@ describe('a link proxy', () => {
     const free = dial()
     cut.socket.write(request('broker-2-fetcher-0', 'late'))
     free.socket.write(request('raft-client-3', 'soon'))
-    await vi.waitFor(() => expect(free.answers).toEqual(['echo soon']))
+    await eventually(() => expect(free.answers).toEqual(['echo soon']))
     expect(cut.answers).toEqual([])
     undo()
-    await vi.waitFor(() => expect(cut.answers).toEqual(['echo late']))
+    await eventually(() => expect(cut.answers).toEqual(['echo late']))
     expect(cut.ends).toEqual([])
   })
 
@@ -112,10 +113,10 @@ describe('a link proxy', () => {
     table.cut({ from: 'n1', to: 'client-1' })
     const { socket, answers } = dial()
     socket.write(request('client-1/2', 'ping'))
-    await vi.waitFor(() => expect(received).toEqual(['ping']))
+    await eventually(() => expect(received).toEqual(['ping']))
     expect(answers).toEqual([])
     table.clear()
-    await vi.waitFor(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(answers).toEqual(['echo ping']))
   })
 
   it('cuts by the listener that is dialled', async () => {
@@ -123,17 +124,17 @@ describe('a link proxy', () => {
     table.cut({ to: 'n1', role: 'controller' })
     const { socket, answers } = dial()
     socket.write(request('client-1', 'ping'))
-    await vi.waitFor(() => expect(answers).toEqual(['echo ping']))
+    await eventually(() => expect(answers).toEqual(['echo ping']))
   })
 
   it('loses an answer and resets, once the request has arrived', async () => {
     const { dial, proxy, received } = await bound()
     const { socket, answers, ends } = dial()
     socket.write(request('client-1', 'one.'))
-    await vi.waitFor(() => expect(answers).toHaveLength(1))
+    await eventually(() => expect(answers).toHaveLength(1))
     for (const connection of proxy.connections) connection.loseFrom('n1')
     socket.write('two.')
-    await vi.waitFor(() => expect(ends).toEqual(['ECONNRESET', 'close']))
+    await eventually(() => expect(ends).toEqual(['ECONNRESET', 'close']))
     expect(received).toEqual(['one.', 'two.'])
     expect(answers).toHaveLength(1)
   })
@@ -142,25 +143,25 @@ describe('a link proxy', () => {
     const { dial, proxy } = await bound()
     const old = dial()
     old.socket.write(request('client-1', 'one.'))
-    await vi.waitFor(() => expect(old.answers).toHaveLength(1))
+    await eventually(() => expect(old.answers).toHaveLength(1))
     const held = [...proxy.connections]
     for (const connection of held) connection.hold()
     old.socket.write('two.')
     const fresh = dial()
     fresh.socket.write(request('client-1', 'new.'))
-    await vi.waitFor(() => expect(fresh.answers).toEqual(['echo new.']))
+    await eventually(() => expect(fresh.answers).toEqual(['echo new.']))
     expect(old.answers).toHaveLength(1)
     for (const connection of held) connection.release()
-    await vi.waitFor(() => expect(old.answers).toEqual(['echo one.', 'echo two.']))
+    await eventually(() => expect(old.answers).toEqual(['echo one.', 'echo two.']))
   })
 
   it('resets both ends', async () => {
     const { dial, proxy } = await bound()
     const { socket, answers, ends } = dial()
     socket.write(request('client-1', 'ping'))
-    await vi.waitFor(() => expect(answers).toHaveLength(1))
+    await eventually(() => expect(answers).toHaveLength(1))
     for (const connection of proxy.connections) connection.reset()
-    await vi.waitFor(() => expect(ends).toEqual(['ECONNRESET', 'close']))
+    await eventually(() => expect(ends).toEqual(['ECONNRESET', 'close']))
     expect([...proxy.connections]).toEqual([])
   })
 
