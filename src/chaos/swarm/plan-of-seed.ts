@@ -21,7 +21,7 @@ import { topicsOfSeed } from './topics-of-seed.ts'
 import { withKafkajsTransactions, workloadOfSeed } from './workload-of-seed.ts'
 
 const OVER_BUDGET_PERMILLE = 150
-const RESTARTS_ONLY_PERMILLE = 40
+const RESTARTS_ONLY_PERMILLE = 120
 const TASK_FAILURE_ONLY_PERMILLE = 60
 const LATE_ENDS_ONLY_PERMILLE = 50
 const HEAL_LIMIT_MS = 60_000
