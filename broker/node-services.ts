@@ -83,6 +83,7 @@ export function nodeServices(parts: NodeParts): NodeServices {
     telemetry: new ClientTelemetry({
       config: brokerConfigs.live,
       configs: () => quorum.publisher.image.configs,
+      clock: ports.clock,
       random: ports.random.fork('telemetry'),
       events: ports.events,
     }),

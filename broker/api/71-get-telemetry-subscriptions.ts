@@ -1,8 +1,7 @@
 // Versions: 0 (not advertised: as in Kafka, a broker without a telemetry exporter leaves it out of ApiVersions).
 // Behaviour: the metrics that the client metrics resources want of this client, how often and in which codecs (KIP-714).
 // Added: nothing since v0.
-// Not done: matching by the name and version of the client's software: such a subscription is for nobody; throttling of
-//   clients that ask too often.
+// Not done: matching by the name and version of the client's software: such a subscription is for nobody.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   getTelemetrySubscriptionsApi,
@@ -24,10 +23,11 @@ export const getTelemetrySubscriptionsHandler: ApiHandler<
   listeners: ['broker'],
   isHidden: true,
   handle({ services, client, clientId }, request, respond) {
-    const subscription = services.telemetry.subscriptionFor(request.clientInstanceId, {
+    const subscription = services.telemetry.subscribe(request.clientInstanceId, {
       clientId: clientId ?? '',
       ...client,
     })
+    if (subscription === null) return respond({ errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED })
     respond({
       errorCode: ErrorCode.NONE,
       clientInstanceId: subscription.clientInstanceId,

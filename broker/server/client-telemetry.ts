@@ -1,10 +1,12 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { randomUuid, ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
+import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { crc32c } from '../../src/wire/crc32c.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ResourceType, type ConfigsImage } from '../metadata/configs-image.ts'
+import { TelemetryInstance } from './telemetry-instance.ts'
 
 /** What of a client decides which subscriptions are for it. */
 export interface TelemetryClient {
@@ -33,6 +35,7 @@ export interface TelemetryPush {
 export interface ClientTelemetryOptions {
   readonly config: Config
   readonly configs: () => ConfigsImage
+  readonly clock: Clock
   readonly random: Random
   readonly events: EventSink
 }
@@ -41,8 +44,8 @@ const DEFAULT_INTERVAL_MS = 300_000
 const ALL = '*'
 /** none, gzip, snappy, lz4, zstd. */
 const COMPRESSION_TYPES: ReadonlySet<number> = new Set([0, 1, 2, 3, 4])
-/** Clients that said goodbye and are remembered for it. */
-const MAX_TERMINATED = 1000
+/** Clients that are remembered; one that was forgotten is taken for new. */
+const MAX_INSTANCES = 1000
 
 /**
  * What clients are asked to tell of themselves (KIP-714): the subscriptions are the client metrics resources of the
@@ -50,44 +53,57 @@ const MAX_TERMINATED = 1000
  */
 export class ClientTelemetry {
   readonly #options: ClientTelemetryOptions
-  readonly #terminated = new Set<Uuid>()
+  readonly #instances = new Map<Uuid, TelemetryInstance>()
 
   constructor(options: ClientTelemetryOptions) {
     this.#options = options
   }
 
-  /** A client without an id gets one. */
-  subscriptionFor(clientInstanceId: Uuid, client: TelemetryClient): TelemetrySubscription {
-    const { random } = this.#options
+  /** A client without an id gets one. Null for one that asks again before its interval is over. */
+  subscribe(clientInstanceId: Uuid, client: TelemetryClient): TelemetrySubscription | null {
+    const { random, clock } = this.#options
     const id =
       clientInstanceId === ZERO_UUID ? randomUuid((count) => random.bytes(count)) : clientInstanceId
-    const { metrics, pushIntervalMs } = this.#wanted(id, client)
-    const text = JSON.stringify([id, pushIntervalMs, metrics])
-    // A signed number of 32 bits, as the protocol has it.
-    const subscriptionId = crc32c(Buffer.from(text)) | 0
-    return { clientInstanceId: id, subscriptionId, pushIntervalMs, metrics }
+    const subscription = this.#subscriptionOf(id, client)
+    const instance = this.#instanceOf(subscription)
+    if (!instance.admitGet(clock.monoMs())) return null
+    instance.lastError = ErrorCode.NONE
+    return subscription
   }
 
   push(push: TelemetryPush, client: TelemetryClient): ErrorCode {
     const { clientInstanceId } = push
-    if (clientInstanceId === ZERO_UUID || this.#terminated.has(clientInstanceId)) {
-      return ErrorCode.INVALID_REQUEST
-    }
-    const { subscriptionId } = this.subscriptionFor(clientInstanceId, client)
-    if (push.subscriptionId !== subscriptionId) return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
-    if (!COMPRESSION_TYPES.has(push.compressionType)) {
-      return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
-    }
-    if (push.metrics.length > this.#options.config.int('telemetry.max.bytes')) {
-      return ErrorCode.TELEMETRY_TOO_LARGE
-    }
-    if (push.isTerminating) this.#noteTerminated(clientInstanceId)
+    if (clientInstanceId === ZERO_UUID) return ErrorCode.INVALID_REQUEST
+    const instance = this.#instanceOf(this.#subscriptionOf(clientInstanceId, client))
+    instance.lastError = this.#admit(push, instance)
+    if (instance.lastError !== ErrorCode.NONE) return instance.lastError
+    instance.isTerminated = push.isTerminating
     this.#options.events.emit('telemetry.received', {
       client: client.clientId,
       clientInstanceId,
       bytes: push.metrics.length,
     })
     return ErrorCode.NONE
+  }
+
+  #admit(push: TelemetryPush, instance: TelemetryInstance): ErrorCode {
+    const { clock, config } = this.#options
+    if (instance.isTerminated) return ErrorCode.INVALID_REQUEST
+    if (!instance.admitPush(clock.monoMs()) && !push.isTerminating) {
+      return ErrorCode.THROTTLING_QUOTA_EXCEEDED
+    }
+    if (push.subscriptionId !== instance.subscriptionId) return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
+    if (!COMPRESSION_TYPES.has(push.compressionType)) return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE
+    const isTooLarge = push.metrics.length > config.int('telemetry.max.bytes')
+    return isTooLarge ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.NONE
+  }
+
+  #subscriptionOf(id: Uuid, client: TelemetryClient): TelemetrySubscription {
+    const { metrics, pushIntervalMs } = this.#wanted(id, client)
+    const text = JSON.stringify([id, pushIntervalMs, metrics])
+    // A signed number of 32 bits, as the protocol has it.
+    const subscriptionId = crc32c(Buffer.from(text)) | 0
+    return { clientInstanceId: id, subscriptionId, pushIntervalMs, metrics }
   }
 
   #wanted(
@@ -111,12 +127,16 @@ export class ClientTelemetry {
     }
   }
 
-  #noteTerminated(id: Uuid): void {
-    const [oldest] = this.#terminated
-    if (this.#terminated.size >= MAX_TERMINATED && oldest !== undefined) {
-      this.#terminated.delete(oldest)
-    }
-    this.#terminated.add(id)
+  /** With another subscription a client begins anew. */
+  #instanceOf(subscription: TelemetrySubscription): TelemetryInstance {
+    const { clientInstanceId, subscriptionId, pushIntervalMs } = subscription
+    const known = this.#instances.get(clientInstanceId)
+    if (known?.subscriptionId === subscriptionId) return known
+    const instance = new TelemetryInstance(subscriptionId, pushIntervalMs)
+    this.#instances.set(clientInstanceId, instance)
+    const [oldest] = this.#instances.keys()
+    if (this.#instances.size > MAX_INSTANCES && oldest !== undefined) this.#instances.delete(oldest)
+    return instance
   }
 }
 

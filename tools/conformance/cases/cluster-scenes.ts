@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import type { Body, Scene } from '../case.ts'
+import type { Body, Scene, Step } from '../case.ts'
 
 const named = (name: string, body: Body): Scene => ({ name, body, isVaried: false })
 
@@ -37,10 +37,6 @@ export const PRODUCER_ID_SCENES: readonly Scene[] = [
   },
 ]
 
-export const TELEMETRY_SCENES: readonly Scene[] = [
-  { name: 'a new client', body: { clientInstanceId: ZERO_UUID } },
-]
-
 /** Each case has a client of its own: Kafka remembers when one has pushed. */
 const subscribe = {
   key: 71,
@@ -56,14 +52,27 @@ const push = {
   metrics: Buffer.from('none'),
 }
 
+const pushed = (more: Body = {}): Step => ({ key: 72, version: 0, body: { ...push, ...more } })
+const subscribed = (name: string, body: Body, ...steps: readonly Step[]): Scene => ({
+  ...named(name, body),
+  before: [subscribe, ...steps],
+})
+const sameClient = { clientInstanceId: '$instance' }
+
+export const TELEMETRY_SCENES: readonly Scene[] = [
+  { name: 'a new client', body: { clientInstanceId: ZERO_UUID } },
+  subscribed('again at once', sameClient),
+  subscribed('after a push', sameClient, pushed()),
+  subscribed('after a push for another subscription', sameClient, pushed({ subscriptionId: 5 })),
+  subscribed('after a push in an unknown codec', sameClient, pushed({ compressionType: 9 })),
+]
+
 export const PUSH_TELEMETRY_SCENES: readonly Scene[] = [
   { name: 'of a new client', before: [subscribe], body: push },
-  {
-    name: 'again at once',
-    before: [subscribe, { key: 72, version: 0, body: push }],
-    body: push,
-    isVaried: false,
-  },
+  subscribed('again at once', push, pushed()),
+  subscribed('after one that was refused', push, pushed({ subscriptionId: 5 })),
+  subscribed('the last one, at once', { ...push, terminating: true }, pushed()),
+  subscribed('after the last one', push, pushed({ terminating: true })),
 ]
 
 export const CONFIG_RESOURCES_SCENES: readonly Scene[] = [

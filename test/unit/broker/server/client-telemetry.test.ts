@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { parseBrokerConfig } from '../../../../broker/config.ts'
 import { MetadataImage } from '../../../../broker/metadata/image.ts'
 import { ClientTelemetry } from '../../../../broker/server/client-telemetry.ts'
@@ -8,17 +8,20 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 
 const CLIENT = { clientId: 'app-1', host: '10.0.0.1', port: 4000 }
+const INTERVAL_MS = 300_000
 const ID = 'BBBBBBBBBBBBBBBBBBBBBA'
 
 class Bench {
   readonly kinds: string[] = []
   readonly telemetry: ClientTelemetry
+  nowMs = 0
   readonly #image = new MetadataImage()
 
   constructor() {
     const world = new SimWorld({ seed: 1 })
     world.onEvent(({ kind }) => this.kinds.push(kind))
-    const { random, events } = world.node('a').ports
+    const { clock, random, events } = world.node('a').ports
+    vi.spyOn(clock, 'monoMs').mockImplementation(() => this.nowMs)
     this.telemetry = new ClientTelemetry({
       config: parseBrokerConfig({
         'node.id': '1',
@@ -27,6 +30,7 @@ class Bench {
         'telemetry.max.bytes': '100',
       }),
       configs: () => this.#image.configs,
+      clock,
       random,
       events,
     })
@@ -39,14 +43,16 @@ class Bench {
     }
   }
 
+  /** After as long as any client has to wait. */
   get(id = ID) {
-    return this.telemetry.subscriptionFor(id, CLIENT)
+    this.nowMs += INTERVAL_MS
+    return this.telemetry.subscribe(id, CLIENT)!
   }
 
   push(given: Partial<Parameters<ClientTelemetry['push']>[0]> = {}) {
     const push = {
       clientInstanceId: ID,
-      subscriptionId: this.get().subscriptionId,
+      subscriptionId: given.subscriptionId ?? this.get().subscriptionId,
       isTerminating: false,
       compressionType: 0,
       metrics: Buffer.alloc(10),
@@ -113,5 +119,28 @@ describe('a push', () => {
     const bench = new Bench()
     expect(bench.push({ isTerminating: true })).toBe(ErrorCode.NONE)
     expect(bench.push()).toBe(ErrorCode.INVALID_REQUEST)
+  })
+})
+
+describe('a client that comes too often', () => {
+  it('is throttled until its interval is over, but not with its last push', () => {
+    const bench = new Bench()
+    const { subscriptionId } = bench.get()
+    expect(bench.push({ subscriptionId })).toBe(ErrorCode.NONE)
+    bench.nowMs += INTERVAL_MS - 1
+    expect(bench.telemetry.subscribe(ID, CLIENT)).toBeNull()
+    expect(bench.push({ subscriptionId })).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
+    bench.nowMs += 1
+    expect(bench.push({ subscriptionId })).toBe(ErrorCode.NONE)
+    expect(bench.push({ subscriptionId, isTerminating: true })).toBe(ErrorCode.NONE)
+  })
+
+  it('gets a subscription that has changed at once, and once', () => {
+    const bench = new Bench()
+    const { subscriptionId } = bench.get()
+    bench.subscribe('a', { metrics: 'x' })
+    expect(bench.push({ subscriptionId })).toBe(ErrorCode.UNKNOWN_SUBSCRIPTION_ID)
+    expect(bench.telemetry.subscribe(ID, CLIENT)).toMatchObject({ metrics: ['x'] })
+    expect(bench.telemetry.subscribe(ID, CLIENT)).toBeNull()
   })
 })
