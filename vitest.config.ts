@@ -28,7 +28,11 @@ export default defineConfig({
         isolate: false,
         setupFiles: ['test/support/property-seed.ts'],
       }),
-      project('sim', ['test/sim/**/*.test.ts']),
+      // All computing, which is quicker when Node loads the modules itself, and takes as long as the machine is slow.
+      project('sim', ['test/sim/**/*.test.ts'], {
+        testTimeout: 240_000,
+        experimental: { viteModuleRunner: false, nodeLoader: false },
+      }),
       project('wire', ['test/wire/**/*.test.ts', 'test/fixture/**/*.test.ts']),
       project('cli', [
         'test/cli/**/*.test.ts',

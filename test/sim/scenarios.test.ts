@@ -6,7 +6,6 @@ import { carryOut, type PlanReport, type RunChoice } from '../../scenarios/lib/p
 import type { Scenario } from '../../scenarios/lib/scenario.ts'
 import { runTwin } from '../../scenarios/lib/twins.ts'
 
-const LIMIT_MS = 240_000
 const CHOICE: RunChoice = {
   mode: 'sim',
   seed: 1,
@@ -25,7 +24,6 @@ async function run(scenario: Scenario): Promise<PlanReport> {
 describe('in simulation', () => {
   it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(
     '%s shows its point, and twice the same',
-    { timeout: LIMIT_MS },
     async (_name, scenario) => {
       const first = await run(scenario)
       expect([first.broken, first.reason]).toEqual([null, null])
@@ -40,7 +38,6 @@ describe('in simulation', () => {
 
   it.each(TWINS)(
     '%s fails as it should with the twin "%s"',
-    { timeout: LIMIT_MS },
     async (_name, _twin, scenario, twin) => {
       const { isAsItShould, detail } = await runTwin(scenario, twin, CHOICE)
       expect([isAsItShould, detail]).toEqual([true, detail])
