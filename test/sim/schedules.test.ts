@@ -41,6 +41,12 @@ describe('a schedule file', () => {
   })
 })
 
+it("takes a transaction that hangs for no bug when the plan has destroyed its coordinator's log", async () => {
+  const file = new URL('schedules/transaction-without-its-log.json', import.meta.url)
+  const { plan } = parseSchedule(readFileSync(file, 'utf8'))
+  expect(await runAnyPlan(plan)).toMatchObject({ verdict: 'unavailable', invariant: 'L6' })
+})
+
 describe('schedules of bugs that campaigns found', () => {
   const files = readdirSync(REGRESSIONS).filter((file) => file.endsWith('.json'))
 

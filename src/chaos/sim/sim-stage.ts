@@ -175,7 +175,7 @@ export class SimStage implements Stage {
     return (
       this.pending() ??
       problemOf('L8', restProblem(this.cluster, isMeant)) ??
-      problemOf('L6', openTransaction(this.cluster))
+      openTransaction(this.cluster)
     )
   }
 

@@ -49,12 +49,14 @@ export function restProblem(
 }
 
 /** A transaction that nobody has ended holds up all readers of committed records; null when there is none. */
-export function openTransaction(cluster: SimCluster): string | null {
+export function openTransaction(cluster: SimCluster): Problem | null {
   for (const view of cluster.views.values()) {
     for (const { isLeader, key, log } of view.partitions()) {
       if (!isLeader || log.lastStableOffset === log.highWatermark) continue
       const { lastStableOffset: stable, highWatermark } = log
-      return `a transaction is open on ${key} since offset ${stable} of ${highWatermark}`
+      const reason = `a transaction is open on ${key} since offset ${stable} of ${highWatermark}`
+      // Only its coordinator's log knows that it has to be ended.
+      return { invariant: 'L6', reason, needsRecords: true }
     }
   }
   return null
