@@ -1,3 +1,4 @@
+import { assert } from '../base/assert.ts'
 import type { DiskErrorCode } from '../base/errors.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
 
@@ -15,7 +16,17 @@ export class FolderDisk implements Disk {
   }
 
   open(path: string): DiskFile {
-    return this.#disk.open(this.#path(path))
+    const file = this.#disk.open(this.#path(path))
+    return {
+      // As this disk knows it: its owner removes and renames it by that.
+      path,
+      size: () => file.size(),
+      append: (chunks) => file.append(chunks),
+      read: (position, length, used) => file.read(position, length, used),
+      truncate: (size) => file.truncate(size),
+      fsync: (done) => file.fsync(done),
+      close: () => file.close(),
+    }
   }
 
   exists(path: string): boolean {
@@ -35,6 +46,7 @@ export class FolderDisk implements Disk {
   }
 
   remove(path: string): void {
+    assert(path !== '', 'the root of a disk cannot be removed')
     this.#disk.remove(this.#path(path))
   }
 

@@ -1,4 +1,5 @@
 // Goal: the simulated ports keep the contracts that the real ones keep (test/unit/src/real). Method: the shared suites.
+import { FolderDisk } from '../../../../src/sim/folder-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { describeNetwork } from '../../../support/network-contract.ts'
@@ -30,6 +31,12 @@ describeRandom('SimRandom', () => SimRandom.ofSeed(1))
 describeDisk('SimDisk', () => {
   const world = new SimWorld({ seed: 1 })
   return { ...harnessOf(world), disk: world.node('n').ports.disk }
+})
+describeDisk('FolderDisk', () => {
+  const world = new SimWorld({ seed: 1 })
+  const { disk } = world.node('n').ports
+  disk.makeDirectory('second')
+  return { ...harnessOf(world), disk: new FolderDisk(disk, 'second') }
 })
 describeStore('SimStore', () => {
   const world = new SimWorld({ seed: 1 })
