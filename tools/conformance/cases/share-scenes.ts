@@ -124,9 +124,12 @@ function acknowledging(firstOffset: number, lastOffset: number, types: readonly 
 const noWait: Body = { shareSessionEpoch: 1, maxWaitMs: 0 }
 const renewal: Body = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 0 }
 
+/** Apache Kafka refuses a group that never began only when the wait is over. */
+const shortFetch: Body = { ...fetchBody, maxWaitMs: 2000 }
+
 export const SHARE_FETCH_SCENES: readonly Scene[] = [
-  { name: 'of all there is', body: fetchBody, before: [begun] },
-  named('of a group that never began', fetchBody),
+  { name: 'of all there is', body: shortFetch, before: [begun] },
+  named('of a group that never began', shortFetch),
   named('of some records', { ...fetchBody, maxRecords: 2 }, [begun]),
   named('of two records at most', { ...fetchBody, maxRecords: 2, shareAcquireMode: 1 }, [begun]),
   named('of what is left', { ...fetchBody, ...noWait, topics: [] }, [begun, fetched]),
