@@ -144,14 +144,17 @@ export class RaftLog {
 
   /**
    * Puts a snapshot that was fetched in the place of all records before its end. Throws `CommittedLossError` when more
-   * than it holds is committed here, and `DiskError`.
+   * than it holds, or something else, is committed here, and `DiskError`.
    */
   installSnapshot({ endOffset, epoch }: SnapshotId): void {
-    if (endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
+    const isOther = this.snapshots.ids.some(
+      (id) => id.endOffset === endOffset && id.epoch !== epoch,
+    )
+    if (isOther || endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
     const from = this.endOffset
     followSnapshot(this.#log, this.snapshots)
     if (this.startOffset !== endOffset) return
-    this.snapshots.removeBelow(endOffset)
+    this.snapshots.removeBefore({ endOffset, epoch })
     this.#generation += 1
     this.#durableEnd = this.endOffset
     this.updateHighWatermark(endOffset)
@@ -172,7 +175,7 @@ export class RaftLog {
       if (!isTooLarge && !isTooOld) return
       this.#log.incrementLogStartOffset(next.endOffset)
       this.#log.deleteOldSegments(nowMs)
-      this.snapshots.removeBelow(next.endOffset)
+      this.snapshots.removeBefore(next)
       this.#events.emit('quorum.log-trimmed', { startOffset: next.endOffset })
     }
   }

@@ -53,7 +53,7 @@ export class SnapshotFiles {
   }
 
   endingAt(offset: Offset): SnapshotId | null {
-    return this.#ids.find(({ endOffset }) => endOffset === offset) ?? null
+    return this.#ids.findLast(({ endOffset }) => endOffset === offset) ?? null
   }
 
   has({ endOffset, epoch }: SnapshotId): boolean {
@@ -100,9 +100,9 @@ export class SnapshotFiles {
     return new UnfinishedSnapshot(this.#disk, path, (done) => this.#keep(id, path, done))
   }
 
-  /** Removes those that end below `offset`; the last one stays in any case. Throws `DiskError`. */
-  removeBelow(offset: Offset): void {
-    const isKept = (id: SnapshotId): boolean => id.endOffset >= offset || id === this.latest
+  /** Removes those that are older than `first`. Throws `DiskError`. */
+  removeBefore(first: SnapshotId): void {
+    const isKept = (id: SnapshotId): boolean => byAge(id, first) >= 0
     const removed = this.#ids.filter((id) => !isKept(id))
     this.#ids = this.#ids.filter(isKept)
     for (const id of removed) this.#disk.remove(this.#pathOf(id))
@@ -112,7 +112,7 @@ export class SnapshotFiles {
     this.#disk.rename(from, this.#pathOf(id))
     this.#disk.syncDirectory(this.#directory, (code) => {
       if (code === null && !this.has(id)) {
-        this.#ids = [...this.#ids, id].sort((a, b) => a.endOffset - b.endOffset)
+        this.#ids = [...this.#ids, id].sort(byAge)
       }
       done(errorOf(code))
     })
@@ -131,6 +131,11 @@ export class SnapshotFiles {
   #pathOf(id: SnapshotId): string {
     return `${this.#directory}/${snapshotFileName(id)}`
   }
+}
+
+/** Two have the same end only after a quorum has lost what it had committed. */
+function byAge(a: SnapshotId, b: SnapshotId): number {
+  return a.endOffset - b.endOffset || a.epoch - b.epoch
 }
 
 export function snapshotFileName({ endOffset, epoch }: SnapshotId): string {

@@ -271,6 +271,17 @@ describe('a metadata log that begins at a snapshot', () => {
     },
   )
 
+  it('refuses another history with the same end, and can let go of the first in its next life', () => {
+    const world = new SimWorld({ seed: 1 })
+    const first = installed(world)
+    const other = { ...INSTALLED, epoch: 4 }
+    keep(world, first, other)
+    expect(() => first.installSnapshot(other)).toThrow(CommittedLossError)
+    const { raftLog } = open(world, 'a')
+    raftLog.trim({ bytes: 1, ms: -1 })
+    expect(raftLog.snapshots.ids).toEqual([other])
+  })
+
   it('lets go the snapshots before it', () => {
     expect(installed(new SimWorld({ seed: 1 })).snapshots.ids).toEqual([INSTALLED])
   })
