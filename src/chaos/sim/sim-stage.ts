@@ -89,6 +89,7 @@ export class SimStage implements Stage {
     })
     world.onEvent(({ kind, node }) => {
       if (OFFLINE.has(kind)) this.#withOffline.add(node)
+      if (kind === 'log-directory.offline' && this.#isHealed) this.#replaceDiskLater(node)
     })
     cluster.onStop(({ name }) => {
       this.#withOffline.delete(name)
@@ -266,11 +267,25 @@ export class SimStage implements Stage {
       if (cluster.isRunning(name)) return
       if (cluster.refusal(name) !== null && revivals >= REVIVALS_BEFORE_NEW_DISK) {
         if (!this.#mayReplaceDisk()) return
-        this.#trace(name, 'fault.disk-replaced', {})
-        cluster.wipe(name)
+        this.#replaceDisk(name)
       }
       if (cluster.restart(name) && cluster.refusal(name) !== null) this.#reviveLater(name)
     })
+  }
+
+  /** A node with several log directories goes on without a ruined one, so it is stopped for its new disk. */
+  #replaceDiskLater(name: string): void {
+    if (!this.#mayReplaceDisk()) return
+    this.world.scheduler.after(REVIVAL_MS * 1000, 'fault.replace-disk', () => {
+      if (!this.#withOffline.has(name) || !this.cluster.isRunning(name)) return
+      this.cluster.crash(name)
+      this.#replaceDisk(name)
+    })
+  }
+
+  #replaceDisk(name: string): void {
+    this.#trace(name, 'fault.disk-replaced', {})
+    this.cluster.wipe(name)
   }
 
   /** Only when a fault of the plan can have ruined a disk; otherwise a node that refuses its own disk is a bug. */

@@ -88,7 +88,8 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     const known = [...before.isr, ...before.elr, ...before.lastKnownElr]
     if (now.leader === NO_LEADER || known.includes(now.leader)) return
     // The last one to join the ISR ends a reassignment, and may have to lead in the same moment.
-    const isMoved = before.addingReplicas.includes(now.leader) && now.addingReplicas.length === 0
+    const isMoved =
+      before.removingReplicas.includes(before.leader) && now.removingReplicas.length === 0
     if (isMoved && now.isr.includes(now.leader)) return
     this.#onUnclean(before, now, where)
   }
