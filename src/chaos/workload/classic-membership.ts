@@ -194,6 +194,8 @@ export class ClassicMembership implements Membership {
       .map(({ partition }) => partition)
       .sort((a, b) => a - b)
     const before = partitions.generation
+    // What it claimed and did not get goes to nobody until it joins again, also if it has lost it meanwhile.
+    const holdsUpOthers = partitions.owned.some((partition) => !assigned.includes(partition))
     // Who missed a generation does not know to whom that gave what it has: it goes on from what is committed.
     if (before >= 0 && round.generation > before + 1) {
       partitions.release('lost', partitions.owned, before)
@@ -206,7 +208,7 @@ export class ClassicMembership implements Membership {
     // Among members of KIP-848 its generation is an epoch, and an older one counts for what it has had since then.
     const hasHadProbed = [...assigned, ...revoked].includes(PROBED_PARTITION)
     if (!hasMemberEpochs(this.#plan) || !hasHadProbed) this.#probeOldGeneration(before)
-    if (this.#isCooperative && revoked.length > 0) this.#rejoin()
+    if (this.#isCooperative && holdsUpOthers) this.#rejoin()
   }
 
   #onLost(error: Error): void {
