@@ -123,13 +123,13 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     if (from >= to) return
     const { report } = this.#watch
     report.evaluated('T7')
-    const isShown = (transaction: ListedTransaction): boolean =>
-      transaction.lastOffset < to && hasRecords(replica.ghost, transaction, from)
-    // Who copied a compacted log knows no more of a transaction than what was left of it.
-    const words = (transaction: ListedTransaction): string =>
-      wordsOf({ ...transaction, firstOffset: Math.max(transaction.firstOffset, from) })
-    const own = log.abortedTransactions(from, to).filter(isShown).map(words).join(', ')
-    const due = known.abortedIn(from, to).filter(isShown).map(words).join(', ')
+    const words = (transaction: ListedTransaction): readonly string[] => {
+      const firstOffset = firstMet(replica.ghost, transaction, from)
+      if (firstOffset === null || transaction.lastOffset >= to) return []
+      return [wordsOf({ ...transaction, firstOffset })]
+    }
+    const own = log.abortedTransactions(from, to).flatMap(words).join(', ')
+    const due = known.abortedIn(from, to).flatMap(words).join(', ')
     if (own === due) return
     const range = `for [${from}, ${to})`
     report.violated('T7', `${replica.name} lists as aborted ${range} [${own}], due is [${due}]`)
@@ -161,21 +161,21 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
 }
 
 /**
- * Whether a reader from this offset on meets records of the transaction. One whose records are all below it may be missing: a log that was
- * compacted there does not tell when it began, and nobody needs to know.
+ * Where a reader from this offset on meets the first record of the transaction; null when all are below. Who copied a log that
+ * was compacted there does not know when it began, and nobody needs to know.
  */
-function hasRecords(
+function firstMet(
   { committed }: PartitionGhost,
   { producerId, firstOffset, lastOffset }: ListedTransaction,
   from: number,
-): boolean {
-  if (firstOffset >= from) return true
+): number | null {
+  if (firstOffset >= from) return firstOffset
   for (let index = indexAt(committed, from); index < committed.length; index += 1) {
     const batch = committed[index]
-    if (batch === undefined || batch.base >= lastOffset) return false
-    if (batch.producerId === producerId && !batch.isControl) return true
+    if (batch === undefined || batch.base >= lastOffset) return null
+    if (batch.producerId === producerId && !batch.isControl) return Math.max(batch.base, from)
   }
-  return false
+  return null
 }
 
 interface ListedTransaction {

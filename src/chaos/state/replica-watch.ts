@@ -135,7 +135,11 @@ export class ReplicaWatch implements StateCheck {
       state: this.state,
       known: ghost.known,
       compactedTo: () => ghost.compactedTo,
-      onProblem: (problem, message) => this.report.violated(PROBLEMS[problem], message),
+      onProblem: (problem, message) => {
+        // A controller that has lost its past gives out leader epochs a second time.
+        if (problem === 'match' && this.report.isMetadataLost) return
+        this.report.violated(PROBLEMS[problem], message)
+      },
       onBatch: (_batch, isNew) => {
         this.report.evaluated('R3')
         if (isNew) return

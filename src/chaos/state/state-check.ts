@@ -27,6 +27,7 @@ export interface StateReport {
   evaluated(invariant: InvariantId): void
   /** Faults over the budget have destroyed committed metadata: the cluster cannot become what it was. */
   metadataLost(): void
+  readonly isMetadataLost: boolean
 }
 
 /**
