@@ -16,6 +16,8 @@ import { leaveUnfinished, neverRead, openIdle, throwAt, type BrokerAddress } fro
 import { bombs } from './bombs.ts'
 import { brokenFrames, wholeFrames } from './broken-frames.ts'
 
+/** How long the bad clients may keep a good one waiting. */
+const SERVED_WITHIN_MS = 4000
 const MIB = 1024 * 1024
 /** Twice what a frame of the largest size costs, on top of what the node itself takes. */
 const MEMORY_BOUND_BYTES = 900 * MIB
@@ -204,7 +206,7 @@ class FuzzRun {
   }
 
   async #ask<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Promise<Res> {
-    const outcome = await this.#target.send(api, version, body)
+    const outcome = await this.#target.send(api, version, body, 'broker', SERVED_WITHIN_MS)
     if (outcome.kind === 'answer') return outcome.body as Res
     throw new Error(`${api.name} of another client was answered by: ${outcome.kind}`)
   }

@@ -74,7 +74,7 @@ describe('TravelClock', () => {
     clock.steady.after(HOUR / 2, 'steady', () => expect.fail('half an hour has not passed'))
     await go(clock, { ms: HOUR })
     expect(clock.steady.monoMs() - steadyMs).toBeLessThan(HOUR / 2)
-    expect(Math.abs(clock.steady.wallMs() - Date.now() - HOUR)).toBeLessThan(60_000)
+    expect(Math.abs(clock.steady.wallMs() - Date.now() - HOUR)).toBeLessThan(1000)
     expect(clock.steady.steady).toBe(clock.steady)
   })
 
