@@ -35,12 +35,6 @@ const CLIENT = { chunk: 'clients', entry: 'src/client/index' }
 /** Large, and needed by each test: their compiled code is kept. */
 const KEPT = new Set(['workers', 'cluster', CLIENT.chunk])
 const HERE = 'import.meta.url'
-const FASTIFY_UNUSED = new Set([
-  '@fastify/ajv-compiler',
-  '@fastify/fast-json-stringify-compiler',
-  'light-my-request',
-  'pino',
-])
 const DIST_URL = 'KAFKETTE_DIST_URL'
 
 interface Manifest {
@@ -61,14 +55,7 @@ const bundle = await rolldown({
   platform: 'node',
   external: (id) =>
     id.startsWith('node:') || installed.some((name) => `${id}/`.startsWith(`${name}/`)),
-  plugins: [
-    putTogether(),
-    await withCodecs(),
-    leaveOutUnused(),
-    keepPlaces(),
-    keepOneByte(),
-    leaveTlsForLater(),
-  ],
+  plugins: [putTogether(), await withCodecs(), keepPlaces(), keepOneByte()],
 })
 const { output } = await bundle.write({
   dir: DIST,
@@ -176,28 +163,6 @@ function keepOneByte(): Plugin {
       for (const file of Object.values(files)) {
         if (file.type === 'chunk') file.code = file.code.replaceAll(/[\u0100-\uffff]/g, escaped)
       }
-    },
-  }
-}
-
-/** More than half of what Fastify brings is for its logger, for JSON schemas and for tests. */
-function leaveOutUnused(): Plugin {
-  const unused = '\0unused-part-of-fastify'
-  return {
-    name: 'leave-out-unused',
-    resolveId: (id) => (FASTIFY_UNUSED.has(id) ? unused : null),
-    load: (id) => (id === unused ? 'module.exports = { symbols: {}, stdSerializers: {} }' : null),
-  }
-}
-
-/** Fastify loads all that Node has for https and HTTP/2, 9 MiB, also for a server that speaks plain HTTP. */
-function leaveTlsForLater(): Plugin {
-  return {
-    name: 'leave-tls-for-later',
-    transform(code, id) {
-      if (!id.endsWith('/fastify/lib/server.js')) return null
-      const later = "new Proxy({}, { get: (_, name) => require('node:$1')[name] })"
-      return { code: code.replaceAll(/require\('node:(https|http2)'\)/g, later), map: null }
     },
   }
 }
