@@ -2,7 +2,7 @@ import type { ClientPorts } from '../src/client/index.ts'
 import type { Plugin, Properties } from './api.ts'
 import type { RestApi } from './herder/rest-api.ts'
 import { StandaloneHerder } from './herder/standalone.ts'
-import { Loggers } from './loggers.ts'
+import { Loggers, type LogLevel } from './loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
 import { OffsetFile } from './main/offset-file.ts'
 import { loadPlugins } from './main/plugin-path.ts'
@@ -35,6 +35,7 @@ export type { ConnectorReport, Herder, InstanceReport, TaskReport } from './herd
 export type { RestAddress, RestApi } from './herder/rest-api.ts'
 export type { InterWorkerClient } from './herder/distributed/inter-worker-client.ts'
 export { signatureOf, type RequestSigner } from './herder/distributed/request-signing.ts'
+export type { LogLevel } from './loggers.ts'
 export type { Metric } from './runtime/metrics/metric.ts'
 export type { OffsetStore } from './runtime/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
@@ -66,6 +67,8 @@ export interface StartStandaloneOptions {
   readonly offsets?: OffsetStore
   /** Serves the REST API at `listeners`; `connect/rest` has it. Default: there is none. */
   readonly rest?: RestApi
+  /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
+  readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
   /** Default: the error and its causes, without places in the code. */
   readonly traceOf?: TraceOf
@@ -90,7 +93,7 @@ export interface StandaloneWorker {
  */
 export async function startStandalone(options: StartStandaloneOptions): Promise<StandaloneWorker> {
   const { ports, workerProperties, rest } = options
-  const loggers = new Loggers(ports.clock)
+  const loggers = new Loggers(ports.clock, options.logLevel)
   const tell = loggers.filter(options.onEvent ?? (() => undefined))
   options.onPhase?.('worker')
   const loaded = await loadPlugins(workerProperties, tell)

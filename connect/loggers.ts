@@ -21,10 +21,11 @@ const WORKER = 'org.apache.kafka.connect.runtime.Worker'
  */
 export class Loggers {
   readonly #clock: Clock
-  readonly #levels = new Map<string, LoggerLevel>([[ROOT, { level: 'INFO', modifiedMs: null }]])
+  readonly #levels = new Map<string, LoggerLevel>()
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, rootLevel: LogLevel = 'INFO') {
     this.#clock = clock
+    this.#levels.set(ROOT, { level: rootLevel, modifiedMs: null })
   }
 
   /** Null: no logger of this name has a level of its own. */
@@ -50,9 +51,10 @@ export class Loggers {
   }
 
   /** Lets only those events through that their logger's level allows. */
-  filter(tell: Tell): Tell {
+  filter(tell: Tell, onSuppressed?: Tell): Tell {
     return (event) => {
       if (this.#isTold(event)) tell(event)
+      else onSuppressed?.(event)
     }
   }
 

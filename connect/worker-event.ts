@@ -10,6 +10,7 @@ export interface WorkerEvent {
     | 'task.abandoned'
     | 'record.failed'
     | 'rest.answered'
+    | 'rest.rejected'
     | 'transaction.aborted'
     | 'setting.unknown'
     | 'setting.ignored'

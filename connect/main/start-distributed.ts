@@ -5,7 +5,7 @@ import { parseDistributedConfig } from '../config/worker-config.ts'
 import { DistributedHerder } from '../herder/distributed/distributed-herder.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
 import type { RestApi } from '../herder/rest-api.ts'
-import { Loggers } from '../loggers.ts'
+import { Loggers, type LogLevel } from '../loggers.ts'
 import { builtinPlugins } from '../plugins/builtin-plugins.ts'
 import { Plugins } from '../plugins/plugins.ts'
 import { resolveWorkerProperties } from '../providers/config-resolver.ts'
@@ -29,7 +29,11 @@ export interface StartDistributedOptions {
   readonly client: InterWorkerClient
   /** Connectors, converters and transforms besides the built-in ones. */
   readonly plugins?: readonly Plugin[]
+  /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
+  readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
+  /** Receives the events that are below their logger's level. */
+  readonly onSuppressedEvent?: (event: WorkerEvent) => void
   /** Default: the error and its causes, without places in the code. */
   readonly traceOf?: TraceOf
   readonly onPhase?: (phase: DistributedPhase) => void
@@ -53,8 +57,8 @@ export async function startDistributed(
 ): Promise<DistributedWorker> {
   const { ports, rest, client, workerProperties, onPhase } = options
   onPhase?.('worker')
-  const loggers = new Loggers(ports.clock)
-  const tell = loggers.filter(options.onEvent ?? (() => undefined))
+  const loggers = new Loggers(ports.clock, options.logLevel)
+  const tell = loggers.filter(options.onEvent ?? (() => undefined), options.onSuppressedEvent)
   const loaded = await loadPlugins(workerProperties, tell)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)

@@ -1,7 +1,9 @@
-import cors from '@fastify/cors'
-import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { SecureContextOptions, TlsOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
+import { findRejectionReason, type RequestGuard } from '../../src/base/request-guard.ts'
+import { createHttpServer } from '../../src/real/http-server.ts'
+import { clearTimeout, setTimeout, wallClockMs } from '../../src/real/system-timers.ts'
 import { parseHeaderRules, type HeaderRule } from '../config/listener-settings.ts'
 import { ForwardError, RequestError } from '../errors.ts'
 import type { Herder } from '../herder/herder.ts'
@@ -23,14 +25,6 @@ const CORS_METHODS = ['GET', 'POST', 'HEAD']
 const CORS_HEADERS = ['X-Requested-With', 'Content-Type', 'Accept', 'Origin']
 const CORS_MAX_AGE_S = 1800
 
-/** Bodies are checked by hand, as Kafka Connect does; without this the compilers of JSON schemas are loaded. */
-const NO_SCHEMAS = {
-  compilersFactory: {
-    buildValidator: () => () => undefined,
-    buildSerializer: () => () => undefined,
-  },
-}
-
 export type RestApp = FastifyInstance
 
 export interface RestAppOptions {
@@ -43,27 +37,28 @@ export interface RestAppOptions {
   /** Of requests to other workers over https. */
   readonly clientTls: () => SecureContextOptions
   readonly auth: BasicAuth | null
+  readonly hosts: Pick<RequestGuard, 'bindHost' | 'allowedHosts'>
   readonly allowedOrigins: string
   readonly allowedMethods: string
   readonly headerRules: string
   /** Told a line about each request that was answered. */
   readonly onAnswered: (line: string) => void
+  /** Called when the Origin and Host guard rejects a request. */
+  readonly onRejected: (message: string) => void
 }
 
 /** The HTTP side of the REST API: routes, errors and headers as Kafka Connect has them. */
 export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
   const { tls, auth, herder } = options
-  const app = fastify({
+  const app = await createHttpServer({
     https: tls,
     bodyLimit: BODY_LIMIT,
     forceCloseConnections: 'idle',
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: 1000 },
-    schemaController: NO_SCHEMAS,
-  } as object) as unknown as RestApp
-  app.removeAllContentTypeParsers()
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_, body, done) => done(null, body))
+  })
   app.setNotFoundHandler((_, reply) => sendBare(reply, 404))
   app.setErrorHandler((error, _, reply) => sendError(reply, error))
+  addGuard(app, options)
   await allowOrigins(app, options)
   addHeaders(app, parseHeaderRules(options.headerRules))
   app.addHook('onRequest', async (request, reply) => {
@@ -79,11 +74,21 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
     done(null, payload)
   })
   app.addHook('onResponse', (request, reply, done) => {
-    options.onAnswered(accessLine(request, reply, Date.now()))
+    options.onAnswered(accessLine(request, reply, wallClockMs()))
     done()
   })
   for (const path of new Set(options.routes.map((route) => route.path))) addPath(app, path, options)
   return app
+}
+
+function addGuard(app: RestApp, { hosts, allowedOrigins, onRejected }: RestAppOptions): void {
+  const guard = { ...hosts, allowedOrigins: listOf(allowedOrigins) }
+  app.addHook('onRequest', (request, _, done) => {
+    const reason = findRejectionReason(guard, request.headers)
+    if (reason === null) return done()
+    onRejected(`Rejected ${request.method} ${pathOf(request)}: ${reason}`)
+    return done(new RequestError(403, reason))
+  })
 }
 
 /** All methods of a path; those that it does not have are refused by name. */
@@ -245,6 +250,7 @@ async function allowOrigins(
   if (allowedOrigins.trim() === '') return
   const origins = listOf(allowedOrigins)
   const methods = allowedMethods.trim() === '' ? CORS_METHODS : listOf(allowedMethods)
+  const { default: cors } = await import('@fastify/cors')
   await app.register(cors, {
     origin: (origin, done) => {
       done(null, origin !== undefined && (origins.includes('*') || origins.includes(origin)))

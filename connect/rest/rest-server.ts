@@ -31,6 +31,8 @@ export interface RestServerOptions {
   readonly requestTimeoutMs?: number
   /** Whether listeners and their connections let the process end. Default false. */
   readonly unref?: boolean
+  /** Enables the Host check, with these extra names. Default: any Host is served, as in Kafka. */
+  readonly allowedHosts?: readonly string[]
 }
 
 /** Kafka Connect's REST API on the `listeners` of a worker, and on its `admin.listeners`. */
@@ -62,6 +64,12 @@ export class RestServer implements RestApi {
       await this.close()
       throw error
     }
+  }
+
+  /** The address that the first listener is bound to; empty when the server is closed. */
+  get bindAddress(): string {
+    const address = this.#apps[0]?.server.address()
+    return typeof address === 'object' ? (address?.address ?? '') : ''
   }
 
   serve(herder: Herder): void {
@@ -104,14 +112,17 @@ export class RestServer implements RestApi {
   #appOptions(
     { config, properties }: WorkerConfig,
     setting: 'listeners' | 'admin.listeners',
-    { protocol }: Listener,
+    { protocol, host }: Listener,
     routes: readonly RestRoute[],
   ): RestAppOptions {
     const isMain = setting === 'listeners'
     const { env = process.env, requestTimeoutMs = REQUEST_TIMEOUT_MS } = this.#options
     const hasUsers = isMain && config.list('rest.extension.classes').length > 0
+    const advertisedHost = config.nullableString('rest.advertised.host.name')
+    const allowedHosts = this.#options.allowedHosts?.concat(advertisedHost ?? []) ?? null
     return {
       routes,
+      hosts: { bindHost: host, allowedHosts },
       herder: () => this.#herder,
       requestTimeoutMs,
       tls: protocol === 'https' ? serverTls(properties, `${setting}.https.`) : null,
@@ -122,6 +133,7 @@ export class RestServer implements RestApi {
       allowedMethods: config.string('access.control.allow.methods'),
       headerRules: isMain ? config.string('response.http.headers.config') : '',
       onAnswered: (line) => this.#voice?.tell('rest.answered', 'info', line),
+      onRejected: (message) => this.#voice?.tell('rest.rejected', 'warn', message),
     }
   }
 }

@@ -36,6 +36,8 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
     allowedOrigins: '',
     allowedMethods: '',
     headerRules: '',
+    hosts: { bindHost: '', allowedHosts: null },
+    onRejected: () => undefined,
     onAnswered: () => undefined,
     ...more,
   })
