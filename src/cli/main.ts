@@ -1,14 +1,22 @@
 #!/usr/bin/env node
-import { enableCompileCache, flushCompileCache } from 'node:module'
-import { keepCodeOf } from '../real/kept-code.ts'
+import { describeUnsupportedNode } from '../real/node-version.ts'
 
-const KEPT_AFTER_MS = 3000
+const FLUSH_DELAY_MS = 3000
 
-// Compiled code is kept between runs, so that the second start takes a fraction of the first; only what is
-// imported after this line profits.
+// Everything else is imported dynamically, because it may fail to link on an old Node.
+const problem = describeUnsupportedNode()
+if (problem !== null) {
+  process.stderr.write(`${problem}\n`)
+  process.exit(1)
+}
+
+// Node's compile cache covers the modules that our own code cache does not. Node writes it on a
+// normal exit, which a server that is killed never reaches.
+const { enableCompileCache, flushCompileCache } = process.getBuiltinModule('node:module')
 enableCompileCache()
+setTimeout(flushCompileCache, FLUSH_DELAY_MS).unref()
+const { keepCodeOf } = await import('../real/kept-code.ts')
 keepCodeOf('commands')
-// Node keeps it when a process ends in order; a server may be killed.
-setTimeout(flushCompileCache, KEPT_AFTER_MS).unref()
+
 const { run } = await import('./program.ts')
 await run(process.argv)

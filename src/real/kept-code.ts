@@ -1,79 +1,103 @@
-import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { basename, dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { runInThisContext, Script } from 'node:vm'
+import { assertSupportedNode } from './node-version.ts'
 
-// V8 compiles a function when it is first called, and a first cluster calls thousands. What came of it is kept beside the package for
-// the next process. Only files that the build has prepared go through here (tools/kept-parts.ts); sources run as ever.
-// Why, and what it costs: docs/decisions/0022-compiled-code-is-kept.md.
+// V8 compiles a function on its first call, and starting a cluster calls thousands of them. This
+// module saves V8's code cache for the package's largest chunks so that later processes skip that
+// work. Only built chunks load through it; see docs/decisions/0022-v8-code-cache.md.
 
-/** A file of the build: a function of what it imports, that gives what it exports. */
-type Part = (...imported: readonly unknown[]) => readonly unknown[]
-/** Who calls much the same functions. */
-type Program = 'tests' | 'commands' | 'brokers'
+// Every entry point that needs a recent Node evaluates this module before its other code.
+assertSupportedNode()
 
-// Not imported: that takes three times as long.
+// Importing a built-in module evaluates all of its lazy getters, which costs milliseconds.
+const fs = process.getBuiltinModule('node:fs')
+const { createRequire } = process.getBuiltinModule('node:module')
+const { basename, dirname, join } = process.getBuiltinModule('node:path')
+const { fileURLToPath } = process.getBuiltinModule('node:url')
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8')
+const vm = process.getBuiltinModule('node:vm')
+const { crc32 } = process.getBuiltinModule('node:zlib')
 
-/** In a folder that npm does not pack, and removes with the package. The tag is one for each release of V8 and each set of its flags. */
-const FOLDER = `node_modules/.cache/kafkette/${process.platform}-${process.arch}-${cachedDataVersionTag()}`
-const KEPT_AFTER_MS = 3000
+/** A built chunk: a function that takes the chunk's imports and returns its exports. */
+type Chunk = (...imported: readonly unknown[]) => readonly unknown[]
+/** Each kind of process calls different functions, so each has its own cache. */
+type Profile = 'tests' | 'commands' | 'brokers'
 
-/** Compiled anew by this process, by the file that is to have it. */
-const fresh = new Map<string, Script>()
-let program: Program = 'tests'
-
-/** Runs a file of the build; `root` is the folder of the package. */
-export function loadPart(file: URL, root: URL): Part {
-  const path = fileURLToPath(file)
-  if (!isKept()) return createRequire(path)(path) as Part
-  const keptFile = join(fileURLToPath(root), FOLDER, program, basename(path, '.cjs'))
-  const cachedData = readKept(keptFile, path)
-  const script = new Script(readFileSync(path, 'utf8'), { filename: path, cachedData })
-  if (cachedData === undefined || script.cachedDataRejected === true) fresh.set(keptFile, script)
-  return script.runInThisContext() as Part
+interface UncachedScript {
+  readonly script: InstanceType<typeof vm.Script>
+  readonly sourceCrc: number
 }
 
-/**
- * Keeps what this process had to compile. To be called when most of what such a program needs has run: it takes some 20 ms, once, and
- * nothing where all was kept.
- */
+/** The tag changes with V8's version and flags, and with the CPU's features. */
+const RUNTIME = `${process.platform}-${process.arch}-${cachedDataVersionTag()}`
+/** Relative to the package. npm never packs this directory, and removes it on uninstall. */
+const CACHE_DIRECTORY = `node_modules/.cache/kafkette/${RUNTIME}`
+const SAVE_DELAY_MS = 3000
+/** A cache file is a CRC-32 of the source followed by V8's data, and then that data. */
+const CRC_BYTES = 4
+
+/** Scripts that had no usable cache, by cache file. */
+const uncached = new Map<string, UncachedScript>()
+let profile: Profile = 'tests'
+
+export function loadChunk(file: URL, packageRoot: URL): Chunk {
+  const path = fileURLToPath(file)
+  if (!isCacheEnabled()) return createRequire(path)(path) as Chunk
+  const directory = join(fileURLToPath(packageRoot), CACHE_DIRECTORY, profile)
+  const cacheFile = join(directory, basename(path, '.cjs'))
+  const source = fs.readFileSync(path)
+  const sourceCrc = crc32(source)
+  const cachedData = readCache(cacheFile, sourceCrc)
+  const script = new vm.Script(source.toString(), { filename: path, cachedData })
+  if (cachedData === undefined || script.cachedDataRejected === true) {
+    uncached.set(cacheFile, { script, sourceCrc })
+  }
+  return script.runInThisContext() as Chunk
+}
+
+/** Writes the missing cache files. Call it once the commonly used functions have run. */
 export function keepCode(): void {
-  for (const [file, script] of fresh) {
-    fresh.delete(file)
+  for (const [file, { script, sourceCrc }] of uncached) {
+    uncached.delete(file)
     try {
-      mkdirSync(dirname(file), { recursive: true })
-      // Whole or not at all: others may read it, or write it too.
-      const draft = `${file}.${process.pid}`
-      writeFileSync(draft, script.createCachedData())
-      renameSync(draft, file)
+      fs.mkdirSync(dirname(file), { recursive: true })
+      const data = script.createCachedData()
+      const crc = Buffer.alloc(CRC_BYTES)
+      crc.writeUInt32BE(crc32(data, sourceCrc))
+      // No lock, rename or fsync is needed: readers ignore a torn or interleaved write.
+      fs.writeFileSync(file, Buffer.concat([crc, data]))
     } catch {
-      // Nobody may write to this package: it is compiled each time.
+      // A read-only installation works without a cache.
     }
   }
 }
 
-/** For a main program, before it loads anything else: keeps its code at its end, or earlier, since it may be killed. */
-export function keepCodeOf(name: Program): void {
-  program = name
-  setTimeout(keepCode, KEPT_AFTER_MS).unref()
+/**
+ * Selects the cache of a main program, which must call this before it loads any chunk. The cache is
+ * saved on exit, or after a delay because servers are often killed.
+ */
+export function keepCodeOf(name: Profile): void {
+  profile = name
+  setTimeout(keepCode, SAVE_DELAY_MS).unref()
   process.once('exit', keepCode)
 }
 
 /**
- * Not in a sandbox, as jest and vitest make them: errors and arrays from here would be those of the world outside. Nor when traces are to
- * show the sources: Node has no source maps for scripts.
+ * Scripts run in the main realm, so inside a test runner's sandbox they would not share built-in
+ * classes with the other chunks. Node also does not apply source maps to scripts.
  */
-function isKept(): boolean {
-  const isOff = process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined
-  return !isOff && !process.sourceMapsEnabled && runInThisContext('Object') === Object
+function isCacheEnabled(): boolean {
+  const isDisabled = process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined
+  return !isDisabled && !process.sourceMapsEnabled && vm.runInThisContext('Object') === Object
 }
 
-/** Nothing when it is missing, or older than the text: somebody may have changed that to find a fault. */
-function readKept(file: string, source: string): Buffer | undefined {
+/**
+ * Returns undefined if the file is missing, corrupt or stale. V8 detects neither of the last two:
+ * it compares only the length of the source, and crashes on corrupt data.
+ */
+function readCache(file: string, sourceCrc: number): Buffer | undefined {
   try {
-    return statSync(file).mtimeMs > statSync(source).mtimeMs ? readFileSync(file) : undefined
+    const bytes = fs.readFileSync(file)
+    const data = bytes.subarray(CRC_BYTES)
+    return bytes.readUInt32BE() === crc32(data, sourceCrc) ? data : undefined
   } catch {
     return undefined
   }

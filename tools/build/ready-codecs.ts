@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs'
-import { startCluster } from '../src/index.ts'
-import { codecSource } from '../src/wire/schema-compiler.ts'
-import { isFlexible, type MessageSchema } from '../src/wire/schema.ts'
+import { startCluster } from '../../src/index.ts'
+import { codecSource } from '../../src/wire/schema-compiler.ts'
+import { isFlexible, type MessageSchema } from '../../src/wire/schema.ts'
 
 // Encoders and decoders are compiled from tables when they are first used (src/wire/schema-compiler.ts). Those that every cluster needs
 // come with the package as code, so that it need not be made in each process, and can be kept like all other code.
 
 const TABLES = ['messages', 'records'].map(
-  (folder) => new URL(`../src/wire/${folder}/`, import.meta.url),
+  (folder) => new URL(`../../src/wire/${folder}/`, import.meta.url),
 )
 
 /** The text of a function `readyCodecs` that gives the codecs of a message, by its name. */

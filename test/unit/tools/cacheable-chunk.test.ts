@@ -1,7 +1,7 @@
-// Goal: a module of the build that was split does what it did, and its compiled code serves later processes. Method: a small package in a folder
-// of its own, used by one process after the other.
+// Splits a chunk of a tiny package and loads it in consecutive processes.
 import { execFileSync } from 'node:child_process'
 import {
+  copyFileSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -15,10 +15,10 @@ import { stripTypeScriptTypes } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { splitModule } from '../../../tools/kept-parts.ts'
+import { makeCacheable } from '../../../tools/build/cacheable-chunk.ts'
 
 const LOADER = new URL('../../../src/real/kept-code.ts', import.meta.url)
-// In one word the note would be one of this file.
+// Spelled separately so that vitest does not take it for this file's source map.
 const MAP_NOTE = 'sourceMappingURL'
 const PART = `import { sep } from "node:path"
 import { word } from "./word.js"
@@ -35,7 +35,7 @@ import { keepCode } from './dist/src/real/kept-code.js'
 console.log(g('you'), w, await later(), here())
 keepCode()`
 
-describe('a module whose compiled code is kept', () => {
+describe('a cacheable chunk', () => {
   let folder = ''
 
   beforeEach(() => {
@@ -43,11 +43,12 @@ describe('a module whose compiled code is kept', () => {
     mkdirSync(join(folder, 'dist/chunks'), { recursive: true })
     mkdirSync(join(folder, 'dist/src/real'), { recursive: true })
     const loader = stripTypeScriptTypes(readFileSync(LOADER, 'utf8'))
+    copyFileSync(new URL('node-version.ts', LOADER), join(folder, 'dist/src/real/node-version.ts'))
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}')
     writeFileSync(join(folder, 'dist/src/real/kept-code.js'), loader)
     writeFileSync(join(folder, 'dist/chunks/word.js'), "export const word = 'hello'")
     writeFileSync(join(folder, 'dist/chunks/part.js'), PART)
-    splitModule(join(folder, 'dist'), 'chunks/part.js')
+    makeCacheable(join(folder, 'dist'), 'chunks/part.js')
   })
 
   afterEach(() => {
@@ -63,7 +64,7 @@ describe('a module whose compiled code is kept', () => {
     })
   }
 
-  function kept(): readonly string[] {
+  function cacheFiles(): readonly string[] {
     const files = readdirSync(folder, { recursive: true, withFileTypes: true })
     return files
       .filter((entry) => entry.isFile() && entry.parentPath.includes('.cache'))
@@ -71,39 +72,58 @@ describe('a module whose compiled code is kept', () => {
   }
 
   it('exports the same, and is compiled by the first process only', () => {
-    const said = use()
-    expect(said).toMatch(/^hello\/you hello hello file:.*\/part\.js\n$/)
-    const [file = '', ...others] = kept()
+    const output = use()
+    expect(output).toMatch(/^hello\/you hello hello file:.*\/part\.js\n$/)
+    const [file = '', ...others] = cacheFiles()
     expect(others).toEqual([])
     const { mtimeMs } = statSync(file)
-    expect(use()).toBe(said)
+    expect(use()).toBe(output)
     expect(statSync(file).mtimeMs).toBe(mtimeMs)
   })
 
-  it('is compiled anew when its text has changed, or what was kept is not code', () => {
+  it('ignores a stale cache, even if the source has the same length and an older time', () => {
     use()
-    const [file = ''] = kept()
     const part = join(folder, 'dist/chunks/part.cjs')
-    // Of the same length: V8 would not see it.
     writeFileSync(part, readFileSync(part, 'utf8').replace('word + sep', 'word + "-"'))
-    const soon = new Date(Date.now() + 1000)
-    utimesSync(part, soon, soon)
-    expect(use()).toMatch(/^hello-you /)
     utimesSync(part, new Date(0), new Date(0))
-    writeFileSync(file, 'no code')
     expect(use()).toMatch(/^hello-you /)
-    expect(statSync(file).size).toBeGreaterThan(100)
   })
 
-  it('is a plain module for those who want no cache, or sources in their traces', () => {
-    const said = use({ NODE_DISABLE_COMPILE_CACHE: '1' })
-    expect(said).toMatch(/^hello\/you /)
-    expect(use({ NODE_OPTIONS: '--enable-source-maps' })).toBe(said)
-    expect(kept()).toEqual([])
+  it.each<[string, (bytes: Buffer) => Buffer]>([
+    ['empty', () => Buffer.alloc(0)],
+    ['truncated', (bytes) => bytes.subarray(0, bytes.length >> 1)],
+    ['half zeroed', (bytes) => bytes.fill(0, bytes.length >> 1)],
+    [
+      'wrong in one byte',
+      (bytes) => bytes.fill('W', bytes.indexOf('word.js'), bytes.indexOf('ord.js')),
+    ],
+  ])('ignores and replaces a cache file that is %s', (_, corrupt) => {
+    const output = use()
+    const [file = ''] = cacheFiles()
+    const corrupted = corrupt(readFileSync(file))
+    writeFileSync(file, corrupted)
+    expect(use()).toBe(output)
+    expect(readFileSync(file).equals(corrupted)).toBe(false)
   })
 
-  it('is refused by the build when it changes what it exports', () => {
+  it('leaves module syntax inside strings alone', () => {
+    const line = 'const hint = "call import(import.meta.url)"'
+    writeFileSync(join(folder, 'dist/chunks/hint.js'), `${line}\nexport { hint }\n`)
+    makeCacheable(join(folder, 'dist'), 'chunks/hint.js')
+    expect(readFileSync(join(folder, 'dist/chunks/hint.cjs'), 'utf8')).toContain(line)
+  })
+
+  it('writes no cache if caching is disabled or source maps are enabled', () => {
+    const output = use({ NODE_DISABLE_COMPILE_CACHE: '1' })
+    expect(output).toMatch(/^hello\/you /)
+    expect(use({ NODE_OPTIONS: '--enable-source-maps' })).toBe(output)
+    expect(cacheFiles()).toEqual([])
+  })
+
+  it('fails the build if it reassigns an export', () => {
     writeFileSync(join(folder, 'dist/chunks/odd.js'), 'let count = 0\ncount++\nexport { count }\n')
-    expect(() => splitModule(join(folder, 'dist'), 'chunks/odd.js')).toThrow('exports count, which')
+    expect(() => makeCacheable(join(folder, 'dist'), 'chunks/odd.js')).toThrow(
+      'reassigns its export "count"',
+    )
   })
 })

@@ -1,0 +1,163 @@
+import { writeFileSync } from 'node:fs'
+import { join, posix, relative, sep } from 'node:path'
+import { rolldown, type Plugin } from 'rolldown'
+import { bundledLicenses } from './bundled-licenses.ts'
+import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
+import { DIST, ENTRY_POINTS, manifest, ROOT } from './manifest.ts'
+import { readyCodecs } from './ready-codecs.ts'
+
+/** Files that are started by name, as a process or a thread. */
+const PROGRAMS = [
+  'src/cli/main',
+  'src/fixture/brokers/broker-process',
+  'connect/main/task-thread',
+  'connect/main/connector-thread',
+]
+/**
+ * Automatic code splitting would make `import 'kafkette'` load dozens of small chunks, which is
+ * slower than a few large ones. Each of its modules goes to the first of these chunks that needs it.
+ */
+const STARTUP_CHUNKS = [
+  { chunk: 'plugins', entry: 'connect/main/connector-thread' },
+  { chunk: 'workers', entry: 'connect/main/task-thread' },
+  { chunk: 'cluster', entry: 'src/index' },
+]
+/** Loaded when a test first uses its cluster, and by most commands. */
+const CLIENT_CHUNK = { chunk: 'clients', entry: 'src/client/index' }
+/** These run before any cached chunk is loaded, so they cannot be part of one. */
+const BOOTSTRAP_CHUNKS = [
+  { chunk: 'node-version', entry: 'src/real/node-version' },
+  { chunk: 'code-cache', entry: CACHE_LOADER },
+]
+const CACHED_CHUNKS = new Set(['workers', 'cluster', CLIENT_CHUNK.chunk])
+const MODULE_URL = 'import.meta.url'
+const DIST_URL = 'KAFKETTE_DIST_URL'
+
+/** Bundles the sources, and the devDependencies that they import, into ES modules in `dist`. */
+export async function writeBundle(): Promise<void> {
+  const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies })
+  const entries = [...ENTRY_POINTS.map(({ path }) => path), ...PROGRAMS, CACHE_LOADER]
+  const chunkByModule = new Map<string, string>()
+  const bundle = await rolldown({
+    input: Object.fromEntries(entries.map((name) => [name, `${name}.ts`])),
+    cwd: ROOT,
+    platform: 'node',
+    transform: { target: 'node22.18' },
+    external: (id) =>
+      id.startsWith('node:') || installed.some((name) => `${id}/`.startsWith(`${name}/`)),
+    plugins: [
+      assignChunks(chunkByModule),
+      await inlineCodecs(),
+      preserveModuleUrls(),
+      escapeNonAscii(),
+    ],
+  })
+  const { output } = await bundle.write({
+    dir: DIST,
+    format: 'esm',
+    sourcemap: true,
+    // Stack traces need only file names and line numbers.
+    sourcemapExcludeSources: true,
+    comments: false,
+    codeSplitting: {
+      groups: [...BOOTSTRAP_CHUNKS, ...STARTUP_CHUNKS, CLIENT_CHUNK].map(
+        ({ chunk }, index, all) => ({
+          name: chunk,
+          priority: all.length - index,
+          test: (id) => chunkByModule.get(id) === chunk,
+        }),
+      ),
+    },
+    chunkFileNames: 'chunks/[name]-[hash].js',
+  })
+  await bundle.close()
+  const chunks = output.filter((file) => file.type === 'chunk')
+  for (const { name, fileName } of chunks) {
+    if (CACHED_CHUNKS.has(name)) makeCacheable(DIST, fileName)
+  }
+  const modules = chunks.flatMap(({ moduleIds }) => moduleIds)
+  writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), bundledLicenses(modules))
+}
+
+function assignChunks(chunkByModule: Map<string, string>): Plugin {
+  const assign = (chunk: string, ids: Iterable<string>): void => {
+    for (const id of ids) if (!chunkByModule.has(id)) chunkByModule.set(id, chunk)
+  }
+  return {
+    name: 'assign-chunks',
+    buildEnd() {
+      const staticImports = (entry: string): ReadonlySet<string> => {
+        const ids = new Set([join(ROOT, `${entry}.ts`)])
+        for (const id of ids) {
+          for (const next of this.getModuleInfo(id)?.importedIds ?? []) ids.add(next)
+        }
+        return ids
+      }
+      for (const { chunk, entry } of BOOTSTRAP_CHUNKS) assign(chunk, staticImports(entry))
+      const atStartup = staticImports('src/index')
+      for (const { chunk, entry } of STARTUP_CHUNKS) {
+        assign(
+          chunk,
+          [...staticImports(entry)].filter((id) => atStartup.has(id)),
+        )
+      }
+      assign(CLIENT_CHUNK.chunk, staticImports(CLIENT_CHUNK.entry))
+    },
+  }
+}
+
+/** Adds the codecs that every cluster uses, so that they need not be generated at run time. */
+async function inlineCodecs(): Promise<Plugin> {
+  const codecs = await readyCodecs()
+  return {
+    name: 'inline-codecs',
+    transform(code, id) {
+      if (sourcePath(id) !== 'src/wire/schema.ts') return null
+      const empty = 'codecs: []'
+      if (!code.includes(empty)) throw new Error(`Expected "${empty}" in ${id}`)
+      const runtime = "import { RUNTIME as runtime } from './schema-compiler.ts'"
+      return {
+        code: `${runtime}\n${code.replace(empty, 'codecs: readyCodecs(table.name)')}\n${codecs}`,
+        map: null,
+      }
+    },
+  }
+}
+
+/** Gives our modules the `import.meta.url` they would have in `dist` without bundling. */
+function preserveModuleUrls(): Plugin {
+  return {
+    name: 'preserve-module-urls',
+    transform(code, id) {
+      const path = sourcePath(id)
+      if (path.includes('node_modules/') || !code.includes(MODULE_URL)) return null
+      const url = `new URL(${JSON.stringify(path.replace(/\.ts$/, '.js'))}, ${DIST_URL}).href`
+      return { code: code.replaceAll(MODULE_URL, url), map: null }
+    },
+    renderChunk(code, { fileName }) {
+      if (!code.includes(DIST_URL)) return null
+      const up = posix.relative(posix.dirname(fileName), '.')
+      const dist = `new URL(${JSON.stringify(`${up}/`)}, ${MODULE_URL})`
+      return { code: code.replaceAll(DIST_URL, dist), map: null }
+    },
+  }
+}
+
+/** V8 retains each module's source. ASCII decodes fastest and takes one byte per character. */
+function escapeNonAscii(): Plugin {
+  const escape = (character: string): string =>
+    `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return {
+    name: 'escape-non-ascii',
+    generateBundle(_, files) {
+      for (const file of Object.values(files)) {
+        if (file.type === 'chunk') file.code = file.code.replaceAll(/[\u0080-\uffff]/g, escape)
+      }
+    },
+  }
+}
+
+/** A module's path in the repository, with forward slashes on every platform. */
+function sourcePath(id: string): string {
+  return relative(ROOT, id).replaceAll(sep, '/')
+}

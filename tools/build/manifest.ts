@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url))
+export const DIST: string = join(ROOT, 'dist')
+
+interface Target {
+  readonly types: string
+  readonly default: string
+}
+
+interface Manifest {
+  readonly name: string
+  readonly version: string
+  readonly dependencies: Readonly<Record<string, string>>
+  readonly devDependencies: Readonly<Record<string, string>>
+  readonly peerDependencies: Readonly<Record<string, string>>
+  readonly exports: Readonly<
+    Record<string, string | { readonly require?: Target; readonly default: Target }>
+  >
+}
+
+export interface EntryPoint {
+  /** The name that users import, such as `kafkette/vitest`. */
+  readonly specifier: string
+  /** The path without an extension, which is the same in the repository and in `dist`. */
+  readonly path: string
+  readonly hasCommonJs: boolean
+}
+
+export const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as Manifest
+
+export const ENTRY_POINTS: readonly EntryPoint[] = Object.entries(manifest.exports).flatMap(
+  ([subpath, conditions]) =>
+    typeof conditions === 'string'
+      ? []
+      : {
+          specifier: `${manifest.name}${subpath.slice(1)}`,
+          path: conditions.default.default.slice('./dist/'.length, -'.js'.length),
+          hasCommonJs: conditions.require !== undefined,
+        },
+)
