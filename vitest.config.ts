@@ -1,5 +1,4 @@
 import { defineConfig } from 'vitest/config'
-import { packageSources } from './tools/package-sources.ts'
 
 const project = (name: string, include: readonly string[], more = {}) => ({
   test: {
@@ -12,19 +11,13 @@ const project = (name: string, include: readonly string[], more = {}) => ({
   },
 })
 
-/** Examples import the package as its users do. */
-const alias = [...packageSources()].map(([name, replacement]) => ({
-  find: new RegExp(`^${name}$`),
-  replacement,
-}))
-
 export default defineConfig({
   test: {
     reporters: ['default', './tools/count-reporter.ts'],
     maxWorkers: 3,
     projects: [
       // No module of ours keeps state, so the files of one worker can share what they import.
-      project('unit', ['test/tidy.test.ts', 'test/unit/**/*.test.ts'], {
+      project('unit', ['test/*.test.ts', 'test/unit/**/*.test.ts'], {
         isolate: false,
         setupFiles: ['test/support/property-seed.ts'],
       }),
@@ -33,14 +26,16 @@ export default defineConfig({
         testTimeout: 240_000,
         experimental: { viteModuleRunner: false, nodeLoader: false },
       }),
-      project('wire', ['test/wire/**/*.test.ts', 'test/fixture/**/*.test.ts']),
+      project('wire', [
+        'test/wire/**/*.test.ts',
+        'test/fixture/**/*.test.ts',
+        'test/compatibility/**/*.test.ts',
+      ]),
       project('cli', [
         'test/cli/**/*.test.ts',
         'test/integration/**/*.test.ts',
-        'test/guides/**/*.test.ts',
         'test/scenarios/**/*.test.ts',
       ]),
-      { ...project('examples', ['examples/{vitest,connect}*/*.test.ts']), resolve: { alias } },
     ],
   },
 })

@@ -1,11 +1,10 @@
 // Tests of connectors without a broker: each starts a real worker in this process, over a Kafka in memory, and its clock
 // runs ahead while the test waits.
-// In your own project the import reads: from 'kafkette/connect/testing'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
-import { startConnector } from '../../connect/testing/index.ts'
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { startConnector } from 'kafkette/connect/testing'
 import { warningSink, weatherSource } from './index.ts'
 
 describe('the weather source', () => {
@@ -15,7 +14,8 @@ describe('the weather source', () => {
   }
 
   it('writes one reading a second of each station', async () => {
-    await using source = await startConnector(options)
+    const source = await startConnector(options)
+    onTestFinished(() => source.stop())
     const readings = await source.waitForRecords(20, 'weather')
     expect(readings[0]).toMatchObject({ key: 'Ulm', value: { station: 'Ulm', number: 1 } })
     expect(source.status().tasks).toHaveLength(2)
@@ -40,13 +40,14 @@ describe('the warning sink', () => {
   afterAll(() => rmSync(folder, { recursive: true }))
 
   it('writes what is too hot, and leaves what is no reading in the dead letter queue', async () => {
-    await using sink = await startConnector({
+    const sink = await startConnector({
       plugins: [warningSink],
       config: {
         ...{ 'connector.class': 'WarningSink', topics: 'weather', file, 'max.celsius': 25 },
         ...{ 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'no-readings' },
       },
     })
+    onTestFinished(() => sink.stop())
     sink.send(
       { value: { station: 'Ulm', celsius: 31.24 } },
       { value: { station: 'Bern', celsius: 12 } },

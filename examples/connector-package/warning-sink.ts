@@ -1,5 +1,4 @@
 // A sink connector: writes a line to a file for every reading that is too hot.
-// In your own project the import reads: from 'kafkette/connect'
 import { appendFile } from 'node:fs/promises'
 import {
   DataError,
@@ -11,7 +10,7 @@ import {
   type SinkTask,
   type SinkTaskContext,
   type Value,
-} from '../../connect/plugin-api.ts'
+} from 'kafkette/connect'
 
 const config = defineConfig({
   file: { type: 'string', importance: 'high', documentation: 'Where the warnings go.' },

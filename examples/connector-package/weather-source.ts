@@ -1,5 +1,4 @@
 // A source connector: one reading a second of each weather station.
-// In your own project the import reads: from 'kafkette/connect'
 import {
   defineConfig,
   FLOAT64_SCHEMA,
@@ -14,7 +13,7 @@ import {
   type SourceRecord,
   type SourceTask,
   type SourceTaskContext,
-} from '../../connect/plugin-api.ts'
+} from 'kafkette/connect'
 
 const config = defineConfig({
   stations: {

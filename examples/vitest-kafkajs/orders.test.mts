@@ -16,13 +16,13 @@ test('keeps an order that was acked although a broker dies', async ({ k }) => {
   await producer.disconnect()
 })
 
-test('sends an order again when the answer was lost', async ({ k }) => {
+test('retries an order when the response is lost', async ({ k }) => {
   const producer = new Kafka(k.clientConfig('kafkajs')).producer({ idempotent: true })
   await producer.connect()
-  {
-    using _lost = k.fault({ api: 'Produce', disconnect: true, applied: true })
-    await producer.send({ topic: 'orders', messages: [{ value: 'a lamp' }] })
-  }
+  const lost = k.fault({ api: 'Produce', disconnect: true, applied: true })
+  await producer.send({ topic: 'orders', messages: [{ value: 'a lamp' }] })
+
+  lost.assertFired()
   await expect(k).toHaveReceived({ api: 'Produce', topic: 'orders' }, 2)
   expect(await k.read('orders')).toMatchObject([{ value: 'a lamp' }])
   await producer.disconnect()

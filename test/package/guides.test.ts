@@ -1,0 +1,66 @@
+import { spawnSync } from 'node:child_process'
+import { expect, it } from 'vitest'
+import { GUIDES, readPage, runGuide, writeFiles } from './support/guide.ts'
+import { UserProject } from './support/user-project.ts'
+
+const README = readPage('README.md')
+const LANGUAGES = [
+  'ts',
+  'js',
+  'sh',
+  'python',
+  'java',
+  'properties',
+  'dockerfile',
+  'yaml',
+  'text',
+  'json',
+]
+
+it.each([22, 24, 26] as const)(
+  "the README's example installs and passes on Node %i",
+  async (node) => {
+    const project = await UserProject.empty(node)
+    writeFiles(README, project)
+    expect(await project.run('node --version')).toMatch(`v${node}.`)
+    const output = await project.run(README.scripts.join(''))
+    expect(output).toMatch(/ pass 1$/m)
+    expect(output).toMatch(/^127\.0\.0\.1:\d+(,127\.0\.0\.1:\d+){2}$/m)
+  },
+)
+
+// languages.test.ts runs the guides that need Python.
+for (const guide of GUIDES.filter(({ needsPython }) => !needsPython)) {
+  it(`${guide.path} runs as written`, async ({ skip }) => {
+    const needsDocker = guide.scripts.some((script) => /^docker /m.test(script))
+    skip(needsDocker && spawnSync('docker', ['info']).status !== 0, 'no Docker engine is running')
+    await expect(runGuide(guide)).resolves.toBeUndefined()
+  })
+}
+
+it('every code block names its language, so that none is left out by accident', () => {
+  const unnamed = GUIDES.flatMap(({ path, blocks }) =>
+    blocks
+      .filter(({ language }) => !LANGUAGES.includes(language))
+      .map(({ line }) => `${path}:${line}`),
+  )
+  expect(unnamed).toEqual([])
+})
+
+it('the guides and the README type-check against the installed declarations', async () => {
+  const project = await UserProject.shared()
+  for (const page of [README, ...GUIDES]) writeFiles(page, project, `pages/${page.path}`)
+  project.write('tsconfig.json', {
+    compilerOptions: {
+      module: 'nodenext',
+      types: ['node'],
+      strict: true,
+      noUncheckedIndexedAccess: true,
+      allowImportingTsExtensions: true,
+      skipLibCheck: true,
+      noEmit: true,
+    },
+    include: ['pages'],
+  })
+  expect(await project.run('tsc')).toBe('')
+})

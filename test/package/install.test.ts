@@ -1,0 +1,154 @@
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { describe, expect, it } from 'vitest'
+import { ENTRY_POINTS, manifest, ROOT } from '../../tools/build/manifest.ts'
+import { readPage } from './support/guide.ts'
+import { UserProject } from './support/user-project.ts'
+import { pinned, tarball } from './support/workspace.ts'
+
+/** The settings from the installation guide. */
+const PNPM_BUILDS = readPage('docs/guides/installation.md').blocks.find(
+  ({ file }) => file === 'pnpm-workspace.yaml',
+)!.text
+
+async function expectWorkingPackage(project: UserProject) {
+  project.copy('test/package/programs')
+  expect(await project.run('node --test-reporter=tap features.mjs')).toMatch(/^# pass [1-9]/m)
+  const output = await project.run(
+    'kafkette start --control-port 0 -- printenv KAFKETTE_CONTROL_URL',
+  )
+  expect(output).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/m)
+}
+
+describe('installation', () => {
+  it.each([22, 24, 26] as const)('works from the tarball on Node %i', async (node) => {
+    await expectWorkingPackage(await UserProject.install([], node))
+  })
+
+  it('works from the tarball with pnpm, including the jest environment', async () => {
+    const project = await UserProject.empty()
+    project.write('pnpm-workspace.yaml', PNPM_BUILDS)
+    await project.run(`pnpm add -D '${tarball()}' jest@29.7.0 ${pinned('kafkajs').join(' ')}`)
+    await expectWorkingPackage(project)
+    project.copy('examples/jest-kafkajs')
+    expect(await project.run('jest --testTimeout=60000')).toMatch(/^Tests: +2 passed/m)
+  })
+
+  // These two install the last commit, not the working tree.
+  const gitUrl = `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`
+
+  it('works from a git URL with npm', async () => {
+    const project = await UserProject.empty()
+    await project.run(`npm install --save-dev '${gitUrl}'`)
+    await expectWorkingPackage(project)
+  })
+
+  it('works from a git URL with pnpm', async () => {
+    const project = await UserProject.empty()
+    project.write('pnpm-workspace.yaml', `${PNPM_BUILDS}  'kafkette@${gitUrl}': true\n`)
+    await project.run(`pnpm add -D '${gitUrl}'`)
+    await expectWorkingPackage(project)
+  })
+
+  it('has no peer conflict with runner versions that the adapters do not support', async () => {
+    const project = await UserProject.empty()
+    await project.run(
+      'npm install --package-lock-only -D vitest@2.1.9 jest-environment-node@27.5.1',
+    )
+    await project.run(`npm install --package-lock-only --strict-peer-deps -D '${tarball()}'`)
+    expect(project.read('package-lock.json')).toContain('node_modules/kafkette')
+  })
+})
+
+describe('the tarball', () => {
+  it('contains the build and the license files, and nothing else', async () => {
+    const project = await UserProject.empty()
+    const files = (await project.run(`tar -tf '${tarball()}' | cut -d/ -f2-`)).trim().split('\n')
+    expect(files.filter((file) => !file.startsWith('dist/')).sort()).toEqual([
+      'CHANGELOG.md',
+      'LICENSE',
+      'NOTICE',
+      'README.md',
+      'package.json',
+    ])
+    expect(files).toContain('dist/THIRD-PARTY-NOTICES.txt')
+  })
+
+  it('passes publint and attw', async () => {
+    const project = await UserProject.empty(24)
+    const lint = (tool: string, flags: string) =>
+      project.run(`'${join(ROOT, 'node_modules/.bin', tool)}' '${tarball()}' ${flags}`)
+    await lint('publint', '--strict')
+    // vitest itself cannot be loaded with require().
+    const vitest = './vitest ./vitest/setup'
+    expect(await lint('attw', `--exclude-entrypoints ${vitest}`)).toContain('No problems found')
+    await lint('attw', `--profile esm-only --entrypoints ${vitest}`)
+  })
+
+  it.each(ENTRY_POINTS)(
+    'exports the same values from $specifier as the source, to import and require',
+    async ({ specifier, path }) => {
+      const project = await UserProject.shared()
+      project.write(
+        'list.cjs',
+        `const required = require('${specifier}')
+      import('${specifier}').then((imported) => {
+        console.log(Object.keys(imported).filter((name) => imported[name] === required[name]).join())
+      })`,
+      )
+      const expected = Object.keys(await import(join(ROOT, `${path}.ts`))).sort()
+      expect(await project.run('node list.cjs')).toBe(`${expected.join()}\n`)
+    },
+  )
+
+  it('loads no optional dependency to start a cluster, produce and read', async () => {
+    const project = await UserProject.shared()
+    project.write(
+      'start.mjs',
+      `import { registerHooks } from 'node:module'
+      registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) })
+      const { startCluster } = await import('kafkette')
+      const k = await startCluster({ brokers: 3, topics: { orders: {} } })
+      await k.produce('orders', ['two books'])
+      await k.read('orders')
+      await k.stop()`,
+    )
+    const loaded = (await project.run('node start.mjs')).split('\n')
+    const dependencies = Object.keys(manifest.dependencies).filter((name) => loaded.includes(name))
+    expect(dependencies).toEqual(['@node-rs/crc32'])
+  })
+
+  it('starts with a corrupt code cache, and repairs it', async () => {
+    const project = await UserProject.install()
+    await project.run('kafkette start -- true')
+    const files = globSync(
+      join(project.path, 'node_modules/kafkette/node_modules/.cache/kafkette/*/commands/*'),
+    )
+    expect(files).not.toEqual([])
+    const corrupted = files.map((file) => readFileSync(file).fill(0, statSync(file).size >> 1))
+    files.forEach((file, index) => writeFileSync(file, corrupted[index]!))
+    await project.run('kafkette start -- true')
+    expect(files.filter((file, index) => readFileSync(file).equals(corrupted[index]!))).toEqual([])
+  })
+})
+
+describe('Node 20', () => {
+  const line = 'Kafkette requires Node 22.18 or newer, but this is Node 20.20.2.\n'
+
+  it('gets one line from the CLI', async () => {
+    const project = await UserProject.shared(20)
+    expect(await project.run('kafkette start', 1)).toBe(line)
+  })
+
+  it.each(ENTRY_POINTS)('gets one line from $specifier', async ({ specifier }) => {
+    const project = await UserProject.shared(20)
+    for (const load of ['import', 'require']) {
+      project.write(
+        'load.cjs',
+        `(async () => ${load}('${specifier}'))().catch((e) => console.log(e.stack))`,
+      )
+      expect(await project.run('node load.cjs')).toBe(`Error: ${line}`)
+    }
+  })
+})

@@ -1,0 +1,80 @@
+// Uses each component that the package loads lazily, from another file or from a dependency.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import { faults, startCluster } from 'kafkette'
+import { startConnector } from 'kafkette/connect/testing'
+
+async function start(t, options) {
+  const k = await startCluster({ topics: { orders: { partitions: 1 } }, ...options })
+  t.after(() => k.stop())
+  return k
+}
+
+async function assertRoundTrip(k, topic = 'orders') {
+  await k.produce(topic, ['two books'])
+  assert.equal((await k.read(topic))[0].value, 'two books')
+}
+
+test('the control API', async (t) => {
+  const k = await start(t)
+  await assertRoundTrip(k)
+  const response = await fetch(`${(await k.control()).url}/topics/orders/records`)
+  assert.equal((await response.json())[0].value, 'two books')
+})
+
+test('broker processes with data on disk', async (t) => {
+  const k = await start(t, { isolation: 'process' })
+  assert.notEqual(k.broker(1).pid, process.pid)
+  await assertRoundTrip(k)
+  await k.broker(1).kill()
+  await k.broker(1).restart()
+  assert.equal((await k.read('orders')).length, 1)
+})
+
+test('generated certificates', async (t) => {
+  const k = await start(t, { security: { tls: true } })
+  assert.match(String(k.clientConfig('kafkajs').ssl.ca), /BEGIN CERTIFICATE/)
+})
+
+test('compression codecs', async (t) => {
+  const k = await start(t)
+  for (const codec of ['gzip', 'snappy', 'lz4', 'zstd']) {
+    await assertRoundTrip(k, await k.topic({ config: { 'compression.type': codec } }))
+  }
+})
+
+test('faults and checks', async (t) => {
+  const k = await start(t, { topics: { orders: {}, copies: {} } })
+  assert.equal(faults.lostAnswer().disconnect, true)
+  await k.produce('orders', [{ key: 'a', value: 'two books' }])
+  await assert.rejects(k.check.exactlyOnce({ from: 'orders', to: 'copies' }), {
+    code: 'CHECK_FAILED',
+  })
+})
+
+test('plugins, inline and in threads', async (t) => {
+  const k = await start(t, {
+    topics: { inline: {}, thread: {} },
+    connect: { properties: { 'plugin.path': 'greeter-plugin.mjs' } },
+  })
+  for (const name of ['inline', 'thread']) {
+    await k.connect.run({
+      name,
+      topic: name,
+      'connector.class': 'example.Greeter',
+      'task.isolation': name,
+    })
+    assert.match((await k.read(name, { count: 1 }))[0].value, /hello/)
+  }
+})
+
+test('the connector test harness', async () => {
+  const sink = await startConnector({
+    config: { 'connector.class': 'FileStreamSink', topics: 'orders', file: 'out.txt' },
+  })
+  sink.send({ value: 'two books' })
+  await sink.processed()
+  await sink.stop()
+  assert.equal(readFileSync('out.txt', 'utf8'), 'two books\n')
+})

@@ -1,0 +1,28 @@
+import { dirname, join } from 'node:path'
+import { manifest, ROOT } from '../../../tools/build/manifest.ts'
+
+/** The global setup sets this variable to a temporary directory outside the checkout. */
+export const WORKSPACE_VARIABLE = 'KAFKETTE_TEST_WORKSPACE'
+/** Holds the downloaded Node releases and pnpm between runs. */
+export const TOOLS = join(ROOT, 'node_modules/.cache/package-test-tools')
+/** Node 24 is the one that runs the tests. 22.18.0 is the oldest supported release. */
+export const NODE_RELEASES = { 20: '20.20.2', 22: '22.18.0', 26: '26.15.1' }
+export type NodeMajor = keyof typeof NODE_RELEASES | 24
+
+export function workspace(...path: string[]) {
+  return join(process.env[WORKSPACE_VARIABLE]!, ...path)
+}
+
+/** The README expects the tarball in a `kafkette` directory beside the project. */
+export function tarball() {
+  return workspace('kafkette', `kafkette-${manifest.version}.tgz`)
+}
+
+export function nodeDirectory(major: NodeMajor) {
+  return major === 24 ? dirname(process.execPath) : join(TOOLS, `node_modules/node${major}/bin`)
+}
+
+/** Adds the versions that this repository pins. */
+export function pinned(...names: string[]) {
+  return names.map((name) => `${name}@${manifest.devDependencies[name]}`)
+}

@@ -1,0 +1,18 @@
+// Tests of the packed tarball. They install packages from the npm registry, and the `languages` mode
+// also needs Java, Maven and Python, so they are not part of `npm test`.
+import { defineConfig } from 'vitest/config'
+
+const LANGUAGES = ['test/package/languages.test.ts']
+
+export default defineConfig(({ mode }) => ({
+  test: {
+    reporters: ['verbose', './tools/count-reporter.ts'],
+    include: mode === 'languages' ? LANGUAGES : ['test/package/*.test.ts'],
+    exclude: mode === 'languages' ? [] : LANGUAGES,
+    globalSetup: ['test/package/support/global-setup.ts'],
+    maxWorkers: 2,
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 60_000 } },
+  },
+}))
