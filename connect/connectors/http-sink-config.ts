@@ -1,6 +1,7 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { setting } from '../plugin-facts.ts'
+import { findTemplateProblem } from './http-sink-url.ts'
 
 const HTTP = { group: 'HTTP', width: 'medium' } as const
 const BATCHES = { group: 'Batches', width: 'short' } as const
@@ -85,17 +86,28 @@ function headerOf(pair: string): readonly [string, string] {
 }
 
 function urlProblem(value: ConfigValue): string | null {
-  const url = String(value).replaceAll(/\$\{(?:topic|key)\}/g, 'x')
-  if (URL.canParse(url) && /^https?:/.test(url)) return null
-  return invalidValue('http.api.url', String(value), 'expected a URL with http or https')
+  const problem = value === null ? null : findTemplateProblem(String(value))
+  return problem === null ? null : invalidValue('http.api.url', '[hidden]', problem)
 }
 
-/** Tells no values: they are secrets at times. */
+/** Never quotes a header, because it may hold a secret. */
 function headersProblem(value: ConfigValue): string | null {
-  const wrong = String(value)
+  const pairs = String(value)
     .split('|')
     .filter((pair) => pair.trim() !== '')
-    .findIndex((pair) => !/^[\w!#$%&'*+.^`~-]+$/.test(headerOf(pair)[0]) || !pair.includes(':'))
-  if (wrong === -1) return null
-  return invalidValue('headers', '[hidden]', `header ${wrong + 1} is not of the form name:value`)
+  for (const [index, pair] of pairs.entries()) {
+    const problem = findHeaderProblem(pair)
+    if (problem !== null)
+      return invalidValue('headers', '[hidden]', `header ${index + 1} ${problem}`)
+  }
+  return null
+}
+
+function findHeaderProblem(pair: string): string | null {
+  const [name, value] = headerOf(pair)
+  if (!pair.includes(':') || !/^[\w!#$%&'*+.^`~-]+$/.test(name))
+    return 'is not of the form name:value'
+  return /[^\t -~\x80-\xff]/.test(value)
+    ? 'contains a line break, a control character or a character outside Latin-1'
+    : null
 }

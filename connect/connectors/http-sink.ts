@@ -1,5 +1,4 @@
 import type { Config } from '../../src/base/config-def.ts'
-import { messageOf } from '../../src/base/errors.ts'
 import type {
   Properties,
   SinkConnectorPlugin,
@@ -8,15 +7,13 @@ import type {
   SinkTaskContext,
 } from '../api.ts'
 import { JsonWriter } from '../converters/json-writer.ts'
+import { formattingSchema } from '../data/float-hints.ts'
 import { javaText } from '../data/java-text.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError, DataError } from '../errors.ts'
 import { CONNECT_VERSION } from '../plugin-facts.ts'
-import { headersOf, HTTP_SINK_CONFIG } from './http-sink-config.ts'
-
-const MAX_BACKOFF_MS = 60_000
-const SHOWN_CHARS = 200
-/** Answers after which the same request may go well later. */
-const BUSY = new Set([408, 425, 429, 500, 502, 503, 504])
+import { HttpSinkClient, RejectedRequestError } from './http-sink-client.ts'
+import { HTTP_SINK_CONFIG } from './http-sink-config.ts'
+import { expandUrl } from './http-sink-url.ts'
 
 /**
  * Sends records to an HTTP server, each at least once and in the order of its partition. Records that the server refuses go to
@@ -39,154 +36,112 @@ export const httpSinkPlugin: SinkConnectorPlugin = {
   createTask: () => new HttpSinkTask(),
 }
 
-/** Records that one request has. */
-interface Batch {
-  readonly method: string
+/** A record with its destination and serialized value; a tombstone has no text. */
+interface Entry {
+  readonly record: SinkRecord
   readonly url: string
-  readonly records: readonly SinkRecord[]
+  readonly text: string | null
 }
 
-/** What the server said to a request that it did not take, and would not take later either. */
-class Refusal extends ConnectError {}
-
 class HttpSinkTask implements SinkTask {
-  readonly #writer = new JsonWriter({ hasNumericDecimals: true, replacesNull: true })
-  #config: Config | null = null
-  #context: SinkTaskContext | null = null
-  #headers: Readonly<Record<string, string>> = {}
+  #sender: BatchSender | null = null
 
   start(properties: Properties, context: SinkTaskContext): void {
-    this.#config = HTTP_SINK_CONFIG.parse(properties)
-    this.#context = context
-    const isJson = this.#config.string('request.body.format') === 'json'
-    const type = isJson ? 'application/json' : 'text/plain; charset=utf-8'
-    this.#headers = { 'content-type': type, ...lowerCase(headersOf(this.#config)) }
+    const config = HTTP_SINK_CONFIG.parse(properties)
+    const deletes = config.string('behavior.on.null.values') === 'delete'
+    if (deletes && !config.string('http.api.url').includes('${key}')) {
+      context.warn('http.api.url has no ${key}, so every tombstone sends DELETE to the same URL')
+    }
+    this.#sender = new BatchSender(config, context)
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    const [config, context] = [this.#config, this.#context]
-    if (config === null || context === null) return
-    for (const batch of this.#batches(records, config)) {
-      await this.#deliver(batch, config, context)
-    }
+    await this.#sender?.send(records)
   }
 
   stop(): void {
-    this.#context = null
-  }
-
-  /** Neighbours that go to the same place, as many as may be. */
-  #batches(records: readonly SinkRecord[], config: Config): readonly Batch[] {
-    const maxRecords = config.int('batch.max.size')
-    const whenNull = config.string('behavior.on.null.values')
-    const batches: { method: string; url: string; records: SinkRecord[] }[] = []
-    for (const record of records) {
-      if (record.value === null && whenNull === 'ignore') continue
-      if (record.value === null && whenNull === 'fail') {
-        throw new ConnectError(
-          `${placeOf(record)} has no value, and behavior.on.null.values is fail`,
-        )
-      }
-      const method =
-        record.value === null ? 'DELETE' : config.string('request.method').toUpperCase()
-      const url = urlOf(config.string('http.api.url'), record)
-      const last = batches.at(-1)
-      const fits =
-        last !== undefined &&
-        last.method === method &&
-        last.url === url &&
-        method !== 'DELETE' &&
-        last.records.length < maxRecords
-      if (fits) last.records.push(record)
-      else batches.push({ method, url, records: [record] })
-    }
-    return batches
-  }
-
-  /** A batch that is refused is sent again record by record, to find those that are at fault. */
-  async #deliver(batch: Batch, config: Config, context: SinkTaskContext): Promise<void> {
-    const { errantRecords } = context
-    try {
-      await this.#send(batch, config, context)
-    } catch (error) {
-      if (!(error instanceof Refusal) || errantRecords === null) throw error
-      const [first, ...others] = batch.records
-      if (first !== undefined && others.length === 0) return errantRecords.report(first, error)
-      for (const record of batch.records) {
-        await this.#deliver({ ...batch, records: [record] }, config, context)
-      }
-    }
-  }
-
-  async #send(batch: Batch, config: Config, context: SinkTaskContext): Promise<void> {
-    const retries = config.int('max.retries')
-    let backoffMs = config.long('retry.backoff.ms')
-    for (let attempt = 0; !context.signal.aborted; attempt += 1) {
-      const { problem, waitMs } = await this.#request(batch, config, context)
-      if (problem === null) return
-      if (attempt >= retries) {
-        throw new ConnectError(
-          `${batch.method} ${batch.url} failed ${attempt + 1} times: ${problem}`,
-        )
-      }
-      context.warn(`${batch.method} ${batch.url}: ${problem}; it is sent again`)
-      await context.sleep(waitMs ?? backoffMs)
-      backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)
-    }
-    throw new ConnectError('the task was stopped before its records were sent')
-  }
-
-  /** A problem that may pass is returned, with how long the server wants to be left alone; any other is thrown. */
-  async #request(
-    { method, url, records }: Batch,
-    config: Config,
-    context: SinkTaskContext,
-  ): Promise<{ readonly problem: string | null; readonly waitMs: number | null }> {
-    let response: Response
-    let text: string
-    try {
-      const timeout = AbortSignal.timeout(config.long('http.request.timeout.ms'))
-      response = await fetch(url, {
-        method,
-        headers: this.#headers,
-        body: method === 'DELETE' ? null : this.#body(records, config),
-        signal: AbortSignal.any([timeout, context.signal]),
-      })
-      text = await response.text()
-    } catch (error) {
-      const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-      return { problem: messageOf(cause), waitMs: null }
-    }
-    if (response.ok) return { problem: null, waitMs: null }
-    const answer = text.replaceAll(/\s+/g, ' ').slice(0, SHOWN_CHARS)
-    const problem = `the server answered ${response.status} ${answer}`.trim()
-    if (!BUSY.has(response.status)) throw new Refusal(`${method} ${url}: ${problem}`)
-    const seconds = Number(response.headers.get('retry-after') ?? Number.NaN)
-    return { problem, waitMs: Number.isFinite(seconds) ? seconds * 1000 : null }
-  }
-
-  #body(records: readonly SinkRecord[], config: Config): string {
-    const isJson = config.string('request.body.format') === 'json'
-    const texts = records.map(({ valueSchema, value }) =>
-      isJson ? this.#writer.value(valueSchema, value) : javaText(value, valueSchema),
-    )
-    if (config.int('batch.max.size') === 1) return texts[0] ?? ''
-    return isJson ? `[${texts.join(',')}]` : texts.join('\n')
+    this.#sender = null
   }
 }
 
-function urlOf(template: string, { topic, key, keySchema }: SinkRecord): string {
-  return template
-    .replaceAll('${topic}', () => encodeURIComponent(topic))
-    .replaceAll('${key}', () => encodeURIComponent(key === null ? '' : javaText(key, keySchema)))
+class BatchSender {
+  readonly #writer = new JsonWriter({ hasNumericDecimals: true, replacesNull: true })
+  readonly #config: Config
+  readonly #context: SinkTaskContext
+  readonly #client: HttpSinkClient
+  readonly #isJson: boolean
+  readonly #maxRecords: number
+
+  constructor(config: Config, context: SinkTaskContext) {
+    this.#config = config
+    this.#context = context
+    this.#client = new HttpSinkClient(config, context)
+    this.#isJson = config.string('request.body.format') === 'json'
+    this.#maxRecords = config.int('batch.max.size')
+  }
+
+  /** Consecutive records with the same URL share a request. Each tombstone gets its own. */
+  async send(records: readonly SinkRecord[]): Promise<void> {
+    const batch: Entry[] = []
+    for (const record of records) {
+      const entry = await this.#prepare(record)
+      if (entry === null) continue
+      const isTombstone = entry.text === null
+      if (isTombstone || entry.url !== batch[0]?.url) await this.#deliver(batch.splice(0))
+      batch.push(entry)
+      if (isTombstone || batch.length === this.#maxRecords) await this.#deliver(batch.splice(0))
+    }
+    await this.#deliver(batch)
+  }
+
+  /** Returns null if the record is ignored or was reported as an errant record. */
+  async #prepare(record: SinkRecord): Promise<Entry | null> {
+    const onNull = this.#config.string('behavior.on.null.values')
+    if (record.value === null && onNull === 'ignore') return null
+    if (record.value === null && onNull === 'fail') {
+      throw new ConnectError(`${placeOf(record)} has no value, and behavior.on.null.values is fail`)
+    }
+    try {
+      const url = expandUrl(this.#config.string('http.api.url'), record)
+      return { record, url, text: this.#serialize(record) }
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      const { errantRecords } = this.#context
+      if (errantRecords === null)
+        throw new DataError(`${placeOf(record)} cannot be sent: ${error.message}`)
+      await errantRecords.report(record, error)
+      return null
+    }
+  }
+
+  /** A rejected batch is resent record by record to find the errant ones. */
+  async #deliver(batch: readonly Entry[]): Promise<void> {
+    const [first] = batch
+    if (first === undefined) return
+    const body = first.text === null ? null : this.#join(batch)
+    const method = body === null ? 'DELETE' : this.#config.string('request.method').toUpperCase()
+    try {
+      await this.#client.send({ method, url: first.url, body })
+    } catch (error) {
+      const { errantRecords } = this.#context
+      if (!(error instanceof RejectedRequestError) || errantRecords === null) throw error
+      if (batch.length === 1) return errantRecords.report(first.record, error)
+      for (const entry of batch) await this.#deliver([entry])
+    }
+  }
+
+  #serialize(record: SinkRecord): string | null {
+    if (record.value === null) return null
+    const schema = formattingSchema(record, 'value')
+    return this.#isJson ? this.#writer.value(schema, record.value) : javaText(record.value, schema)
+  }
+
+  #join(batch: readonly Entry[]): string {
+    const texts = batch.map(({ text }) => text)
+    return this.#isJson && this.#maxRecords > 1 ? `[${texts.join(',')}]` : texts.join('\n')
+  }
 }
 
 function placeOf({ originalTopic, originalPartition, offset }: SinkRecord): string {
   return `the record at ${originalTopic}-${originalPartition}, offset ${offset},`
-}
-
-function lowerCase(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]),
-  )
 }

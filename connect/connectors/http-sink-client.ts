@@ -1,0 +1,165 @@
+import type { Config } from '../../src/base/config-def.ts'
+import { messageOf } from '../../src/base/errors.ts'
+import type { TaskContext } from '../api.ts'
+import { ConnectError } from '../errors.ts'
+import { headersOf } from './http-sink-config.ts'
+
+const MAX_BACKOFF_MS = 60_000
+const MAX_RETRY_AFTER_MS = 3_600_000
+/** The longest delay that Node's timers support. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1
+const MAX_REDIRECTS = 20
+const MAX_RESPONSE_BYTES = 65_536
+const SHOWN_CHARS = 200
+/** Hiding shorter values, such as the 2 of `?v=2`, would garble every message. */
+const MIN_SECRET_CHARS = 4
+const RETRIABLE_STATUSES = new Set([408, 425, 429, 500, 502, 503, 504])
+
+export interface HttpRequest {
+  readonly method: string
+  readonly url: string
+  readonly body: string | null
+}
+
+interface RetriableFailure {
+  readonly problem: string
+  readonly retryAfterMs: number | null
+}
+
+/** The server rejected the records, and a retry would not help. */
+export class RejectedRequestError extends ConnectError {}
+
+/** Sends the requests of an HttpSink task, with retries. Its messages omit configured secrets. */
+export class HttpSinkClient {
+  readonly #config: Config
+  readonly #context: TaskContext
+  readonly #headers: Headers
+  readonly #secrets: readonly string[]
+
+  constructor(config: Config, context: TaskContext) {
+    this.#config = config
+    this.#context = context
+    const isJson = config.string('request.body.format') === 'json'
+    this.#headers = new Headers({
+      'content-type': isJson ? 'application/json' : 'text/plain; charset=utf-8',
+    })
+    for (const [name, value] of Object.entries(headersOf(config))) this.#headers.set(name, value)
+    this.#secrets = listSecrets(config)
+  }
+
+  /** Resolves after a 2xx response. Rejects with `RejectedRequestError` or `ConnectError`. */
+  async send(request: HttpRequest): Promise<void> {
+    const context = this.#context
+    const retries = this.#config.int('max.retries')
+    let backoffMs = this.#config.long('retry.backoff.ms')
+    for (let attempt = 0; !context.signal.aborted; attempt += 1) {
+      const failure = await this.#attempt(request)
+      if (failure === null) return
+      const { problem, retryAfterMs } = failure
+      if (attempt >= retries) {
+        throw new ConnectError(`${describe(request)} failed ${attempt + 1} times: ${problem}`)
+      }
+      context.warn(`${describe(request)}: ${problem}; it is sent again`)
+      await context.sleep(retryAfterMs ?? backoffMs)
+      backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)
+    }
+    throw new ConnectError('the task was stopped before its records were sent')
+  }
+
+  async #attempt(request: HttpRequest, redirects = 0): Promise<RetriableFailure | null> {
+    const { method, url, body } = request
+    const timeoutMs = Math.min(this.#config.long('http.request.timeout.ms'), MAX_TIMEOUT_MS)
+    const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), this.#context.signal])
+    let response: Response
+    let text: string
+    try {
+      response = await fetch(url, {
+        method,
+        body,
+        signal,
+        headers: this.#headers,
+        redirect: 'manual',
+      })
+      text = await readBodyPrefix(response)
+    } catch (error) {
+      return {
+        problem: this.#redact(messageOf((error as Error).cause ?? error)),
+        retryAfterMs: null,
+      }
+    }
+    const { ok, status, headers } = response
+    if (ok) return null
+    if (status < 400 && headers.has('location')) return this.#redirect(request, response, redirects)
+    const problem = `the server answered ${status} ${this.#redact(text)}`.trim()
+    if (!RETRIABLE_STATUSES.has(status))
+      throw new RejectedRequestError(`${describe(request)}: ${problem}`)
+    return { problem, retryAfterMs: parseRetryAfter(headers, this.#context.nowMs()) }
+  }
+
+  /**
+   * Only 307 and 308 keep the method and body, and another origin must not receive the headers.
+   * Other redirects fail the task: the URL is at fault, so the records are not dead letters.
+   */
+  #redirect(
+    request: HttpRequest,
+    { status, headers }: Response,
+    redirects: number,
+  ): Promise<RetriableFailure | null> {
+    const target = URL.parse(headers.get('location') ?? '', request.url)
+    const keepsBody = status === 307 || status === 308
+    if (keepsBody && target?.origin === new URL(request.url).origin && redirects < MAX_REDIRECTS) {
+      const url = `${target.origin}${target.pathname}${target.search}`
+      return this.#attempt({ ...request, url }, redirects + 1)
+    }
+    const location =
+      target === null ? 'an invalid URL' : target.origin + this.#redact(target.pathname)
+    throw new ConnectError(
+      `${describe(request)} was redirected (${status}) to ${location}. HttpSink follows only ` +
+        `307 and 308 within the same origin, up to ${MAX_REDIRECTS} times; check http.api.url`,
+    )
+  }
+
+  /** Servers often quote the credentials that they reject. */
+  #redact(text: string): string {
+    return this.#secrets
+      .reduce((rest, secret) => rest.replaceAll(secret, '[hidden]'), text)
+      .replaceAll(/\s+/g, ' ')
+      .slice(0, SHOWN_CHARS)
+  }
+}
+
+/** Omits the path and query, where webhook URLs carry their tokens. */
+function describe({ method, url }: HttpRequest): string {
+  return `${method} ${new URL(url).origin}`
+}
+
+/** Header values, with and without a scheme such as `Bearer`, and query values; longest first. */
+function listSecrets(config: Config): readonly string[] {
+  const query = new URLSearchParams(/\?[^#]*/.exec(config.string('http.api.url'))?.[0])
+  return [
+    ...Object.values(headersOf(config)).flatMap((value) => [value, value.replace(/^\S+ +/, '')]),
+    ...[...query.values()].flatMap((value) => [value, encodeURIComponent(value)]),
+  ]
+    .filter((secret) => secret.length >= MIN_SECRET_CHARS)
+    .sort((a, b) => b.length - a.length)
+}
+
+async function readBodyPrefix({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    chunks.push(chunk)
+    bytes += chunk.length
+    if (bytes >= MAX_RESPONSE_BYTES) break
+  }
+  return Buffer.concat(chunks).toString()
+}
+
+/** Seconds or a date (RFC 9110). A date is relative to the server's clock, if it sent its time. */
+function parseRetryAfter(headers: Headers, nowMs: number): number | null {
+  const value = headers.get('retry-after') ?? ''
+  const waitMs = /^[\d.]+$/.test(value)
+    ? Number(value) * 1000
+    : Date.parse(value) - (Date.parse(headers.get('date') ?? '') || nowMs)
+  return waitMs >= 0 ? Math.min(waitMs, MAX_RETRY_AFTER_MS) : null
+}
