@@ -90,9 +90,12 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'src/ports',
     'src/wire',
     'src/client',
+    'src/real/http-server.ts',
+    'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
     'connect',
   ],
+  'connect/connectors': ['src/base', 'src/real/system-timers.ts', 'connect'],
   // A thread that runs a task has nobody who hands it ports.
   'connect/main/task-thread.ts': [
     'src/base',
@@ -103,7 +106,15 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect',
   ],
   // Virtual time for the tests of connector authors.
-  'connect/testing': ['src/base', 'src/ports', 'src/wire', 'src/client', 'src/sim', 'connect'],
+  'connect/testing': [
+    'src/base',
+    'src/ports',
+    'src/wire',
+    'src/client',
+    'src/real/system-timers.ts',
+    'src/sim',
+    'connect',
+  ],
   'src/fixture': [
     'src/base',
     'src/ports',

@@ -3,6 +3,7 @@ import { EOL } from 'node:os'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties, SinkConnectorPlugin, SinkRecord, SinkTask } from '../api.ts'
+import { formattingSchema } from '../data/float-hints.ts'
 import { javaText } from '../data/java-text.ts'
 import { ConnectError } from '../errors.ts'
 import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
@@ -61,8 +62,8 @@ class FileStreamSinkTask implements SinkTask {
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     let text = ''
-    for (const { value, valueSchema } of records) {
-      text += `${javaText(value, valueSchema)}${EOL}`
+    for (const record of records) {
+      text += `${javaText(record.value, formattingSchema(record, 'value'))}${EOL}`
       if (text.length < CHUNK_CHARS) continue
       await this.#write(text)
       text = ''

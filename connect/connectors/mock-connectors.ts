@@ -1,4 +1,5 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 import type {
   ConnectorContext,
   Properties,

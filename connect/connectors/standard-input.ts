@@ -1,3 +1,5 @@
+import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
+
 const EMPTY = Buffer.alloc(0)
 /** Bytes kept before the stream is told to wait. */
 const MAX_HELD_BYTES = 1_048_576

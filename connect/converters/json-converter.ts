@@ -6,8 +6,17 @@ import { NULL_VALUE, type SchemaAndValue, type Value } from '../data/value.ts'
 import { DataError } from '../errors.ts'
 import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
 import { schemaFromJson } from './json-schema-form.ts'
-import { isJsonObject, jsonText, parseData, parseWhole, textOf, type Json } from './json-text.ts'
-import { jsonToValue } from './json-value-form.ts'
+import {
+  checkLimits,
+  isJsonObject,
+  jsonText,
+  mayContainWholeFloat,
+  parseData,
+  parseWhole,
+  textOf,
+  type Json,
+} from './json-text.ts'
+import { jsonToData } from './json-value-form.ts'
 import { JsonWriter } from './json-writer.ts'
 
 const SCHEMAS = { group: 'Schemas', width: 'medium' } as const
@@ -87,6 +96,7 @@ export class JsonConverter implements Converter, HeaderConverter {
       replacesNull: this.#replacesNull,
     })
     const fixed = config.nullableString('schema.content') ?? ''
+    checkLimits(fixed)
     this.#hasFixedDecimals = fixed.includes(DECIMAL_NAME)
     this.#fixedSchema = fixed === '' ? null : this.#schemaOf(parseData(Buffer.from(fixed)))
   }
@@ -113,19 +123,17 @@ export class JsonConverter implements Converter, HeaderConverter {
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return NULL_VALUE
+    const text = textOf(bytes)
+    checkLimits(text)
     if (!this.#hasSchemas) {
       if (bytes.length === 0) return NULL_VALUE
-      return { schema: null, value: jsonToValue(null, parseData(bytes), false) }
+      return jsonToData(null, parseData(text, mayContainWholeFloat(text)), false)
     }
-    // No text is no JSON value, so it is no envelope either.
-    const text = textOf(bytes)
     const known = this.#readKnown(text)
     if (known !== null) return known
+    // Empty text is not a JSON value, so it is not an envelope either.
     const json = text === '' ? null : parseData(text, this.#hasFixedDecimals)
-    if (this.#fixedSchema !== null) {
-      const value = jsonToValue(this.#fixedSchema, json, this.#replacesNull)
-      return { schema: this.#fixedSchema, value }
-    }
+    if (this.#fixedSchema !== null) return jsonToData(this.#fixedSchema, json, this.#replacesNull)
     const isEnvelope =
       isJsonObject(json) &&
       Object.keys(json).length === 2 &&
@@ -143,7 +151,9 @@ export class JsonConverter implements Converter, HeaderConverter {
     if (text.startsWith(prefix)) {
       this.#last = { prefix, schema, hasDecimals: prefix.includes(DECIMAL_NAME) }
     }
-    return { schema, value: jsonToValue(schema, json.payload ?? null, this.#replacesNull) }
+    const needsExact = schema === null && mayContainWholeFloat(text)
+    const { payload = null } = needsExact ? (parseData(text, true) as typeof json) : json
+    return jsonToData(schema, payload, this.#replacesNull)
   }
 
   /** Reads the payload alone behind an envelope that was read before; null: it is another one, or no JSON. */
@@ -151,9 +161,10 @@ export class JsonConverter implements Converter, HeaderConverter {
     if (this.#last === null || !text.startsWith(this.#last.prefix) || !text.endsWith('}'))
       return null
     const { prefix, schema, hasDecimals } = this.#last
-    const payload = parseWhole(text.slice(prefix.length, -1), hasDecimals)
+    const isExact = schema === null ? mayContainWholeFloat(text) : hasDecimals
+    const payload = parseWhole(text.slice(prefix.length, -1), isExact)
     if (payload === undefined) return null
-    return { schema, value: jsonToValue(schema, payload, this.#replacesNull) }
+    return jsonToData(schema, payload, this.#replacesNull)
   }
 
   #envelopeOf(schema: Schema | null): string {

@@ -1,6 +1,7 @@
 import { DECIMAL_NAME } from '../data/logical.ts'
 import { DataError } from '../errors.ts'
 import { messageOf } from '../../src/base/errors.ts'
+import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 
 /** Parsed JSON; whole numbers beyond the safe range are `bigint`. */
 export type Json =
@@ -30,12 +31,19 @@ type Reviver = (key: string, value: unknown, context: { readonly source?: string
 
 /** A number that a `number` may not hold exactly. */
 const LONG_NUMBER = /\d{16}/
+/** `1.0`, `1e3`, or a fraction so long that it may round to a whole number. */
+const WHOLE_FLOAT = /(?:\.0+|\d[eE][+-]?\d+)(?:[\s,\]}]|$)|\.(?:0{7}|9{7})|\d{9}\./
+const CONVERSION_FAILED =
+  'Converting byte[] to Kafka Connect data failed due to serialization error: '
 /** In Node since 21, not yet in TypeScript's library. */
 const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
 
 /** Reads one JSON value. Throws `DataError`. */
 export function parseJson(bytes: Buffer): Json {
   const text = textOf(bytes)
+  // Connectors may have stored offsets with any number of digits.
+  const violation = findJsonLimitViolation(text, Infinity)
+  if (violation !== null) throw new DataError(violation)
   try {
     return parseText(text)
   } catch (error) {
@@ -56,11 +64,19 @@ export function parseData(data: Buffer | string, hasDecimals = false): Json {
     // What V8 says of `{"a":1} more`.
     const end = /after JSON at position (\d+)/.exec(messageOf(error))?.[1]
     if (end !== undefined) return parseText(text.slice(0, Number(end)), isExact)
-    throw new DataError(
-      'Converting byte[] to Kafka Connect data failed due to serialization error: ',
-      { cause: error },
-    )
+    throw new DataError(CONVERSION_FAILED, { cause: error })
   }
+}
+
+/** Throws `DataError` if a record is nested too deeply or has too long a number, as Kafka does. */
+export function checkLimits(text: string): void {
+  const violation = findJsonLimitViolation(text)
+  if (violation !== null) throw new DataError(`${CONVERSION_FAILED}${violation}`)
+}
+
+/** Whether the slower exact parse is needed to tell the text's floats from integers. */
+export function mayContainWholeFloat(text: string): boolean {
+  return WHOLE_FLOAT.test(text)
 }
 
 /** Reads a text that is one JSON value from end to end; undefined when it is not. */

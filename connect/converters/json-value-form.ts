@@ -1,7 +1,8 @@
+import { setFloatHint } from '../data/float-hints.ts'
 import { DECIMAL_NAME, Decimal, logicalTypeOf } from '../data/logical.ts'
-import type { Schema } from '../data/schema.ts'
+import { FLOAT64_SCHEMA, type Schema } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
-import type { Value } from '../data/value.ts'
+import type { SchemaAndValue, Value } from '../data/value.ts'
 import { DataError } from '../errors.ts'
 import { ExactNumber, isJsonArray, isJsonObject, type Json } from './json-text.ts'
 
@@ -38,6 +39,17 @@ export function jsonToValue(schema: Schema | null, json: Json, replacesNull: boo
   return logical.fromBase(schema, plain(schema, json, replacesNull))
 }
 
+/** As `jsonToValue`, for a whole key, value or header. */
+export function jsonToData(
+  schema: Schema | null,
+  json: Json,
+  replacesNull: boolean,
+): SchemaAndValue {
+  const data = { schema, value: jsonToValue(schema, json, replacesNull) }
+  if (schema === null) noteFloat(data, 'value', json)
+  return data
+}
+
 function decimalOf(schema: Schema, json: Json): Value {
   if (json instanceof ExactNumber) return Decimal.parse(json.text)
   if (typeof json === 'number' || typeof json === 'bigint') return Decimal.parse(String(json))
@@ -56,9 +68,22 @@ function decimalOf(schema: Schema, json: Json): Value {
 function schemaless(json: Json): Value {
   if (json instanceof ExactNumber) return Number(json.text)
   if (typeof json === 'bigint') return whole(64, json)
-  if (isJsonArray(json)) return json.map(schemaless)
+  if (isJsonArray(json)) {
+    const items = json.map(schemaless)
+    for (let at = 0; at < json.length; at += 1) noteFloat(items, at, json[at])
+    return items
+  }
   if (!isJsonObject(json)) return json
-  return new Map(Object.entries(json).map(([key, item]) => [key, schemaless(item)]))
+  const map = new Map<Value, Value>()
+  for (const [key, item] of Object.entries(json)) {
+    map.set(key, schemaless(item))
+    noteFloat(map, key, item)
+  }
+  return map
+}
+
+function noteFloat(holder: object, slot: Value, json: Json | undefined): void {
+  if (json instanceof ExactNumber) setFloatHint(holder, slot, FLOAT64_SCHEMA)
 }
 
 function plain(schema: Schema, json: Json, replacesNull: boolean): Value {

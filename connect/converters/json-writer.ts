@@ -1,3 +1,4 @@
+import { getFloatHint } from '../data/float-hints.ts'
 import { javaClassText, schemaText } from '../data/java-class.ts'
 import { decimalText, floatText, javaText } from '../data/java-text.ts'
 import { DECIMAL_NAME, Decimal, Instant, logicalTypeOf } from '../data/logical.ts'
@@ -150,7 +151,8 @@ export class JsonWriter {
   }
 
   #list(schema: Schema | null, items: readonly Value[]): string {
-    return `[${items.map((item) => this.value(schema, item)).join(',')}]`
+    const texts = items.map((item, at) => this.value(schema ?? getFloatHint(items, at), item))
+    return `[${texts.join(',')}]`
   }
 
   /** An object when all keys are texts, else a list of pairs. */
@@ -161,11 +163,12 @@ export class JsonWriter {
       keySchema === null
         ? [...map.keys()].every((key) => typeof key === 'string')
         : keySchema.type === 'STRING'
-    const entries = [...map].map(([key, item]) =>
-      isObject
-        ? `${quoted(javaText(key))}:${this.value(valueSchema, item)}`
-        : `[${this.value(keySchema, key)},${this.value(valueSchema, item)}]`,
-    )
+    const entries = [...map].map(([key, item]) => {
+      const text = this.value(valueSchema ?? getFloatHint(map, key), item)
+      return isObject
+        ? `${quoted(javaText(key))}:${text}`
+        : `[${this.value(keySchema, key)},${text}]`
+    })
     return isObject ? `{${entries.join(',')}}` : `[${entries.join(',')}]`
   }
 

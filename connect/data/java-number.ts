@@ -2,7 +2,7 @@ import { Decimal } from './logical.ts'
 
 const INT32_LIMIT = 2 ** 31
 const INT64_LIMIT = 1n << 63n
-const FLOAT_TEXT = /^[+-]?(?:NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/
+const FLOAT_TEXT = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/
 
 /**
  * A number as a Java integer of so many bits. Whole numbers lose their upper bits; floats lose their fraction and
@@ -28,7 +28,7 @@ export function narrowed(
 
 /** As Byte.parseByte and its like; null when the text is no such number. */
 export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | bigint | null {
-  if (!/^[+-]?\d+$/.test(text)) return null
+  if (!/^[+-]?0*\d{1,19}$/.test(text)) return null
   const exact = BigInt(text.replace(/^\+/, ''))
   return BigInt.asIntN(bits, exact) === exact ? plainInteger(exact) : null
 }
@@ -45,6 +45,9 @@ export function plainInteger(value: bigint): number | bigint {
   return Number.isSafeInteger(number) ? number : value
 }
 
+/** Exact in the low 64 bits. The scale comes from the record, so the power must be bounded. */
 function wholePart({ unscaled, scale }: Decimal): bigint {
-  return scale <= 0 ? unscaled * 10n ** BigInt(-scale) : unscaled / 10n ** BigInt(scale)
+  if (scale <= 0) return unscaled * 10n ** BigInt(Math.min(-scale, 64))
+  const maxDigits = 2 * unscaled.toString(16).length
+  return scale > maxDigits ? 0n : unscaled / 10n ** BigInt(scale)
 }

@@ -1,4 +1,5 @@
 import { calendarOf } from './calendar.ts'
+import { getFloatHint } from './float-hints.ts'
 import { Decimal, Instant } from './logical.ts'
 import type { Schema } from './schema.ts'
 import { Struct } from './struct.ts'
@@ -8,8 +9,7 @@ const FLOATS = new Set(['FLOAT32', 'FLOAT64'])
 
 /**
  * The text of a value as Java's `toString` writes it: `[1, 2]`, `{a=1}`, `Struct{a=1,b=x}` without the nulls.
- * Two things differ: bytes are read as UTF-8 (Java prints an object's address), and a whole number without a schema
- * has no `.0`, because a schemaless float cannot be told from an integer.
+ * Unlike Java, which prints an array's address, it decodes bytes as UTF-8.
  */
 export function javaText(value: Value, schema: Schema | null = null): string {
   if (value === null) return 'null'
@@ -24,12 +24,15 @@ export function javaText(value: Value, schema: Schema | null = null): string {
     const keySchema = schema?.type === 'MAP' ? schema.keySchema : null
     const valueSchema = schema?.type === 'MAP' ? schema.valueSchema : null
     const entries = [...value].map(
-      ([key, item]) => `${javaText(key, keySchema)}=${javaText(item, valueSchema)}`,
+      ([key, item]) =>
+        `${javaText(key, keySchema)}=${javaText(item, valueSchema ?? getFloatHint(value, key))}`,
     )
     return `{${entries.join(', ')}}`
   }
   const itemSchema = schema?.type === 'ARRAY' ? schema.valueSchema : null
-  return isList(value) ? `[${value.map((item) => javaText(item, itemSchema)).join(', ')}]` : ''
+  if (!isList(value)) return ''
+  const items = value.map((item, at) => javaText(item, itemSchema ?? getFloatHint(value, at)))
+  return `[${items.join(', ')}]`
 }
 
 function structText(struct: Struct): string {

@@ -167,15 +167,10 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
 
 /** Two's complement, big-endian, as few bytes as possible. */
 function bytesOfInteger(value: bigint): Buffer {
-  let count = 1
-  while (BigInt.asIntN(count * 8, value) !== value) count += 1
-  const bytes = Buffer.alloc(count)
-  let rest = BigInt.asUintN(count * 8, value)
-  for (let at = count - 1; at >= 0; at -= 1) {
-    bytes[at] = Number(rest & 0xffn)
-    rest >>= 8n
-  }
-  return bytes
+  let count = Math.ceil((value < 0n ? ~value : value).toString(16).length / 2)
+  if (BigInt.asIntN(count * 8, value) !== value) count += 1
+  const hex = BigInt.asUintN(count * 8, value).toString(16)
+  return Buffer.from(hex.padStart(count * 2, '0'), 'hex')
 }
 
 function integerOfBytes(bytes: Buffer): bigint {

@@ -13,7 +13,7 @@ import { sameSchema } from './struct.ts'
 import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from './value.ts'
 
 const MAX_DEPTH = 1000
-const NUMBER = /^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,6})?$/
+const NUMBER = /^[+-]?(\d+(?:\.\d*)?|\.\d+)([eE][+-]?\d{1,6})?$/
 /** From narrow to wide; a list of several has the widest. */
 const NUMBER_TYPES: readonly SchemaType[] = [
   'INT8',

@@ -1,4 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
+import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import type { SourceMap } from '../api.ts'
 import { RequestError } from '../errors.ts'
 import type { ConnectorOffset, GivenProperties } from '../herder/herder.ts'
@@ -39,7 +40,7 @@ export class JsonBody {
   readonly #text: string
 
   constructor(text: string) {
-    this.#text = text
+    this.#text = text.replace(/^\uFEFF/, '')
   }
 
   /** Null: there is no body, or it is `null`. Throws `RequestError`, as all methods here. */
@@ -95,6 +96,8 @@ export class JsonBody {
 
   #parse(): Json {
     if (this.#text === '') return null
+    const violation = findJsonLimitViolation(this.#text)
+    if (violation !== null) throw new RequestError(500, violation)
     try {
       return JSON.parse(this.#text, withSource) as Json
     } catch (error) {

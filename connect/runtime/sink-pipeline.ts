@@ -1,5 +1,6 @@
 import type { ConsumerRecord } from '../../src/client/index.ts'
 import type { SinkRecord } from '../api.ts'
+import { copyFloatHint, inheritFloatHints } from '../data/float-hints.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../data/value.ts'
 import type { Subject } from './error-operator.ts'
 import type { Stage } from './stages.ts'
@@ -50,7 +51,9 @@ export function sinkStages(
     name: 'TRANSFORMATION',
     className,
     apply: (work) => {
-      work.record = it.apply(work.record ?? assemble(work))
+      const before = work.record ?? assemble(work)
+      work.record = it.apply(before)
+      if (work.record !== null) inheritFloatHints(before, work.record)
       return work.record !== null
     },
   }))
@@ -92,7 +95,7 @@ export function sinkStages(
 }
 
 function assemble({ raw, key, value, headers }: SinkWork): SinkRecord {
-  return {
+  const record: SinkRecord = {
     topic: raw.topic,
     kafkaPartition: raw.partition,
     keySchema: key.schema,
@@ -106,4 +109,7 @@ function assemble({ raw, key, value, headers }: SinkWork): SinkRecord {
     originalPartition: raw.partition,
     offset: raw.offset,
   }
+  copyFloatHint(key, 'value', record, 'key')
+  copyFloatHint(value, 'value', record, 'value')
+  return record
 }

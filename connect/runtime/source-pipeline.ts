@@ -1,6 +1,7 @@
 import type { ProducerHeader } from '../../src/client/index.ts'
 import type { SourceRecord } from '../api.ts'
 import { jsonText } from '../converters/json-text.ts'
+import { inheritFloatHints } from '../data/float-hints.ts'
 import type { Subject } from './error-operator.ts'
 import type { Stage } from './stages.ts'
 import type { TaskOptions } from './task-options.ts'
@@ -37,6 +38,7 @@ export function sourceStages(
     apply: (work) => {
       const changed = it.apply(work.record)
       if (changed === null) return false
+      inheritFloatHints(work.record, changed)
       work.record = changed
       return true
     },

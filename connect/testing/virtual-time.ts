@@ -1,5 +1,5 @@
-import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
+import { monotonicMs, setImmediate, setTimeout } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
 
 /** How much faster than real time it may go while a test waits. */
@@ -30,33 +30,41 @@ export class VirtualTime {
   /** Lets so much time pass, at once. */
   async advance(ms: number): Promise<void> {
     const limitUs = this.#scheduler.nowUs + ms * 1000
-    do await setImmediate()
+    do await nextTurn()
     while (this.#scheduler.step(limitUs))
     this.#scheduler.runUntilUs(limitUs)
-    await setImmediate()
+    await nextTurn()
   }
 
   /** Lets time pass until `isDone`, or `limitMs` have; says whether it is done. */
   async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const startMs = this.nowMs
-    let lastRealMs = performance.now()
+    let lastRealMs = monotonicMs()
     let passedMs = FREE_MS
     for (;;) {
-      await setImmediate()
+      await nextTurn()
       if (isDone()) return true
-      const realMs = performance.now()
+      const realMs = monotonicMs()
       passedMs += (realMs - lastRealMs) * (isBusy() ? BUSY_PACE : PACE)
       lastRealMs = realMs
       const mayGoUs = (startMs + Math.min(passedMs, limitMs)) * 1000
       if (this.#scheduler.step(mayGoUs)) continue
       if (passedMs >= limitMs) {
         this.#scheduler.runUntilUs(Math.max(mayGoUs, this.#scheduler.nowUs))
-        await setImmediate()
+        await nextTurn()
         return isDone()
       }
-      await setTimeout(1)
+      await new Promise((resolve) => {
+        setTimeout(resolve, 1)
+      })
     }
   }
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => {
+    setImmediate(resolve)
+  })
 }
 
 function isBusy(): boolean {

@@ -3,11 +3,12 @@ import type { ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
 import { headerDateText } from '../data/calendar.ts'
+import { getFloatHint, setFloatHint } from '../data/float-hints.ts'
 import { isWholeNumber, javaClassText, typeOfBareValue } from '../data/java-class.ts'
 import { narrowed, parseFloating, parseInteger } from '../data/java-number.ts'
 import { javaText } from '../data/java-text.ts'
 import { Decimal, Instant, logicalTypeOf } from '../data/logical.ts'
-import { Schema, type SchemaType } from '../data/schema.ts'
+import { FLOAT32_SCHEMA, FLOAT64_SCHEMA, Schema, type SchemaType } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
 import type { Value } from '../data/value.ts'
 import { DataError } from '../errors.ts'
@@ -30,6 +31,10 @@ const OUTPUTS = [
 const INPUTS: readonly SchemaType[] = [...OUTPUTS, 'BYTES']
 const ALL_TYPES: ReadonlySet<string> = new Set([...INPUTS, 'ARRAY', 'MAP', 'STRUCT'])
 const BITS = { INT8: 8, INT16: 16, INT32: 32, INT64: 64 } as const
+const FLOAT_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
+  FLOAT32: FLOAT32_SCHEMA,
+  FLOAT64: FLOAT64_SCHEMA,
+}
 
 type Target = (typeof OUTPUTS)[number]
 
@@ -72,12 +77,17 @@ class Cast implements Transform {
     if (value === null) return record
     if (this.#whole !== null) {
       const changed = schema === null ? null : this.#schemaOf(schema)
-      return this.#side.replace(record, changed, cast(schema, value, this.#whole))
+      const from = schema ?? getFloatHint(record, this.#side.name)
+      const result = this.#side.replace(record, changed, cast(from, value, this.#whole))
+      if (schema === null) setFloatHint(result, this.#side.name, FLOAT_HINTS[this.#whole] ?? null)
+      return result
     }
     if (schema === null) {
-      const map = new Map(requireMap(value, PURPOSE))
+      const source = requireMap(value, PURPOSE)
+      const map = new Map(source)
       for (const [name, target] of this.#fields) {
-        map.set(name, cast(null, map.get(name) ?? null, target))
+        map.set(name, cast(getFloatHint(source, name), source.get(name) ?? null, target))
+        setFloatHint(map, name, FLOAT_HINTS[target] ?? null)
       }
       return this.#side.replace(record, null, map)
     }
@@ -212,7 +222,7 @@ function numberOf(
     throw new DataError(`Unexpected type in Cast transformation: ${javaClassText(value, schema)}`)
   }
   if (!isFloat) return narrowed(value, isFloatValue(value, schema), BITS[target])
-  const number = Number(value instanceof Decimal ? value.toString() : value)
+  const number = Number(value instanceof Decimal ? `${value.unscaled}e${-value.scale}` : value)
   return target === 'FLOAT32' ? Math.fround(number) : number
 }
 

@@ -1,5 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { copyFloatHint } from '../data/float-hints.ts'
 import { DataError } from '../errors.ts'
 import { setting } from '../plugin-facts.ts'
 import { FieldPath } from './field-path.ts'
@@ -41,8 +42,11 @@ class ExtractField implements Transform {
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
     if (schema === null) {
-      const found = value === null ? null : this.#path.valueInMap(requireMap(value, PURPOSE))
-      return this.#side.replace(record, null, found)
+      const parent = value === null ? null : this.#path.parentInMap(requireMap(value, PURPOSE))
+      const name = this.#path.steps.at(-1) ?? ''
+      const result = this.#side.replace(record, null, parent?.get(name) ?? null)
+      if (parent !== null) copyFloatHint(parent, name, result, this.#side.name)
+      return result
     }
     const struct = value === null ? null : requireStruct(value, schema, PURPOSE)
     const field = this.#path.fieldIn(schema)

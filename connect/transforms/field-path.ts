@@ -41,14 +41,15 @@ export class FieldPath {
     return value
   }
 
-  valueInMap(map: ReadonlyMap<Value, Value>): Value {
-    let value: Value = map
-    for (const step of this.steps) {
+  /** The map that holds the last step; null if a step before it is missing. */
+  parentInMap(map: ReadonlyMap<Value, Value>): ReadonlyMap<Value, Value> | null {
+    let parent = map
+    for (const step of this.steps.slice(0, -1)) {
+      const value = parent.get(step) ?? null
       if (value === null) return null
-      const inside = requireMap(value, 'nested field access')
-      value = inside.get(step) ?? null
+      parent = requireMap(value, 'nested field access')
     }
-    return value
+    return parent
   }
 }
 

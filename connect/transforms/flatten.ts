@@ -1,5 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { copyFloatHint } from '../data/float-hints.ts'
 import { javaClassText, typeOfBareValue } from '../data/java-class.ts'
 import { javaText } from '../data/java-text.ts'
 import type { Field, Schema } from '../data/schema.ts'
@@ -113,6 +114,7 @@ class Flatten implements Transform {
         )
       }
       flat.set(name, value)
+      copyFloatHint(map, key, flat, name)
     }
   }
 }

@@ -1,5 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { copyFloatHint } from '../data/float-hints.ts'
 import { Struct } from '../data/struct.ts'
 import { rememberedSchema, structOf } from './schema-changes.ts'
 import { sidedPlugins, type Side } from './side.ts'
@@ -26,7 +27,11 @@ class HoistField implements Transform {
 
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
-    if (schema === null) return this.#side.replace(record, null, new Map([[this.#field, value]]))
+    if (schema === null) {
+      const map = new Map([[this.#field, value]])
+      copyFloatHint(record, this.#side.name, map, this.#field)
+      return this.#side.replace(record, null, map)
+    }
     const struct = new Struct(this.#schemaOf(schema)).put(this.#field, value)
     return this.#side.replace(record, struct.schema, struct)
   }

@@ -1,9 +1,10 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
-import { javaClassOf, javaClassText } from '../data/java-class.ts'
+import { getFloatHint, setFloatHint } from '../data/float-hints.ts'
+import { isWholeNumber, javaClassOf, javaClassText } from '../data/java-class.ts'
 import { narrowed } from '../data/java-number.ts'
 import { Decimal, Instant } from '../data/logical.ts'
-import type { Schema } from '../data/schema.ts'
+import { FLOAT64_SCHEMA, type Schema } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
 import { isList, isMap, type Value } from '../data/value.ts'
 import { DataError } from '../errors.ts'
@@ -50,8 +51,15 @@ class MaskField implements Transform {
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
     if (schema === null) {
-      const map = new Map(requireMap(value, PURPOSE))
-      for (const name of this.#fields) map.set(name, this.#masked(map.get(name) ?? null, null))
+      const source = requireMap(value, PURPOSE)
+      const map = new Map(source)
+      for (const name of this.#fields) {
+        const item = source.get(name) ?? null
+        const isFloat = typeof item === 'number' && !isWholeNumber(item)
+        const hint = getFloatHint(source, name) ?? (isFloat ? FLOAT64_SCHEMA : null)
+        map.set(name, this.#masked(item, hint))
+        if (hint !== null) setFloatHint(map, name, hint)
+      }
       return this.#side.replace(record, null, map)
     }
     const struct = requireStruct(value, schema, PURPOSE)

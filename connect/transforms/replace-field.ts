@@ -1,6 +1,7 @@
 import { ConfigDef, type Config, type ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { copyFloatHint } from '../data/float-hints.ts'
 import { javaText } from '../data/java-text.ts'
 import { Struct } from '../data/struct.ts'
 import type { Value } from '../data/value.ts'
@@ -68,9 +69,13 @@ class ReplaceField implements Transform {
     if (value === null) return record
     if (schema === null) {
       const map = new Map<Value, Value>()
-      for (const [name, item] of requireMap(value, PURPOSE)) {
+      const source = requireMap(value, PURPOSE)
+      for (const [name, item] of source) {
         const text = javaText(name)
-        if (this.#isKept(text)) map.set(this.#renamed(text), item)
+        if (!this.#isKept(text)) continue
+        const renamed = this.#renamed(text)
+        map.set(renamed, item)
+        copyFloatHint(source, name, map, renamed)
       }
       return this.#side.replace(record, null, map)
     }

@@ -8,16 +8,19 @@ export const TRANSFORMS = 'org.apache.kafka.connect.transforms.'
 
 /** The part of a record that a transform works on: `Cast$Key` the key, `Cast$Value` the value. */
 export interface Side {
+  readonly name: 'key' | 'value'
   of(record: ConnectRecord): SchemaAndValue
   replace<R extends ConnectRecord>(record: R, schema: Schema | null, value: Value): R
 }
 
 const SIDES: Readonly<Record<'Key' | 'Value', Side>> = {
   Key: {
+    name: 'key',
     of: (record) => ({ schema: record.keySchema, value: record.key }),
     replace: (record, keySchema, key) => ({ ...record, keySchema, key }),
   },
   Value: {
+    name: 'value',
     of: (record) => ({ schema: record.valueSchema, value: record.value }),
     replace: (record, valueSchema, value) => ({ ...record, valueSchema, value }),
   },

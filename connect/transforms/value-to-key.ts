@@ -1,5 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { copyFloatHint } from '../data/float-hints.ts'
 import { Struct } from '../data/struct.ts'
 import { DataError } from '../errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
@@ -42,6 +43,7 @@ class ValueToKey implements Transform {
     if (valueSchema === null) {
       const map = requireMap(value, PURPOSE)
       const key = new Map(this.#fields.map((name) => [name, map.get(name) ?? null]))
+      for (const name of this.#fields) copyFloatHint(map, name, key, name)
       return { ...record, keySchema: null, key }
     }
     const struct = requireStruct(value, valueSchema, PURPOSE)
