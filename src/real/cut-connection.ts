@@ -1,4 +1,5 @@
 import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
+import { setImmediate } from './system-timers.ts'
 
 const HIGH_WATER_BYTES = 1024 * 1024
 /** Before it in a request: size, API key, version, correlation id. */

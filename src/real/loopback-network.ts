@@ -8,6 +8,7 @@ import type {
   Network,
 } from '../ports/network.ts'
 import { LoopbackConnection } from './loopback-connection.ts'
+import { setImmediate } from './system-timers.ts'
 
 const DEFAULT_VIRTUAL_HOST = 'loopback'
 const HIGH_WATER_BYTES = 1024 * 1024

@@ -3,6 +3,7 @@ import { ChunkedBytes, totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import { FileTree } from '../base/file-tree.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
+import { setImmediate } from './system-timers.ts'
 
 export interface MemoryDiskOptions {
   /** Runs `fn` soon, never at once; `setImmediate` unless given. */

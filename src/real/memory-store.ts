@@ -1,6 +1,7 @@
 import { assert } from '../base/assert.ts'
 import { copyOfPlain } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
+import { setImmediate } from './system-timers.ts'
 
 export interface MemoryStoreOptions {
   /** Runs `fn` soon, never at once; `setImmediate` unless given. */

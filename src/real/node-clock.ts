@@ -1,5 +1,13 @@
 import { assert } from '../base/assert.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
+import {
+  clearImmediate,
+  clearTimeout,
+  monotonicMs,
+  setImmediate,
+  setTimeout,
+  wallClockMs,
+} from './system-timers.ts'
 
 /** `setTimeout` takes no more. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1
@@ -21,7 +29,7 @@ export class NodeClock implements Clock {
 
   constructor(options: NodeClockOptions = {}) {
     this.steady = options.steady ?? this
-    this.#monoMs = options.monoMs ?? (() => performance.now())
+    this.#monoMs = options.monoMs ?? monotonicMs
     this.#unref = options.unref ?? false
   }
 
@@ -30,7 +38,7 @@ export class NodeClock implements Clock {
   }
 
   wallMs(): number {
-    return Date.now()
+    return wallClockMs()
   }
 
   after(delayMs: number, tag: string, fn: () => void): Timer {

@@ -6,6 +6,7 @@ import type { Store } from '../ports/store.ts'
 import { PausableLifetime } from './pausable-lifetime.ts'
 import { ScopedDisk } from './scoped-disk.ts'
 import { ScopedNetwork } from './scoped-network.ts'
+import { setImmediate } from './system-timers.ts'
 
 /**
  * The ports of one life of a node that runs inside a process it does not own. `kill` does to it what

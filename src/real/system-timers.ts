@@ -1,5 +1,14 @@
 // Test runners replace the global timers and Date with fakes. The cluster has to keep running in
-// real time, so it uses these references, which are captured when the module loads.
+// real time, so it uses these functions, which are real whether the fakes were installed before or
+// after this module was loaded.
+import { performance } from 'node:perf_hooks'
+import timers from 'node:timers'
+import { schedulerTimers } from './scheduler-timers.ts'
+
+/** @sinonjs/fake-timers, which vitest and jest also use, attaches its clock to each fake. */
+interface SinonFake {
+  readonly clock?: Readonly<Record<string, unknown>> & { runMicrotasks(): void }
+}
 
 export const {
   setTimeout,
@@ -8,11 +17,50 @@ export const {
   clearInterval,
   setImmediate,
   clearImmediate,
-  queueMicrotask,
-} = globalThis
+} = realTimers()
+
+export const queueMicrotask: (callback: () => void) => void = original(globalThis, 'queueMicrotask')
+
+export const nextTick: (callback: () => void) => void = original(process, 'nextTick')
 
 /** Milliseconds since the Unix epoch. */
-export const wallClockMs: () => number = Date.now.bind(Date)
+export const wallClockMs: () => number = realDateNow()
 
-/** Milliseconds on a monotonic clock. */
-export const monotonicMs: () => number = performance.now.bind(performance)
+/** Milliseconds on a monotonic clock. Taken from the prototype, where spies do not replace it. */
+export const monotonicMs: () => number = (
+  Object.getPrototypeOf(performance) as typeof performance
+).now.bind(performance)
+
+/** Resolves after `delayMs` of real time. */
+export function sleep(delayMs: number): Promise<void> {
+  return new Promise((resolve) => void setTimeout(resolve, delayMs))
+}
+
+/** Resolves in the next iteration of the event loop. */
+export function nextTurn(): Promise<void> {
+  return new Promise((resolve) => void setImmediate(resolve))
+}
+
+/** Returns a function that runs the queue of a fake `process.nextTick`, or null if it is real. */
+export function fakeTickRunner(): (() => void) | null {
+  const { clock } = Reflect.get(process, 'nextTick') as SinonFake
+  return clock === undefined ? null : () => clock.runMicrotasks()
+}
+
+function original<Owner, Name extends keyof Owner & string>(owner: Owner, name: Name): Owner[Name] {
+  const saved = (owner[name] as SinonFake).clock?.[`_${name}`]
+  return (saved ?? owner[name]) as Owner[Name]
+}
+
+function realTimers(): typeof schedulerTimers {
+  const names = Object.keys(schedulerTimers) as (keyof typeof schedulerTimers)[]
+  const found = names.map((name) => [name, original(timers, name)] as const)
+  // The mocks of node:test have other names, and keep the originals in private fields.
+  const areReal = found.every(([name, timer]) => timer.name === name)
+  return areReal ? (Object.fromEntries(found) as typeof schedulerTimers) : schedulerTimers
+}
+
+function realDateNow(): () => number {
+  if (/^function now\(\) \{\s+\[native code\]/.test(String(Date.now))) return Date.now
+  return process.getBuiltinModule('node:vm').runInNewContext('Date.now') as () => number
+}
