@@ -31,6 +31,14 @@ export const monotonicMs: () => number = (
   Object.getPrototypeOf(performance) as typeof performance
 ).now.bind(performance)
 
+const hrtime = original(process, 'hrtime')
+
+/** Milliseconds on a monotonic clock that all processes of this machine share. */
+export function systemMonotonicMs(): number {
+  const [seconds, nanoseconds] = hrtime()
+  return seconds * 1000 + nanoseconds / 1_000_000
+}
+
 /** Resolves after `delayMs` of real time. */
 export function sleep(delayMs: number): Promise<void> {
   return new Promise((resolve) => void setTimeout(resolve, delayMs))
