@@ -9,10 +9,15 @@ export function parsePropertiesText(text: string): Readonly<Record<string, strin
   return Object.fromEntries(settings)
 }
 
-/** UTF-8, or what Java always takes, ISO 8859-1, when the bytes are no UTF-8. */
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark (Windows PowerShell writes that), and drops the
+ * mark. Anything else is read as ISO 8859-1, as in Java.
+ */
 export function propertiesTextOf(bytes: Buffer): string {
+  const mark = bytes.toString('hex', 0, 2)
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8'
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch {
     return bytes.toString('latin1')
   }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { parse } from 'dot-properties'
 import { messageOf } from '../base/errors.ts'
+import { parsePropertiesText, propertiesTextOf } from '../base/properties-text.ts'
 import type { Properties } from '../client/index.ts'
 import type { ParsedOptions } from './options/option-parser.ts'
 import type { Connection } from './tool-admin.ts'
@@ -13,7 +13,7 @@ import { ToolError } from './tool-errors.ts'
 export function readProperties(path: string): Properties {
   let text: string
   try {
-    text = readFileSync(path, 'utf8')
+    text = propertiesTextOf(readFileSync(path))
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'ENOENT') throw new ToolError(path, 'java.nio.file.NoSuchFileException')
@@ -21,7 +21,7 @@ export function readProperties(path: string): Properties {
     if (code === 'EISDIR') throw new ToolError('Is a directory', 'java.io.IOException')
     throw new ToolError(messageOf(error), 'java.io.IOException')
   }
-  return parse(text) as Properties
+  return parsePropertiesText(text)
 }
 
 /** `--bootstrap-server` and `--command-config`, which nearly every tool has. */
@@ -34,10 +34,10 @@ export function brokersOf(options: ParsedOptions): Connection {
   }
 }
 
-/** A file's text. Throws `ToolError` with the words of Kafka's tools. */
+/** A file's text without its byte order mark. Throws `ToolError` with Kafka's message. */
 export function readTextFile(path: string): string {
   try {
-    return readFileSync(path, 'utf8')
+    return propertiesTextOf(readFileSync(path))
   } catch (error) {
     throw new ToolError(`Unable to read file ${path}`, 'java.io.IOException', { cause: error })
   }

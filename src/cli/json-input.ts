@@ -1,7 +1,9 @@
+import { messageOf } from '../base/errors.ts'
 import type { TopicPartition } from '../base/topic-partition.ts'
 import { ToolError } from './tool-errors.ts'
 
 const INT_MAX = 0x7fff_ffff
+const MAX_SHOWN_LENGTH = 200
 const MAPPING = 'com.fasterxml.jackson.databind.JsonMappingException'
 
 /** Parsed JSON of a file that a person wrote. Wrong shapes are `ToolError`s with the words of Kafka's tools. */
@@ -63,16 +65,27 @@ export class JsonInput {
   }
 
   #unexpected(wanted: string): ToolError {
-    return new ToolError(`Expected ${wanted}, received ${JSON.stringify(this.#value)}`, MAPPING)
+    return new ToolError(`Expected ${wanted}, received ${preview(this.#value)}`, MAPPING)
   }
 }
 
-/** Null when the text is no JSON. */
-export function parseJson(text: string): JsonInput | null {
+function preview(value: unknown): string {
+  try {
+    const text = JSON.stringify(value)
+    return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}...` : text
+  } catch {
+    // JSON.parse accepts any depth, but JSON.stringify overflows the stack.
+    return 'a deeply nested value'
+  }
+}
+
+/** Throws a `ToolError` with Kafka's `message` for invalid JSON, and the syntax error as its cause. */
+export function parseJson(text: string, message: string): JsonInput {
   try {
     return new JsonInput(JSON.parse(text))
-  } catch {
-    return null
+  } catch (error) {
+    const cause = new ToolError(messageOf(error).replaceAll(/\s+/g, ' '))
+    throw new ToolError(message, undefined, { cause })
   }
 }
 

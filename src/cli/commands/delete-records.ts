@@ -4,9 +4,10 @@ import { brokersOf, readTextFile } from '../command-config.ts'
 import { duplicates } from '../java-values.ts'
 import { checkJsonVersion, parseJson } from '../json-input.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { findMissingPartitions } from '../offsets/missing-partitions.ts'
 import { option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
-import { executionMessage, ToolError } from '../tool-errors.ts'
+import { executionMessage, isFromCluster, ToolError } from '../tool-errors.ts'
 
 /** kafka-delete-records.sh. */
 export const deleteRecordsTool: KafkaTool = {
@@ -44,7 +45,7 @@ export function deleteRecordsCommand(): ToolCommand {
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const records = parseRecordsToDelete(readTextFile(options.value('offset-json-file') ?? ''))
   io.out('Executing records delete operation')
-  const outcomes = await admin.records.delete(records)
+  const outcomes = await deleteRecords(admin, records)
   io.out('Records delete operation completed:')
   for (const { topic, partition } of records) {
     const key = topicPartitionKey(topic, partition)
@@ -57,10 +58,26 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   }
 }
 
+/** The new low watermark or the error of each partition. */
+async function deleteRecords(
+  admin: Admin,
+  records: readonly RecordsToDelete[],
+): Promise<ReadonlyMap<string, number | Error>> {
+  const keyOf = ({ topic, partition }: RecordsToDelete): string =>
+    topicPartitionKey(topic, partition)
+  try {
+    const missing = await findMissingPartitions(admin, records)
+    const deleted = await admin.records.delete(records.filter((each) => !missing.has(keyOf(each))))
+    return new Map([...missing, ...deleted])
+  } catch (error) {
+    if (!isFromCluster(error)) throw error
+    return new Map(records.map((each) => [keyOf(each), error]))
+  }
+}
+
 /** The file of `--offset-json-file`. Throws `ToolError`. */
 export function parseRecordsToDelete(text: string): readonly RecordsToDelete[] {
-  const json = parseJson(text)
-  if (json === null) throw new ToolError('The input string is not a valid JSON')
+  const json = parseJson(text, 'The input string is not a valid JSON')
   checkJsonVersion(json)
   const partitions = json.get('partitions')
   if (partitions === null) throw new ToolError('Missing partitions field')

@@ -163,8 +163,7 @@ function readElectionFile(path: string): string {
 
 /** The file of `--path-to-json-file`. Throws `ToolError`. */
 export function parseElectionPartitions(text: string): readonly TopicPartition[] {
-  const json = parseJson(text)
-  if (json === null) throw new ToolError('Replica election data is empty')
+  const json = parseJson(text, 'Replica election data is empty')
   const given = json.get('partitions')
   if (given === null) throw new ToolError('Replica election data is missing "partitions" field')
   const partitions = given.array().map((each) => each.topicPartition())

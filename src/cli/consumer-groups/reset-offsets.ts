@@ -146,7 +146,7 @@ async function current({ admin, groupId, partitions }: Scope): Promise<readonly 
 async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonly NewOffset[]> {
   const groups = options.values('group')
   const text = readTextFile(options.value('from-file') ?? '')
-  const planned = parsePlan(text, groups.length === 1 ? groupId : null).get(groupId)
+  const planned = parsePlan(text, groups.length === 1 ? groupId : null, io.err).get(groupId)
   if (planned === undefined) {
     tellError(`No reset plan for group ${groupId} found`, io)
     return []

@@ -20,27 +20,59 @@ export function exportPlan(resets: readonly GroupReset[], isSingle: boolean): st
     .join('')
 }
 
-/** `only`: the one group of the command line, whose name may be left out of the file. Throws `ToolError`. */
-export function parsePlan(text: string, only: string | null): ResetPlan {
-  const lines = text.replace(/\n+$/, '').split('\n')
-  const isWithoutGroup = only !== null && isNumber(fieldsOf(lines[0] ?? '')[1])
+/**
+ * Parses the CSV of `--from-file`. `only` is the single `--group`, which the file may leave out.
+ * Throws a `ToolError` that names the line, or whose cause does if Kafka has a message of its own.
+ */
+export function parsePlan(
+  text: string,
+  only: string | null,
+  warn: (line: string) => void,
+): ResetPlan {
+  const rows = text
+    .split(/\r\n?|\n/)
+    .map((line, index) => ({ where: `line ${index + 1}`, fields: fieldsOf(line) }))
+    .filter(({ fields }) => fields.length > 0)
+  const first = rows[0]?.fields
+  if (first === undefined) throw new ToolError('No content to map due to end-of-input', NO_CONTENT)
+  const hasGroup = only === null || startsWithGroup(first, only)
+  const expected = `expected ${hasGroup ? 'group,' : ''}topic,partition,offset`
   const plan = new Map<string, NewOffset[]>()
-  for (const line of lines) {
-    const fields = fieldsOf(line)
-    if (line === '') throw new ToolError('No content to map due to end-of-input', NO_CONTENT)
-    const [group = '', topic = '', partition, offset] = isWithoutGroup ? [only, ...fields] : fields
-    const entry = { topic, partition: numberOf(partition), offset: numberOf(offset) }
-    plan.set(group, [...(plan.get(group) ?? []), entry])
+  for (const { where, fields } of rows) {
+    const [group = '', topic = '', partition, offset, ...extra] = hasGroup
+      ? fields
+      : [only, ...fields]
+    const problem = `${where}: ${expected}, found "${fields.join(',')}"`
+    if (fields.length === 1 && /[;|\s]/.test(fields.join())) {
+      throw new ToolError(`${problem}; separate the fields with commas`)
+    }
+    const entries = plan.get(group) ?? []
+    entries.push({
+      topic,
+      partition: numberOf(partition, problem),
+      offset: numberOf(offset, problem),
+    })
+    plan.set(group, entries)
+    if (offset === undefined || partition === '' || offset === '')
+      warn(`warning: ${problem}; a missing number is read as 0`)
+    if (extra.length > 0) warn(`warning: ${problem}; the extra fields are ignored`)
   }
   return plan
 }
 
+/** A topic name may be a number, and a topic may be named like the group. */
+function startsWithGroup(fields: readonly string[], group: string): boolean {
+  const isGroup = fields[0] === group
+  const hasFour = fields.length >= 4
+  return isNumber(fields[1]) ? isGroup && hasFour : isGroup || hasFour
+}
+
+/** Leaves out empty fields at the end, which spreadsheets add. */
 function fieldsOf(line: string): readonly string[] {
-  return [...line.trimEnd().matchAll(FIELD)]
-    .filter(([whole], at) => whole !== '' || at === 0)
-    .map(([, field = '']) =>
-      field.startsWith('"') ? field.slice(1, -1).replaceAll('""', '"') : field.trim(),
-    )
+  const fields = [...line.trim().matchAll(FIELD)].map(([, field = '']) =>
+    field.startsWith('"') ? field.slice(1, -1).replaceAll('""', '"') : field.trim(),
+  )
+  return fields.slice(0, fields.findLastIndex((field) => field !== '') + 1)
 }
 
 /** What is missing is 0. */
@@ -48,10 +80,10 @@ function isNumber(field = ''): boolean {
   return /^(?:[+-]?\d+)?$/.test(field)
 }
 
-function numberOf(field = ''): number {
-  if (isNumber(field)) return Number(field)
+function numberOf(field: string | undefined, context: string): number {
+  if (isNumber(field)) return Number(field ?? '')
   const problem = `Cannot deserialize value of type \`int\` from String "${field}": not a valid \`int\` value`
-  throw new ToolError(problem, INVALID_FORMAT)
+  throw new ToolError(problem, INVALID_FORMAT, { cause: new ToolError(context) })
 }
 
 function quoted(field: string): string {

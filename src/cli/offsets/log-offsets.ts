@@ -1,7 +1,8 @@
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { KafkaError, OffsetSpec, type Admin, type OffsetFound } from '../../client/index.ts'
+import { OffsetSpec, type Admin, type OffsetFound } from '../../client/index.ts'
 import { wrapped } from '../groups/group-action.ts'
 import type { ToolIo } from '../kafka-tool.ts'
+import { findMissingPartitions } from './missing-partitions.ts'
 
 /** By `topic-partition`. */
 export type Offsets = ReadonlyMap<string, number>
@@ -40,33 +41,14 @@ export async function offsetsAt(
   return new Map([...found, ...(await latestOffsets(admin, later))])
 }
 
-/** Rejects for a topic that does not exist, which the leaders could only be asked for in vain. */
+/** Rejects if a topic or partition does not exist. */
 export async function checkTopics(
   admin: Admin,
   partitions: readonly TopicPartition[],
 ): Promise<void> {
-  for (const { topic, partition } of new Map(
-    partitions.map((each) => [each.topic, each]),
-  ).values()) {
-    try {
-      await admin.topics.describe([topic])
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-      const why = REASONS.get(error.code)
-      if (why === undefined) throw error
-      const problem = `Failed to fetch metadata for partition ${topic}-${partition} ${why(topic)}`
-      await wrapped(Promise.reject(new KafkaError(error.errorCode, problem)))
-    }
-  }
+  const [missing] = (await findMissingPartitions(admin, partitions)).values()
+  if (missing !== undefined) await wrapped(Promise.reject(missing))
 }
-
-const REASONS: ReadonlyMap<string, (topic: string) => string> = new Map([
-  [
-    'UNKNOWN_TOPIC_OR_PARTITION',
-    (topic) => `because metadata for topic \`${topic}\` could not be found`,
-  ],
-  ['INVALID_TOPIC_EXCEPTION', (topic) => `due to invalid topic \`${topic}\``],
-])
 
 async function offsetsOf(
   admin: Admin,

@@ -98,8 +98,7 @@ export function parseReassignmentToExecute(text: string): ReassignmentFile {
 
 /** The file of `--topics-to-move-json-file`. Throws `ToolError`. */
 export function parseTopicsToMove(text: string): readonly string[] {
-  const json = parseJson(text)
-  if (json === null) throw new ToolError('The input string is not a valid JSON')
+  const json = parseJson(text, 'The input string is not a valid JSON')
   checkJsonVersion(json)
   const topics = (json.get('topics')?.array() ?? []).map((each) => each.field('topic').string())
   const repeated = duplicates(topics)

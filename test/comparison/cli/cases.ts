@@ -164,6 +164,7 @@ export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
     '{s}',
     '{s} --offset-json-file {d}/delete-{n}.json',
     '{s} --offset-json-file {d}/delete-far.json',
+    '{s} --offset-json-file {d}/delete-invalid.json',
     '{s} --offset-json-file {d}/twice.json',
     '{s} --offset-json-file {d}/empty.json',
     '{s} --offset-json-file {d}/none.json',
@@ -557,6 +558,7 @@ const partitions = (...items: readonly object[]): string =>
 export const FILES: Readonly<Record<string, (name: string) => string>> = {
   'add.properties': () => 'retention.bytes=77\nsegment.ms=88888\n',
   'delete-{n}.json': (name) => partitions(t(`cut-${name}`, { offset: 1 })),
+  'delete-invalid.json': () => partitions(t('a b', { offset: 0 })),
   'delete-far.json': () => partitions(t('counted', { offset: 100 })),
   'twice.json': () =>
     partitions(

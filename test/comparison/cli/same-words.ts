@@ -49,7 +49,7 @@ function withoutTraces(text: string, isException: boolean): string {
   const exception =
     /^(?:Exception in thread "main" )?(?:java|org|com|joptsimple|net)[\w.$]*(?:Exception|Error)\b/
   return text
-    .replaceAll(/^warning: .* cannot be reached .*\n/gm, '')
+    .replaceAll(/^warning: .*(?:, trying again|is read as 0)\n/gm, '')
     .replaceAll(/^Did you mean: .*\?\n/gm, '')
     .replaceAll(/^Exception in thread "main" joptsimple\.\w+: /gm, '')
     .split('\n')

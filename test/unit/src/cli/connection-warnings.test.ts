@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { connectionWarnings } from '../../../../src/cli/connection-warnings.ts'
 
-it('tells of each node that cannot be reached once, until one answers', () => {
+it('warns once for each unreachable node', () => {
   const lines: string[] = []
   const events = connectionWarnings((line) => lines.push(line))
   const lose = (address: string, why: string | null): void =>
@@ -16,4 +16,19 @@ it('tells of each node that cannot be reached once, until one answers', () => {
     'warning: a:1 cannot be reached (ECONNREFUSED), trying again',
     'warning: b:1 cannot be reached (no answer in time), trying again',
   ])
+})
+
+it.each([
+  ['client.disconnected', { address: 'kafka:1', why: 'ENOTFOUND' }, 'kafka:1 cannot be reached'],
+  ['client.disconnected', { address: 'a:1', why: 'closed' }, 'a:1 keeps closing the connection'],
+  ['client.metadata-problem', { topics: '{t=UNKNOWN}' }, 'no metadata for {t=UNKNOWN}'],
+  ['client.retrying', { what: 'find g', why: 'down' }, 'cannot find g (down)'],
+])('warns about a repeated %s after bootstrapping', (kind, fields, warning) => {
+  const lines: string[] = []
+  const events = connectionWarnings((line) => lines.push(line))
+  for (let attempt = 0; attempt < 10; attempt += 1) {
+    events.emit('client.connected', { address: 'a:1' })
+    events.emit(kind, fields)
+  }
+  expect(lines).toEqual([expect.stringContaining(warning)])
 })

@@ -28,8 +28,8 @@ describe('JsonInput', () => {
     expect(act).toThrow(message)
   })
 
-  it('is null for what is no JSON', () => {
-    expect(parseJson('{')).toBeNull()
+  it('rejects invalid JSON, and accepts a missing version', () => {
+    expect(() => parseJson('{', 'Not JSON')).toThrow('Not JSON')
     checkJsonVersion(new JsonInput({}))
   })
 })
