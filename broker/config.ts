@@ -7,6 +7,8 @@ import { CONFIG_ROWS, type ConfigRow } from './config-keys.ts'
 const OWN_ROWS: readonly ConfigRow[] = [
   // The release that clients are to see, as "2.8"; none: all that is served.
   ['broker', 'kafkette.protocol.version', 'string', null, null, 'low', true],
+  // The initial broker logger levels, such as "root=WARN,kafka.log=DEBUG".
+  ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
 ]
 
 /** Every broker setting of Kafka 4.4, with its type, default and allowed values. */

@@ -48,6 +48,12 @@ export {
   type RequestOf,
 } from './server/request-exchange.ts'
 export { outcomeOfBatch, type SentBatch } from './server/sent-batches.ts'
+export {
+  BrokerLoggers,
+  LOGGER_NAMES,
+  type LoggerLevel,
+  type LoggerName,
+} from './server/broker-loggers.ts'
 export { PROTOCOL_VERSIONS } from './server/protocol-cap.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './node-copies.ts'
 export { findVoters, type VoterSearch } from './voter-discovery.ts'

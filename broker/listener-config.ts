@@ -118,11 +118,6 @@ function refuseOtherRoles(
         'controller.listener.names when process.roles=controller',
     )
   }
-  if (config.nullableString('inter.broker.listener.name') !== null) {
-    throw new ConfigError(
-      'inter.broker.listener.name must not be set when process.roles=controller',
-    )
-  }
 }
 
 function advertisedListeners(

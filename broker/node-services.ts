@@ -44,7 +44,7 @@ export function nodeServices(parts: NodeParts): NodeServices {
     clusterId,
     config: brokerConfigs.live,
     brokerConfigs,
-    brokerLoggers: new BrokerLoggers(),
+    brokerLoggers: new BrokerLoggers(brokerConfigs.live.list('kafkette.log.levels'), ports.events),
     clock: ports.clock,
     events: ports.events,
     voters: plan.voters,

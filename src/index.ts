@@ -36,6 +36,7 @@ export type {
   StartClusterOptions,
   Storage,
 } from './fixture/cluster-options.ts'
+export type { LogFormat, LogLevel } from './fixture/logging/log-options.ts'
 export type { TimeSpan } from './fixture/time-span.ts'
 export type { ClientConfigs, ClientName } from './fixture/client/client-config.ts'
 export type { SecurityOptions } from './fixture/security/security-options.ts'

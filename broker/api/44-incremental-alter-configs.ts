@@ -129,13 +129,12 @@ function alterLoggers(
     const problem = problemWithLogger(services, change)
     if (problem !== null) return problem
   }
-  for (const { name, value } of validateOnly ? [] : configs) {
-    if (value !== null) services.brokerLoggers.set(name, value)
+  for (const { name, configOperation, value } of validateOnly ? [] : configs) {
+    services.brokerLoggers.set(name, configOperation === DELETE ? null : value)
   }
   return DONE
 }
 
-/** There is the root logger alone, which cannot be without a level: a deletion is always refused. */
 function problemWithLogger(
   { brokerLoggers }: NodeServices,
   { name, configOperation, value }: Change,
@@ -146,9 +145,10 @@ function problemWithLogger(
   }
   if (configOperation === DELETE) {
     const unknown = brokerLoggers.problemWithName(name)
-    return unknown === null
+    if (unknown !== null) return invalidConfig(unknown)
+    return brokerLoggers.isRoot(name)
       ? invalidRequest('Removing the log level of the root logger is not allowed')
-      : invalidConfig(unknown)
+      : null
   }
   const verb = configOperation === APPEND ? 'APPEND' : 'SUBTRACT'
   return invalidRequest(`${verb} operation is not allowed for the BROKER_LOGGER resource`)

@@ -6,6 +6,7 @@ import { decodeRequestHeader, encodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Input } from '../../src/wire/schema.ts'
 import type { FrameRoute, RoutedAnswer } from './frame-route.ts'
 import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
+import { emitRequestOutcome } from './request-events.ts'
 import { RequestExchange, type RequestInterceptor } from './request-exchange.ts'
 import type {
   ApiHandler,
@@ -85,13 +86,17 @@ export class Router implements FrameRoute {
       version: apiVersion,
       client: clientId ?? '',
     })
+    const exchange = new RequestExchange(handler, context, request)
     const respond: Respond<unknown> = (response) => {
-      if (response === null) done('none')
-      else if (response === 'close') done('close')
-      else done(this.#encode(handler, apiVersion, correlationId, response))
+      let outcome: RoutedAnswer = 'none'
+      if (response === 'close') outcome = 'close'
+      else if (response !== null)
+        outcome = this.#encode(handler, apiVersion, correlationId, response)
+      emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
+      done(outcome)
     }
     if (this.#interceptor === null) handler.handle(context, request, respond)
-    else this.#interceptor.intercept(new RequestExchange(handler, context, request), respond)
+    else this.#interceptor.intercept(exchange, respond)
   }
 
   /** An answer that its version cannot carry is a fault of ours: it costs this connection, not the broker. */

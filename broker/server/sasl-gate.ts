@@ -59,11 +59,11 @@ export class SaslGate implements FrameRoute {
       if (isServed(apiVersionsApi, header.apiVersion)) this.#stage = 'asked'
       return this.#options.inside.route(frame, origin, done)
     }
-    if (header.apiKey === saslHandshakeApi.key) return this.#shakeHands(header, done)
+    if (header.apiKey === saslHandshakeApi.key) return this.#shakeHands(header, origin, done)
     throw new WireError(`${nameOf(header)} came before SaslHandshake on a SASL listener`)
   }
 
-  #shakeHands(header: DecodedRequestHeader, done: Done): void {
+  #shakeHands(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
     const { apiVersion, correlationId, reader } = header
     apiOf(header)
     const { mechanism } = decodeMessage(saslHandshakeApi.request, apiVersion, reader)
@@ -73,6 +73,9 @@ export class SaslGate implements FrameRoute {
     this.#stage = apiVersion === 0 ? 'bare-tokens' : 'tokens'
     const errorCode =
       this.#exchange === null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE
+    if (this.#exchange === null) {
+      this.#emitFailure(origin, `Unsupported SASL mechanism; enabled: ${names.join(', ')}`)
+    }
     const answer = { errorCode, mechanisms: names }
     const frames = encodeResponse(saslHandshakeApi, apiVersion, correlationId, answer)
     done(this.#exchange === null ? { last: frames } : frames)
@@ -80,7 +83,11 @@ export class SaslGate implements FrameRoute {
 
   #takeToken(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
     const { apiVersion, correlationId, reader } = header
-    if (header.apiKey !== saslAuthenticateApi.key) return done({ last: refusalOf(header) })
+    if (header.apiKey !== saslAuthenticateApi.key) {
+      const last = refusalOf(header)
+      this.#emitFailure(origin, `Expected SaslAuthenticate, but received ${nameOf(header)}`)
+      return done({ last })
+    }
     apiOf(header)
     const { authBytes } = decodeMessage(saslAuthenticateApi.request, apiVersion, reader)
     const reply = this.#reply(authBytes, origin)
@@ -106,21 +113,31 @@ export class SaslGate implements FrameRoute {
     done([size, reply.token])
   }
 
-  #reply(token: Buffer, { client, listenerName }: RequestOrigin): SaslReply {
+  #reply(token: Buffer, origin: RequestOrigin): SaslReply {
     const reply: SaslReply = this.#exchange?.(token) ?? { kind: 'refused', message: '' }
-    const about = {
+    if (reply.kind === 'authenticated') {
+      this.#stage = 'known'
+      this.#exchange = null
+      this.#options.events.emit('connection.authenticated', {
+        ...this.#describe(origin),
+        user: reply.user,
+      })
+    } else if (reply.kind === 'refused') {
+      this.#emitFailure(origin, reply.message)
+    }
+    return reply
+  }
+
+  #emitFailure(origin: RequestOrigin, reason: string): void {
+    this.#options.events.emit('authentication.failed', { ...this.#describe(origin), reason })
+  }
+
+  #describe({ client, listenerName }: RequestOrigin): Readonly<Record<string, string>> {
+    return {
       client: `${client.host}:${client.port}`,
       listener: listenerName,
       mechanism: this.#mechanism,
     }
-    if (reply.kind === 'authenticated') {
-      this.#stage = 'known'
-      this.#exchange = null
-      this.#options.events.emit('connection.authenticated', { ...about, user: reply.user })
-    } else if (reply.kind === 'refused') {
-      this.#options.events.emit('authentication.failed', { ...about, reason: reply.message })
-    }
-    return reply
   }
 
   /** Whoever guesses passwords has to wait for each answer. */

@@ -6,6 +6,7 @@ import type {
   NodeServices,
   Respond,
 } from '../../broker/server/request-context.ts'
+import { BrokerLoggers } from '../../broker/server/broker-loggers.ts'
 import { Router, type AnyHandler } from '../../broker/server/router.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Connection } from '../../src/ports/network.ts'
@@ -57,8 +58,8 @@ export class ServerWorld {
       if (event.node === 'server') this.events.push(event)
     })
     const { network, clock, events } = this.world.node('server').ports
-    // The handlers of these tests need nothing of a node but its events.
-    const services = { events } as unknown as NodeServices
+    // The handlers of these tests need nothing of a node but its events and loggers.
+    const services = { events, brokerLoggers: new BrokerLoggers() } as unknown as NodeServices
     const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
     this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
     this.acceptor = new Acceptor({

@@ -183,10 +183,6 @@ describe('listenerPlan by roles', () => {
       { ...CONTROLLER, listeners: 'PLAINTEXT://c1:9092' },
       "appearing in the 'listeners' configuration when running the KRaft controller role",
     ],
-    [
-      { ...CONTROLLER, 'inter.broker.listener.name': 'PLAINTEXT' },
-      'inter.broker.listener.name must not be set when process.roles=controller',
-    ],
   ])('refuses %o in one line', (properties, message) => {
     const text = refusal(properties)
     expect(text).toContain(message)

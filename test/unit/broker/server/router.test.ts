@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { apiVersionsHandler } from '../../../../broker/api/18-api-versions.ts'
 import type { ApiHandler, NodeServices } from '../../../../broker/server/request-context.ts'
 import type { RoutedAnswer } from '../../../../broker/server/frame-route.ts'
+import { BrokerLoggers } from '../../../../broker/server/broker-loggers.ts'
 import { Router, servedApis, type AnyHandler } from '../../../../broker/server/router.ts'
 import { WireError } from '../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
@@ -44,7 +45,10 @@ class RouterWorld {
   constructor(answer?: unknown, listener: 'broker' | 'controller' = 'broker') {
     const events = { emit: (kind: string) => void this.events.push(kind) }
     const handlers = [heartbeats(this.seen, answer), apiVersionsHandler as AnyHandler]
-    this.router = new Router(handlers, listener, { events } as unknown as NodeServices)
+    this.router = new Router(handlers, listener, {
+      events,
+      brokerLoggers: new BrokerLoggers(),
+    } as unknown as NodeServices)
   }
 
   route(chunks: readonly Buffer[]): void {
