@@ -1,3 +1,6 @@
+import { fstatSync } from 'node:fs'
+import { isatty } from 'node:tty'
+
 export interface StopRequest {
   /** Resolves with what asked this process to end. */
   readonly asked: Promise<string>
@@ -7,7 +10,7 @@ export interface StopRequest {
   readonly release: () => void
 }
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
 const INTERRUPTED = 130
 
 /**
@@ -23,7 +26,9 @@ export function untilAskedToStop(options: { readonly endsWithStdin: boolean }): 
     abort.abort()
     resolve(reason)
   }
+  const ignoresHangup = isDetached()
   const onSignal = (name: NodeJS.Signals): void => {
+    if (name === 'SIGHUP' && ignoresHangup) return
     if (isAsked) process.exit(INTERRUPTED)
     ask(name)
   }
@@ -41,4 +46,14 @@ export function untilAskedToStop(options: { readonly endsWithStdin: boolean }): 
       if (options.endsWithStdin) process.stdin.destroy()
     },
   }
+}
+
+/**
+ * Whether the process was started as `nohup` starts it: with no terminal, and its output in a file
+ * or /dev/null. Node resets an inherited SIG_IGN at start-up, so the streams are the only evidence.
+ */
+function isDetached(): boolean {
+  if (process.platform === 'win32' || [0, 1, 2].some((fd) => isatty(fd))) return false
+  const output = fstatSync(1)
+  return output.isFile() || output.isCharacterDevice()
 }

@@ -139,8 +139,9 @@ describe('kafkette server', () => {
     const { code, stdout, stderr } = await kafkette('server', file!.path).end()
     expect([code, stdout]).toEqual([1, ''])
     expect(stderr).toBe(
-      `error: No readable meta.properties files found in ${file!.directory}. Format it first: ` +
-        'kafkette storage format -t "$(kafkette storage random-uuid)" -c FILE (the same id on every node)\n',
+      `error: No readable meta.properties files found in ${file!.directory}. ` +
+        'Format it first, with the same cluster ID on every node:\n' +
+        `  kafkette storage format -t "$(kafkette storage random-uuid)" -c ${file!.path}\n`,
     )
     expect(existsSync(file!.directory)).toBe(false)
   })

@@ -88,12 +88,12 @@ describe('the end of kafkette start', () => {
     await using cli = kafkette('start', '-b', '2', '-p', '0', '-i', 'process', '--json')
     const { pids } = await readyLine(cli)
     process.kill(pids[0]!, 'SIGKILL')
-    await cli.text(/^broker-1 died: its process ended with signal SIGKILL$/m, 'stderr')
+    await cli.text(/FATAL broker-1 broker.died: .*its process ended with signal SIGKILL/, 'stderr')
     expect(isAlive(cli.pid)).toBe(true)
     process.kill(pids[1]!, 'SIGKILL')
     const { code, stderr } = await cli.end()
     expect(code).toBe(1)
-    expect(stderr).toMatch(/^broker-2 died: .*\nkafkette: every broker has died\n/m)
+    expect(stderr).toMatch(/broker-2 broker.died: .*\nkafkette: every broker has died\n/m)
   })
 
   it('takes its broker processes and temporary data with it when it is killed', async () => {

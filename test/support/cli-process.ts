@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { TimeoutError } from '../../src/base/errors.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+export const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
 const LIMIT_MS = 55_000
 
 export interface Ended {
@@ -22,11 +22,14 @@ export class CliProcess implements AsyncDisposable {
   stderr = ''
   #onText: () => void = () => undefined
 
-  constructor(file: string, args: readonly string[]) {
-    this.child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', file, ...args], {
+  /** `file` is a Node script, or a shell script if its name ends in `.sh`. */
+  constructor(file: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+    const isShell = file.endsWith('.sh')
+    const flags = isShell ? [] : ['--disable-warning=ExperimentalWarning']
+    this.child = spawn(isShell ? 'sh' : process.execPath, [...flags, file, ...args], {
       cwd: ROOT,
       stdio: ['pipe', 'pipe', 'pipe'],
-      env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined },
+      env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined, ...env },
     })
     this.child.stdin.on('error', () => undefined)
     this.child.stdout.on('data', (text: Buffer) => {
@@ -82,6 +85,11 @@ export class CliProcess implements AsyncDisposable {
 /** `kafkette ...` straight from the sources. */
 export function kafkette(...args: readonly string[]): CliProcess {
   return new CliProcess(MAIN, args)
+}
+
+/** The same, with additional environment variables. */
+export function kafketteWith(env: NodeJS.ProcessEnv, ...args: readonly string[]): CliProcess {
+  return new CliProcess(MAIN, args, env)
 }
 
 /** Whether a process with this id is there. */

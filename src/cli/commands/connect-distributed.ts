@@ -13,7 +13,10 @@ import { NodeNetwork } from '../../real/node-network.ts'
 import { NodeRandom } from '../../real/node-random.ts'
 import { keepHeapSmall } from '../connect/small-heap.ts'
 import { surviveStrayErrors } from '../connect/stray-errors.ts'
-import { printError, printWorkerEvent } from '../connect/worker-output.ts'
+import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { workerLogging } from '../connect/worker-output.ts'
+import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import { printError } from '../print-problem.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 
 /** Kafka's exit codes of its connect-distributed. */
@@ -28,6 +31,8 @@ export function connectDistributedCommand(): Command {
   return new Command('connect-distributed')
     .description('Run one worker of a Kafka Connect group, until Ctrl-C.')
     .argument('[files...]', 'worker.properties')
+    .addOption(logLevelOption('info'))
+    .addOption(logFormatOption())
     .allowUnknownOption()
     .addHelpText('after', EXAMPLES)
     .action(run)
@@ -43,18 +48,18 @@ Workers with the same group.id share their connectors and tasks, Java workers to
 
 Exit codes: 0 stopped, 1 wrong usage, or the group's topics cannot be used, 2 the worker could not be started.`
 
-async function run(files: readonly string[]): Promise<void> {
+async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile] = files
   if (option !== undefined || workerFile === undefined) {
-    if (option !== undefined) printError(`unknown option "${option}"`)
+    if (option !== undefined) printError(unknownOptionMessage('connect-distributed', option))
     process.stderr.write(`${USAGE_TEXT}\n`)
     process.exitCode = USAGE
     return
   }
   surviveStrayErrors()
   const stop = untilAskedToStop({ endsWithStdin: false })
-  const worker = await startOrExplain(workerFile, stop)
+  const worker = await startOrExplain(workerFile, flags, stop)
   if (worker === null) return
   process.stdout.write(
     `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Ctrl-C stops it.')}\n`,
@@ -71,6 +76,7 @@ async function run(files: readonly string[]): Promise<void> {
 /** Null: it was not started, and the reason was printed. */
 async function startOrExplain(
   workerFile: string,
+  flags: LogFlags,
   stop: StopRequest,
 ): Promise<DistributedWorker | null> {
   let phase: DistributedPhase = 'worker'
@@ -84,7 +90,7 @@ async function startOrExplain(
       ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
       rest: new RestServer(),
       client: new HttpInterWorkerClient(workerProperties),
-      onEvent: printWorkerEvent,
+      ...workerLogging(flags),
       onPhase: (reached) => {
         phase = reached
       },

@@ -14,7 +14,10 @@ import { NodeNetwork } from '../../real/node-network.ts'
 import { NodeRandom } from '../../real/node-random.ts'
 import { keepHeapSmall } from '../connect/small-heap.ts'
 import { surviveStrayErrors } from '../connect/stray-errors.ts'
-import { printError, printWorkerEvent } from '../connect/worker-output.ts'
+import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { workerLogging } from '../connect/worker-output.ts'
+import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import { printError } from '../print-problem.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 
 /** Kafka's exit codes of its connect-standalone. */
@@ -30,6 +33,8 @@ export function connectStandaloneCommand(): Command {
   return new Command('connect-standalone')
     .description('Run a Kafka Connect worker that is alone, with its connectors, until Ctrl-C.')
     .argument('[files...]', 'worker.properties, then one file a connector (properties or JSON)')
+    .addOption(logLevelOption('info'))
+    .addOption(logFormatOption())
     .allowUnknownOption()
     .addHelpText('after', EXAMPLES)
     .action(run)
@@ -41,18 +46,18 @@ Example:
 
 Exit codes: 0 stopped, 1 wrong usage, 2 the worker could not be started, 3 a connector could not be started.`
 
-async function run(files: readonly string[]): Promise<void> {
+async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
   const [workerFile, ...connectorFiles] = files
   if (option !== undefined || workerFile === undefined) {
-    if (option !== undefined) printError(`unknown option "${option}"`)
+    if (option !== undefined) printError(unknownOptionMessage('connect-standalone', option))
     process.stderr.write(`${USAGE_TEXT}\n`)
     process.exitCode = USAGE
     return
   }
   surviveStrayErrors()
   const stop = untilAskedToStop({ endsWithStdin: false })
-  const worker = await startOrExplain(workerFile, connectorFiles, stop)
+  const worker = await startOrExplain(workerFile, connectorFiles, flags, stop)
   if (worker === null) return
   process.stdout.write(
     `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Ctrl-C stops it.')}\n`,
@@ -70,6 +75,7 @@ async function run(files: readonly string[]): Promise<void> {
 async function startOrExplain(
   workerFile: string,
   connectorFiles: readonly string[],
+  flags: LogFlags,
   stop: StopRequest,
 ): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
@@ -87,7 +93,7 @@ async function startOrExplain(
       ),
       ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
       rest: new RestServer(),
-      onEvent: printWorkerEvent,
+      ...workerLogging(flags),
       onPhase: (reached) => {
         phase = reached
       },

@@ -1,43 +1,17 @@
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { ConfigError, KafketteError } from '../../base/errors.ts'
-import type { Cluster } from '../../fixture/cluster.ts'
-import type { ControlServer } from '../../fixture/control/server.ts'
-import type { ClockKind, Isolation } from '../../fixture/cluster-options.ts'
-import type { NodeEvent } from '../../ports/events.ts'
 import { colors } from '../../real/colors.ts'
-import { shownEvent } from '../shown-event.ts'
+import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
+import type { Started, StartFlags } from '../start/launch.ts'
+import { banner, readyLine } from '../start/ready-output.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 import { startApplication } from './start-application.ts'
 
-interface StartFlags {
-  readonly brokers: number
-  readonly port?: number
-  readonly advertisedHost?: string
-  readonly connect?: number
-  readonly controlPort?: number
-  readonly dataDir?: string
-  readonly isolation: Isolation
-  readonly clock: ClockKind
-  readonly tls?: true | 'mutual'
-  readonly user?: Readonly<Record<string, string>>
-  readonly set?: Readonly<Record<string, string>>
-  readonly json?: boolean
-}
-
-/** What runs: a cluster, and its controls if they were asked for. */
-interface Started {
-  readonly cluster: Cluster
-  readonly control: ControlServer | null
-}
-
 const PORT = 9092
-
-/** Kafka's own defaults that a fixture turns off and a cluster for any client has. */
-const CLUSTER_FOR_ANY_CLIENT = { 'auto.create.topics.enable': 'true' }
 
 /** `kafkette start`: a running cluster for any client, until Ctrl-C, or for as long as a command runs. */
 export function startCommand(): Command {
-  return new Command('start')
+  const command = new Command('start')
     .description(
       'Start a cluster for any Kafka client; it runs until Ctrl-C, or as long as a command.',
     )
@@ -48,29 +22,19 @@ export function startCommand(): Command {
       `port of the first broker, the others follow (0: any; default: ${PORT}, with a command any)`,
       wholeNumber,
     )
-    .option('--advertised-host <name>', 'how clients of other machines or containers reach it')
     .option('--connect <workers>', 'number of Kafka Connect workers', wholeNumber)
-    .option(
-      '--control-port <port>',
-      'serve the controls over HTTP: kill brokers, inject faults, wait, reset (0: any port)',
-      wholeNumber,
-    )
-    .option('--tls [mutual]', 'clients have to encrypt; mutual: and to show a certificate')
-    .option(
-      '--user <name:password>',
-      'clients have to log in; may be repeated. The controls have what a client needs: GET /clients/java',
-      addUser,
-    )
     .option('-d, --data-dir <path>', 'keep the data here (default: a temporary directory)')
     .addOption(
-      new Option('-i, --isolation <kind>', 'all brokers in this process, or a process each')
-        .choices(['inline', 'process'])
-        .default('inline'),
+      choiceOption('-i, --isolation <kind>', 'all brokers in this process, or a process each', [
+        'inline',
+        'process',
+      ]).default('inline'),
     )
     .addOption(
-      new Option('--clock <kind>', "the machine's time, or one that the controls can move on")
-        .choices(['real', 'virtual'])
-        .default('real'),
+      choiceOption('--clock <kind>', 'the control API can advance a virtual clock', [
+        'real',
+        'virtual',
+      ]).default('real'),
     )
     .option(
       '-s, --set <name=value>',
@@ -78,8 +42,40 @@ export function startCommand(): Command {
       addSetting,
     )
     .option('--json', 'print one line of JSON when ready; end when standard input closes')
-    .addHelpText('after', EXAMPLES)
-    .action(start)
+    .addOption(logLevelOption('warn'))
+    .addOption(logFormatOption())
+  return addNetworkOptions(command).addHelpText('after', EXAMPLES).action(start)
+}
+
+function addNetworkOptions(command: Command): Command {
+  return command
+    .option('--advertised-host <name>', 'advertise this name, and listen on all interfaces')
+    .option(
+      '--container-host <name>',
+      'add a second listener on all interfaces, advertised under this name',
+    )
+    .option('--container-port <port>', 'first port of that listener (default: 19092)', wholeNumber)
+    .option(
+      '--connect-port <port>',
+      'REST port of the first Connect worker, the others follow (default: any)',
+      wholeNumber,
+    )
+    .option(
+      '--control-port <port>',
+      'serve the control API: kill brokers, inject faults, wait, reset (0: any port)',
+      wholeNumber,
+    )
+    .option(
+      '--allowed-host <name>',
+      'another host name that the control API and Connect accept; may be repeated',
+      (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
+    )
+    .option('--tls [mutual]', 'require TLS; "mutual" also requires a client certificate')
+    .option(
+      '--user <name:password>',
+      'require a SASL login; may be repeated. GET /clients/java returns the client settings',
+      addUser,
+    )
 }
 
 const EXAMPLES = `
@@ -88,6 +84,7 @@ Examples:
   kafkette start --brokers 3 --isolation process --data-dir ./data
   kafkette start --set num.partitions=6 --set log.retention.hours=1
   kafkette start --brokers 3 --port 0 --json --control-port 0
+  kafkette start --container-host host.docker.internal --connect-port 8083
   kafkette start -- npm test`
 
 async function start(command: readonly string[], flags: StartFlags): Promise<void> {
@@ -106,10 +103,13 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
       '--tls needs --control-port: clients get the certificate to trust there, at /clients/java',
     )
   }
+  if (flags.containerPort !== undefined && flags.containerHost === undefined) {
+    throw new ConfigError('--container-port requires --container-host')
+  }
   const stop = untilAskedToStop({ endsWithStdin: isJson })
   try {
     const port = flags.port ?? (command.length > 0 ? 0 : PORT)
-    const started = await startUnlessAsked({ ...flags, port }, stop)
+    const started = await startUnlessAsked({ ...flags, port }, command.length > 0, stop)
     if (started === null) return
     if (command.length > 0) await runCommand(command, started, stop)
     else await runUntilAsked(started, stop, isJson)
@@ -132,10 +132,14 @@ async function runUntilAsked(started: Started, stop: StopRequest, isJson: boolea
 /** Standard output belongs to the command, and so does the exit code. */
 async function runCommand(
   command: readonly string[],
-  { cluster, control }: Started,
+  { cluster, control, containerServers }: Started,
   stop: StopRequest,
 ): Promise<void> {
-  const env = { ...cluster.env, ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }) }
+  const env = {
+    ...cluster.env,
+    ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }),
+    ...(containerServers !== null && { KAFKETTE_CONTAINER_BOOTSTRAP_SERVERS: containerServers }),
+  }
   try {
     process.exitCode = await startApplication(command, env, stop)
   } finally {
@@ -145,93 +149,17 @@ async function runCommand(
 
 /** Null when the process was asked to end before the cluster was up. */
 async function startUnlessAsked(
-  flags: StartFlags & { readonly port: number },
+  flags: StartFlags,
+  hasCommand: boolean,
   stop: StopRequest,
 ): Promise<Started | null> {
   // Loaded only now: a mistake on the command line and --help answer at once.
-  const { startCluster } = await import('../../fixture/start-cluster.ts')
-  const { controlPort, advertisedHost, connect, tls, user } = flags
+  const { launch } = await import('../start/launch.ts')
   try {
-    const cluster = await startCluster({
-      brokers: flags.brokers,
-      port: flags.port,
-      advertisedHost,
-      ...(connect !== undefined && { connect: { workers: connect } }),
-      security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
-      isolation: flags.isolation,
-      clock: flags.clock,
-      storage: 'disk',
-      ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
-      properties: { ...CLUSTER_FOR_ANY_CLIENT, ...flags.set },
-      requestLog: controlPort !== undefined,
-      // Clients come and go as they please.
-      leaks: 'ignore',
-      keepAlive: true,
-      onEvent: warn,
-      signal: stop.signal,
-    })
-    if (controlPort === undefined) return { cluster, control: null }
-    return { cluster, control: await controlOf(cluster, controlPort, advertisedHost) }
+    return await launch(flags, hasCommand, stop.signal)
   } catch (error) {
     if (stop.signal.aborted) return null
     throw error
-  }
-}
-
-/** Who reaches the brokers from elsewhere reaches the controls too. */
-async function controlOf(
-  cluster: Cluster,
-  port: number,
-  advertisedHost: string | undefined,
-): Promise<ControlServer> {
-  try {
-    return await cluster.control({ port, ...(advertisedHost !== undefined && { host: '0.0.0.0' }) })
-  } catch (error) {
-    await cluster.stop()
-    throw error
-  }
-}
-
-function readyLine({ cluster, control }: Started): string {
-  const brokers = cluster.brokers.map(({ id, host, port, pid }) => ({ id, host, port, pid }))
-  return JSON.stringify({
-    bootstrapServers: cluster.bootstrapServers,
-    brokers,
-    pids: [...new Set(brokers.map(({ pid }) => pid))],
-    ...(control !== null && { controlPort: control.port, controlUrl: control.url }),
-    ...(cluster.env['KAFKA_CONNECT_URL'] !== undefined && {
-      connectUrl: cluster.env['KAFKA_CONNECT_URL'],
-    }),
-  })
-}
-
-function banner({ cluster, control }: Started): string {
-  const connectUrl = cluster.env['KAFKA_CONNECT_URL']
-  const rows = cluster.brokers.map(
-    ({ id, host, port, pid }) => `  broker ${id}  ${host}:${port}  ${colors.dim(`pid ${pid}`)}`,
-  )
-  return [
-    `${colors.green('ready')}  cluster ${cluster.clusterId} in ${Math.round(cluster.startMs)} ms`,
-    ...rows,
-    '',
-    `  bootstrap.servers=${colors.bold(cluster.bootstrapServers)}`,
-    ...(connectUrl === undefined ? [] : [`  Kafka Connect at ${connectUrl}`]),
-    ...(control === null ? [] : [`  controls at ${control.url}`]),
-    `  data in ${cluster.dataDir ?? 'memory'}`,
-    '',
-    colors.dim('Ctrl-C stops it.'),
-    '',
-  ].join('\n')
-}
-
-/** What an operator wants to know goes to standard error, a line each. */
-function warn(event: NodeEvent): void {
-  const { node, kind, fields } = event
-  const line = shownEvent(event)
-  if (kind === 'broker.died') {
-    process.stderr.write(`${colors.red(node)} died: ${String(fields['reason'])}\n`)
-  } else if (line !== null) {
-    process.stderr.write(`${colors.yellow(node)} ${line}\n`)
   }
 }
 

@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { didYouMean } from '../../base/nearest-name.ts'
 import {
   runFeatureDependencies,
   runFormat,
@@ -15,10 +16,13 @@ export function storageCommand(): Command {
   // Without one of the commands: Kafka's tool ends with 1.
   storage
     .argument('[command]')
-    .action((wrong: string | undefined, _flags: object, command: Command) => {
-      const words = storage.commands.map((each) => each.name()).join(', ')
+    .allowUnknownOption()
+    .argument('[args...]')
+    .action((wrong: string | undefined, _args: unknown, _flags: object, command: Command) => {
+      const words = storage.commands.map((each) => each.name())
+      const hint = wrong === undefined ? '' : didYouMean(wrong, words)
       const problem = wrong === undefined ? 'too few arguments' : `invalid choice: '${wrong}'`
-      process.stderr.write(`error: ${problem} (choose from ${words})\n`)
+      process.stderr.write(`error: ${problem} (choose from ${words.join(', ')})${hint}\n`)
       command.outputHelp({ error: true })
       process.exitCode = 1
     })

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { AssertionError } from '../../base/assert.ts'
-import { printError } from './worker-output.ts'
+import { printError } from '../print-problem.ts'
 
 const FAILED = 1
 

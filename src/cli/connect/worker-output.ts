@@ -1,14 +1,22 @@
 import type { WorkerEvent } from '../../../connect/index.ts'
-import { colors } from '../../real/colors.ts'
+import { toLoggerLevel } from '../../fixture/logging/log-options.ts'
+import { LogWriter } from '../../fixture/logging/log-writer.ts'
+import type { LogFlags } from '../log-flags.ts'
+import { printError, printWarning } from '../print-problem.ts'
 
-/** What happens in a Connect worker, as its command shows it. */
-export function printWorkerEvent(event: WorkerEvent): void {
-  const { level, message } = event
-  if (level === 'info') process.stdout.write(`${message}\n`)
-  else if (level === 'warn') process.stderr.write(`${colors.yellow('warning')}: ${message}\n`)
-  else printError(message)
+/** The logging options of a worker. The worker's own loggers filter its events. */
+export function workerLogging({ logLevel = 'info', logFormat }: LogFlags): {
+  readonly logLevel: ReturnType<typeof toLoggerLevel>
+  readonly onEvent: (event: WorkerEvent) => void
+} {
+  const writer = new LogWriter('json')
+  const writeJson = (event: WorkerEvent): void => writer.writeWorkerEvent(event, 'connect')
+  return { logLevel: toLoggerLevel(logLevel), onEvent: logFormat === 'json' ? writeJson : print }
 }
 
-export function printError(message: string): void {
-  process.stderr.write(`${colors.red('error')}: ${message}\n`)
+function print({ level, message }: WorkerEvent): void {
+  if (level === 'info') process.stdout.write(`${message}\n`)
+  else if (level === 'warn') printWarning(message)
+  else if (level === 'error') printError(message)
+  else process.stderr.write(`${level}: ${message}\n`)
 }

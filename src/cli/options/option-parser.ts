@@ -40,6 +40,8 @@ export class ParsedOptions {
   readonly #values = new Map<string, string[]>()
   /** Names in the order of the command line, each as often as it was given. */
   readonly given: string[] = []
+  /** The arguments that belong to no option. */
+  readonly positionals: string[] = []
 
   constructor(specs: ReadonlyMap<string, OptionSpec>) {
     this.#specs = specs
@@ -92,7 +94,7 @@ export class ParsedOptions {
 /**
  * Parses a command line by the rules of Kafka's tools (jopt-simple without abbreviations): `--name value`,
  * `--name=value`, and `-name` too; what follows an option that needs an argument is its argument, even when it begins
- * with a dash; words that belong to no option are ignored. Throws `OptionError`.
+ * with a dash; words that belong to no option are positionals. Throws `OptionError`.
  */
 export function parseOptions(specs: readonly OptionSpec[], args: readonly string[]): ParsedOptions {
   const byName = new Map(specs.map((spec) => [spec.name, spec]))
@@ -100,7 +102,10 @@ export function parseOptions(specs: readonly OptionSpec[], args: readonly string
   const rest = [...args]
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === '--') break
-    if (!word.startsWith('-') || word === '-') continue
+    if (!word.startsWith('-') || word === '-') {
+      parsed.positionals.push(word)
+      continue
+    }
     const isLong = word.startsWith('--')
     const at = word.indexOf('=')
     const name = word.slice(isLong ? 2 : 1, at < 0 ? undefined : at)
@@ -113,6 +118,7 @@ export function parseOptions(specs: readonly OptionSpec[], args: readonly string
     }
     parsed.add(name, argumentOf(spec, at < 0 ? null : word.slice(at + 1), rest))
   }
+  parsed.positionals.push(...rest)
   return parsed
 }
 

@@ -1,15 +1,23 @@
+import { writeFileSync } from 'node:fs'
 import { KafketteError, messageOf } from '../../base/errors.ts'
-import type { NodeEvent } from '../../ports/events.ts'
+import { EventLogger } from '../../fixture/logging/event-logger.ts'
+import { initialLoggerLevels, LOG_LEVELS_SETTING } from '../../fixture/logging/log-options.ts'
+import { parseServerProperties, ServerNode } from '../../fixture/node/server-node.ts'
 import { colors } from '../../real/colors.ts'
-import { readPropertiesFile } from '../../real/properties-file.ts'
-import type { ServerNode } from '../../fixture/node/server-node.ts'
-import { shownEvent } from '../shown-event.ts'
+import type { LogFlags } from '../log-flags.ts'
+import { printError, printWarning } from '../print-problem.ts'
 import { untilAskedToStop } from '../until-asked-to-stop.ts'
+import { formatIfNew } from './auto-format.ts'
+import { loggingFromVariables } from './kafka-variables.ts'
+import { loadServerProperties } from './server-properties.ts'
 
 const FAILED = 1
+const SLOW_START_MS = 10_000
 
-export interface RunServerOptions {
-  readonly file: string
+export interface RunServerOptions extends LogFlags {
+  readonly file: string | null
+  readonly readyFile: string | null
+  readonly shouldFormat: boolean
   /** `property=value`, the later one counts. */
   readonly overrides: readonly string[]
   readonly isJson: boolean
@@ -25,7 +33,7 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   const startedMs = performance.now()
   let server: ServerNode
   try {
-    server = await startServer(options)
+    server = startServer(options)
   } catch (error) {
     stop.release()
     explain(error)
@@ -35,7 +43,13 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     explain(error)
     process.exit(FAILED)
   })
+  const slowStart = setTimeout(
+    () => printWarning(`not ready yet: ${server.waitReason}`),
+    SLOW_START_MS,
+  )
   const isUp = await Promise.race([up(server), stop.asked.then(() => false), death])
+  clearTimeout(slowStart)
+  if (isUp && options.readyFile !== null) writeReadyFile(options.readyFile)
   if (isUp) process.stdout.write(readyText(server, options.isJson, performance.now() - startedMs))
   const reason = await Promise.race([stop.asked, death])
   say(options, colors.dim(`stopping (${reason}) ...`))
@@ -55,22 +69,40 @@ async function up(server: ServerNode): Promise<boolean> {
   }
 }
 
-async function startServer(options: RunServerOptions): Promise<ServerNode> {
-  const properties: Record<string, string> = { ...readPropertiesFile(options.file) }
-  for (const entry of options.overrides) {
-    const at = entry.indexOf('=')
-    properties[entry.slice(0, at).trim()] = entry.slice(at + 1).trim()
+function startServer(options: RunServerOptions): ServerNode {
+  const { file, overrides, logFormat = 'text' } = options
+  const { env } = process
+  const logging = loggingFromVariables(env, options.logLevel, printWarning)
+  const given = {
+    ...loadServerProperties({ file, env, overrides }, printWarning),
+    ...logging.properties,
   }
-  // Loaded only now: a mistake on the command line and --help answer at once.
-  const { ServerNode: Server, unknownSettings } = await import('../../fixture/node/server-node.ts')
-  for (const { name, nearest } of unknownSettings(properties)) {
-    const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`
-    warn(`unknown setting "${name}"${hint}`)
+  const properties = {
+    ...given,
+    [LOG_LEVELS_SETTING]: initialLoggerLevels(logging.logLevel, given),
   }
-  if ((properties['authorizer.class.name'] ?? '') !== '') {
-    warn('authorizer.class.name is not served: everybody may do everything')
+  const clusterId = (env['CLUSTER_ID'] ?? '').trim() || null
+  if (options.shouldFormat || file === null || clusterId !== null) {
+    formatIfNew(parseServerProperties(properties), clusterId)
   }
-  return new Server({ properties, onEvent: tell })
+  const logger = new EventLogger(logging.logLevel, logFormat)
+  const server = new ServerNode({
+    properties,
+    file,
+    onEvent: (event) => logger.logNodeEvent(event),
+  })
+  if (clusterId !== null && clusterId !== server.clusterId) {
+    printWarning(`CLUSTER_ID is ignored: the data belongs to cluster ${server.clusterId}`)
+  }
+  return server
+}
+
+function writeReadyFile(path: string): void {
+  try {
+    writeFileSync(path, '')
+  } catch (error) {
+    printError(`--ready-file: ${messageOf(error)}`)
+  }
 }
 
 function readyText(server: ServerNode, isJson: boolean, startMs: number): string {
@@ -105,16 +137,6 @@ function readyText(server: ServerNode, isJson: boolean, startMs: number): string
   ].join('\n')
 }
 
-/** What an operator wants to know goes to standard error, a line each. */
-function tell(event: NodeEvent): void {
-  const line = shownEvent(event)
-  if (line !== null) warn(line)
-}
-
-function warn(text: string): void {
-  process.stderr.write(`${colors.yellow('warning')}: ${text}\n`)
-}
-
 function say({ isJson }: RunServerOptions, line: string): void {
   if (!isJson) process.stdout.write(`${line}\n`)
 }
@@ -123,5 +145,5 @@ function say({ isJson }: RunServerOptions, line: string): void {
 function explain(error: unknown): void {
   const isExpected = error instanceof KafketteError
   const text = isExpected || !(error instanceof Error) ? messageOf(error) : (error.stack ?? '')
-  process.stderr.write(`${colors.red('error')}: ${text}\n`)
+  printError(text)
 }

@@ -11,6 +11,8 @@ import {
 import { NodeRandom } from '../../real/node-random.ts'
 import type { FormatFlags } from './run-storage.ts'
 
+type VoterFlags = Pick<FormatFlags, 'standalone' | 'initialControllers'>
+
 const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+):([\w-]{22})$/
 const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
 
@@ -18,7 +20,7 @@ const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
  * The voters that are to be written into the metadata directory; null when the settings name them. Throws
  * `KafketteError` FORMAT in the words of Kafka's storage tool.
  */
-export function firstVoters(config: Config, flags: FormatFlags): readonly FirstVoter[] | null {
+export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVoter[] | null {
   const { standalone, initialControllers } = flags
   const isController = config.list('process.roles').includes('controller')
   const hasVoters = config.list('controller.quorum.voters').length > 0
@@ -90,7 +92,7 @@ function refuseKraftVersion(wanted: string, isDynamic: boolean): void {
   )
 }
 
-function refuseTogether({ standalone, initialControllers }: FormatFlags): void {
+function refuseTogether({ standalone, initialControllers }: VoterFlags): void {
   if (standalone !== true || initialControllers === undefined || initialControllers === true) return
   const other =
     initialControllers === false ? '--no-initial-controllers/-N' : '--initial-controllers/-I'

@@ -1,0 +1,124 @@
+import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/cluster-options.ts'
+import type { Cluster } from '../../fixture/cluster.ts'
+import type { ControlServer } from '../../fixture/control/server.ts'
+import { CONTAINER_PORT, HOST } from '../../fixture/node/node-plan.ts'
+import { startCluster } from '../../fixture/start-cluster.ts'
+import type { LogFlags } from '../log-flags.ts'
+import { printWarning } from '../print-problem.ts'
+import { loggingFromVariables } from '../server/kafka-variables.ts'
+import { readStartVariables } from './start-variables.ts'
+
+export interface StartFlags extends LogFlags {
+  readonly brokers: number
+  readonly port?: number
+  readonly advertisedHost?: string
+  readonly containerHost?: string
+  readonly containerPort?: number
+  readonly allowedHost?: readonly string[]
+  readonly connect?: number
+  readonly connectPort?: number
+  readonly controlPort?: number
+  readonly dataDir?: string
+  readonly isolation: Isolation
+  readonly clock: ClockKind
+  readonly tls?: true | 'mutual'
+  readonly user?: Readonly<Record<string, string>>
+  readonly set?: Readonly<Record<string, string>>
+  readonly json?: boolean
+}
+
+export interface Started {
+  readonly cluster: Cluster
+  readonly control: ControlServer | null
+  /** The bind address of the brokers' main listener. */
+  readonly bindHost: string
+  /** The bootstrap servers of the container listener. */
+  readonly containerServers: string | null
+  /** The names of the broker settings that came from `KAFKA_*` variables. */
+  readonly fromVariables: readonly string[]
+}
+
+const ALL_INTERFACES = '0.0.0.0'
+
+/** Kafka defaults that the test fixture turns off, but that other clients expect. */
+const KAFKA_DEFAULTS = { 'auto.create.topics.enable': 'true' }
+
+/** Starts the cluster and the control API that the flags and the environment describe. */
+export async function launch(
+  flags: StartFlags,
+  hasCommand: boolean,
+  signal: AbortSignal,
+): Promise<Started> {
+  const { properties, clusterId } = readStartVariables(process.env, hasCommand, printWarning)
+  const logging = loggingFromVariables(process.env, flags.logLevel, printWarning)
+  const cluster = await startCluster({
+    ...toClusterOptions(flags),
+    clusterId,
+    properties: { ...KAFKA_DEFAULTS, ...properties, ...logging.properties, ...flags.set },
+    logLevel: logging.logLevel,
+    signal,
+  })
+  if (clusterId !== undefined && clusterId !== cluster.clusterId) {
+    printWarning(`CLUSTER_ID is ignored: the data belongs to cluster ${cluster.clusterId}`)
+  }
+  const { controlPort: port, advertisedHost = HOST } = flags
+  try {
+    return {
+      cluster,
+      control: port === undefined ? null : await cluster.control({ port, ...httpAccess(flags) }),
+      bindHost: advertisedHost === HOST ? HOST : ALL_INTERFACES,
+      containerServers: containerServers(flags, cluster),
+      fromVariables: Object.keys(properties).filter((name) => flags.set?.[name] === undefined),
+    }
+  } catch (error) {
+    await cluster.stop()
+    throw error
+  }
+}
+
+function toClusterOptions(flags: StartFlags): StartClusterOptions {
+  const { tls, user } = flags
+  return {
+    brokers: flags.brokers,
+    port: flags.port,
+    advertisedHost: flags.advertisedHost,
+    containerHost: flags.containerHost,
+    containerPort: flags.containerPort,
+    connect: connectOptions(flags),
+    security: { ...(tls !== undefined && { tls }), ...(user !== undefined && { users: user }) },
+    isolation: flags.isolation,
+    clock: flags.clock,
+    storage: 'disk',
+    dataDir: flags.dataDir,
+    requestLog: flags.controlPort !== undefined,
+    logFormat: flags.logFormat,
+    // External clients may still be connected when the cluster stops.
+    leaks: 'ignore',
+    keepAlive: true,
+  }
+}
+
+/** The REST API stays on the loopback interface unless the user chose its port. */
+function connectOptions(flags: StartFlags): StartClusterOptions['connect'] {
+  const { connect: workers, connectPort: port } = flags
+  if (port !== undefined) return { workers: workers ?? 1, port, ...httpAccess(flags) }
+  return workers === undefined ? undefined : { workers, ...httpAccess(flags), host: HOST }
+}
+
+/** The HTTP servers accept remote connections if the brokers do. */
+function httpAccess({ advertisedHost, containerHost, allowedHost = [] }: StartFlags): {
+  readonly host: string
+  readonly allowedHosts: readonly string[]
+} {
+  const names = [advertisedHost, containerHost].filter((name) => name !== undefined)
+  return {
+    host: names.length > 0 ? ALL_INTERFACES : HOST,
+    allowedHosts: [...names, ...allowedHost],
+  }
+}
+
+function containerServers(flags: StartFlags, { brokers }: Cluster): string | null {
+  const { containerHost, containerPort = CONTAINER_PORT } = flags
+  if (containerHost === undefined) return null
+  return brokers.map(({ id }) => `${containerHost}:${containerPort + id - 1}`).join(',')
+}
