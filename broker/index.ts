@@ -24,7 +24,7 @@ export type {
 } from './node-view.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
-export { ledLogs, type LedLog } from './led-logs.ts'
+export { ledLogs, type LedLog, type LoggedBatch } from './led-logs.ts'
 export { listenerPlan, type ListenerPlan } from './listener-config.ts'
 export { writeBootstrapCheckpoint, type ScramCredential } from './bootstrap-checkpoint.ts'
 export {
@@ -47,13 +47,20 @@ export {
   type RequestInterceptor,
   type RequestOf,
 } from './server/request-exchange.ts'
-export { outcomeOfBatch, type SentBatch } from './server/sent-batches.ts'
 export {
   BrokerLoggers,
   LOGGER_NAMES,
   type LoggerLevel,
   type LoggerName,
 } from './server/broker-loggers.ts'
+export { digestAt, digestsOf } from './server/record-digests.ts'
+export type { ScopedError } from './server/request-split.ts'
+export {
+  batchResults,
+  type BatchResult,
+  type LogPosition,
+  type SentBatch,
+} from './server/sent-batches.ts'
 export { PROTOCOL_VERSIONS } from './server/protocol-cap.ts'
 export { resumeCopies, type NodeCopy, type QuorumCopy } from './node-copies.ts'
 export { findVoters, type VoterSearch } from './voter-discovery.ts'

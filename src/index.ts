@@ -15,7 +15,15 @@ export type {
   ConnectWorkers,
 } from './fixture/connect/connect-workers.ts'
 export type { ConnectWorker, Metric } from './fixture/connect/connect-worker.ts'
-export type { CheckOptions, Checks, ExactlyOnceOptions } from './fixture/check/checks.ts'
+export type {
+  CheckOptions,
+  ExactlyOnceOptions,
+  NoDuplicatesOptions,
+  OrderOptions,
+  RecordId,
+  RetryCheckOptions,
+} from './fixture/check/check-options.ts'
+export type { Checks } from './fixture/check/checks.ts'
 export type { LeakAction, LeakReport } from './fixture/leaks.ts'
 export type { DiskFault, DiskFaultOptions } from './fixture/faults/disk-fault.ts'
 export type { ControlOptions, ControlServer } from './fixture/control/server.ts'

@@ -126,14 +126,6 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'connect/index.ts',
     'connect/rest/index.ts',
   ],
-  // Tests and chaos runs ask the same of a history.
-  'src/fixture/check': [
-    'src/base',
-    'src/chaos/checks',
-    'src/chaos/history',
-    'src/fixture',
-    'broker/index.ts',
-  ],
   'src/index.ts': ['src/fixture', 'src/base', 'src/ports'],
   'src/cli': [
     'src/base',
@@ -235,6 +227,7 @@ const EDGES = [
 const EDGE_ONLY =
   /^(node:(?!zlib$|events$).*|fastify|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
 const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
+  'broker/server/record-digests.ts': ['node:crypto'],
   'src/base/scram.ts': ['node:crypto'],
   'src/sim/trace.ts': ['node:crypto'],
   // Native codecs are loaded when a batch needs them.

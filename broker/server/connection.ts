@@ -138,7 +138,12 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     let isAnswered = false
     try {
       const whenDisconnected = this.#whenDisconnected
-      const origin = { listenerName, client: connection.remote, whenDisconnected }
+      const origin = {
+        listenerName,
+        client: connection.remote,
+        whenDisconnected,
+        queuedFrames: this.#queue,
+      }
       route.route(frame, origin, (outcome) => {
         if (isAnswered) return
         isAnswered = true

@@ -1,10 +1,16 @@
+import { WireError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import { askedTopics, type AskedTopic } from '../../src/wire/asked-topics.ts'
+import { askedTopics } from '../../src/wire/asked-topics.ts'
 import { errorAnswer, errorCodesIn } from '../../src/wire/error-answer.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
 import { apis, type ApiTypes } from '../../src/wire/messages/index.ts'
-import { decodeFromBuffer, encodeToBuffer, type Api } from '../../src/wire/schema.ts'
-import { sentBatches, type SentBatch } from './sent-batches.ts'
+import { ErrorMerger, hasTopicResults, type ErrorFor } from '../../src/wire/partial-errors.ts'
+import { decodeRequestHeader } from '../../src/wire/request.ts'
+import { decodeFromBuffer, decodeMessage, encodeToBuffer, type Api } from '../../src/wire/schema.ts'
+import type { AskedTopic, Struct } from '../../src/wire/topic-layout.ts'
+import { produceHandler } from '../api/00-produce.ts'
+import { remainingRequest, type ScopedError } from './request-split.ts'
+import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 
 /** An API of the protocol, by its name in Kafka: `Produce`, `Fetch`, `OffsetCommit`. */
@@ -40,14 +46,29 @@ export interface RequestInterceptor {
   intercept(exchange: RequestExchange, respond: Respond<unknown>): void
 }
 
+/** A request of which some topics or partitions fail. */
+export interface SplitExchange {
+  /** The part that the broker processes; null if there is none. */
+  readonly rest: RequestExchange | null
+  /** Turns the response to `rest` into the response to the whole request. */
+  readonly complete: (response: unknown) => unknown
+}
+
 /** One request on its way to its handler. */
 export class RequestExchange {
   /** Decoded. The handler gets this very object, so a change of it counts. */
   readonly request: unknown
   readonly #handler: ApiHandler<unknown, unknown>
   readonly #context: RequestContext
+  readonly #queuedFrames: readonly Buffer[]
 
-  constructor(handler: ApiHandler<unknown, unknown>, context: RequestContext, request: unknown) {
+  constructor(
+    handler: ApiHandler<unknown, unknown>,
+    context: RequestContext,
+    request: unknown,
+    queuedFrames: readonly Buffer[] = [],
+  ) {
+    this.#queuedFrames = queuedFrames
     this.#handler = handler
     this.#context = context
     this.request = request
@@ -99,6 +120,58 @@ export class RequestExchange {
       const topic = name === '' ? topicsById.get(id) : topicsByName.get(name)
       return topic ?? { name, id }
     })
+  }
+
+  /** Where this broker would append a batch; null unless it leads the partition. */
+  logPosition({ topic, partition }: SentBatch): LogPosition | null {
+    const replica = this.#context.services.replicas.partition(topic, partition)
+    if (replica?.isLeader !== true) return null
+    const { topicId, leaderEpoch, log } = replica
+    return { topicId, leaderEpoch, endOffset: log.logEndOffset }
+  }
+
+  /** The well-formed Produce requests that wait behind this request on its connection. */
+  queuedProduces(): readonly RequestExchange[] {
+    const handler = produceHandler as ApiHandler<unknown, unknown>
+    return this.#queuedFrames.flatMap((frame) => {
+      try {
+        const { apiKey, apiVersion, clientId, reader } = decodeRequestHeader(frame)
+        if (apiKey !== handler.api.key) return []
+        const request = decodeMessage(handler.api.request, apiVersion, reader)
+        return new RequestExchange(handler, { ...this.#context, apiVersion, clientId }, request)
+      } catch (error) {
+        if (error instanceof WireError) return []
+        throw error
+      }
+    })
+  }
+
+  /** Null if this API has no error code per topic or partition. The first matching error wins. */
+  split(errors: readonly ScopedError[]): SplitExchange | null {
+    const { api } = this.#handler
+    if (!hasTopicResults(api.response)) return null
+    // Resolved now, because the request may delete its topics.
+    const names = new Map(this.topics().map(({ id, name }) => [id, name]))
+    const find = ({ name, id }: AskedTopic, index: number | null): ScopedError | undefined =>
+      errors.find(
+        ({ topic, partition }) =>
+          (topic === null || topic === (name || names.get(id))) && (partition ?? index) === index,
+      )
+    const skipped: ErrorFor = (topic, index) => {
+      const error = find(topic, index)
+      return error?.applied === false ? error.errorCode : undefined
+    }
+    const request = this.request as Struct
+    const rest = remainingRequest(api, this.version, request, skipped)
+    const merger = new ErrorMerger(this.version, (topic, index) => find(topic, index)?.errorCode)
+    return {
+      rest: rest === null ? null : new RequestExchange(this.#handler, this.#context, rest),
+      complete: (response) => {
+        if (!this.wantsAnswer) return errors.every(({ applied }) => applied) ? response : 'close'
+        if (response === null || response === 'close') return response
+        return merger.merge(api, request, response as Struct)
+      },
+    }
   }
 
   handle(respond: Respond<unknown>): void {

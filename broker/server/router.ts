@@ -24,6 +24,8 @@ export interface RequestOrigin {
   readonly client: Address
   /** See `RequestContext`; requests that another node passes on have no connection of their own. */
   readonly whenDisconnected?: RequestContext['whenDisconnected']
+  /** A live view of the requests that wait behind this one on its connection. */
+  readonly queuedFrames?: readonly Buffer[]
 }
 
 /**
@@ -86,7 +88,7 @@ export class Router implements FrameRoute {
       version: apiVersion,
       client: clientId ?? '',
     })
-    const exchange = new RequestExchange(handler, context, request)
+    const exchange = new RequestExchange(handler, context, request, origin.queuedFrames)
     const respond: Respond<unknown> = (response) => {
       let outcome: RoutedAnswer = 'none'
       if (response === 'close') outcome = 'close'

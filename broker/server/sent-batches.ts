@@ -1,102 +1,94 @@
+import { errorName } from '../../src/wire/error-codes.ts'
 import type { ProduceRequest, ProduceResponse } from '../../src/wire/messages/00-produce.ts'
-import { crc32c } from '../../src/wire/crc32c.ts'
-import { Reader } from '../../src/wire/reader.ts'
-import {
-  BATCH_HEADER_BYTES,
-  readBatchHeader,
-  type BatchHeader,
-} from '../../src/wire/record-batch.ts'
+import { readBatchHeader, type BatchHeader } from '../../src/wire/record-batch.ts'
+import { digestBatch, type BatchDigests } from './record-digests.ts'
 
-/** A batch that a producer sent: who made it, and what it is known by. */
-export interface SentBatch {
+/** A summary of one batch of a Produce request, for the fixture's checks. */
+export interface SentBatch
+  extends
+    Pick<BatchDigests, 'digests' | 'preview'>,
+    Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'> {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
-  /** The same for the same records, also when they are sent again, and in the log. */
-  readonly stamp: string
-  /** 0: not compressed. The log may have another codec, and then another stamp. */
-  readonly codec: number
   readonly records: number
-  readonly producerId: number
-  readonly producerEpoch: number
-  /** How the first value begins; null without one, and when it is compressed. */
-  readonly text: string | null
+  /** The largest timestamp that the producer gave a record. */
+  readonly timestampMs: number
 }
 
-const TEXT_BYTES = 60
+/** The end of a leader's log. */
+export interface LogPosition {
+  readonly topicId: string
+  readonly leaderEpoch: number
+  readonly endOffset: number
+}
 
-/** The batches of a Produce request; none where they are of an older format. */
+export interface BatchResult {
+  readonly error: string | null
+  /** -1 unless the batch is in the log, which it can be despite an error. */
+  readonly offset: number
+}
+
+/** The well-formed batches of a Produce request. */
 export function sentBatches(
   { topicData }: ProduceRequest,
   topicOf: (name: string, id: string) => { readonly name: string; readonly id: string },
 ): readonly SentBatch[] {
-  const batches: SentBatch[] = []
-  for (const { name, topicId, partitionData } of topicData) {
-    const topic = topicOf(name, topicId)
+  // If a request lists a partition twice, the last entry wins, as in the handler.
+  const batches = new Map<string, SentBatch | null>()
+  for (const { name, topicId: id, partitionData } of topicData) {
+    const { name: topic, id: topicId } = topicOf(name, id)
     for (const { index: partition, records } of partitionData) {
-      const header = records === null ? null : headerOf(records)
-      if (records === null || header === null) continue
-      const { codec, recordCount, producerId, producerEpoch } = header
-      batches.push({
-        topic: topic.name,
-        topicId: topic.id,
-        partition,
-        stamp: stampOf(header, records, 0),
-        codec,
-        records: recordCount,
-        producerId,
-        producerEpoch,
-        text: codec === 0 ? firstText(records) : null,
-      })
+      const batch = records === null ? null : summarize({ topic, topicId, partition }, records)
+      batches.set(`${topic}/${topicId}/${partition}`, batch)
     }
   }
-  return batches
+  return [...batches.values()].filter((batch) => batch !== null)
 }
 
-/** What the answer says of one of them; null when it does not name it. */
-export function outcomeOfBatch(
-  { responses }: ProduceResponse,
-  { topic, topicId, partition }: SentBatch,
-): { readonly errorCode: number; readonly offset: number } | null {
-  for (const response of responses) {
-    if (response.name !== topic && response.topicId !== topicId) continue
-    const found = response.partitionResponses.find(({ index }) => index === partition)
-    if (found !== undefined) return { errorCode: found.errorCode, offset: found.baseOffset }
+/** The result of each batch; null if the response lacks it, or there is no response. */
+export function batchResults(
+  response: unknown,
+  batches: readonly SentBatch[],
+): readonly (BatchResult | null)[] {
+  const results = new Map<string, BatchResult>()
+  const topics = (response as Partial<ProduceResponse> | null)?.responses ?? []
+  for (const { name, topicId, partitionResponses } of topics) {
+    for (const { index, errorCode, baseOffset = -1 } of partitionResponses) {
+      const error = errorCode === 0 ? null : errorName(errorCode)
+      results.set(`${name || topicId}/${index}`, { error, offset: baseOffset })
+    }
   }
-  return null
+  return batches.map(
+    ({ topic, topicId, partition }) =>
+      results.get(`${topic}/${partition}`) ?? results.get(`${topicId}/${partition}`) ?? null,
+  )
 }
 
-/**
- * What the batch at `at` is known by: its records and its place in the session of its producer. Not its header: brokers change
- * that, and kafkajs gives a batch another time when it sends it again.
- */
-export function stampOf(header: BatchHeader, bytes: Buffer, at: number): string {
-  const { producerId, producerEpoch, baseSequence, sizeBytes } = header
-  const records = bytes.subarray(at + BATCH_HEADER_BYTES, at + sizeBytes)
-  return `${crc32c(records)} ${records.length} ${producerId}:${producerEpoch}:${baseSequence}`
-}
-
-/** What a producer sends need not be what it should be; the handler says so. */
-function headerOf(bytes: Buffer): BatchHeader | null {
+function summarize(
+  { topic, topicId, partition }: Pick<SentBatch, 'topic' | 'topicId' | 'partition'>,
+  bytes: Buffer,
+): SentBatch | null {
   try {
-    return readBatchHeader(bytes, 0)
+    const header = readBatchHeader(bytes, 0)
+    const { digests, preview } = digestBatch(header, bytes, 0)
+    const { producerId, producerEpoch, baseSequence, isTransactional } = header
+    const { recordCount: records, maxTimestamp: timestampMs } = header
+    return {
+      topic,
+      topicId,
+      partition,
+      digests,
+      preview,
+      records,
+      timestampMs,
+      producerId,
+      producerEpoch,
+      baseSequence,
+      isTransactional,
+    }
   } catch {
-    return null
-  }
-}
-
-function firstText(bytes: Buffer): string | null {
-  try {
-    const reader = new Reader(bytes, BATCH_HEADER_BYTES)
-    reader.varint()
-    reader.int8()
-    reader.varlong()
-    reader.varint()
-    const keyBytes = reader.varint()
-    if (keyBytes > 0) reader.bytes(keyBytes)
-    const valueBytes = reader.varint()
-    return valueBytes < 0 ? null : reader.bytes(Math.min(valueBytes, TEXT_BYTES)).toString('utf8')
-  } catch {
+    // The handler rejects a malformed batch.
     return null
   }
 }

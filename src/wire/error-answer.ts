@@ -1,9 +1,8 @@
 import { isArray, isInVersions } from './field-default.ts'
 import type { Api, Field, Input, MessageSchema } from './schema.ts'
+import type { Struct } from './topic-layout.ts'
 
-type Struct = Readonly<Record<string, unknown>>
-
-const ERROR_CODE = /^(partition|acknowledge)?errorCode$/i
+export const ERROR_CODE = /^(partition|acknowledge)?errorCode$/i
 /** What an element of a request and that of its answer are about; other fields may have the same name by chance. */
 const KEY = /(id|name|index|type|key)$/i
 /** Names that a request and its answer use for the same thing. */
@@ -100,7 +99,7 @@ function keyOf(fields: readonly Field[], element: unknown): Struct {
   return field === undefined ? {} : { [field.name]: element }
 }
 
-function hasErrorCode({ fields = [] }: Field): boolean {
+export function hasErrorCode({ fields = [] }: Field): boolean {
   return fields.some((field) => ERROR_CODE.test(field.name) || hasErrorCode(field))
 }
 

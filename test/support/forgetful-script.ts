@@ -9,7 +9,7 @@ await k.produce(topic, [{ key: 'a', value: 'b' }])
 // Only a timer of the cluster ends this one.
 await k.read(topic, { count: 2, timeoutMs: 50 }).catch(() => undefined)
 await k.admin.quorum.describe()
-await k.check.exactlyOnce({ from: topic, into: topic })
+await k.check.exactlyOnce({ from: topic, into: await k.topic({ records: ['a'] }) })
 await k.requests()
 await k.compact()
 await k.retain()
