@@ -13,6 +13,9 @@ import { SegmentList } from './segment-list.ts'
 import { REACHES_LIMIT, Segment } from './segment.ts'
 import { finishSwaps } from './swap-recovery.ts'
 
+/** After an unclean shutdown, CRCs are verified in at least this many of a log's newest bytes. */
+const VERIFIED_TAIL_BYTES = 64 * 1024 * 1024
+
 export interface RecoveryOptions {
   readonly disk: Disk
   readonly directory: string
@@ -100,6 +103,7 @@ class Recovery {
   readonly #epochs: LeaderEpochs
   readonly #hasEpochs: boolean
   readonly #baseOffsets: readonly Offset[]
+  readonly #rebuilt = new Set<Segment>()
   #fold: Fold | null = null
   #isFirstRecovered = true
   #isAsStored: boolean
@@ -122,6 +126,7 @@ class Recovery {
   run(): RecoveredLog {
     try {
       this.#openSegments(this.#baseOffsets)
+      if (!this.#options.isCleanShutdown) this.#verifyRecentSegments()
       return this.#finish()
     } catch (error) {
       for (const segment of this.#segments.all) segment.closeFiles()
@@ -177,6 +182,27 @@ class Recovery {
     }
   }
 
+  /**
+   * A disk that acknowledges fsync early can lose sectors below the recovery point in a power cut
+   * while file sizes and batch headers stay valid. Such a replica must not rejoin the ISR: as
+   * leader it would serve a batch that no follower or consumer can get past.
+   */
+  #verifyRecentSegments(): void {
+    const { recoveryPoint } = this.#options
+    let verifiedBytes = 0
+    for (const segment of this.#segments.all.toReversed()) {
+      if (verifiedBytes >= VERIFIED_TAIL_BYTES) return
+      verifiedBytes += segment.sizeBytes
+      if (this.#rebuilt.has(segment)) continue
+      const { position, problem } = segment.verifyChecksums()
+      if (problem === null) continue
+      segment.forgetIndexes()
+      throw new CorruptionError(
+        `${segment.log.path}: ${problem} at ${position}, below the recovery point ${recoveryPoint}`,
+      )
+    }
+  }
+
   #openSegment(baseOffset: Offset): Segment {
     const { disk, directory, config, nowMs } = this.#options
     const { indexIntervalBytes } = config
@@ -208,6 +234,7 @@ class Recovery {
       if (aborted !== null) segment.aborted.append(aborted)
     }
     const { position, problem } = segment.rebuild(onBatch, next, fromEpoch)
+    this.#rebuilt.add(segment)
     fold.endOffset = segment.endOffset
     if (problem === null) return false
     if (problem === REACHES_LIMIT || segment.endOffset === next) {

@@ -214,6 +214,17 @@ export class Segment {
     return { position: end.position, problem: problem ?? end.problem }
   }
 
+  /** Reads every batch and stops at the first corrupt one. Changes nothing. */
+  verifyChecksums(): ScanEnd {
+    return scanBatches(this.log, {
+      from: 0,
+      end: this.sizeBytes,
+      whole: 'all',
+      checksCrc: true,
+      onBatch: () => true,
+    })
+  }
+
   /** Leaves no time index behind, so that the next one to open the segment has to rebuild it. Call on no segment in use. */
   forgetIndexes(): void {
     this.timeIndex.file.remove()

@@ -334,7 +334,7 @@ describe('below the recovery point', () => {
     expect(seen.map((event) => event.kind)).toContain('log.behind-recovery-point')
   })
 
-  it('segments are not read again', async () => {
+  it('segments are not read again after a clean shutdown', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const files = filesOf(disk)
@@ -345,8 +345,26 @@ describe('below the recovery point', () => {
     const opened = openLog(diskWith(new Map(files).set(first!, damaged)), {
       config: CONFIG,
       recoveryPoint,
+      isCleanShutdown: true,
     })
     expect(opened.logEndOffset).toBe(log.logEndOffset)
+  })
+
+  it('only the newest 64 MiB are read again after an unclean shutdown', async () => {
+    const disk = new MemoryDisk()
+    const config = { segmentBytes: 2 ** 21, maxMessageBytes: 2 ** 21 }
+    const log = openLog(disk, { config })
+    const text = 'x'.repeat(2 ** 20)
+    for (let index = 0; index < 65; index += 1) appendOk(log, batch({ count: 1, text }))
+    await flushed(log)
+    const files = filesOf(disk)
+    const openWithDamageIn = (name: string): PartitionLog => {
+      const damaged = new Map(files).set(name, Buffer.from(files.get(name)!).fill(0, 512, 1024))
+      return openLog(diskWith(damaged), { config, recoveryPoint: log.recoveryPoint })
+    }
+    const [oldest, next] = segmentNames(files)
+    expect(openWithDamageIn(oldest!).logEndOffset).toBe(65)
+    expect(() => openWithDamageIn(next!)).toThrow('wrong CRC')
   })
 })
 
@@ -534,5 +552,22 @@ describe('what is beside the segments', () => {
     expect(opened.segmentBaseOffsets).toEqual([500])
     expect(opened.latestEpoch).toBe(log.latestEpoch)
     expect(openLog(disk, { config: CONFIG }).segmentBaseOffsets).toEqual([500])
+  })
+})
+
+describe('a disk that acknowledged fsync and lost a sector', () => {
+  it('is detected although sizes, headers and indexes are intact, also on the next start', () => {
+    const { disk, log } = filledDisk()
+    const recoveryPoint = log.logEndOffset
+    log.close()
+    const files = new Map(filesOf(disk))
+    const segment = Buffer.from(files.get(`${FIRST}.log`)!)
+    files.set(`${FIRST}.log`, segment.fill(0, segment.length - 8))
+    const damaged = diskWith(files)
+    for (const isCleanShutdown of [false, true]) {
+      expect(() => openLog(damaged, { config: CONFIG, recoveryPoint, isCleanShutdown })).toThrow(
+        /0\.log: wrong CRC at \d+.*below the recovery point/,
+      )
+    }
   })
 })
