@@ -50,9 +50,12 @@ export class Acceptor {
   }
 
   listen(done: (error: Error | null, address: Address | null) => void): void {
-    const { network, address } = this.#options
+    const { network, address, events, name } = this.#options
+    const onHandshakeFailure = ({ host, port }: Address, reason: string): void => {
+      events.emit('connection.refused', { client: `${host}:${port}`, listener: name, reason })
+    }
     network.listen(
-      address,
+      address.tls === undefined ? address : { ...address, onHandshakeFailure },
       (connection) => this.#accept(connection),
       (error, listener) => {
         if (this.#isClosed) listener?.close(() => undefined)

@@ -104,7 +104,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#end()
   }
 
-  /** Drops the connection because of what the client sent, and says why. */
+  /** Rejects the connection and emits the reason. As in Kafka, the client sees a normal close. */
   fail(error: unknown): void {
     if (this.#isClosed) return
     const { connection, events, listenerName } = this.#options
@@ -113,7 +113,9 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       listener: listenerName,
       reason: messageOf(error),
     })
-    connection.destroy()
+    // A normal close would wait forever for a client that has stopped reading.
+    if (this.#isWriteBlocked) connection.destroy()
+    else connection.close()
     this.#end()
   }
 

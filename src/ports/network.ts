@@ -7,6 +7,8 @@ export interface Address {
 export interface ListenAddress extends Address {
   /** For TLS: Kafka's `ssl.` settings by their names. A network without sockets has no use for them. */
   readonly tls?: Readonly<Record<string, string>>
+  /** Called for a client whose TLS handshake failed. Its connection is never accepted. */
+  readonly onHandshakeFailure?: (client: Address, reason: string) => void
 }
 
 /** What the owner of a connection does with it. None of these is called from inside `connect` or `write`. */

@@ -2,9 +2,7 @@ import type { Socket } from 'node:net'
 import { ConnectionError } from '../base/errors.ts'
 import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
-
-// Not imported: Node would open the standard input for it.
-const nextTick = process.nextTick.bind(process)
+import { clearTimeout, nextTick, setTimeout } from './system-timers.ts'
 
 /** How long a connection that we ended waits for the other side to end it too. */
 const LINGER_MS = 250

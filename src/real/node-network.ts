@@ -9,6 +9,7 @@ import type {
   Network,
 } from '../ports/network.ts'
 import { NodeConnection } from './node-connection.ts'
+import { setImmediate } from './system-timers.ts'
 import { createTlsServer, type TlsServer } from './tls-server.ts'
 
 const HIGH_WATER_BYTES = 1024 * 1024
@@ -49,7 +50,7 @@ export class NodeNetwork implements Network {
       made =
         tls === undefined
           ? { server: createServer(options, onSocket), dropStrangers: () => undefined }
-          : createTlsServer(tls, options, onSocket)
+          : createTlsServer(tls, options, onSocket, address.onHandshakeFailure)
     } catch (error) {
       setImmediate(fail, error instanceof Error ? error : new Error(messageOf(error)))
       return

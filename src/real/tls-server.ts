@@ -16,11 +16,11 @@ export function createTlsServer(
   tls: NonNullable<ListenAddress['tls']>,
   options: ServerOpts,
   onSocket: (socket: Socket) => void,
+  onHandshakeFailure: ListenAddress['onHandshakeFailure'],
 ): TlsServer {
   const strangers = new Map<string, Socket>()
   // Loaded only now: it costs every start milliseconds, and few clusters encrypt.
   const { createServer } = process.getBuiltinModule('node:tls')
-  // A client whose handshake fails is gone; nobody waits for it.
   const server = createServer({ ...options, ...serverTls(tls, '') }, (socket) => {
     strangers.delete(nameOf(socket))
     onSocket(socket)
@@ -31,6 +31,13 @@ export function createTlsServer(
     socket.once('close', () => {
       if (strangers.get(name) === socket) strangers.delete(name)
     })
+  })
+  server.on('tlsClientError', (error: Error & { reason?: string }, socket: Socket) => {
+    // Only OpenSSL errors have a reason. The others are clients that hung up, such as port probes.
+    if (error.reason === undefined) return
+    const client = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
+    const hint = error.reason === 'wrong version number' ? ' (the client is not using TLS)' : ''
+    onHandshakeFailure?.(client, `TLS handshake failed: ${error.reason}${hint}`)
   })
   const dropStrangers = (): void => {
     for (const socket of strangers.values()) socket.destroy()

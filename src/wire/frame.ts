@@ -4,6 +4,10 @@ const SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
 /** Up to this size the room for a whole frame is made at once; beyond it as its bytes arrive. */
 const TRUSTED_BYTES = 1024 * 1024
+/** The record type and major version that start a TLS record. */
+const TLS_HANDSHAKE = 0x1603
+const TLS_ALERT = 0x1503
+const HTTP_METHOD = /^(GET |HEAD|POST|PUT |DELE|CONN|OPTI|TRAC|PATC|PRI )$/
 
 /**
  * Cuts a stream of bytes into frames: an int32 size, then that many bytes. Frames are given without
@@ -97,8 +101,24 @@ export class FrameCutter {
 
   private checkSize(size: number): number {
     if (size < 0 || size > this.maxFrameBytes) {
-      throw new WireError(`a frame of ${size} bytes; at most ${this.maxFrameBytes} are allowed`)
+      throw new WireError(
+        describeOtherProtocol(size) ??
+          `a frame of ${size} bytes; at most ${this.maxFrameBytes} are allowed`,
+      )
     }
     return size
   }
+}
+
+/** Recognizes an invalid frame size as the first four bytes of TLS or HTTP. */
+function describeOtherProtocol(size: number): string | null {
+  if (size >>> 16 === TLS_HANDSHAKE) {
+    return "received a TLS handshake on a plaintext listener; check the client's security.protocol"
+  }
+  if (size >>> 16 === TLS_ALERT) return 'received a TLS alert; the listener requires TLS'
+  const bytes = Buffer.alloc(SIZE_BYTES)
+  bytes.writeInt32BE(size)
+  const text = bytes.toString('latin1')
+  if (text === 'HTTP') return 'received an HTTP response; the port is not a Kafka listener'
+  return HTTP_METHOD.test(text) ? 'received an HTTP request on a Kafka listener' : null
 }
