@@ -1,5 +1,6 @@
 import type { ConfigKey } from '../src/base/config-def.ts'
-import type { ConfigType, ConfigValue } from '../src/base/config-value.ts'
+import { parseConfigValue, type ConfigType, type ConfigValue } from '../src/base/config-value.ts'
+import { javaDouble } from '../src/base/java-double.ts'
 import {
   brokerConfigDef,
   clientMetricsConfigDef,
@@ -35,6 +36,12 @@ const TYPE_CODES: Readonly<Record<ConfigType, number>> = {
   password: 9,
 }
 const UNKNOWN_TYPE_CODE = 0
+/** Kafka returns synonyms from these sources exactly as they were set. */
+const VERBATIM_SOURCES: ReadonlySet<number> = new Set([
+  ConfigSource.DYNAMIC_BROKER,
+  ConfigSource.DYNAMIC_DEFAULT_BROKER,
+  ConfigSource.STATIC_BROKER,
+])
 
 export interface ConfigSynonym {
   readonly name: string
@@ -140,6 +147,28 @@ export function describeLogger(name: string, level: string): DescribedConfig {
     synonyms: [],
     configType: UNKNOWN_TYPE_CODE,
   }
+}
+
+/** Shows the value as it was parsed: ` +04 ` becomes `4`, and `a , b` becomes `a,b`. */
+export function normalizeValue(config: DescribedConfig): DescribedConfig {
+  const types = Object.keys(TYPE_CODES) as ConfigType[]
+  const type = types.find((each) => TYPE_CODES[each] === config.configType)
+  if (type === undefined) return config
+  const synonyms = config.synonyms.map((synonym) =>
+    VERBATIM_SOURCES.has(synonym.source)
+      ? synonym
+      : { ...synonym, value: normalizeText(type, synonym.value) },
+  )
+  return { ...config, value: normalizeText(type, config.value), synonyms }
+}
+
+function normalizeText(type: ConfigType, text: string | null): string | null {
+  if (text === null) return null
+  const parsed = parseConfigValue(type, text)
+  if ('problem' in parsed) return text
+  // The parsed value is rounded above 2^53, so the digits come from the text.
+  if (type === 'long') return String(BigInt(text.replaceAll(/[^\d-]/g, '')))
+  return type === 'double' ? javaDouble(Number(parsed.value)) : textOf(parsed.value)
 }
 
 /**

@@ -57,6 +57,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'broker/server/request-context.ts',
     'broker/config.ts',
     'broker/config-description.ts',
+    'broker/config-documentation.ts',
     'broker/metadata',
     'broker/replica',
     'broker/group',
@@ -228,6 +229,7 @@ const EDGE_ONLY =
   /^(node:(?!zlib$|events$).*|fastify|lmdb|commander|cli-table3|picocolors|kafkajs|vitest|tinybench|fast-check)/
 const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
   'broker/server/record-digests.ts': ['node:crypto'],
+  'broker/config-documentation.ts': ['node:module'],
   'src/base/scram.ts': ['node:crypto'],
   'src/sim/trace.ts': ['node:crypto'],
   // Native codecs are loaded when a batch needs them.

@@ -3,7 +3,7 @@
 //   read-only flag of every setting asked for, from the resource's own value, the dynamic settings of the broker or of all
 //   brokers, the broker's properties (under the broker's name of the setting) or the default.
 // Added: v1 sources and synonyms; v3 types and documentation.
-// Not done: documentation is null, except for loggers, which have none in Kafka either; ACLs: everybody may do every operation.
+// Not done: ACLs: everybody may do every operation.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   describeConfigsApi,
@@ -18,8 +18,10 @@ import {
   describeGroup,
   describeLogger,
   describeTopic,
+  normalizeValue,
   type DescribedConfig,
 } from '../config-description.ts'
+import { findDocumentation } from '../config-documentation.ts'
 import { problemWithTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from '../server/request-context.ts'
@@ -41,7 +43,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
   maxVersion: 4,
   listeners: ['broker', 'controller'],
   handle({ services }, request, respond) {
-    const { resources, includeSynonyms } = request
+    const { resources } = request
     const isReadable = resources.every(({ resourceType }) => RESOURCE_TYPES.has(resourceType))
     respond({
       results: resources.map((resource) => {
@@ -50,7 +52,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
           ? describe(services, resource)
           : invalid(errorMessage(ErrorCode.INVALID_REQUEST) ?? '')
         if ('errorCode' in described) return { resourceType, resourceName, ...described }
-        const configs = chosen(described, resource, includeSynonyms)
+        const configs = chosen(described, resource, request)
         return { resourceType, resourceName, configs }
       }),
     })
@@ -127,15 +129,21 @@ function invalid(message: string): Refusal {
 function chosen(
   configs: readonly DescribedConfig[],
   resource: Resource,
-  withSynonyms: boolean,
+  { includeSynonyms, includeDocumentation }: DescribeConfigsRequest,
 ): NonNullable<Result['configs']>[number][] {
-  const keys = resource.configurationKeys
-  const documentation = resource.resourceType === ResourceType.BROKER_LOGGER ? '' : null
+  const { configurationKeys: keys, resourceType, resourceName } = resource
+  const documentationOf = (name: string): string | null => {
+    if (resourceType === ResourceType.BROKER_LOGGER) return ''
+    return includeDocumentation ? findDocumentation(resourceType, name) : null
+  }
+  // Kafka returns cluster-wide defaults exactly as they were set.
+  const isClusterDefault = resourceType === ResourceType.BROKER && resourceName === ''
   return configs
     .filter(({ name }) => keys === null || keys.length === 0 || keys.includes(name))
+    .map((config) => (isClusterDefault ? config : normalizeValue(config)))
     .map((config) => ({
       ...config,
-      synonyms: withSynonyms ? config.synonyms : [],
-      documentation,
+      synonyms: includeSynonyms ? config.synonyms : [],
+      documentation: documentationOf(config.name),
     }))
 }

@@ -257,7 +257,7 @@ describe('other resources', () => {
   it('have settings that are described and listed', async () => {
     expect(await alter(2, GROUP, 'g', ['consumer.session.timeout.ms', SET, '50000'])).toBeNull()
     expect(await alter(2, CLIENT_METRICS, 'm', ['interval.ms', SET, '1000'])).toBeNull()
-    expect(await alter(3, LOGGER, '3', ['root', SET, 'DEBUG'])).toBeNull()
+    expect(await alter(3, LOGGER, '3', ['root', SET, 'ERROR'])).toBeNull()
     // The last change: whoever knows it knows those before.
     await until({ what: 'the settings of the metrics', timeoutMs: 5000 }, async () => {
       return (await described(3, CLIENT_METRICS, 'm', 'interval.ms'))?.[1] === 7
@@ -266,7 +266,7 @@ describe('other resources', () => {
     expect(ofGroup).toEqual(['50000', 8])
     expect(await described(3, GROUP, 'other', 'consumer.session.timeout.ms')).toEqual(['45000', 5])
     expect(await described(3, CLIENT_METRICS, 'm', 'interval.ms')).toEqual(['1000', 7])
-    expect(await described(3, LOGGER, '3', 'root')).toEqual(['DEBUG', 6])
+    expect(await described(3, LOGGER, '3', 'root')).toEqual(['ERROR', 6])
     const listed = await ask(3, listConfigResourcesApi, 1, { resourceTypes: [GROUP, LOGGER] })
     expect(listed.configResources.map(({ resourceName }) => resourceName)).toEqual([
       'g',

@@ -2,7 +2,7 @@ import type { Admin, QuotaDescription, QuotaEntityType, QuotaFilter } from '../.
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { named, ToolError } from '../tool-errors.ts'
-import { javaDouble, parseDouble } from './java-double.ts'
+import { javaDouble, parseDouble } from '../../base/java-double.ts'
 
 /** The quotas that users and clients can have. */
 export const CLIENT_QUOTAS: readonly string[] = [

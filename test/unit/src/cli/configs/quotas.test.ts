@@ -1,7 +1,7 @@
 import { pbkdf2Sync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { configRow } from '../../../../../src/cli/configs/describe-configs.ts'
-import { javaDouble, parseDouble } from '../../../../../src/cli/configs/java-double.ts'
+import { javaDouble, parseDouble } from '../../../../../src/base/java-double.ts'
 import { quotaRow } from '../../../../../src/cli/configs/quota-entities.ts'
 import { scramUpsertion } from '../../../../../src/cli/configs/scram.ts'
 
