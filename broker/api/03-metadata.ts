@@ -103,7 +103,7 @@ function askedTopics(
   const once = new Map(
     (request.topics ?? []).map((asked) => [`${asked.topicId} ${asked.name}`, asked]),
   )
-  return [...once.values()].map((asked) => {
+  const topics = [...once.values()].map((asked): TopicAnswer => {
     if (asked.topicId !== ZERO_UUID) {
       const topic = image.topicsById.get(asked.topicId)
       return topic === undefined
@@ -114,6 +114,13 @@ function askedTopics(
     const topic = image.topicsByName.get(name)
     return topic === undefined ? missing(context, request, name) : withOperations(topic)
   })
+  return topics.sort((a, b) => responseRank(a) - responseRank(b))
+}
+
+/** Kafka lists unknown topic IDs, then existing topics, then unknown topic names. */
+function responseRank({ errorCode }: TopicAnswer): number {
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return 0
+  return errorCode === ErrorCode.NONE ? 1 : 2
 }
 
 function missing(context: RequestContext, request: MetadataRequest, name: string): TopicAnswer {

@@ -16,6 +16,12 @@ const EXACT = 0
 const DEFAULT = 1
 const SPECIFIED = 2
 
+// The protocol defines no order, but client test suites compare it. Kafka iterates over a HashMap,
+// whose order changes with the fourth key.
+const OTHER_KEYS = ['consumer_byte_rate', 'controller_mutation_rate', 'request_percentage']
+const ORDER_OF_FEWER_KEYS = [...OTHER_KEYS, 'producer_byte_rate']
+const ORDER_OF_ALL_KEYS = ['producer_byte_rate', ...OTHER_KEYS]
+
 type Component = DescribeClientQuotasRequest['components'][number]
 
 interface Problem {
@@ -47,10 +53,15 @@ export const describeClientQuotasHandler: ApiHandler<
       errorMessage: '',
       entries: found.map(({ entity, values }) => ({
         entity: [...entity].map(([entityType, entityName]) => ({ entityType, entityName })),
-        values: [...values].map(([key, value]) => ({ key, value })),
+        values: inKafkaOrder(values).map(([key, value]) => ({ key, value })),
       })),
     })
   },
+}
+
+function inKafkaOrder(values: ReadonlyMap<string, number>): readonly [string, number][] {
+  const order = values.size < ORDER_OF_ALL_KEYS.length ? ORDER_OF_FEWER_KEYS : ORDER_OF_ALL_KEYS
+  return [...values].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b))
 }
 
 function isMatch({ entityType, matchType, match }: Component, entity: QuotaEntity): boolean {

@@ -28,15 +28,29 @@ export function commitExisting<
   commit: (topics: Topic[], done: RespondCommit) => void,
   respond: RespondCommit,
 ): void {
-  const missing = missingPartitions(context, topics)
-  if (missing.length === 0) return commit([...topics], respond)
+  const rejected = topics.filter((topic) => hasUnknownPartition(context, topic))
+  if (rejected.length === 0) return commit([...topics], respond)
+  const missing = missingPartitions(context, rejected)
   const existing = topics
     .map((topic) => ({ ...topic, partitions: existingPartitions(context, topic) }))
     .filter(({ partitions }) => partitions.length > 0)
   if (existing.length === 0) return respond({ topics: missing })
   commit(existing, (response) => {
-    respond({ ...response, topics: joined([...missing, ...(response.topics ?? [])]) })
+    // Kafka lists topics with unknown partitions first, in request order.
+    const order = rejected.map(({ name, topicId }) => ({ name, topicId }))
+    respond({ ...response, topics: joined([...order, ...missing, ...(response.topics ?? [])]) })
   })
+}
+
+function hasUnknownPartition(
+  context: RequestContext,
+  { name, topicId, partitions }: CommittedTopic,
+): boolean {
+  const topic = resolveTopic(context, { name, id: topicId })
+  const image = context.services.image()
+  return partitions.some(
+    ({ partitionIndex }) => !topic.isKnown || !image.partition(topic.name, partitionIndex),
+  )
 }
 
 /** Those of a topic that exist; all of one that does not. */

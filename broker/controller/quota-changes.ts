@@ -13,6 +13,7 @@ import {
   type QuotaEntity,
 } from '../metadata/client-quotas-image.ts'
 import type { ControlContext } from './control-context.ts'
+import { isAddressOrHostName } from './host-syntax.ts'
 import {
   apiError,
   BATCH_TOO_LARGE,
@@ -38,9 +39,6 @@ const IP_KEYS: ReadonlyMap<string, NumberType> = new Map([['connection_creation_
 const LARGEST: Readonly<Record<'int' | 'long', number>> = { int: 2 ** 31 - 1, long: 2 ** 63 }
 /** A rate that is off a whole number by less than this is taken for it. */
 const EPSILON = 1e-6
-/** Addresses and names of hosts by their form; Kafka looks a name up, which a controller here has no means for. */
-const HOST = /^[0-9A-Za-z](?:[0-9A-Za-z.-]*[0-9A-Za-z])?$/
-const IPV6 = /^[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*$/
 
 /** Answers AlterClientQuotas (KIP-546): each entity is changed as a whole or refused by itself. */
 export function alterClientQuotas(
@@ -101,9 +99,11 @@ function alterEntity(
 ): readonly MetadataRecord[] | ApiError {
   // Kafka calls it a duplicate entity when it is a key that comes twice.
   if (new Set(operations.map(({ key }) => key)).size !== operations.length) return duplicate(entity)
-  const problem = problemWithEntity(entity)
-  if (problem !== null) return apiError(ErrorCode.INVALID_REQUEST, problem)
   const current = context.image.clientQuotas.of(entity)
+  // A stored quota can always be removed, even if its entity would be rejected today.
+  const isRemoval = current.size > 0 && operations.every(({ remove }) => remove)
+  const problem = isRemoval ? null : problemWithEntity(entity)
+  if (problem !== null) return apiError(ErrorCode.INVALID_REQUEST, problem)
   const keys = entity.has('ip') ? IP_KEYS : USER_KEYS
   const parts = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
   const records: MetadataRecord[] = []
@@ -130,7 +130,7 @@ function problemWithEntity(entity: QuotaEntity): string | null {
   if (entity.size > 1) {
     return 'Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId'
   }
-  if (ip === null || HOST.test(ip) || IPV6.test(ip)) return null
+  if (ip === null || isAddressOrHostName(ip)) return null
   return `${ip} is not a valid IP or resolvable host.`
 }
 

@@ -489,7 +489,9 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       onError: (error) => ({ error, topics: [] }),
       respond: ({ error, topics: deleted }) =>
         respond(
-          error === ErrorCode.NONE ? { topics: joined(deleted, refused) } : { errorCode: error },
+          error === ErrorCode.NONE
+            ? { topics: mergeTopics([...refused, ...deleted]) }
+            : { errorCode: error },
         ),
     })
   }
@@ -543,19 +545,10 @@ function unknownPartition({ partitionIndex }: { readonly partitionIndex: number 
   return { partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
 }
 
-/** What was refused of a topic stands beside what was deleted of it. */
-function joined(
-  deleted: CommitResult['topics'],
-  refused: CommitResult['topics'],
-): CommitResult['topics'] {
-  const partitionsOf = (name: string): CommitResult['topics'][number]['partitions'] =>
-    refused.filter((topic) => topic.name === name).flatMap(({ partitions }) => partitions)
-  const names = new Set(deleted.map(({ name }) => name))
-  return [
-    ...deleted.map((topic) => ({
-      ...topic,
-      partitions: [...topic.partitions, ...partitionsOf(topic.name)],
-    })),
-    ...refused.filter(({ name }) => !names.has(name)),
-  ]
+/** Merges the entries of each topic, in order of first appearance. */
+function mergeTopics(topics: CommitResult['topics']): CommitResult['topics'] {
+  return [...Map.groupBy(topics, ({ name }) => name)].map(([name, entries]) => ({
+    name,
+    partitions: entries.flatMap(({ partitions }) => partitions),
+  }))
 }

@@ -142,9 +142,12 @@ function groupFetch(
     answer: (fetched) => {
       if (resolved === null) return { groupId, topics: namedTopics(version, fetched, directory) }
       const results = fetched.values()
+      // Kafka lists unknown topic IDs last.
+      const known = resolved.filter(({ name }) => name !== null)
+      const unknown = resolved.filter(({ name }) => name === null)
       return {
         groupId,
-        topics: resolved.map(({ topic, name }) => ({
+        topics: [...known, ...unknown].map(({ topic, name }) => ({
           name: topic.name,
           topicId: topic.topicId,
           partitions:

@@ -66,8 +66,8 @@ describe('answers of groups', () => {
       {
         name: 't',
         partitions: [
-          { partitionIndex: 0, errorCode: ErrorCode.NONE },
           { partitionIndex: 5, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+          { partitionIndex: 0, errorCode: ErrorCode.NONE },
         ],
       },
     ])

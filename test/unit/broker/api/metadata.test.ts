@@ -70,8 +70,8 @@ describe('Metadata', () => {
     ]
     const answer = cluster().ask(metadataHandler, 12, { topics })
     expect(answer.topics).toMatchObject([
-      { errorCode: 0, name: 't', topicId: TOPIC_ID },
       { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId: other },
+      { errorCode: 0, name: 't', topicId: TOPIC_ID },
     ])
   })
 

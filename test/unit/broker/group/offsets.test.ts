@@ -370,9 +370,9 @@ describe('OffsetDelete', () => {
     expect(
       response.topics.map(({ name, partitions: [first] }) => [name, first!.errorCode]),
     ).toEqual([
+      ['gone', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       ['foo', ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC],
       ['bar', ErrorCode.NONE],
-      ['gone', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ])
     const { groups } = fetch(world, 8, { groups: [{ groupId: 'g', topics: null }] }).response
     expect(groups[0]!.topics.map(({ name }) => name)).toEqual(['foo'])
