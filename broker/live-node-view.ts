@@ -232,7 +232,8 @@ function groupViews(shard: GroupShard): readonly GroupView[] {
 function committedOffsets(shard: GroupShard, groupId: string): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>()
   for (const [topic, partitions] of shard.offsetStore.topicsOf(groupId)) {
-    for (const [partition, { offset }] of partitions) offsets.set(`${topic}-${partition}`, offset)
+    for (const [partition, { offset }] of partitions)
+      offsets.set(`${topic}-${partition}`, Number(offset))
   }
   return offsets
 }

@@ -31,6 +31,18 @@ export function apiCoverage(): string {
     '| --- | --- | --- | --- | --- | --- |',
     ...rows,
     '',
+    '## 64-bit values',
+    '',
+    'Requests, records and configs accept the whole int64 range. Beyond 2^53:',
+    '',
+    '| value | handling |',
+    '| --- | --- |',
+    '| record timestamps, ListOffsets timestamps, committed offsets | exact |',
+    '| configs | stored and described exactly, applied as the nearest double |',
+    '| other fields, such as share group start offsets | rounded to the nearest double |',
+    "| values returned by Kafkette's own client and CLI | rounded to the nearest double |",
+    '| producer ID of a produced batch | INVALID_RECORD; the broker never assigns such an ID |',
+    '',
   ].join('\n')
 }
 

@@ -36,9 +36,19 @@ const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   bytes: 'Buffer',
   records: 'Buffer',
   bits64: 'bigint',
+  exactInt64: 'number | bigint',
 }
 /** Fields of Kafka's type int64 of which all bits matter, and no number. */
 const BIT_PATTERNS: ReadonlySet<string> = new Set(['MetadataHash'])
+/** Fields that carry a client's own value, which must not be rounded. */
+const EXACT_FIELDS: Readonly<Record<string, string>> = {
+  ListOffsetsRequest: 'timestamp',
+  ListOffsetsResponse: 'timestamp',
+  OffsetCommitRequest: 'committedOffset',
+  OffsetCommitValue: 'offset',
+  OffsetFetchResponse: 'committedOffset',
+  TxnOffsetCommitRequest: 'committedOffset',
+}
 const LONG_MAX = '9223372036854775807'
 
 /** The interfaces and tables of the messages that share one generated file. */
@@ -98,7 +108,7 @@ ${this.fieldLines(message, struct.fields, '  ')}
     const element = elementType(field)
     const base = isStruct(element)
       ? this.structName(message, element)
-      : (PRIMITIVE_TYPES[typeOf(field)] ?? PRIMITIVE_TYPES[element] ?? 'number')
+      : (PRIMITIVE_TYPES[typeOf(message, field)] ?? PRIMITIVE_TYPES[element] ?? 'number')
     const type = field.type.startsWith('[]') ? `${base}[]` : base
     return field.nullableVersions === undefined ? type : `${type} | null`
   }
@@ -133,7 +143,7 @@ ${apiKey}  validVersions: [${min}, ${max ?? min}],
   }
 
   private fieldLine(message: MessageDefinition, field: FieldDefinition, indent: string): string {
-    const parts = fieldAttributes(field)
+    const parts = fieldAttributes(message, field)
     if (isStruct(elementType(field))) {
       parts.push(
         field.fields === undefined
@@ -159,8 +169,8 @@ export function flexibleFrom(message: MessageDefinition | undefined): string {
   return /^(\d+)\+$/.exec(message?.flexibleVersions ?? 'none')?.[1] ?? 'Infinity'
 }
 
-function fieldAttributes(field: FieldDefinition): string[] {
-  const parts = [`name: '${camelCase(field.name)}'`, `type: '${typeOf(field)}'`]
+function fieldAttributes(message: MessageDefinition, field: FieldDefinition): string[] {
+  const parts = [`name: '${camelCase(field.name)}'`, `type: '${typeOf(message, field)}'`]
   const versions = field.versions ?? field.taggedVersions ?? '0+'
   if (versions !== '0+') parts.push(`versions: '${versions}'`)
   if (field.nullableVersions !== undefined) parts.push(`nullable: '${field.nullableVersions}'`)
@@ -190,7 +200,8 @@ function defaultText(field: FieldDefinition): string | null {
   return number === 0 ? null : String(number)
 }
 
-function typeOf({ name, type }: FieldDefinition): string {
+function typeOf(message: MessageDefinition, { name, type }: FieldDefinition): string {
+  if (EXACT_FIELDS[message.name] === camelCase(name)) return 'exactInt64'
   return BIT_PATTERNS.has(name) ? 'bits64' : type
 }
 

@@ -2,6 +2,7 @@
 // Behaviour: long polls, byte limits and the first-batch rule, isolation levels, epoch fencing and divergence as in
 //   Kafka's ReplicaManager; followers by replica id; incremental sessions (KIP-227); consumers are sent to a replica
 //   in their rack where replica.selector.class says so (KIP-392). Batches in zstd are given to every version, as Kafka 4.3 does.
+//   A partition's records end in a partial batch when they reach a byte limit.
 // Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic ids; v15 replica state;
 //   v16 leader endpoints; v17 directory ids; v18 high watermark.
 // Not done: nothing known (all offsets of a log are local: there is no tiered storage).

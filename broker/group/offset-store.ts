@@ -1,4 +1,5 @@
 import type { Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
+import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { OffsetCommitValue } from '../../src/wire/records/group-coordinator.ts'
 
@@ -6,7 +7,7 @@ const NO_PRODUCER_ID = -1
 
 /** A committed offset. */
 export interface CommittedOffset {
-  readonly offset: Offset
+  readonly offset: ExactInt64
   /** -1 when the client did not tell. */
   readonly leaderEpoch: number
   readonly metadata: string

@@ -1,3 +1,4 @@
+import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import type { Clock } from '../../src/ports/clock.ts'
@@ -72,7 +73,7 @@ export interface DeletedTopic {
 
 export interface FetchedOffset {
   readonly partitionIndex: number
-  readonly committedOffset: number
+  readonly committedOffset: ExactInt64
   readonly committedLeaderEpoch: number
   readonly metadata: string
   readonly errorCode: ErrorCode

@@ -1,7 +1,7 @@
 import type { Offset, ProducerId } from '../../src/base/ids.ts'
+import { writeInt64 } from '../../src/base/int64.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import { EntryFile } from './entry-file.ts'
-import { writeInt64 } from './int64.ts'
 import { segmentFileName } from './log-file-names.ts'
 
 export const ABORTED_ENTRY_BYTES = 34

@@ -1,11 +1,14 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { LeaderEpoch } from '../../src/base/ids.ts'
+import { isRounded, readInt64 } from '../../src/base/int64.ts'
+import { LOG_OVERHEAD_BYTES } from '../../src/wire/batch-header.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   BATCH_HEADER_BYTES,
   BATCH_MAGIC,
   batchMagic,
   batchSizeBytes,
+  exactMaxTimestamp,
   isBatchCrcValid,
   readBatchHeader,
   readRecords,
@@ -14,7 +17,6 @@ import {
   type BatchHeader,
 } from '../../src/wire/record-batch.ts'
 import { headerProblem, tryReadBatchHeader } from './batch-scan.ts'
-import { readInt64 } from './int64.ts'
 import type { LogConfig } from './log-config.ts'
 import {
   summarizeRecords,
@@ -25,6 +27,8 @@ import {
 
 /** Magic stands at the same place in all formats; less than this is no message of any. */
 const MESSAGE_BYTES_MIN = 17
+/** The smallest length field of any format: an empty message of magic 0. */
+const LENGTH_MIN = 14
 const CODEC_MAX = 4
 /** So many of the refused records stand in the message; all are in the answer. */
 const SHOWN_ERRORS_MAX = 3
@@ -105,7 +109,7 @@ function acceptedBatch(
   }
   const isCreateTime = config.messageTimestampType === 'CreateTime'
   const { maxTimestamp } = summary
-  const isAsTold = header.maxTimestamp === maxTimestamp && header.timestampType === 0
+  const isAsTold = exactMaxTimestamp(batch, 0) === maxTimestamp && header.timestampType === 0
   if (!isCreateTime || isAsTold) return { kind: 'accepted', records: batch, headers: [header] }
   setCreateTime(batch, 0, maxTimestamp)
   return { kind: 'accepted', records: batch, headers: [readBatchHeader(batch, 0)] }
@@ -212,43 +216,55 @@ export function checkReplicatedRecords(
 }
 
 /**
- * The one batch in what was sent, without a rest that is no whole batch (which Kafka ignores too).
+ * The single batch of a produce payload. As in Kafka, trailing bytes are ignored only if they could
+ * be the start of a truncated batch.
  */
 function oneBatch(records: Buffer): { readonly batch: Buffer } | Refusal {
-  if (records.length < MESSAGE_BYTES_MIN) {
-    return requestFault(ErrorCode.INVALID_RECORD, 'There is no record batch')
+  const sizeBytes = completeBatchSize(records, 0)
+  if (sizeBytes === null) {
+    const message = `The payload of ${records.length} bytes contains no complete record batch`
+    return requestFault(ErrorCode.INVALID_RECORD, message)
   }
+  if (typeof sizeBytes !== 'number') return sizeBytes
   const magic = batchMagic(records, 0)
-  if (magic === 0 || magic === 1) {
+  if (magic !== BATCH_MAGIC) {
     return requestFault(
       ErrorCode.INVALID_RECORD,
       `Records must have magic 2, but have magic ${magic}`,
     )
   }
-  if (magic !== BATCH_MAGIC) {
-    return requestFault(
-      ErrorCode.CORRUPT_MESSAGE,
-      `Records must have magic 2, but have magic ${magic}`,
-    )
-  }
-  const sizeBytes = batchSizeBytes(records, 0)
   if (sizeBytes < BATCH_HEADER_BYTES) {
     return requestFault(ErrorCode.CORRUPT_MESSAGE, `A record batch cannot have ${sizeBytes} bytes`)
   }
-  if (sizeBytes > records.length) {
+  if (sizeBytes === records.length) return { batch: records }
+  const next = completeBatchSize(records, sizeBytes)
+  if (typeof next === 'number') {
     return requestFault(
       ErrorCode.INVALID_RECORD,
-      `The record batch of ${sizeBytes} bytes is cut short at ${records.length}`,
+      'The payload must contain exactly one record batch',
     )
   }
-  const restBytes = records.length - sizeBytes
-  if (restBytes >= MESSAGE_BYTES_MIN && batchSizeBytes(records, sizeBytes) <= restBytes) {
-    return requestFault(
-      ErrorCode.INVALID_RECORD,
-      'There must be exactly one record batch, but are more',
+  return next ?? { batch: records.subarray(0, sizeBytes) }
+}
+
+/** The size of the batch, of any magic, at `position`; null if the batch is truncated. */
+function completeBatchSize(records: Buffer, position: number): number | Refusal | null {
+  const remaining = records.length - position
+  if (remaining < LOG_OVERHEAD_BYTES) return null
+  const corrupt = (problem: string): Refusal =>
+    requestFault(
+      ErrorCode.CORRUPT_MESSAGE,
+      position === 0 ? problem : `${remaining} invalid bytes follow the record batch: ${problem}`,
     )
+  const sizeBytes = batchSizeBytes(records, position)
+  const length = sizeBytes - LOG_OVERHEAD_BYTES
+  if (length < LENGTH_MIN) {
+    return corrupt(`Record size ${length} is less than the minimum record overhead (${LENGTH_MIN})`)
   }
-  return { batch: restBytes === 0 ? records : records.subarray(0, sizeBytes) }
+  if (remaining < MESSAGE_BYTES_MIN) return null
+  const magic = batchMagic(records, position)
+  if (magic < 0 || magic > BATCH_MAGIC) return corrupt(`Invalid magic found in record: ${magic}`)
+  return sizeBytes > remaining ? null : sizeBytes
 }
 
 /** An unknown codec is found before anything else, and is as unexpected to Kafka as it is to us. */
@@ -265,6 +281,13 @@ function checkHeader(header: BatchHeader): Refusal | null {
   }
   if (header.isControl) {
     return refused(ErrorCode.INVALID_RECORD, 'Clients are not allowed to write control records')
+  }
+  // Rounding would merge neighbouring IDs and drop one producer's batches as duplicates.
+  if (isRounded(producerId)) {
+    return refused(
+      ErrorCode.INVALID_RECORD,
+      'Producer IDs beyond 2^53 are not supported; use the ID returned by InitProducerId',
+    )
   }
   if (producerId >= 0 && header.baseSequence < 0) {
     return refused(

@@ -56,7 +56,8 @@ export class BatchCleaner {
       return buffer.subarray(position, position + header.sizeBytes)
     }
     const { nowMs, deleteRetentionMs } = this.#options
-    return rewriteBatch(header, kept, needsHorizon ? nowMs + deleteRetentionMs : horizonMs)
+    const newHorizonMs = Math.min(nowMs + deleteRetentionMs, Number.MAX_SAFE_INTEGER)
+    return rewriteBatch(header, kept, needsHorizon ? newHorizonMs : horizonMs)
   }
 
   /** An aborted batch, or a marker that ends nothing any more. */

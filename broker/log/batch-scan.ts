@@ -1,4 +1,5 @@
 import { WireError } from '../../src/base/errors.ts'
+import { readInt64 } from '../../src/base/int64.ts'
 import type { DiskFile } from '../../src/ports/disk.ts'
 import {
   BATCH_HEADER_BYTES,
@@ -9,7 +10,6 @@ import {
   readBatchHeader,
   type BatchHeader,
 } from '../../src/wire/record-batch.ts'
-import { readInt64 } from './int64.ts'
 
 const TWO_32 = 0x1_0000_0000
 const LOG_OVERHEAD_BYTES = 12
@@ -90,7 +90,9 @@ export function headerProblem(buffer: Buffer, position: number, bytesLeft: numbe
   const magic = batchMagic(buffer, position)
   if (magic !== BATCH_MAGIC) return `magic ${magic}`
   const lastOffsetDelta = buffer.readInt32BE(position + LAST_OFFSET_DELTA_POSITION)
-  if (!(readInt64(buffer, position) >= 0) || lastOffsetDelta < 0) return 'illegal offsets'
+  const baseOffset = readInt64(buffer, position)
+  if (baseOffset < 0 || !Number.isSafeInteger(baseOffset) || lastOffsetDelta < 0)
+    return 'illegal offsets'
   return sizeBytes > bytesLeft ? 'cut short' : null
 }
 
@@ -134,7 +136,7 @@ export function wholeBatches(
   return { sizeBytes: at, nextOffset, problem: null }
 }
 
-/** The header, or null when a 64-bit field holds what no log can (beyond 2^53). */
+/** The header, or null if one of its fields is invalid. */
 export function tryReadBatchHeader(buffer: Buffer, position: number): BatchHeader | null {
   try {
     return readBatchHeader(buffer, position)

@@ -1,7 +1,7 @@
 import { assert } from '../../src/base/assert.ts'
 import { CorruptionError, type DiskErrorCode } from '../../src/base/errors.ts'
+import { readInt64 } from '../../src/base/int64.ts'
 import type { Disk, DiskFile } from '../../src/ports/disk.ts'
-import { readInt64 } from './int64.ts'
 
 const FIRST_CAPACITY_ENTRIES = 16
 /** Appended entries are written together when this many bytes wait. */

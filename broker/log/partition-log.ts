@@ -1,6 +1,7 @@
 import { assert } from '../../src/base/assert.ts'
 import { CorruptionError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
+import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { EventSink } from '../../src/ports/events.ts'
@@ -80,6 +81,8 @@ export interface ReadRequest {
   readonly maxBytes: number
   /** Return the first batch also when it is larger than `maxBytes`. */
   readonly minOneBatch: boolean
+  /** After one or more complete batches, fill `maxBytes` with part of the next batch. */
+  readonly allowsPartialBatch?: boolean
   /** What the reader may see: only batches that end before this offset. */
   readonly endOffset: Offset
 }
@@ -87,7 +90,7 @@ export interface ReadRequest {
 export interface ReadResult {
   /** OFFSET_OUT_OF_RANGE, or KAFKA_STORAGE_ERROR when the disk or the bytes on it are bad. */
   readonly error: ErrorCode
-  /** Whole batches; perhaps a view of memory that others read too, so never to be written to. */
+  /** May share memory with other readers, so it must not be modified. */
   readonly records: Buffer
   /**
    * Base offset of the first batch, at most the offset asked for; that offset when there is no
@@ -296,7 +299,7 @@ export class PartitionLog {
     return this.#writer.appendAsFollower(records, nowMs, leaderEpoch)
   }
 
-  /** Whole batches from the one that holds `offset`; may stop at the end of a segment. */
+  /** Batches from the one that holds `offset`; may stop at the end of a segment. */
   read(request: ReadRequest): ReadResult {
     const { offset } = request
     if (offset < this.#logStartOffset || offset > this.logEndOffset) {
@@ -317,10 +320,7 @@ export class PartitionLog {
     return this.#epochs.endOffsetFor(epoch, this.logEndOffset)
   }
 
-  /**
-   * A leader starts at the log end: followers must find its epoch before its first record is
-   * written.
-   */
+  /** Starts an epoch at the log end, so that followers can find it before its first record. */
   startEpoch(epoch: LeaderEpoch, startOffset: Offset): void {
     assert(
       startOffset === this.logEndOffset,
@@ -338,7 +338,7 @@ export class PartitionLog {
    * The first record below `endOffset` that is at least as new as `timestampMs` (0 or more), or
    * null. Throws `DiskError` and `CorruptionError`.
    */
-  findOffsetByTimestamp(timestampMs: TimestampMs, endOffset: Offset): FoundRecord | null {
+  findOffsetByTimestamp(timestampMs: ExactInt64, endOffset: Offset): FoundRecord | null {
     const found = findByTimestamp(this.#segments.all, timestampMs, this.#logStartOffset)
     return found !== null && found.offset < endOffset ? found : null
   }

@@ -1,8 +1,8 @@
 import type { Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
+import { readInt64, writeInt64 } from '../../src/base/int64.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import { crc32c } from '../../src/wire/crc32c.ts'
 import { readFile, replaceFile } from './checkpoint-file.ts'
-import { readInt64, writeInt64 } from './int64.ts'
 import { parseSegmentFileName, segmentFileName } from './log-file-names.ts'
 
 const VERSION = 1

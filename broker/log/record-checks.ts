@@ -1,15 +1,24 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { TimestampMs } from '../../src/base/ids.ts'
+import {
+  addInt64,
+  roundInt64,
+  subtractInt64,
+  toBigInt64,
+  type ExactInt64,
+} from '../../src/base/int64.ts'
 import { decompress, OutputTooLargeError } from '../../src/wire/compression/index.ts'
 import { Reader } from '../../src/wire/reader.ts'
-import { BATCH_HEADER_BYTES, type BatchHeader } from '../../src/wire/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  exactBaseTimestamp,
+  type BatchHeader,
+} from '../../src/wire/record-batch.ts'
 import type { LogConfig } from './log-config.ts'
 
 const NO_TIMESTAMP = -1
 const VARINT_BYTES_MAX = 5
 const OVERLONG_SIZE = 'a record whose size is an overlong varint'
-const JAVA_LONG_MAX = 9_223_372_036_854_775_807n
-const JAVA_LONG_BITS = 64
 
 /** A record that made its batch be refused (KIP-467). */
 export interface RecordError {
@@ -29,7 +38,7 @@ export interface RecordRules {
 export interface RecordSummary {
   readonly kind: 'read'
   /** The largest of the records; -1 when none has one. */
-  readonly maxTimestamp: TimestampMs
+  readonly maxTimestamp: ExactInt64
   /** Their offset deltas are 0, 1, 2 and so on. */
   readonly hasPlainOffsets: boolean
   readonly errors: readonly RecordError[]
@@ -45,7 +54,7 @@ export interface BrokenRecords {
 }
 
 interface RecordFields {
-  readonly timestampDelta: number
+  readonly timestampDelta: ExactInt64
   readonly offsetDelta: number
   /** -1: null. */
   readonly keyBytes: number
@@ -67,24 +76,29 @@ export function summarizeRecords(
     return broken(error, !(error instanceof OutputTooLargeError))
   }
   try {
-    return readAll(new Reader(records), header, rules)
+    return readAll(new Reader(records), header, exactBaseTimestamp(batch, 0), rules)
   } catch (error) {
     return broken(error, error instanceof WireError && error.message === OVERLONG_SIZE)
   }
 }
 
-function readAll(reader: Reader, header: BatchHeader, rules: RecordRules): RecordSummary {
+function readAll(
+  reader: Reader,
+  header: BatchHeader,
+  baseTimestamp: ExactInt64,
+  rules: RecordRules,
+): RecordSummary {
   const isAppendTime = header.timestampType === 1
   const maxRecordBytes = header.codec === 0 ? Infinity : rules.config.maxDecompressedMessageBytes
   const errors: RecordError[] = []
   let isUntimely = false
   let hasPlainOffsets = true
-  let maxTimestamp = NO_TIMESTAMP
+  let maxTimestamp: ExactInt64 = NO_TIMESTAMP
   for (let batchIndex = 0; batchIndex < header.recordCount; batchIndex += 1) {
     const record = readFields(reader, maxRecordBytes)
     const timestampMs = isAppendTime
       ? header.maxTimestamp
-      : header.baseTimestamp + record.timestampDelta
+      : addInt64(baseTimestamp, record.timestampDelta)
     if (timestampMs > maxTimestamp) maxTimestamp = timestampMs
     if (record.offsetDelta !== batchIndex) hasPlainOffsets = false
     if (rules.isTopicCompacted && record.keyBytes < 0) {
@@ -145,28 +159,23 @@ function skipSized(reader: Reader): number {
 
 function timeProblem(
   record: RecordFields,
-  timestampMs: TimestampMs,
+  timestampMs: ExactInt64,
   header: BatchHeader,
   rules: RecordRules,
 ): string | null {
   const { config, nowMs } = rules
   const { messageTimestampBeforeMaxMs: beforeMs, messageTimestampAfterMaxMs: afterMs } = config
   if (config.messageTimestampType === 'CreateTime' && timestampMs !== NO_TIMESTAMP) {
-    if (nowMs - timestampMs <= beforeMs && timestampMs - nowMs <= afterMs) return null
-    const range = `[${javaSum(nowMs, -beforeMs)}, ${javaSum(nowMs, afterMs)}]`
-    return `Timestamp ${timestampMs} of message with offset ${record.offsetDelta} is out of range. The timestamp should be within ${range}`
+    const aheadMs = roundInt64(timestampMs) - nowMs
+    if (-aheadMs <= beforeMs && aheadMs <= afterMs) return null
+    const range = `[${subtractInt64(nowMs, beforeMs)}, ${addInt64(nowMs, afterMs)}]`
+    return `Timestamp ${toBigInt64(timestampMs)} of message with offset ${record.offsetDelta} is out of range. The timestamp should be within ${range}`
   }
   if (header.timestampType === 0) return null
   const type = header.codec === 0 ? 'DefaultRecord' : 'PartialDefaultRecord'
   const sizes = `key=${Math.max(0, record.keyBytes)} bytes, value=${Math.max(0, record.valueBytes)} bytes`
   const text = `${type}(offset=${record.offsetDelta}, timestamp=${timestampMs}, ${sizes})`
   return `Invalid timestamp type in message ${text}. Producer should not set timestamp type to LogAppendTime.`
-}
-
-/** The sum as a Java long; "no limit" is its largest value, and overflows. */
-function javaSum(a: number, b: number): bigint {
-  const long = Number.isFinite(b) ? BigInt(b) : b < 0 ? -JAVA_LONG_MAX : JAVA_LONG_MAX
-  return BigInt.asIntN(JAVA_LONG_BITS, BigInt(a) + long)
 }
 
 function broken(error: unknown, isUnreadable: boolean): BrokenRecords {

@@ -57,6 +57,7 @@ export interface SegmentRead {
   readonly offset: Offset
   readonly maxBytes: number
   readonly minOneBatch: boolean
+  readonly allowsPartialBatch?: boolean
   /** Batches that reach this offset are left out. */
   readonly endOffset: Offset
 }
@@ -237,14 +238,17 @@ export class Segment {
     this.isDirty = true
   }
 
-  /** Whole batches from the first that reaches `offset`; empty at the end. */
+  /** Batches from the first that reaches `offset`; empty at the end. */
   read(request: SegmentRead): Buffer {
     const start = this.positionOf(request.offset)
     const available = this.sizeBytes - start
     if (available <= 0 || request.offset >= request.endOffset) return EMPTY
     let bytes = this.#readAt(start, Math.min(available, Math.max(0, request.maxBytes)))
     if (request.minOneBatch) bytes = this.#withFirstBatch(bytes, start, available)
-    return this.#wholeBatches(bytes, start, request)
+    const whole = this.#wholeBatches(bytes, start, request)
+    const hasPartial = whole.length > 0 && whole.length < bytes.length
+    if (!hasPartial || request.allowsPartialBatch !== true) return whole
+    return this.#endsBefore(start + whole.length, request.endOffset) ? bytes : whole
   }
 
   /**
@@ -493,6 +497,16 @@ export class Segment {
     if (problem !== null) throw this.#corrupt(start + sizeBytes, problem)
     if (nextOffset >= 0) this.#hints.put(nextOffset, start + sizeBytes)
     return bytes.subarray(0, sizeBytes)
+  }
+
+  /** Whether the batch at `position` has a valid header and only offsets below `endOffset`. */
+  #endsBefore(position: number, endOffset: Offset): boolean {
+    const header = this.log.read(position, BATCH_HEADER_BYTES)
+    return (
+      header.length === BATCH_HEADER_BYTES &&
+      headerProblem(header, 0, this.sizeBytes - position) === null &&
+      batchLastOffset(header, 0) < endOffset
+    )
   }
 
   #readAt(position: number, length: number): Buffer {

@@ -1,8 +1,10 @@
 import { WireError } from '../../src/base/errors.ts'
-import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
+import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
+import { isRounded, roundInt64, type ExactInt64 } from '../../src/base/int64.ts'
 import {
   batchLastOffset,
-  batchMaxTimestamp,
+  exactMaxTimestamp,
+  exactTimestampOf,
   readBatchHeader,
   readRecords,
   type DecodedRecord,
@@ -13,23 +15,23 @@ import type { Segment } from './segment.ts'
 /** A record found by its timestamp. */
 export interface FoundRecord {
   readonly offset: Offset
-  readonly timestampMs: TimestampMs
+  readonly timestampMs: ExactInt64
   readonly leaderEpoch: LeaderEpoch
 }
 
 /** The first record of at least `timestampMs` at or after `from`; null when there is none. */
 export function findByTimestamp(
   segments: readonly Segment[],
-  timestampMs: TimestampMs,
+  timestampMs: ExactInt64,
   from: Offset,
 ): FoundRecord | null {
   for (const segment of segments) {
-    if (segment.largest.timestampMs < timestampMs || segment.endOffset <= from) continue
+    if (segment.largest.timestampMs < roundInt64(timestampMs) || segment.endOffset <= from) continue
     const found = findIn(
       segment,
       timestampMs,
       from,
-      (record) => record.timestampMs >= timestampMs && record.offset >= from,
+      (record) => exactTimestampOf(record) >= timestampMs && record.offset >= from,
     )
     if (found !== null) return found
   }
@@ -45,7 +47,7 @@ export function findLargestTimestamp(
   from: Offset,
 ): FoundRecord | null {
   let best: Segment | null = null
-  let bestMs: TimestampMs = -1
+  let bestMs: ExactInt64 = -1
   for (const segment of segments) {
     if (segment.endOffset <= from) continue
     const largestMs = largestFrom(segment, from)
@@ -53,15 +55,17 @@ export function findLargestTimestamp(
   }
   if (best === null) return null
   const test = (record: DecodedRecord): boolean =>
-    record.timestampMs === bestMs && record.offset >= from
+    exactTimestampOf(record) === bestMs && record.offset >= from
   return findIn(best, bestMs, from, test)
 }
 
-function largestFrom(segment: Segment, from: Offset): TimestampMs {
-  if (segment.baseOffset >= from) return segment.largest.timestampMs
-  let largestMs = -1
+function largestFrom(segment: Segment, from: Offset): ExactInt64 {
+  const indexedMs = segment.largest.timestampMs
+  if (segment.baseOffset >= from && !isRounded(indexedMs)) return indexedMs
+  let largestMs: ExactInt64 = -1
   segment.forEachBatch(from, (buffer, at) => {
-    largestMs = Math.max(largestMs, batchMaxTimestamp(buffer, at))
+    const timestampMs = exactMaxTimestamp(buffer, at)
+    if (timestampMs > largestMs) largestMs = timestampMs
     return true
   })
   return largestMs
@@ -69,19 +73,19 @@ function largestFrom(segment: Segment, from: Offset): TimestampMs {
 
 function findIn(
   segment: Segment,
-  timestampMs: TimestampMs,
+  timestampMs: ExactInt64,
   from: Offset,
   test: (record: DecodedRecord) => boolean,
 ): FoundRecord | null {
   let found: FoundRecord | null = null
-  const start = Math.max(segment.positionBefore(timestampMs), segment.positionOf(from))
+  const start = Math.max(segment.positionBefore(roundInt64(timestampMs)), segment.positionOf(from))
   scanBatches(segment.log, {
     from: start,
     end: segment.sizeBytes,
     whole: 'none',
     onBatch: (buffer, at, position) => {
       const isCandidate =
-        batchMaxTimestamp(buffer, at) >= timestampMs && batchLastOffset(buffer, at) >= from
+        exactMaxTimestamp(buffer, at) >= timestampMs && batchLastOffset(buffer, at) >= from
       if (isCandidate) found = findInBatch(segment, position, from, test)
       return found === null
     },
@@ -106,7 +110,7 @@ function findInBatch(
   try {
     const record = readRecords(batch, 0).find(test)
     if (record === undefined) return null
-    return { offset: record.offset, timestampMs: record.timestampMs, leaderEpoch }
+    return { offset: record.offset, timestampMs: exactTimestampOf(record), leaderEpoch }
   } catch (error) {
     if (!(error instanceof WireError)) throw error
     const offset = Math.max(from, header.baseOffset)

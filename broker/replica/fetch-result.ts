@@ -51,7 +51,7 @@ export interface FetchPartitionResult {
   readonly abortedTransactions:
     | readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[]
     | null
-  /** Whole batches; empty when there is nothing to read or an error. */
+  /** May end in a partial batch at the byte limit. Empty after an error or without new records. */
   readonly records: Buffer
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   /** Known to this broker; -1 and -1 when it hosts no such partition. */

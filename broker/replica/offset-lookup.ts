@@ -1,4 +1,5 @@
-import type { BrokerId, LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
+import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
+import type { ExactInt64 } from '../../src/base/int64.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { Lookup } from './hosted-partitions.ts'
@@ -18,7 +19,7 @@ const MAX_TIMESTAMP = -3
 const EARLIEST_LOCAL = -4
 const LATEST_TIERED = -5
 const EARLIEST_PENDING_UPLOAD = -6
-const SPECIAL_SINCE: ReadonlyMap<number, number> = new Map([
+const SPECIAL_SINCE: ReadonlyMap<ExactInt64, number> = new Map([
   [LATEST, 1],
   [EARLIEST, 1],
   [MAX_TIMESTAMP, 7],
@@ -43,14 +44,14 @@ export interface ListOffsetsEntry {
   /** -1: unchecked. */
   readonly currentLeaderEpoch: LeaderEpoch
   /** Milliseconds, or one of Kafka's special values below zero. */
-  readonly timestamp: TimestampMs
+  readonly timestamp: ExactInt64
 }
 
 export interface ListOffsetsResult {
   readonly topic: string
   readonly partition: number
   readonly error: ErrorCode
-  readonly timestamp: TimestampMs
+  readonly timestamp: ExactInt64
   /** -1: there is no such record. */
   readonly offset: Offset
   readonly leaderEpoch: LeaderEpoch
@@ -58,7 +59,7 @@ export interface ListOffsetsResult {
 
 interface Found {
   readonly offset: Offset
-  readonly timestampMs: TimestampMs
+  readonly timestampMs: ExactInt64
   readonly leaderEpoch: LeaderEpoch
 }
 
@@ -135,7 +136,7 @@ export function offsetFailure(
 
 function find(
   partition: Partition,
-  timestamp: TimestampMs,
+  timestamp: ExactInt64,
   input: Pick<ListOffsetsInput, 'replicaId' | 'isolationLevel'>,
 ): Found | 'not-available' {
   const { log } = partition

@@ -1,6 +1,6 @@
 import type { BrokerId, Offset } from '../../src/base/ids.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { offsetAfter } from './batches.ts'
+import { offsetAfter, wholeBatches } from './batches.ts'
 import {
   fetchFailure,
   NO_RECORDS,
@@ -118,7 +118,13 @@ function readRecords(partition: Partition, request: PartitionRead): Buffer {
   const offset = request.entry.fetchOffset
   if (offset >= endOffset) return NO_RECORDS
   const { maxBytes, minOneBatch } = request
-  const { error, records } = partition.log.read({ offset, maxBytes, minOneBatch, endOffset })
+  const { error, records } = partition.log.read({
+    offset,
+    maxBytes,
+    minOneBatch,
+    allowsPartialBatch: true,
+    endOffset,
+  })
   throwStorageError(error, partition.key)
   return records
 }
@@ -128,7 +134,8 @@ function abortedIn(
   from: Offset,
   records: Buffer,
 ): NonNullable<FetchPartitionResult['abortedTransactions']> {
-  return records.length === 0 ? [] : partition.log.abortedTransactions(from, offsetAfter(records))
+  if (records.length === 0) return []
+  return partition.log.abortedTransactions(from, offsetAfter(wholeBatches(records)))
 }
 
 function answer(partition: Partition, given: Partial<FetchPartitionResult>): FetchPartitionResult {

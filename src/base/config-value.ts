@@ -1,3 +1,5 @@
+import { isInt64, roundInt64 } from './int64.ts'
+
 /** Kafka's configuration types (ConfigDef.Type). `short` and `int` differ from `long` only in range. */
 export type ConfigType =
   | 'boolean'
@@ -12,8 +14,6 @@ export type ConfigType =
 
 export type ConfigValue = boolean | number | string | readonly string[] | null
 
-const LONG_MAX = '9223372036854775807'
-const LONG_MIN = '-9223372036854775808'
 const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
   int: [-2147483648, 2147483647],
   short: [-32768, 32767],
@@ -126,11 +126,10 @@ function notANumber(type: ConfigType): string {
 }
 
 function parseInteger(type: 'int' | 'short' | 'long', text: string): ParsedValue {
-  if (!/^[+-]?\d+$/.test(text)) return { problem: notANumber(type) }
-  if (text === LONG_MAX && type === 'long') return { value: Infinity }
-  if (text === LONG_MIN && type === 'long') return { value: -Infinity }
-  const value = Number(text)
-  if (!Number.isSafeInteger(value)) return { problem: notANumber(type) }
+  if (!/^[+-]?0*\d{1,19}$/.test(text)) return { problem: notANumber(type) }
+  const long = BigInt(text)
+  if (!isInt64(long)) return { problem: notANumber(type) }
+  const value = roundInt64(long)
   if (type === 'long') return { value }
   const [low, high] = RANGES[type]
   return value < low || value > high ? { problem: notANumber(type) } : { value }

@@ -190,7 +190,7 @@ export class AdminGroups {
         offsets.set(topicPartitionKey(topic, each.partitionIndex), {
           topic,
           partition: each.partitionIndex,
-          offset: each.committedOffset,
+          offset: Number(each.committedOffset),
           leaderEpoch: each.committedLeaderEpoch,
           metadata: each.metadata,
         })

@@ -66,7 +66,7 @@ export class AdminRecords {
             topic: name,
             partition: partitionIndex,
             errorCode,
-            value: { offset, timestampMs: timestamp },
+            value: { offset, timestampMs: Number(timestamp) },
           })),
         ),
     })

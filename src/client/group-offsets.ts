@@ -147,7 +147,7 @@ export class GroupOffsets {
         offsets.set(topicPartitionKey(name, each.partitionIndex), {
           topic: name,
           partition: each.partitionIndex,
-          offset: each.committedOffset,
+          offset: Number(each.committedOffset),
           leaderEpoch: each.committedLeaderEpoch,
           metadata: each.metadata,
         })

@@ -196,7 +196,7 @@ function readAnswers(
         topic: name,
         partition: each.partitionIndex,
         offset: each.offset,
-        timestampMs: each.timestamp,
+        timestampMs: Number(each.timestamp),
         leaderEpoch: each.leaderEpoch,
       }
       answers.set(key, answer)

@@ -1,4 +1,5 @@
 import { WireError } from '../base/errors.ts'
+import { isRounded, writeInt64, type ExactInt64 } from '../base/int64.ts'
 import { crc32c } from './crc32c.ts'
 import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
@@ -14,9 +15,9 @@ const MAGIC_AT = 16
 const CRC_AT = 17
 const ATTRIBUTES_AT = 21
 const LAST_OFFSET_DELTA_AT = 23
+const BASE_TIMESTAMP_AT = 27
 const MAX_TIMESTAMP_AT = 35
 const SEQUENCES = 0x8000_0000
-const TWO_32 = 0x1_0000_0000
 
 export const CODEC_MASK = 0b111
 export const LOG_APPEND_TIME_BIT = 1 << 3
@@ -63,7 +64,7 @@ export interface BatchHeader {
  */
 export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
   const reader = new Reader(buffer, position)
-  const baseOffset = reader.int64()
+  const baseOffset = checkBaseOffset(reader.int64())
   const batchLength = reader.int32()
   const partitionLeaderEpoch = reader.int32()
   const magic = reader.int8()
@@ -106,7 +107,7 @@ export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
 }
 
 export function batchBaseOffset(buffer: Buffer, position: number): number {
-  return new Reader(buffer, position).int64()
+  return checkBaseOffset(new Reader(buffer, position).int64())
 }
 
 /** Size of the whole batch as its first 12 bytes tell. */
@@ -137,6 +138,14 @@ export function batchMaxTimestamp(buffer: Buffer, position: number): number {
   return new Reader(buffer, position + MAX_TIMESTAMP_AT).int64()
 }
 
+export function exactBaseTimestamp(buffer: Buffer, position: number): ExactInt64 {
+  return new Reader(buffer, position + BASE_TIMESTAMP_AT).exactInt64()
+}
+
+export function exactMaxTimestamp(buffer: Buffer, position: number): ExactInt64 {
+  return new Reader(buffer, position + MAX_TIMESTAMP_AT).exactInt64()
+}
+
 /** Gives a batch its place in the log. Both fields lie outside of the CRC. */
 export function patchBatch(
   buffer: Buffer,
@@ -144,7 +153,7 @@ export function patchBatch(
   baseOffset: number,
   leaderEpoch: number,
 ): void {
-  putInt64(buffer, position, baseOffset)
+  writeInt64(buffer, position, baseOffset)
   buffer.writeInt32BE(leaderEpoch, position + LEADER_EPOCH_AT)
 }
 
@@ -152,15 +161,15 @@ export function patchBatch(
 export function setLogAppendTime(buffer: Buffer, position: number, timestampMs: number): void {
   const attributes = buffer.readInt16BE(position + ATTRIBUTES_AT) | LOG_APPEND_TIME_BIT
   buffer.writeInt16BE(attributes, position + ATTRIBUTES_AT)
-  putInt64(buffer, position + MAX_TIMESTAMP_AT, timestampMs)
+  writeInt64(buffer, position + MAX_TIMESTAMP_AT, timestampMs)
   buffer.writeUInt32BE(batchCrc(buffer, position), position + CRC_AT)
 }
 
 /** Gives every record of the batch its own time (CreateTime), the largest of which is `maxTimestamp`; renews the CRC. */
-export function setCreateTime(buffer: Buffer, position: number, maxTimestamp: number): void {
+export function setCreateTime(buffer: Buffer, position: number, maxTimestamp: ExactInt64): void {
   const attributes = buffer.readInt16BE(position + ATTRIBUTES_AT) & ~LOG_APPEND_TIME_BIT
   buffer.writeInt16BE(attributes, position + ATTRIBUTES_AT)
-  putInt64(buffer, position + MAX_TIMESTAMP_AT, maxTimestamp)
+  writeInt64(buffer, position + MAX_TIMESTAMP_AT, maxTimestamp)
   buffer.writeUInt32BE(batchCrc(buffer, position), position + CRC_AT)
 }
 
@@ -204,13 +213,11 @@ export type BatchHeaderInput = Pick<
   | 'partitionLeaderEpoch'
   | 'attributes'
   | 'lastOffsetDelta'
-  | 'baseTimestamp'
-  | 'maxTimestamp'
   | 'producerId'
   | 'producerEpoch'
   | 'baseSequence'
   | 'recordCount'
->
+> & { readonly baseTimestamp: ExactInt64; readonly maxTimestamp: ExactInt64 }
 
 /** One buffer with header, CRC and the encoded records. */
 export function assembleBatch(header: BatchHeaderInput, records: readonly Buffer[]): Buffer {
@@ -223,8 +230,8 @@ export function assembleBatch(header: BatchHeaderInput, records: readonly Buffer
   writer.uint32(0)
   writer.int16(header.attributes)
   writer.int32(header.lastOffsetDelta)
-  writer.int64(header.baseTimestamp)
-  writer.int64(header.maxTimestamp)
+  writer.exactInt64(header.baseTimestamp)
+  writer.exactInt64(header.maxTimestamp)
   writer.int64(header.producerId)
   writer.int16(header.producerEpoch)
   writer.int32(header.baseSequence)
@@ -240,8 +247,8 @@ function batchCrc(buffer: Buffer, position: number): number {
   return crc32c(buffer.subarray(position + ATTRIBUTES_AT, end))
 }
 
-function putInt64(buffer: Buffer, position: number, value: number): void {
-  if (!Number.isSafeInteger(value)) throw new WireError(`${value} in a batch header`)
-  buffer.writeInt32BE(Math.floor(value / TWO_32), position)
-  buffer.writeUInt32BE(value >>> 0, position + 4)
+/** No CRC covers the base offset, and no log reaches 2^53 records, so such a value is corrupt. */
+function checkBaseOffset(offset: number): number {
+  if (isRounded(offset)) throw new WireError(`a base offset of ${offset}`)
+  return offset
 }

@@ -1,12 +1,14 @@
 import type { BatchHeader, CodecId } from './batch-header.ts'
 import { assert } from '../base/assert.ts'
 import { WireError } from '../base/errors.ts'
+import { addInt64, roundInt64, subtractInt64, type ExactInt64 } from '../base/int64.ts'
 import {
   assembleBatch,
   BATCH_HEADER_BYTES,
   CODEC_MASK,
   CONTROL_BIT,
   DELETE_HORIZON_BIT,
+  exactBaseTimestamp,
   readBatchHeader,
   TRANSACTIONAL_BIT,
 } from './batch-header.ts'
@@ -31,6 +33,8 @@ export interface RecordInput {
   readonly headers?: readonly RecordHeader[]
   /** The batch's timestamp when left out. */
   readonly timestampMs?: number
+  /** Overrides `timestampMs`, for values beyond 2^53. */
+  readonly exactTimestamp?: bigint
 }
 
 export interface BatchInput {
@@ -59,22 +63,28 @@ export interface DecodedRecord {
   readonly offset: number
   /** The batch's maximum when its timestamp type is LogAppendTime. */
   readonly timestampMs: number
+  /** Present only beyond 2^53, where `timestampMs` is rounded. */
+  readonly exactTimestamp?: bigint
   readonly key: Buffer | null
   readonly value: Buffer | null
   readonly headers: readonly RecordHeader[]
+}
+
+export function exactTimestampOf(record: DecodedRecord): ExactInt64 {
+  return record.exactTimestamp ?? record.timestampMs
 }
 
 /** A v2 batch of consecutive offsets. */
 export function writeBatch(input: BatchInput): Buffer {
   const { records, codec = 0 } = input
   assert(records.length > 0, 'a batch needs at least one record')
-  const baseTimestamp = records[0]?.timestampMs ?? input.timestampMs
+  const baseTimestamp = records[0]?.exactTimestamp ?? records[0]?.timestampMs ?? input.timestampMs
   const writer = new Writer()
   let maxTimestamp = baseTimestamp
   records.forEach((record, index) => {
-    const timestampMs = record.timestampMs ?? input.timestampMs
+    const timestampMs = record.exactTimestamp ?? record.timestampMs ?? input.timestampMs
     if (timestampMs > maxTimestamp) maxTimestamp = timestampMs
-    writeRecord(writer, record, timestampMs - baseTimestamp, index)
+    writeRecord(writer, record, subtractInt64(timestampMs, baseTimestamp), index)
   })
   const header = {
     baseOffset: input.baseOffset ?? 0,
@@ -108,15 +118,16 @@ export function rewriteBatch(
     const empty = { attributes: attributes & ~CODEC_MASK, baseTimestamp: -1, recordCount: 0 }
     return assembleBatch({ ...header, ...empty }, [])
   }
-  const baseTimestamp = deleteHorizonMs ?? kept[0]?.timestampMs ?? -1
+  const baseTimestamp = deleteHorizonMs ?? kept[0]?.exactTimestamp ?? kept[0]?.timestampMs ?? -1
   const writer = new Writer()
-  let newest = -1
+  let newest: ExactInt64 = -1
   for (const record of kept) {
-    newest = Math.max(newest, record.timestampMs)
+    const timestamp = exactTimestampOf(record)
+    if (timestamp > newest) newest = timestamp
     writeRecord(
       writer,
       record,
-      record.timestampMs - baseTimestamp,
+      subtractInt64(timestamp, baseTimestamp),
       record.offset - header.baseOffset,
     )
   }
@@ -141,9 +152,10 @@ export function readRecords(buffer: Buffer, position: number): DecodedRecord[] {
   if (header.recordCount * RECORD_BYTES_MIN > reader.remaining) {
     throw new WireError(`${header.recordCount} records in ${reader.remaining} bytes`)
   }
+  const baseTimestamp = exactBaseTimestamp(buffer, position)
   const records: DecodedRecord[] = []
   for (let index = 0; index < header.recordCount; index += 1) {
-    records.push(readRecord(reader, header))
+    records.push(readRecord(reader, header, baseTimestamp))
   }
   if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes after the last record`)
   return records
@@ -165,7 +177,7 @@ function attributesOf(input: BatchInput, codec: CodecId): number {
 function writeRecord(
   writer: Writer,
   record: RecordInput,
-  timestampDelta: number,
+  timestampDelta: ExactInt64,
   offsetDelta: number,
 ): void {
   const headers = record.headers ?? []
@@ -186,7 +198,7 @@ function writeRecord(
 function recordBodyBytes(
   record: RecordInput,
   headers: readonly RecordHeader[],
-  timestampDelta: number,
+  timestampDelta: ExactInt64,
   offsetDelta: number,
 ): number {
   let bytes = ATTRIBUTES_BYTES + varlongBytes(timestampDelta) + varintBytes(offsetDelta)
@@ -210,7 +222,7 @@ function writeSized(writer: Writer, value: Buffer | null): void {
   }
 }
 
-function readRecord(reader: Reader, header: BatchHeader): DecodedRecord {
+function readRecord(reader: Reader, header: BatchHeader, baseTimestamp: ExactInt64): DecodedRecord {
   const sizeBytes = reader.varint()
   const start = reader.position
   reader.int8()
@@ -223,13 +235,15 @@ function readRecord(reader: Reader, header: BatchHeader): DecodedRecord {
     throw new WireError(`a record of ${reader.position - start} bytes that says ${sizeBytes}`)
   }
   const isAppendTime = header.timestampType === 1
-  return {
+  const timestamp = isAppendTime ? header.maxTimestamp : addInt64(baseTimestamp, timestampDelta)
+  const record = {
     offset: header.baseOffset + offsetDelta,
-    timestampMs: isAppendTime ? header.maxTimestamp : header.baseTimestamp + timestampDelta,
+    timestampMs: roundInt64(timestamp),
     key,
     value,
     headers,
   }
+  return typeof timestamp === 'bigint' ? { ...record, exactTimestamp: timestamp } : record
 }
 
 function readHeaders(reader: Reader): readonly RecordHeader[] {

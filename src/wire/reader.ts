@@ -1,5 +1,6 @@
 import type { Uuid } from '../base/uuid.ts'
 import { WireError } from '../base/errors.ts'
+import { roundInt64, toExactInt64, type ExactInt64 } from '../base/int64.ts'
 import { SHORT_TEXT_MAX, shortText } from './short-text.ts'
 import { readUuid } from './uuid-bytes.ts'
 
@@ -80,8 +81,12 @@ export class Reader {
     return this.int32() >>> 0
   }
 
-  /** Long.MAX_VALUE is `Infinity`, Long.MIN_VALUE `-Infinity`; other unsafe integers are refused. */
+  /** Long.MAX_VALUE is `Infinity`, Long.MIN_VALUE `-Infinity`; other unsafe values are rounded. */
   int64(): number {
+    return roundInt64(this.exactInt64())
+  }
+
+  exactInt64(): ExactInt64 {
     const high = this.int32()
     return joinHalves(high, this.int32() >>> 0)
   }
@@ -116,8 +121,8 @@ export class Reader {
     return (raw >>> 1) ^ -(raw & 1)
   }
 
-  /** Zigzag, 64 bits; only inside records. The same range as `int64`. */
-  varlong(): number {
+  /** Zigzag, 64 bits; only inside records. */
+  varlong(): ExactInt64 {
     let low = 0
     let high = 0
     for (let shift = 0; shift < 70; shift += 7) {
@@ -217,16 +222,14 @@ export class Reader {
   }
 }
 
-function joinHalves(high: number, low: number): number {
+function joinHalves(high: number, low: number): ExactInt64 {
   if (high > SAFE_HIGH_MAX || high < SAFE_HIGH_MIN || (high === SAFE_HIGH_MIN && low === 0)) {
-    if (high === 0x7fff_ffff && low === 0xffff_ffff) return Infinity
-    if (high === -0x8000_0000 && low === 0) return -Infinity
-    throw new WireError(`a 64-bit integer beyond 2^53: high ${high}, low ${low}`)
+    return toExactInt64((BigInt(high) << 32n) + BigInt(low))
   }
   return high * TWO_32 + low
 }
 
-function joinZigzag(high: number, low: number): number {
+function joinZigzag(high: number, low: number): ExactInt64 {
   const sign = -(low & 1)
   const shiftedLow = ((low >>> 1) | (high << 31)) ^ sign
   return joinHalves((high >>> 1) ^ sign, shiftedLow >>> 0)

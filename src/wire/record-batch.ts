@@ -14,6 +14,8 @@ export {
   batchMaxTimestamp,
   batchSizeBytes,
   deleteHorizonMsOf,
+  exactBaseTimestamp,
+  exactMaxTimestamp,
   forEachBatch,
   isBatchCrcValid,
   patchBatch,
@@ -21,4 +23,4 @@ export {
   setCreateTime,
   setLogAppendTime,
 } from './batch-header.ts'
-export { readRecords, rewriteBatch, writeBatch } from './batch-records.ts'
+export { exactTimestampOf, readRecords, rewriteBatch, writeBatch } from './batch-records.ts'

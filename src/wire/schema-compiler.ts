@@ -20,6 +20,7 @@ const FIXED_BYTES: Readonly<Record<string, number>> = {
   int32: 4,
   uint32: 4,
   int64: 8,
+  exactInt64: 8,
   bits64: 8,
   float64: 8,
   uuid: 16,

@@ -1,3 +1,5 @@
+import { toBigInt64, type ExactInt64 } from '../base/int64.ts'
+
 const TWO_31 = 0x8000_0000
 
 /** Bytes that an unsigned varint takes. */
@@ -14,11 +16,10 @@ export function varintBytes(value: number): number {
 }
 
 /** Bytes that a zigzag varlong takes; also of the two infinities. */
-export function varlongBytes(value: number): number {
-  if (value >= -TWO_31 && value < TWO_31) return varintBytes(value)
-  if (!Number.isFinite(value)) return 10
-  let magnitude = value < 0 ? -value - 1 : value
+export function varlongBytes(value: ExactInt64): number {
+  if (typeof value === 'number' && value >= -TWO_31 && value < TWO_31) return varintBytes(value)
+  const long = toBigInt64(value)
   let bytes = 1
-  for (magnitude /= 64; magnitude >= 1; magnitude /= 128) bytes += 1
+  for (let rest = (long < 0n ? ~long : long) >> 6n; rest > 0n; rest >>= 7n) bytes += 1
   return bytes
 }

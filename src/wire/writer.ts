@@ -1,5 +1,6 @@
 import type { Uuid } from '../base/uuid.ts'
 import { WireError } from '../base/errors.ts'
+import { toBigInt64, type ExactInt64 } from '../base/int64.ts'
 import { ZERO_UUID } from '../base/uuid.ts'
 import { writeUuid } from './uuid-bytes.ts'
 
@@ -11,7 +12,6 @@ const REFERENCE_BYTES_MIN = 1024
 /** Up to this length a string is tried as ASCII in a loop, which beats the call into native code. */
 const ASCII_LENGTH_MAX = 40
 const STRING_BYTES_MAX = 0x7fff
-const INT32_MAX = 0x7fff_ffff
 const FRAME_SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
 
@@ -81,16 +81,14 @@ export class Writer {
 
   /** `Infinity` is Long.MAX_VALUE, `-Infinity` Long.MIN_VALUE. */
   int64(value: number): void {
-    if (Number.isSafeInteger(value)) {
+    this.exactInt64(value)
+  }
+
+  exactInt64(value: ExactInt64): void {
+    if (typeof value === 'number' && Number.isSafeInteger(value)) {
       this.put32(Math.floor(value / TWO_32))
       this.put32(value)
-    } else if (value === Infinity) {
-      this.put32(INT32_MAX)
-      this.put32(-1)
-    } else if (value === -Infinity) {
-      this.put32(-0x8000_0000)
-      this.put32(0)
-    } else throw outside('int64', value)
+    } else this.bits64(toBigInt64(value))
   }
 
   bits64(value: bigint): void {
@@ -131,19 +129,10 @@ export class Writer {
   }
 
   /** Zigzag, 64 bits; only inside records. The same range as `int64`. */
-  varlong(value: number): void {
-    let high: number
-    let low: number
-    if (Number.isSafeInteger(value)) {
-      high = Math.floor(value / TWO_32) | 0
-      low = value | 0
-    } else if (value === Infinity) {
-      high = INT32_MAX
-      low = -1
-    } else if (value === -Infinity) {
-      high = -0x8000_0000
-      low = 0
-    } else throw outside('varlong', value)
+  varlong(value: ExactInt64): void {
+    const isSafe = typeof value === 'number' && Number.isSafeInteger(value)
+    const high = isSafe ? Math.floor(value / TWO_32) | 0 : Number(toBigInt64(value) >> 32n)
+    const low = isSafe ? value | 0 : Number(BigInt.asIntN(32, toBigInt64(value)))
     const sign = high >> 31
     this.unsignedVarlong(((high << 1) | (low >>> 31)) ^ sign, (low << 1) ^ sign)
   }

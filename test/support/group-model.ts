@@ -168,7 +168,8 @@ export class GroupModel {
     const written = new Set<number>()
     for (const { key, value } of this.world.log.records(0)) {
       const record = decodeGroupRecord({ key: present(key, 'a key'), value })
-      if (record.kind === 'offset' && record.value !== null) written.add(record.value.offset)
+      if (record.kind === 'offset' && record.value !== null)
+        written.add(Number(record.value.offset))
     }
     for (const { value, held } of this.#commits) {
       const error = held.isAnswered ? errorOf(held.response) : null
@@ -305,7 +306,7 @@ export class GroupModel {
       const value = present(group.topics[0]?.partitions[0], 'a partition').committedOffset
       assert(value >= atLeast, `G4: fetched ${value} after ${atLeast} was acked`)
       assert(value >= this.#fetchedValue, `G4: fetched ${value} after ${this.#fetchedValue}`)
-      this.#fetchedValue = value
+      this.#fetchedValue = Number(value)
     }
   }
 

@@ -311,7 +311,7 @@ export class GroupWorld {
   }
 
   committedOffset(groupId = 'g'): number {
-    return this.fetch(groupId).response.groups[0]!.topics[0]!.partitions[0]!.committedOffset
+    return Number(this.fetch(groupId).response.groups[0]!.topics[0]!.partitions[0]!.committedOffset)
   }
 
   /** A Stable group of members of the protocol `range`; the leader is first. */

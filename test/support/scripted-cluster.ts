@@ -234,7 +234,7 @@ export class ScriptedCluster {
           name,
           partitions: partitions.map(({ partitionIndex, timestamp }) => ({
             partitionIndex,
-            ...this.#offsetFor(id, name, partitionIndex, timestamp),
+            ...this.#offsetFor(id, name, partitionIndex, Number(timestamp)),
           })),
         })),
       }),

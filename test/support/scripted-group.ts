@@ -74,7 +74,7 @@ export class ScriptedGroup {
             topicId: topic.topicId,
             partitions: topic.partitions.map(({ partitionIndex, committedOffset }) => {
               const name = cluster.topicNamed(topic, topic.name)
-              if (code === 0) this.offsets.set(`${name}-${partitionIndex}`, committedOffset)
+              if (code === 0) this.offsets.set(`${name}-${partitionIndex}`, Number(committedOffset))
               return { partitionIndex, errorCode: code }
             }),
           })),

@@ -48,7 +48,7 @@ export class ScriptedReconcilingGroup {
           topicId: each.topicId,
           partitions: each.partitions.map(({ partitionIndex, committedOffset }) => {
             if (errorCode === ErrorCode.NONE) {
-              this.offsets.set(`${topic}-${partitionIndex}`, committedOffset)
+              this.offsets.set(`${topic}-${partitionIndex}`, Number(committedOffset))
             }
             return { partitionIndex, errorCode }
           }),

@@ -1,5 +1,6 @@
 import type { Field, MessageSchema } from '../../src/wire/schema.ts'
 import fc from 'fast-check'
+import { toExactInt64 } from '../../src/base/int64.ts'
 import { WireError } from '../../src/base/errors.ts'
 import { defaultOf, isArray, isInVersions } from '../../src/wire/field-default.ts'
 import * as data from '../../src/wire/messages/data.ts'
@@ -91,6 +92,7 @@ const primitives: Readonly<Record<string, fc.Arbitrary<unknown>>> = {
     { weight: 8, arbitrary: fc.maxSafeInteger() },
     { weight: 1, arbitrary: fc.constantFrom(Infinity, -Infinity) },
   ),
+  exactInt64: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(toExactInt64),
   bits64: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
   float64: fc.double({ noNaN: true }),
   uuid: fc

@@ -38,6 +38,15 @@ describe('every served version', () => {
     expect(await ask(cluster.broker(1), api, version, body)).toBeDefined()
     expect(events.filter(({ kind }) => kind === 'response.failed')).toEqual([])
   })
+
+  const withInt64 = served.filter(({ api }) => /int64/i.test(JSON.stringify(api.request.fields)))
+  it.each(withInt64)('$name responds to int64 values beyond 2^53', async ({ api, version }) => {
+    for (const int64 of [2 ** 63 - 1024, -(2 ** 60)]) {
+      const body = bodyOf(api.request.fields, version, int64) as Input<unknown>
+      expect(await ask(cluster.broker(1), api, version, body)).toBeDefined()
+    }
+    expect(events.filter(({ kind }) => kind === 'response.failed')).toEqual([])
+  })
 })
 
 /** Codes of ACLs, of which 0 stands for the unknown: it ends the connection. */
@@ -56,25 +65,29 @@ function emptyBody(api: Api<unknown, unknown>, version: number): Input<unknown> 
 }
 
 /** One element in every array, a name in every string, nothing optional. */
-function bodyOf(fields: readonly Field[], version: number): Record<string, unknown> {
+function bodyOf(
+  fields: readonly Field[],
+  version: number,
+  int64?: number,
+): Record<string, unknown> {
   const body: Record<string, unknown> = {}
   for (const field of fields) {
     if (!isIn(field.versions, version) || field.tagged !== undefined) continue
     const isArray = field.type.startsWith('[]')
-    const value = valueOf(field, isArray ? field.type.slice(2) : field.type, version)
+    const value = valueOf(field, isArray ? field.type.slice(2) : field.type, version, int64)
     if (value === undefined) continue
     body[field.name] = isArray ? [value] : value
   }
   return body
 }
 
-function valueOf(field: Field, type: string, version: number): unknown {
-  if (field.fields !== undefined) return bodyOf(field.fields, version)
+function valueOf(field: Field, type: string, version: number, int64?: number): unknown {
+  if (field.fields !== undefined) return bodyOf(field.fields, version, int64)
   if (field.name === 'transactionalId') return undefined
   if (field.name.endsWith('imeoutMs')) return 100
   if (field.name === 'acks' || ACL_CODES.has(field.name)) return 1
   if (type === 'string') return 'nothing'
-  return undefined
+  return /int64/i.test(type) ? int64 : undefined
 }
 
 function isIn(range: string | undefined, version: number): boolean {

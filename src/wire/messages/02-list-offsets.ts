@@ -17,7 +17,7 @@ export interface ListOffsetsTopic {
 export interface ListOffsetsPartition {
   partitionIndex: number
   currentLeaderEpoch: number
-  timestamp: number
+  timestamp: number | bigint
 }
 
 export const listOffsetsRequest = defineMessage<ListOffsetsRequest>({
@@ -33,7 +33,7 @@ export const listOffsetsRequest = defineMessage<ListOffsetsRequest>({
       { name: 'partitions', type: '[]ListOffsetsPartition', fields: [
         { name: 'partitionIndex', type: 'int32' },
         { name: 'currentLeaderEpoch', type: 'int32', versions: '4+', default: -1, ignorable: true },
-        { name: 'timestamp', type: 'int64' },
+        { name: 'timestamp', type: 'exactInt64' },
       ] },
     ] },
     { name: 'timeoutMs', type: 'int32', versions: '10+', ignorable: true },
@@ -53,7 +53,7 @@ export interface ListOffsetsTopicResponse {
 export interface ListOffsetsPartitionResponse {
   partitionIndex: number
   errorCode: number
-  timestamp: number
+  timestamp: number | bigint
   offset: number
   leaderEpoch: number
 }
@@ -70,7 +70,7 @@ export const listOffsetsResponse = defineMessage<ListOffsetsResponse>({
       { name: 'partitions', type: '[]ListOffsetsPartitionResponse', fields: [
         { name: 'partitionIndex', type: 'int32' },
         { name: 'errorCode', type: 'int16' },
-        { name: 'timestamp', type: 'int64', versions: '1+', default: -1 },
+        { name: 'timestamp', type: 'exactInt64', versions: '1+', default: -1 },
         { name: 'offset', type: 'int64', versions: '1+', default: -1 },
         { name: 'leaderEpoch', type: 'int32', versions: '4+', default: -1 },
       ] },

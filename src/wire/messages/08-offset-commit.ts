@@ -19,7 +19,7 @@ export interface OffsetCommitRequestTopic {
 
 export interface OffsetCommitRequestPartition {
   partitionIndex: number
-  committedOffset: number
+  committedOffset: number | bigint
   committedLeaderEpoch: number
   committedMetadata: string | null
 }
@@ -40,7 +40,7 @@ export const offsetCommitRequest = defineMessage<OffsetCommitRequest>({
       { name: 'topicId', type: 'uuid', versions: '10+', ignorable: true },
       { name: 'partitions', type: '[]OffsetCommitRequestPartition', fields: [
         { name: 'partitionIndex', type: 'int32' },
-        { name: 'committedOffset', type: 'int64' },
+        { name: 'committedOffset', type: 'exactInt64' },
         { name: 'committedLeaderEpoch', type: 'int32', versions: '6+', default: -1, ignorable: true },
         { name: 'committedMetadata', type: 'string', nullable: '0+' },
       ] },

@@ -66,7 +66,7 @@ export interface OffsetFetchResponseTopic {
 
 export interface OffsetFetchResponsePartition {
   partitionIndex: number
-  committedOffset: number
+  committedOffset: number | bigint
   committedLeaderEpoch: number
   metadata: string | null
   errorCode: number
@@ -86,7 +86,7 @@ export interface OffsetFetchResponseTopics {
 
 export interface OffsetFetchResponsePartitions {
   partitionIndex: number
-  committedOffset: number
+  committedOffset: number | bigint
   committedLeaderEpoch: number
   metadata: string | null
   errorCode: number
@@ -103,7 +103,7 @@ export const offsetFetchResponse = defineMessage<OffsetFetchResponse>({
       { name: 'name', type: 'string', versions: '0-7' },
       { name: 'partitions', type: '[]OffsetFetchResponsePartition', versions: '0-7', fields: [
         { name: 'partitionIndex', type: 'int32', versions: '0-7' },
-        { name: 'committedOffset', type: 'int64', versions: '0-7' },
+        { name: 'committedOffset', type: 'exactInt64', versions: '0-7' },
         { name: 'committedLeaderEpoch', type: 'int32', versions: '5-7', default: -1, ignorable: true },
         { name: 'metadata', type: 'string', versions: '0-7', nullable: '0-7' },
         { name: 'errorCode', type: 'int16', versions: '0-7' },
@@ -117,7 +117,7 @@ export const offsetFetchResponse = defineMessage<OffsetFetchResponse>({
         { name: 'topicId', type: 'uuid', versions: '10+', ignorable: true },
         { name: 'partitions', type: '[]OffsetFetchResponsePartitions', versions: '8+', fields: [
           { name: 'partitionIndex', type: 'int32', versions: '8+' },
-          { name: 'committedOffset', type: 'int64', versions: '8+' },
+          { name: 'committedOffset', type: 'exactInt64', versions: '8+' },
           { name: 'committedLeaderEpoch', type: 'int32', versions: '8+', default: -1, ignorable: true },
           { name: 'metadata', type: 'string', versions: '8+', nullable: '8+' },
           { name: 'errorCode', type: 'int16', versions: '8+' },

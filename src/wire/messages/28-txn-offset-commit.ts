@@ -21,7 +21,7 @@ export interface TxnOffsetCommitRequestTopic {
 
 export interface TxnOffsetCommitRequestPartition {
   partitionIndex: number
-  committedOffset: number
+  committedOffset: number | bigint
   committedLeaderEpoch: number
   committedMetadata: string | null
 }
@@ -44,7 +44,7 @@ export const txnOffsetCommitRequest = defineMessage<TxnOffsetCommitRequest>({
       { name: 'topicId', type: 'uuid', versions: '6+', ignorable: true },
       { name: 'partitions', type: '[]TxnOffsetCommitRequestPartition', fields: [
         { name: 'partitionIndex', type: 'int32' },
-        { name: 'committedOffset', type: 'int64' },
+        { name: 'committedOffset', type: 'exactInt64' },
         { name: 'committedLeaderEpoch', type: 'int32', versions: '2+', default: -1, ignorable: true },
         { name: 'committedMetadata', type: 'string', nullable: '0+' },
       ] },

@@ -57,7 +57,7 @@ export const offsetCommitKey = defineMessage<OffsetCommitKey>({
 })
 
 export interface OffsetCommitValue {
-  offset: number
+  offset: number | bigint
   leaderEpoch: number
   metadata: string
   commitTimestamp: number
@@ -71,7 +71,7 @@ export const offsetCommitValue = defineMessage<OffsetCommitValue>({
   validVersions: [0, 4],
   flexibleFrom: 4,
   fields: [
-    { name: 'offset', type: 'int64' },
+    { name: 'offset', type: 'exactInt64' },
     { name: 'leaderEpoch', type: 'int32', versions: '3+', default: -1, ignorable: true },
     { name: 'metadata', type: 'string' },
     { name: 'commitTimestamp', type: 'int64' },

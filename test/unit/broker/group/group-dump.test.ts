@@ -52,7 +52,7 @@ describe('the dump of a group shard', () => {
       (world: GroupWorld) => {
         const [topic, partitions] = [...world.shard.offsetStore.topicsOf('g')][0]!
         const [partition, committed] = [...partitions][0]!
-        const changed = { ...committed, offset: committed.offset + 1 }
+        const changed = { ...committed, offset: Number(committed.offset) + 1 }
         world.shard.offsetStore.replayCommit('g', topic, partition, changed, -1)
       },
     ],

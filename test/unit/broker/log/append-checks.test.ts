@@ -141,7 +141,7 @@ describe('what a client sends', () => {
     expect(send(magic(1)).error).toBe(ErrorCode.INVALID_RECORD)
     expect(send(magic(3)).error).toBe(ErrorCode.CORRUPT_MESSAGE)
     expect(send(magic(-1)).error).toBe(ErrorCode.CORRUPT_MESSAGE)
-    expect(send(Buffer.alloc(26)).error).toBe(ErrorCode.INVALID_RECORD)
+    expect(send(Buffer.alloc(26)).error).toBe(ErrorCode.CORRUPT_MESSAGE)
   })
 
   it('is corrupt when any bit that the CRC covers has changed', () => {

@@ -75,6 +75,13 @@ describe('readPartition', () => {
     expect(bench.read({ offset: -1 })).toMatchObject(known)
   })
 
+  it('sends part of an uncommitted batch to followers only', () => {
+    const bench = leaderOfThree()
+    const read = { offset: 0, maxBytes: 2 * BATCH_BYTES + 5 }
+    expect(bench.read(read).records.length).toBe(2 * BATCH_BYTES)
+    expect(bench.read({ ...read, reader: follower(2) }).records.length).toBe(read.maxBytes)
+  })
+
   it('keeps the byte limit but for the first batch', () => {
     const bench = leaderOfThree()
     const read = (maxBytes: number, minOneBatch: boolean): number =>
@@ -82,7 +89,7 @@ describe('readPartition', () => {
     expect(read(1, true)).toBe(BATCH_BYTES)
     expect(read(1, false)).toBe(0)
     expect(read(0, false)).toBe(0)
-    expect(read(BATCH_BYTES * 2 - 1, false)).toBe(BATCH_BYTES)
+    expect(read(BATCH_BYTES * 2 - 1, false)).toBe(BATCH_BYTES * 2 - 1)
   })
 
   it('refuses older and newer leader epochs, and takes none', () => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../src/base/errors.ts'
+import { toExactInt64 } from '../../../../src/base/int64.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { Reader } from '../../../../src/wire/reader.ts'
 import { unsignedVarintBytes, varintBytes, varlongBytes } from '../../../../src/wire/varint.ts'
@@ -44,15 +45,30 @@ describe('64-bit integers', () => {
     expect(hex(expected).int64()).toBe(value)
   })
 
-  it.each(['0020000000000000', 'ffe0000000000000', '7ffffffffffffffe', '8000000000000001'])(
-    'refuses %s, which no number can hold',
-    (text) => {
-      expect(() => hex(text).int64()).toThrow(WireError)
-    },
-  )
+  it.each([
+    ['0020000000000001', 2 ** 53],
+    ['ffe0000000000000', -(2 ** 53)],
+    ['7ffffffffffffffe', 2 ** 63 - 1024],
+    ['8000000000000001', 1024 - 2 ** 63],
+  ])('rounds %s to a number that can be written again', (text, rounded) => {
+    expect(hex(text).int64()).toBe(rounded)
+    expect(written((writer) => writer.int64(rounded)).readBigInt64BE()).toBe(BigInt(rounded))
+  })
 
-  it('refuses varlongs beyond 2^53 and longer than 10 bytes', () => {
-    expect(() => hex('feffffffffffffff7f').varlong()).toThrow(WireError)
+  it('keeps every bit of exact fields and varlongs', () => {
+    const property = fc.property(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), (long) => {
+      const value = toExactInt64(long)
+      const fixed = written((writer) => writer.exactInt64(value))
+      expect(fixed.readBigInt64BE()).toBe(long)
+      expect(new Reader(fixed).exactInt64()).toBe(value)
+      const varlong = written((writer) => writer.varlong(value))
+      expect(new Reader(varlong).varlong()).toBe(value)
+      expect(varlongBytes(value)).toBe(varlong.length)
+    })
+    fc.assert(property, { numRuns: 1000 })
+  })
+
+  it('rejects varlongs longer than 10 bytes', () => {
     expect(() => hex('ffffffffffffffffffff01').varlong()).toThrow(WireError)
   })
 })
@@ -118,7 +134,7 @@ describe('a writer', () => {
     ['uint16', -1],
     ['int32', 2 ** 31],
     ['uint32', -1],
-    ['int64', 2 ** 53],
+    ['int64', 2 ** 63],
     ['int64', NaN],
     ['int32', 1.5],
     ['int32', NaN],
