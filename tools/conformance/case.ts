@@ -4,7 +4,15 @@
  */
 export type Body = { readonly [name: string]: BodyValue }
 
-export type BodyValue = string | number | boolean | null | Buffer | readonly BodyValue[] | Body
+export type BodyValue =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | Buffer
+  | readonly BodyValue[]
+  | Body
 
 /** A topic that exists, with leaders, before the case begins. */
 export interface NeededTopic {
@@ -35,6 +43,8 @@ export interface Scene {
   readonly before?: readonly Step[]
   /** Whether wrong values are tried in each field of it; true unless given. */
   readonly isVaried?: boolean
+  /** Also compare the order of the elements in every list of the response. */
+  readonly isOrdered?: true
   /** No answer is an outcome too, so none is waited for long. */
   readonly mayBeSilent?: true
 }

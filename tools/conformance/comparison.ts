@@ -183,8 +183,8 @@ export class Comparison {
       for (const target of this.#targets) target.close()
     return {
       caseNumber,
-      kafka: normalForm(api, version, outcomes[0], kafka, caseNumber),
-      ours: normalForm(api, version, outcomes[1], ours, caseNumber),
+      kafka: normalForm(api, version, outcomes[0], kafka, caseNumber, scene.isOrdered),
+      ours: normalForm(api, version, outcomes[1], ours, caseNumber, scene.isOrdered),
     }
   }
 

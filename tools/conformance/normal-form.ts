@@ -39,10 +39,11 @@ export function normalForm(
   outcome: Outcome,
   target: Target,
   caseNumber: number,
+  isOrdered = false,
 ): Normal {
   if (outcome.kind === 'unreadable') return { outcome: 'unreadable', reason: outcome.reason }
   if (outcome.kind !== 'answer') return { outcome: outcome.kind }
-  const scope: Scope = { key: api.key, version, target, caseNumber }
+  const scope: Scope = { key: api.key, version, target, caseNumber, isOrdered }
   return struct(api.response.fields, outcome.body as Record<string, unknown>, scope)
 }
 
@@ -51,6 +52,7 @@ interface Scope {
   readonly version: number
   readonly target: Target
   readonly caseNumber: number
+  readonly isOrdered: boolean
 }
 
 function struct(
@@ -78,6 +80,7 @@ function valueOf(field: Field, value: unknown, scope: Scope): Normal {
     const structs = elements
       .map((element) => struct(fields, element as Record<string, unknown>, scope))
       .filter((element) => !isOfEarlierCase(element, scope.caseNumber))
+    if (scope.isOrdered) return structs.map((element, position) => ({ ...element, position }))
     return structs.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
   }
   if (fields !== undefined) return struct(fields, value as Record<string, unknown>, scope)
@@ -94,8 +97,7 @@ function isOfEarlierCase(element: Readonly<Record<string, Normal>>, caseNumber: 
 
 function scalar(field: Field, value: unknown, scope: Scope): Normal {
   if (typeof value === 'string') return text(field, value, scope.target)
-  if (typeof value === 'number' || typeof value === 'bigint')
-    return number(field, Number(value), scope)
+  if (typeof value === 'number') return number(field, value, scope)
   return typeof value === 'boolean' ? value : String(value)
 }
 
@@ -103,7 +105,10 @@ function text(field: Field, value: string, target: Target): string {
   if (field.type.endsWith('uuid')) {
     return value === ZERO_UUID ? 'zero' : (target.placeholders.get(value) ?? '<uuid>')
   }
-  let normal = value
+  // Each broker has its own wording.
+  if (field.name === 'documentation' && value !== '') return '<documentation>'
+  // The accepted timestamp range depends on the broker's clock.
+  let normal = value.replace(/within \[-?\d+, -?\d+\]$/, 'within <range>')
   for (const [own, common] of target.placeholders) normal = normal.replaceAll(own, common)
   normal = normal.replaceAll(OWN_DIRECTORY, '<directory>')
   normal = normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')
@@ -125,6 +130,7 @@ function number(field: Field, value: number, { key, target }: Scope): Normal {
   if (name === 'subscriptionId' && value !== 0) return '<subscriptionId>'
   if (OWN_NUMBERS.some((pattern) => pattern.test(name)) && value >= 0) return `<${name}>`
   if (QUORUM_KEYS.has(key) && QUORUM_NUMBERS.test(name) && value >= 0) return `<${name}>`
-  if (field.type === 'int64' && value > SMALLEST_TIME && value < 4 * SMALLEST_TIME) return '<time>'
+  if (/int64$/i.test(field.type) && value > SMALLEST_TIME && value < 4 * SMALLEST_TIME)
+    return '<time>'
   return value
 }

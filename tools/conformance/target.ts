@@ -20,6 +20,7 @@ const ASK_EVERY_MS = 15
 export type Outcome =
   | { readonly kind: 'answer'; readonly body: unknown }
   | { readonly kind: 'closed' }
+  | { readonly kind: 'reset' }
   | { readonly kind: 'silent' }
   | { readonly kind: 'unreadable'; readonly reason: string }
 
@@ -84,6 +85,7 @@ export class Target {
       connection.request(api, version, body, timeoutMs, (error, response) => {
         if (error === null) resolve({ kind: 'answer', body: response })
         else if (error instanceof TimeoutError) resolve({ kind: 'silent' })
+        else if (error.message.includes('ECONNRESET')) resolve({ kind: 'reset' })
         else if (error instanceof ConnectionError) resolve({ kind: 'closed' })
         else resolve({ kind: 'unreadable', reason: error.message })
       })

@@ -10,7 +10,8 @@ const WRONG_NUMBERS: Readonly<Record<string, readonly number[]>> = {
   uint16: [0, 65_535],
   int32: [-2, -1, 0, 5, 2_147_483_647],
   uint32: [0, 4_294_967_295],
-  int64: [-2, -1, 0, 5, 9_007_199_254_740_991],
+  int64: [-2, -1, 0, 5, 9_007_199_254_740_991, 1e18, -1e18],
+  exactInt64: [-2, -1, 0, 5, 9_007_199_254_740_991, 1e18, -1e18],
   float64: [-1, 0, 1.5],
 }
 const WRONG_TEXTS: readonly string[] = ['', 'nothing-{c}', 'not legal !', '.', 'x'.repeat(250)]

@@ -51,7 +51,7 @@ function batchAt(timestampMs: number, codec: 0 | typeof ZSTD = 0): Buffer {
 }
 
 /** What makes a scene begin with a topic `p-{c}` of these settings, and these records in it. */
-function written(
+export function written(
   settings: Readonly<Record<string, string>>,
   ...batches: readonly Buffer[]
 ): Omit<Scene, 'name' | 'body'> {
@@ -133,7 +133,7 @@ export const PRODUCE_SCENES: readonly Scene[] = [
   }),
 ]
 
-const fetchOf = (topic: string): Body => ({
+export const fetchOf = (topic: string): Body => ({
   maxWaitMs: 0,
   minBytes: 0,
   maxBytes: 1_000_000,
@@ -168,7 +168,7 @@ export const FETCH_SCENES: readonly Scene[] = [
   },
 ]
 
-const offsetsOf = (timestamp: number, name = 'data'): Body => ({
+export const offsetsOf = (timestamp: number | bigint, name = 'data'): Body => ({
   replicaId: -1,
   isolationLevel: 0,
   timeoutMs: 1000,

@@ -3,6 +3,7 @@ import * as admin from './admin-scenes.ts'
 import * as cluster from './cluster-scenes.ts'
 import * as consumer from './consumer-group-scenes.ts'
 import * as data from './data-scenes.ts'
+import { edgeScenesOf } from './edge-scenes.ts'
 import * as group from './group-scenes.ts'
 import * as security from './security-scenes.ts'
 import * as share from './share-scenes.ts'
@@ -103,6 +104,6 @@ const OF_EACH_API: ReadonlyMap<number, readonly Scene[]> = new Map([
 export const SCENES: ReadonlyMap<number, readonly Scene[]> = new Map(
   [...OF_EACH_API].map(([key, scenes]) => [
     key,
-    [...scenes, ...(consumer.ON_CONSUMER_GROUPS.get(key) ?? [])],
+    [...scenes, ...(consumer.ON_CONSUMER_GROUPS.get(key) ?? []), ...edgeScenesOf(key)],
   ]),
 )
