@@ -1,4 +1,4 @@
-import { KafketteError } from '../src/base/errors.ts'
+import { isError, KafketteError } from '../src/base/errors.ts'
 
 const RETRIABLE = 'CONNECT_RETRIABLE'
 
@@ -12,23 +12,20 @@ export class ConnectError extends KafketteError {
 /** A connector made more tasks than `tasks.max` (Java's TooManyTasksException): asking it again changes nothing. */
 export class TooManyTasksError extends ConnectError {}
 
-/** May go well when it is tried again (Java's RetriableException): the worker tries it again. */
-export class RetriableConnectError extends KafketteError {
-  /** By its code: a plugin may bring a copy of this package, whose class is another. */
-  static override [Symbol.hasInstance](value: unknown): boolean {
-    return value instanceof Error && 'code' in value && value.code === RETRIABLE
-  }
+/** A failure that the worker retries (Java's RetriableException). */
+export class RetriableConnectError extends ConnectError {
+  override readonly code: string = RETRIABLE
 
-  constructor(message: string, options?: { readonly cause?: unknown }) {
-    super(RETRIABLE, message, options)
+  /** Matches by code, because a plugin may bring its own copy of this package. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    if (this !== RetriableConnectError) return super[Symbol.hasInstance](value)
+    return isError(value) && 'code' in value && value.code === RETRIABLE
   }
 }
 
-/** Data that does not fit its schema, or bytes that a converter cannot read (Java's DataException). */
-export class DataError extends KafketteError {
-  constructor(message: string, options?: { readonly cause?: unknown }) {
-    super('CONNECT_DATA', message, options)
-  }
+/** Data that does not match its schema or cannot be converted (Java's DataException). */
+export class DataError extends ConnectError {
+  override readonly code: string = 'CONNECT_DATA'
 }
 
 /** A request about connectors that cannot be carried out, with the HTTP status that Kafka Connect gives it. */

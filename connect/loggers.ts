@@ -2,9 +2,14 @@ import type { Clock } from '../src/ports/clock.ts'
 import type { Tell, WorkerEvent } from './worker-event.ts'
 
 /** From talkative to silent, as log4j names them. */
-export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
+const LOG_LEVELS = ['ALL', 'TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 
 export type LogLevel = (typeof LOG_LEVELS)[number]
+
+/** Ignores case and surrounding spaces, as log4j does. */
+export function parseLogLevel(text: string): LogLevel | undefined {
+  return LOG_LEVELS.find((level) => level === text.trim().toUpperCase())
+}
 
 export interface LoggerLevel {
   readonly level: LogLevel
@@ -38,16 +43,17 @@ export class Loggers {
     return new Map([...this.#levels].sort(([a], [b]) => (a < b ? -1 : 1)))
   }
 
-  /** Changes a logger and all known ones whose name begins so; gives their names, sorted. */
+  /** Sets the level of every logger with this prefix. Returns those that changed, sorted. */
   setLevel(namespace: string, level: LogLevel): readonly string[] {
     const name = isRoot(namespace) ? ROOT : namespace
     const isMeant = (each: string): boolean => name === ROOT || each.startsWith(name)
-    const names = new Set([...this.#levels.keys()].filter(isMeant)).add(name)
-    for (const each of names) {
-      if (this.#levels.get(each)?.level === level) continue
-      this.#levels.set(each, { level, modifiedMs: this.#clock.wallMs() })
-    }
-    return [...names].sort()
+    if (!this.#levels.has(name))
+      this.#levels.set(name, { level: this.#effective(name), modifiedMs: null })
+    const changed = [...this.#levels.keys()].filter(
+      (each) => isMeant(each) && this.#effective(each) !== level,
+    )
+    for (const each of changed) this.#levels.set(each, { level, modifiedMs: this.#clock.wallMs() })
+    return changed.sort()
   }
 
   /** Lets only those events through that their logger's level allows. */

@@ -4,7 +4,7 @@ import {
   type CheckedSetting,
   type GivenValues,
 } from '../../src/base/config-validation.ts'
-import type { ConnectorPlugin, Properties } from '../api.ts'
+import type { ConnectorPlugin } from '../api.ts'
 import { RequestError } from '../errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { aliasSettings } from './alias-settings.ts'
@@ -13,6 +13,7 @@ import type { ConfigInfos } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
 import { checkConverters, converterKeys } from './converter-validation.ts'
 import { addError, checkExactlyOnce, checkSinkGroup } from './distributed-checks.ts'
+import { withoutNulls } from './null-values.ts'
 import { checkClientOverrides } from './override-validation.ts'
 import { missingConnector } from './missing-connector.ts'
 import { classNamed, versionProblem } from './plugin-settings.ts'
@@ -156,12 +157,6 @@ function wrongVersion(
   refuseNulls(checked, given)
   const { errorCount, groups, configs } = gather(keys, [...checked.values()])
   return { name: className, error_count: errorCount, groups, configs }
-}
-
-function withoutNulls(given: GivenValues): Properties {
-  return Object.fromEntries(
-    Object.entries(given).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
-  )
 }
 
 /** `{a=1, b=null}`: how Java writes a map. */

@@ -115,8 +115,13 @@ class FileStreamSourceTask implements SourceTask {
   #take(records: SourceRecord[], context: SourceTaskContext): void {
     const nowMs = context.nowMs()
     while (records.length < this.#batchSize) {
+      const isFirstLine = this.#cutter.position === 0
       const line = this.#cutter.next()
       if (line === null) return
+      if (isFirstLine && line.startsWith('\uFEFF')) {
+        const source = this.#file ?? 'standard input'
+        context.warn(`${source} starts with a byte order mark, which stays in the first record`)
+      }
       records.push({
         sourcePartition: this.#partition,
         sourceOffset: { position: this.#file === null ? null : this.#cutter.position },

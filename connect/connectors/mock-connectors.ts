@@ -94,7 +94,8 @@ class MockConnector implements SinkConnector {
     if (config.nullableString('mock_mode') !== 'connector-failure') return
     this.#timer = setTimeout(
       () => context.raiseError(new Error('mock_mode is connector-failure')),
-      config.long('delay_ms'),
+      // A longer delay would overflow the timer, which then fires at once.
+      Math.min(config.long('delay_ms'), 2 ** 31 - 1),
     )
   }
 

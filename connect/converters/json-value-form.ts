@@ -66,7 +66,8 @@ function decimalOf(schema: Schema, json: Json): Value {
 }
 
 function schemaless(json: Json): Value {
-  if (json instanceof ExactNumber) return Number(json.text)
+  // Kafka reads floats through BigDecimal, which has no negative zero.
+  if (json instanceof ExactNumber) return Number(json.text) || 0
   if (typeof json === 'bigint') return whole(64, json)
   if (isJsonArray(json)) {
     const items = json.map(schemaless)

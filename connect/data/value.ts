@@ -27,8 +27,13 @@ export interface SchemaAndValue {
 
 export const NULL_VALUE: SchemaAndValue = { schema: null, value: null }
 
+/** Also recognizes maps from another realm, such as those of a plugin defined in a jest test. */
 export function isMap(value: Value): value is ReadonlyMap<Value, Value> {
-  return value instanceof Map
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    (value instanceof Map || Reflect.get(value, Symbol.toStringTag) === 'Map')
+  )
 }
 
 /** For those whom `Struct` itself needs; others ask `instanceof`. */

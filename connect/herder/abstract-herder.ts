@@ -1,10 +1,11 @@
-import type { ConnectorPlugin, Properties } from '../api.ts'
+import type { ConnectorPlugin } from '../api.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
+import { withNulls, withoutNulls } from '../config/null-values.ts'
 import { listPlugins, pluginDefinitions } from '../config/plugin-settings.ts'
 import { validateConnector } from '../config/validate-connector.ts'
 import type { DistributedChecks } from '../config/validation-context.ts'
 import { RequestError } from '../errors.ts'
-import { LOG_LEVELS, type LoggerLevel, type Loggers } from '../loggers.ts'
+import { parseLogLevel, type LoggerLevel, type Loggers } from '../loggers.ts'
 import type { RunState } from '../run-state.ts'
 import type { Metric } from '../runtime/metrics/metric.ts'
 import { unstartedConnector } from '../runtime/plugin-isolation.ts'
@@ -99,11 +100,7 @@ export abstract class AbstractHerder {
       plugins,
       distributed: this.distributedChecks(),
       create: (plugin, given) => unstartedConnector(this.options, plugin, given),
-      resolve: async (given) => {
-        const texts = Object.entries(given).filter(([, value]) => value !== null)
-        const resolved = await this.worker.resolve(Object.fromEntries(texts) as Properties)
-        return { ...given, ...resolved }
-      },
+      resolve: async (given) => ({ ...given, ...(await this.worker.resolve(withoutNulls(given))) }),
     })
   }
 
@@ -122,7 +119,7 @@ export abstract class AbstractHerder {
 
   /** Of this worker; gives the loggers that are meant, none for a level that is none. */
   protected changeLoggerLevel(namespace: string, given: string): readonly string[] {
-    const level = LOG_LEVELS.find((each) => each === given.toUpperCase())
+    const level = parseLogLevel(given)
     return level === undefined ? [] : this.options.loggers.setLevel(namespace, level)
   }
 
@@ -132,16 +129,6 @@ export abstract class AbstractHerder {
   protected abstract distributedChecks(): DistributedChecks | null
   protected abstract onReconfiguration(name: string): void
 
-  /** Rejects with `RequestError` 400, with all errors in its message, or gives the settings back. */
-  protected async checked(properties: GivenProperties): Promise<Properties> {
-    refuseErrors(await this.validate(properties))
-    const missing = Object.entries(properties).find(([, value]) => value === null)
-    if (missing === undefined) return properties as Properties
-    // A null that a connector's own setting hides from the validation; Kafka Connect fails at it in the same words.
-    const text = `Non-string value found in original settings for key ${missing[0]}: null`
-    throw new RequestError(500, text)
-  }
-
   /** Throws `RequestError` 404. */
   protected stateOf(name: string): ConnectorState {
     const state = this.configs.state().connectors.get(name)
@@ -150,8 +137,9 @@ export abstract class AbstractHerder {
   }
 
   protected infoOf(name: string): ConnectorInfo {
-    const { properties, taskConfigs } = this.stateOf(name)
-    const tasks = [...taskConfigs.keys()].map((task) => ({ connector: name, task }))
+    const state = this.stateOf(name)
+    const properties = withNulls(state)
+    const tasks = [...state.taskConfigs.keys()].map((task) => ({ connector: name, task }))
     return { name, properties, tasks, type: this.typeOf(properties) }
   }
 
@@ -162,19 +150,21 @@ export abstract class AbstractHerder {
     }))
   }
 
-  protected typeOf(properties: Properties | undefined): ConnectorType {
+  protected typeOf(properties: GivenProperties | undefined): ConnectorType {
     return this.pluginOf(properties)?.kind ?? 'unknown'
   }
 
   /** Null: this worker does not have its class. */
-  protected pluginOf(properties: Properties | undefined): ConnectorPlugin | null {
+  protected pluginOf(properties: GivenProperties | undefined): ConnectorPlugin | null {
     const className = properties?.['connector.class']?.trim() ?? ''
     return this.options.plugins.lookUp(['source', 'sink'], className)
   }
 
   /** Writes down what has become of a connector or task. */
   protected onStatus(id: InstanceId, state: RunState, trace: string | null): void {
-    const properties = this.configs.state().connectors.get(id.connector)?.properties
+    const stored = this.configs.state().connectors.get(id.connector)
+    // A null value fails the connector before its class is instantiated, so it has no version.
+    const properties = id.task === null && stored?.nullKeys ? undefined : stored?.properties
     const status: InstanceStatus = {
       state,
       trace,

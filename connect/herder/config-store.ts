@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api.ts'
 import type { TargetState } from '../run-state.ts'
 
@@ -13,6 +14,10 @@ export interface ConfigState {
 export interface ConnectorState {
   /** As the user wrote them: references to config providers are not resolved. */
   readonly properties: Properties
+  /** Settings that were submitted as null and are therefore missing from `properties`. */
+  readonly nullKeys?: readonly string[]
+  /** Tasks of earlier generations that no longer run but whose configs are still stored. */
+  readonly retiredTasks?: readonly number[]
   readonly target: TargetState
   /** By task number; empty while the set is incomplete (`isInconsistent`). */
   readonly taskConfigs: readonly Properties[]
@@ -64,7 +69,7 @@ export interface ConfigStore {
   /** Reads to the end. Rejects when that takes longer. */
   refresh(timeoutMs: number): Promise<void>
   /** `target` null: as it is, or STARTED for a new one. */
-  putConnector(name: string, properties: Properties, target: TargetState | null): Promise<void>
+  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void>
   /** With its target state and its tasks. */
   removeConnector(name: string): Promise<void>
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void>

@@ -11,7 +11,7 @@ export type ConnectorType = 'source' | 'sink' | 'unknown'
 
 export interface ConnectorInfo {
   readonly name: string
-  readonly properties: Properties
+  readonly properties: GivenProperties
   readonly tasks: readonly TaskId[]
   readonly type: ConnectorType
 }

@@ -2,6 +2,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { Properties } from '../api.ts'
 import { workerAdminSettings } from '../config/client-settings.ts'
 import { parseConnectorConfig } from '../config/connector-config.ts'
+import { describeNullValue, withoutNulls } from '../config/null-values.ts'
 import type { DistributedChecks } from '../config/validation-context.ts'
 import { ConnectError, RequestError } from '../errors.ts'
 import type { RunState, TargetState } from '../run-state.ts'
@@ -9,7 +10,7 @@ import { checkConverters } from '../runtime/connector-parts.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
 import { taskName, type TaskId } from '../task-id.ts'
 import { voiceOf } from '../worker-event.ts'
-import { AbstractHerder, type HerderOptions } from './abstract-herder.ts'
+import { AbstractHerder, refuseErrors, type HerderOptions } from './abstract-herder.ts'
 import type { ConfigListener, RestartRequest } from './config-store.ts'
 import type {
   ConnectorInfo,
@@ -117,7 +118,10 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     given: GivenProperties,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
-    const properties = await this.checked(given)
+    refuseErrors(await this.validate(given))
+    const problem = describeNullValue(given)
+    if (problem !== null) throw new RequestError(500, problem)
+    const properties = withoutNulls(given)
     const written = await this.#work.run(`writing the config of connector ${name}`, async () => {
       const isCreated = !this.configs.state().connectors.has(name)
       if (!isCreated && !replaces) throw new RequestError(409, `Connector ${name} already exists`)
@@ -130,9 +134,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async patch(name: string, changes: GivenProperties): Promise<ConnectorInfo> {
-    const patched = { ...this.stateOf(name).properties, ...changes }
-    const kept = Object.entries(patched).filter(([, value]) => value !== null)
-    const properties = Object.fromEntries(kept)
+    const properties = withoutNulls({ ...this.stateOf(name).properties, ...changes })
     return (await this.put(name, properties, { replaces: true, target: null })).info
   }
 

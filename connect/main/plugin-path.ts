@@ -63,7 +63,11 @@ interface FoundFiles {
 function filesOf(entry: string): FoundFiles {
   const path = resolve(entry)
   const isThere = existsSync(path)
-  if (isThere && !statSync(path).isDirectory()) return { files: [path], problem: null }
+  if (isThere && !statSync(path).isDirectory()) {
+    return extname(path).toLowerCase() === '.jar'
+      ? noModules(entry)
+      : { files: [path], problem: null }
+  }
   const folder = isThere ? path : PACKAGE_NAME.test(entry) ? packageFolder(entry) : null
   if (folder === null) {
     return { files: [], problem: `${entry} is neither a file, a folder nor an installed package` }
@@ -78,11 +82,12 @@ function filesOf(entry: string): FoundFiles {
   })
   const files = found.flatMap((each) => each.files)
   const problem = found.find((each) => each.problem !== null)?.problem ?? null
-  // Usual where a file was made for a Java worker.
-  if (files.length === 0 && problem === null) {
-    return { files, problem: `${entry} has no JavaScript modules; jar files are not loaded` }
-  }
-  return { files, problem }
+  return files.length === 0 && problem === null ? noModules(entry) : { files, problem }
+}
+
+/** Common when the properties file was written for a Java worker. */
+function noModules(entry: string): FoundFiles {
+  return { files: [], problem: `${entry} has no JavaScript modules; jar files are not loaded` }
 }
 
 /** Where npm has installed a package, seen from the working directory. */
@@ -97,7 +102,7 @@ function packageFolder(name: string): string | null {
 function packageFile(folder: string): FoundFiles {
   try {
     const text = readFileSync(join(folder, 'package.json'), 'utf8')
-    const { exports, main } = JSON.parse(text) as { exports?: unknown; main?: unknown }
+    const { exports, main } = JSON.parse(text.trim()) as { exports?: unknown; main?: unknown }
     const entry = exportedFile(exports) ?? (typeof main === 'string' ? main : 'index.js')
     const file = join(folder, entry)
     if (existsSync(file)) return { files: [file], problem: null }

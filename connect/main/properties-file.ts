@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties-text.ts'
 import type { Properties } from '../api.ts'
 import type { TargetState } from '../run-state.ts'
@@ -29,13 +30,41 @@ export function readPropertiesFile(path: string): Properties {
 export function readConnectorFile(path: string): ConnectorFile {
   const text = textOf(path)
   if (!text.trimStart().startsWith('{')) {
-    return { properties: parsePropertiesText(text), target: 'STARTED' }
+    const properties = parsePropertiesText(text)
+    // Almost any text parses as properties, which would hide a JSON syntax error.
+    const isMeantAsJson =
+      /\.json$/i.test(path) || Object.keys(properties).some((name) => name.startsWith('{'))
+    if (!isMeantAsJson || 'connector.class' in properties) return { properties, target: 'STARTED' }
   }
   try {
-    return settingsOf(JSON.parse(text) as object)
+    return settingsOf(parseObject(text))
   } catch (error) {
     throw new ConfigError(`${path}: ${messageOf(error)}`)
   }
+}
+
+function parseObject(text: string): object {
+  const violation = findJsonLimitViolation(text)
+  if (violation !== null) throw new ConfigError(violation)
+  let json: unknown
+  try {
+    json = JSON.parse(text, keepLongDigits)
+  } catch (error) {
+    const hint = /(?:^|\s)(?:\/[/*]|#)/.test(text) ? ' (JSON does not allow comments)' : ''
+    throw new ConfigError(`invalid JSON${hint}: ${messageOf(error).replaceAll(/\s+/g, ' ')}`)
+  }
+  if (typeof json === 'object' && json !== null && !Array.isArray(json)) return json
+  throw new ConfigError('expected a JSON object with the configuration of one connector')
+}
+
+/** A long such as 9223372036854775807 would be rounded as a number. */
+function keepLongDigits(
+  _: string,
+  value: unknown,
+  context?: { readonly source?: string },
+): unknown {
+  const isLarge = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
+  return isLarge ? context?.source : value
 }
 
 function textOf(path: string): string {
@@ -72,7 +101,8 @@ function texts(json: object): Properties {
     Object.entries(json).map(([name, value]) => {
       if (typeof value === 'string') return [name, value]
       if (typeof value === 'number' || typeof value === 'boolean') return [name, String(value)]
-      throw new ConfigError(`the setting "${name}" is ${typeof value}, expected a text`)
+      const found = value === null ? 'null' : typeof value
+      throw new ConfigError(`the setting "${name}" is ${found}, expected a text`)
     }),
   )
 }

@@ -1,4 +1,10 @@
-import { ConfigError, KafketteError, messageOf, TimeoutError } from '../../src/base/errors.ts'
+import {
+  ConfigError,
+  isError,
+  KafketteError,
+  messageOf,
+  TimeoutError,
+} from '../../src/base/errors.ts'
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ConnectError, DataError, RetriableConnectError } from '../errors.ts'
 
@@ -10,6 +16,15 @@ export type TraceOf = (error: unknown) => string
 /** The error and its causes, a line each: the same text on every machine, so that simulated runs stay equal. */
 export function causesOf(error: unknown): string {
   return chainOf(error).map(lineOf).join('\nCaused by: ')
+}
+
+/** The error's message, followed by each cause that it does not already quote. */
+export function describeFailure(error: unknown): string {
+  return chainOf(error)
+    .map(messageOf)
+    .reduce((text, cause) =>
+      text.includes(cause) ? text : `${text.replace(/[:.] ?$/, '')}: ${cause}`,
+    )
 }
 
 /** With the places in the code, for people. */
@@ -32,15 +47,15 @@ export function javaClassOf(error: unknown): string {
   if (error instanceof ConfigError) return 'org.apache.kafka.common.config.ConfigException'
   if (error instanceof TimeoutError) return 'org.apache.kafka.common.errors.TimeoutException'
   if (error instanceof KafketteError) return 'org.apache.kafka.common.KafkaException'
-  return error instanceof Error ? error.name : typeof error
+  return isError(error) ? error.name : typeof error
 }
 
 function chainOf(error: unknown): readonly unknown[] {
   const chain = [error]
-  let cause = error instanceof Error ? error.cause : undefined
+  let cause = isError(error) ? error.cause : undefined
   while (cause !== undefined && chain.length < MAX_CAUSES) {
     chain.push(cause)
-    cause = cause instanceof Error ? cause.cause : undefined
+    cause = isError(cause) ? cause.cause : undefined
   }
   return chain
 }
@@ -51,6 +66,6 @@ function lineOf(error: unknown): string {
 
 /** Java's form: the class and the message, then a tab before each place. */
 function stackOf(error: unknown): string {
-  const places = error instanceof Error ? (error.stack ?? '').split(/\n\s+(?=at )/).slice(1) : []
+  const places = isError(error) ? (error.stack ?? '').split(/\n\s+(?=at )/).slice(1) : []
   return [lineOf(error), ...places].join('\n\t')
 }

@@ -1,9 +1,8 @@
-import { messageOf } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { RunState, TargetState } from '../run-state.ts'
 import type { TaskId } from '../task-id.ts'
 import { voiceOf, type Tell } from '../worker-event.ts'
-import type { TraceOf } from './failure-trace.ts'
+import { describeFailure, type TraceOf } from './failure-trace.ts'
 import type { Metric } from './metrics/metric.ts'
 import { TaskLife } from './task-life.ts'
 import type { CreatedTask } from './task-parts.ts'
@@ -80,7 +79,7 @@ export class ManagedTask {
       this.#created = await create(this)
       await this.#created.running.run()
     } catch (error) {
-      const text = messageOf(error)
+      const text = describeFailure(error)
       if (!this.#isAsked) {
         voice.tell('task.failed', 'error', `the task failed: ${text}`)
         return this.enter('FAILED', traceOf(error))

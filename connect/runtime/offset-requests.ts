@@ -152,6 +152,10 @@ export class OffsetRequests {
   ): Promise<boolean> {
     const group = this.#groupOf(config)
     const what = `Failed to modify offsets for sink connector ${name}`
+    if (given?.some(({ offset }) => offset !== null && offset < 0)) {
+      voiceOf(this.#options.tell, name).tell('warning', 'error', `${what}: Invalid negative offset`)
+      throw new ConnectError(what)
+    }
     return await this.#withAdmin(config, what, async (admin) => {
       const wanted = given ?? (await committedIn(admin, group, name))
       const asked = unstartedConnector(this.#options, plugin, config.properties)

@@ -5,7 +5,7 @@ import type { ConnectorConfig } from '../config/connector-config.ts'
 import { ConnectError, TooManyTasksError } from '../errors.ts'
 import type { RunState, TargetState } from '../run-state.ts'
 import type { Voice } from '../worker-event.ts'
-import type { TraceOf } from './failure-trace.ts'
+import { describeFailure, type TraceOf } from './failure-trace.ts'
 import type { RunnableConnector } from './plugin-isolation.ts'
 import { limited, settlesWithin } from './waiting.ts'
 
@@ -13,6 +13,8 @@ import { limited, settlesWithin } from './waiting.ts'
 const STOP_MS = 5000
 /** And this long to answer: whoever asks through the REST API has given up by then. */
 export const ANSWER_MS = 90_000
+/** Most sinks generate `tasks.max` task configs, so a huge value would exhaust the heap. */
+const MAX_TASKS = 10_000
 
 export interface RunningConnectorOptions {
   readonly name: string
@@ -77,8 +79,13 @@ export class RunningConnector {
       throw new ConnectError(`connector "${name}" was not started`)
     }
     const { maxTasks, config } = this.#config
-    const answer = Promise.resolve(this.#connector.taskConfigs(maxTasks))
+    const answer = Promise.resolve(this.#connector.taskConfigs(Math.min(maxTasks, MAX_TASKS + 1)))
     const configs = await limited(clock, ANSWER_MS, answer, `taskConfigs of connector "${name}"`)
+    if (configs.length > MAX_TASKS) {
+      throw new TooManyTasksError(
+        `The connector ${name} has generated more than ${MAX_TASKS} tasks; lower tasks.max`,
+      )
+    }
     const text = tooManyTasks(name, configs.length, maxTasks)
     if (text === null) return configs
     if (config.boolean('tasks.max.enforce')) throw new TooManyTasksError(text)
@@ -155,7 +162,7 @@ export class RunningConnector {
     if (this.#isAbandoned) return
     const { voice, traceOf, onState } = this.#options
     this.#state = 'FAILED'
-    voice.tell('connector.failed', 'error', `the connector failed: ${messageOf(error)}`)
+    voice.tell('connector.failed', 'error', `the connector failed: ${describeFailure(error)}`)
     onState('FAILED', traceOf(error))
   }
 

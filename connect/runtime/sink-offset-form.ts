@@ -1,5 +1,6 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { SourceMap, TopicOffset } from '../api.ts'
+import { parseInteger } from '../data/java-number.ts'
 import { RequestError } from '../errors.ts'
 import type { ConnectorOffset } from '../herder/herder.ts'
 
@@ -36,8 +37,8 @@ export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly 
     if (partition[PARTITION] === null) {
       throw bad('Kafka partitions must be valid numbers and may not be null')
     }
-    const number = whole(partition[PARTITION])
-    if (number === null || number > 2_147_483_647 || number < -2_147_483_648) {
+    const number = parseInteger(String(partition[PARTITION]), 32)
+    if (typeof number !== 'number') {
       throw bad(
         `Failed to parse the following Kafka partition value in the provided offsets: '${partition[PARTITION]}'. Partition values for sink connectors need to be integers.`,
       )
@@ -53,16 +54,14 @@ function offsetOf(map: SourceMap): number {
       `The offset for a sink connector should either be null or contain the key '${OFFSET}'`,
     )
   }
-  const offset = whole(map[OFFSET])
-  if (offset !== null) return offset
+  const offset = parseInteger(String(map[OFFSET]), 64)
+  if (offset !== null && offset > Number.MAX_SAFE_INTEGER) {
+    throw bad(`Offset ${offset} exceeds the largest supported offset, ${Number.MAX_SAFE_INTEGER}`)
+  }
+  if (offset !== null) return Number(offset)
   throw bad(
     `Failed to parse the following Kafka offset value in the provided offsets: '${map[OFFSET]}'. Offset values for sink connectors need to be integers.`,
   )
-}
-
-function whole(value: SourceMap[string] | undefined): number | null {
-  const text = String(value)
-  return /^[+-]?\d+$/.test(text) ? Number(text) : null
 }
 
 function bad(message: string): RequestError {

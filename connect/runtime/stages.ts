@@ -1,4 +1,4 @@
-import { messageOf } from '../../src/base/errors.ts'
+import { isError, messageOf } from '../../src/base/errors.ts'
 
 /** Kafka's names of the steps that a record goes through. */
 export type StageName =
@@ -26,7 +26,7 @@ export class StageFailure {
 
   constructor(stage: StageFailure['stage'], thrown: unknown, retry: StageFailure['retry']) {
     this.stage = stage
-    this.error = thrown instanceof Error ? thrown : new Error(messageOf(thrown))
+    this.error = isError(thrown) ? thrown : new Error(messageOf(thrown))
     this.retry = retry
   }
 }

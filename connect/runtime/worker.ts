@@ -1,9 +1,11 @@
 import type { Properties } from '../api.ts'
 import { checkOverrides } from '../config/client-settings.ts'
+import { warnAboutIgnoredSettings } from '../config/ignored-settings.ts'
 import { missingConnector } from '../config/missing-connector.ts'
 import { parseConnectorConfig, type ConnectorConfig } from '../config/connector-config.ts'
+import { requireNonNull, withoutNulls } from '../config/null-values.ts'
 import { ConnectError } from '../errors.ts'
-import type { ConnectorOffset } from '../herder/herder.ts'
+import type { ConnectorOffset, GivenProperties } from '../herder/herder.ts'
 import { storedTaskConfigs } from '../herder/task-configs.ts'
 import { ConfigResolver } from '../providers/config-resolver.ts'
 import type { RunState, TargetState } from '../run-state.ts'
@@ -95,14 +97,14 @@ export class Worker {
   }
 
   /** Rejects with `ConfigError` or `ConnectError` when it cannot be started; it is FAILED then. */
-  async startConnector(name: string, properties: Properties, target: TargetState): Promise<void> {
+  async startConnector(name: string, given: GivenProperties, target: TargetState): Promise<void> {
     if (this.#connectors.has(name)) throw new ConnectError(`connector "${name}" runs already`)
     const { tell, clock, traceOf, worker } = this.#options
     const voice = voiceOf(tell, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')
     let isCounted = false
     const running = new RunningConnector({
       name,
-      configure: () => this.#configOf(name, properties, tell),
+      configure: () => this.#configOf(name, requireNonNull(given), tell),
       create: (config) =>
         isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
         config.plugin.create(),
@@ -116,7 +118,7 @@ export class Worker {
       },
       onReconfiguration: () => this.#listener.onReconfiguration(name),
     })
-    this.#connectors.set(name, { running, properties })
+    this.#connectors.set(name, { running, properties: withoutNulls(given) })
     await running.moveTo(target)
   }
 
@@ -277,6 +279,7 @@ export class Worker {
     const missing = missingConnector(properties['connector.class'] ?? '', plugins)
     if (missing !== null) throw new ConnectError(missing)
     const config = parseConnectorConfig(properties, plugins, voiceOf(tell, name))
+    warnAboutIgnoredSettings(config, voiceOf(tell, name))
     checkOverrides(worker, config)
     const isReloaded = config.config.string('config.action.reload') === 'restart'
     if (ttlMs !== null && isReloaded) this.#expiries.set(name, ttlMs)

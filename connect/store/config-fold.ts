@@ -23,6 +23,7 @@ export type ConfigChange =
 interface Entry {
   /** Null: there is no such connector (any more). */
   readonly properties: Properties | null
+  readonly nullKeys: readonly string[]
   readonly target: TargetState | null
   readonly taskCount: number
   readonly tasks: ReadonlyMap<number, Properties>
@@ -46,6 +47,7 @@ export const NOTHING_READ: FoldedConfig = { offset: -1, sessionKey: null, entrie
 
 const NEW_ENTRY: Entry = {
   properties: null,
+  nullKeys: [],
   target: null,
   taskCount: 0,
   tasks: new Map(),
@@ -100,13 +102,16 @@ export function configStateOf({ offset, sessionKey, entries }: FoldedConfig): Co
 }
 
 function connectorStateOf(entry: Entry): ConnectorState | null {
-  const { properties, tasks, taskCount, isInconsistent } = entry
+  const { properties, nullKeys, tasks, taskCount, isInconsistent } = entry
   if (properties === null) return null
-  const configs = Array.from({ length: taskCount }, (_, task) => tasks.get(task) ?? {})
+  const length = isInconsistent ? 0 : taskCount
+  const retiredTasks = [...tasks.keys()].filter((task) => task >= length)
   return {
     properties,
+    ...(nullKeys.length > 0 && { nullKeys }),
+    ...(retiredTasks.length > 0 && { retiredTasks }),
     target: entry.target ?? 'STARTED',
-    taskConfigs: isInconsistent ? [] : configs,
+    taskConfigs: Array.from({ length }, (_, task) => tasks.get(task) ?? {}),
     taskGeneration: entry.taskGeneration,
     appliedProperties: entry.appliedProperties,
     isInconsistent,
@@ -153,7 +158,7 @@ function foldConnector(folded: FoldedConfig, name: string, value: Json, key: str
   const properties = propertiesOf(value)
   if (properties === null) return ignored(folded, key, 'no properties')
   return {
-    folded: withEntry(folded, name, { properties }),
+    folded: withEntry(folded, name, { properties, nullKeys: nullKeysOf(value) }),
     change: { kind: 'connector', name, properties },
   }
 }
@@ -174,9 +179,9 @@ function foldCommit(folded: FoldedConfig, name: string, value: Json, key: string
   const taskCount = isJsonObject(value) ? value.tasks : undefined
   if (typeof taskCount !== 'number') return ignored(folded, key, 'no number of tasks')
   const deferred = entry.deferred ?? new Map<number, Properties>()
-  const isWhole = Array.from({ length: taskCount }, (_, task) => task).every((task) =>
-    deferred.has(task),
-  )
+  const isWhole =
+    taskCount <= deferred.size &&
+    Array.from({ length: taskCount }, (_, task) => task).every((task) => deferred.has(task))
   const taskGeneration =
     entry.deferred === null ? entry.taskGeneration : (entry.taskGeneration ?? -1) + 1
   const applied = {
@@ -256,6 +261,11 @@ function valueOf(bytes: Buffer | null): Json | undefined {
   } catch {
     return undefined
   }
+}
+
+function nullKeysOf(value: Json): readonly string[] {
+  const properties = isJsonObject(value) && isJsonObject(value.properties) ? value.properties : {}
+  return Object.keys(properties).filter((name) => properties[name] === null)
 }
 
 function propertiesOf(value: Json): Properties | null {

@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api.ts'
 import { jsonText, type Json } from '../converters/json-text.ts'
 import type { RestartRequest, SessionKey } from '../herder/config-store.ts'
@@ -25,7 +26,7 @@ export interface ConfigRecord {
 
 /** The records of the config topic, in Kafka's format: a Java worker reads them. */
 export const configRecords = {
-  connector: (name: string, properties: Properties | null): ConfigRecord =>
+  connector: (name: string, properties: GivenValues | null): ConfigRecord =>
     record(ConfigPrefix.CONNECTOR + name, properties === null ? null : { properties }),
 
   /** Waits for the commit of its connector. */

@@ -60,7 +60,8 @@ export function createGroupStores(
         admin,
         consumer: internalConsumerSettings(properties, client, isolation),
         producer: internalProducerSettings(properties, client),
-        prepare: (isWanted) => ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS, isWanted),
+        prepare: (isWanted) =>
+          ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS, isWanted, onProblem),
         startsBeforeOpen: storage === 'offset',
         onRecord,
         onProblem,
@@ -108,6 +109,7 @@ function internalTopic(worker: WorkerConfig, storage: StorageTopic): InternalTop
     holds: PURPOSES[storage].holds,
     partitions: storage === 'config' ? 1 : config.int(`${storage}.storage.partitions`),
     replicationFactor: config.int(`${storage}.storage.replication.factor`),
+    replicationSetting: `${storage}.storage.replication.factor`,
     configs: storageTopicConfigs(worker, storage),
   }
 }
@@ -144,7 +146,7 @@ function connectorOffsets(
         consumer: reader,
         producer,
         prepare: (isWanted) =>
-          ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS, isWanted),
+          ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS, isWanted, onProblem),
         startsBeforeOpen: true,
         onRecord,
         onProblem,

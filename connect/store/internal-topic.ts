@@ -23,6 +23,8 @@ export interface InternalTopic {
   /** -1: the broker's default. */
   readonly partitions: number
   readonly replicationFactor: number
+  /** The worker setting that `replicationFactor` comes from. */
+  readonly replicationSetting?: string
   readonly configs: Readonly<Record<string, string>>
 }
 
@@ -43,20 +45,24 @@ export async function ensureInternalTopic(
   topic: InternalTopic,
   timeoutMs: number,
   isWanted: () => boolean = () => true,
+  onRetry: (message: string) => void = () => undefined,
 ): Promise<void> {
   const untilMs = clock.monoMs() + timeoutMs
+  let hasWarned = false
   while (isWanted()) {
     const problem = await createTopic(admin, topic)
     if (problem === null) return
     if (problem === 'exists') return checkCleanup(admin, topic)
+    const reason = explain(problem, topic)
     if (!mayPass(problem) || clock.monoMs() >= untilMs) {
       throw new ConnectError(
-        `Error while attempting to create/find topic(s) '${topic.name}': ${problem.message}`,
-        {
-          cause: problem,
-        },
+        `Error while attempting to create/find topic(s) '${topic.name}': ${reason}`,
+        { cause: problem },
       )
     }
+    if (!hasWarned)
+      onRetry(`Cannot create topic '${topic.name}', retrying for ${timeoutMs} ms: ${reason}`)
+    hasWarned = true
     await new Promise<void>((resolve) => {
       clock.after(RETRY_MS, 'connect.topic.retry', resolve)
     })
@@ -80,7 +86,15 @@ async function createTopic(admin: Admin, topic: InternalTopic): Promise<Error | 
 
 /** Too few brokers for its replicas may be a matter of time. */
 function mayPass(problem: Error): boolean {
-  if (problem instanceof TimeoutError || isRetriableError(problem)) return true
+  return problem instanceof TimeoutError || isRetriableError(problem) || lacksBrokers(problem)
+}
+
+function explain(problem: Error, { replicationSetting, replicationFactor }: InternalTopic): string {
+  if (!lacksBrokers(problem) || replicationSetting === undefined) return problem.message
+  return `${problem.message} Start more brokers or lower ${replicationSetting}=${replicationFactor}`
+}
+
+function lacksBrokers(problem: Error): boolean {
   return problem instanceof KafkaError && problem.errorCode === ErrorCode.INVALID_REPLICATION_FACTOR
 }
 

@@ -1,4 +1,5 @@
 import { present } from '../../src/base/assert.ts'
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api.ts'
 import type {
   ConfigListener,
@@ -35,7 +36,7 @@ export class MemoryConfigStore implements ConfigStore {
     return Promise.resolve()
   }
 
-  putConnector(name: string, properties: Properties, target: TargetState | null): Promise<void> {
+  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
     const first = target === null ? [] : [configRecords.target(name, target)]
     return this.#write(...first, configRecords.connector(name, properties))
   }

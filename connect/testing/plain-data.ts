@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import type { Properties } from '../api.ts'
 import { decimalText, javaText } from '../data/java-text.ts'
 import { Decimal, Instant } from '../data/logical.ts'
@@ -41,13 +42,13 @@ export function plainOf(value: Value): Plain {
 /** Connect data is taken as it is, so that a struct may be sent too. */
 export function valueOf(plain: Plain | Value): Value {
   if (plain === null || typeof plain !== 'object' || Buffer.isBuffer(plain)) return plain
-  if (plain instanceof Date) return new Instant(plain.getTime())
+  if (types.isDate(plain)) return new Instant(plain.getTime())
   const isConnect =
     plain instanceof Instant ||
     plain instanceof Decimal ||
     plain instanceof Struct ||
-    plain instanceof Map
-  if (isConnect) return plain as Value
+    types.isMap(plain)
+  if (isConnect) return plain
   if (Array.isArray(plain)) return (plain as readonly Plain[]).map(valueOf)
   return new Map(
     Object.entries(plain as object).map(([key, item]) => [key, valueOf(item as Plain)]),

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
-import { monotonicMs, setImmediate, setTimeout } from '../../src/real/system-timers.ts'
+import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
 
 /** How much faster than real time it may go while a test waits. */
@@ -54,17 +54,9 @@ export class VirtualTime {
         await nextTurn()
         return isDone()
       }
-      await new Promise((resolve) => {
-        setTimeout(resolve, 1)
-      })
+      await sleep(1)
     }
   }
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve)
-  })
 }
 
 function isBusy(): boolean {

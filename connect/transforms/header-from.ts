@@ -29,9 +29,12 @@ export const headerFromPlugins = sidedPlugins(
 )
 
 function names(name: string, documentation: string): ConfigKey {
-  return checked(required(name, 'list', 'high', documentation), (value) =>
-    Array.isArray(value) && value.length === 0 ? invalidValue(name, '[]', 'Empty list') : null,
-  )
+  return checked(required(name, 'list', 'high', documentation), (value) => {
+    if (value === null) return invalidValue(name, 'null', 'Empty list')
+    return Array.isArray(value) && value.length === 0
+      ? invalidValue(name, '[]', 'Empty list')
+      : null
+  })
 }
 
 class HeaderFrom implements Transform {

@@ -2,18 +2,20 @@ import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Header, Transform } from '../api.ts'
 import { parseHeaderText } from '../data/values.ts'
 import { transformPlugin } from './side.ts'
-import { required } from './transform-settings.ts'
+import { nonNull, required } from './transform-settings.ts'
 
 /** `InsertHeader`: appends a header with a fixed value, whose type is guessed from its text. */
 export const insertHeaderPlugin = transformPlugin(
   'InsertHeader',
   new ConfigDef([
-    required('header', 'string', 'high', 'Name of the header.'),
-    required(
-      'value.literal',
-      'string',
-      'high',
-      'Its value on all records. What looks like a number, a boolean, a date, a list or a map becomes one.',
+    nonNull(required('header', 'string', 'high', 'Name of the header.')),
+    nonNull(
+      required(
+        'value.literal',
+        'string',
+        'high',
+        'The header value. Numbers, booleans, dates, lists and maps are parsed as such.',
+      ),
     ),
   ]),
   (config) => new InsertHeader(config),

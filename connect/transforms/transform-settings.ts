@@ -1,5 +1,5 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
-import type { ConfigValue } from '../../src/base/config-value.ts'
+import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { regexProblem } from '../config/regex-problem.ts'
 import { setting } from '../plugin-facts.ts'
 
@@ -29,13 +29,20 @@ export function checked(key: ConfigKey, check: (value: ConfigValue) => string | 
   return { ...key, check }
 }
 
-/** Refuses an empty list. */
-export function nonEmpty(key: ConfigKey): ConfigKey {
+export function nonNull(key: ConfigKey): ConfigKey {
   return checked(key, (value) =>
-    Array.isArray(value) && value.length === 0
-      ? `Configuration '${key.name}' must not be empty. Valid values include: any non-empty value`
-      : null,
+    value === null ? invalidValue(key.name, 'null', 'entry must be non null') : null,
   )
+}
+
+/** Rejects a missing or empty list. */
+export function nonEmpty(key: ConfigKey): ConfigKey {
+  return checked(key, (value) => {
+    if (value === null) return `Configuration '${key.name}' values must not be null.`
+    return Array.isArray(value) && value.length === 0
+      ? `Configuration '${key.name}' must not be empty. Valid values include: any non-empty value`
+      : null
+  })
 }
 
 /** Refuses what is no regular expression of Java, or one that cannot be used here. */

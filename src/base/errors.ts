@@ -69,9 +69,14 @@ export class ConnectionError extends KafketteError {
   }
 }
 
+/** Also recognizes errors from another realm, such as those thrown by code in a jest test. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]'
+}
+
 /** The text of anything that was thrown. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  return isError(error) ? error.message : String(error)
 }
 
 /** The code of the `DiskError` that the action throws; null when it throws none. */

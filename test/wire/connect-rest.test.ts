@@ -12,7 +12,7 @@ import { findFreePort } from '../../src/real/free-port.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import { SCENES } from '../comparison/connect/calls.ts'
+import { callsFor, SCENES } from '../comparison/connect/calls.ts'
 import { exceptionFor, textOf, type WorkerKind } from '../comparison/connect/exceptions.ts'
 import { play, type Place } from '../comparison/connect/play.ts'
 import { brief, tidy, type TidyAnswer } from '../comparison/connect/same-answer.ts'
@@ -96,7 +96,7 @@ describe.each([
     const place: Place = { url: url!, others, directory: files, topic: 'rest-calls' }
     const expected: Record<string, unknown> = {}
     const seen: Record<string, unknown> = {}
-    for (const [at, call] of SCENES[scene]!.entries()) {
+    for (const [at, call] of callsFor(scene, kind).entries()) {
       const answer = brief(tidy(await play(place, call), place))
       if (exceptionFor(call, kind) !== undefined) continue
       const name = `${at} ${textOf(call)}`

@@ -1,6 +1,7 @@
-import { messageOf } from '../../../src/base/errors.ts'
+import { withNulls } from '../../config/null-values.ts'
 import { ConnectError } from '../../errors.ts'
 import type { ExactlyOnceChecks } from '../../runtime/exactly-once.ts'
+import { describeFailure } from '../../runtime/failure-trace.ts'
 import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../task-id.ts'
 import type { Voice } from '../../worker-event.ts'
@@ -84,7 +85,7 @@ export class AssignedWork {
     const state = config().connectors.get(name)
     if (state === undefined || !this.has(name)) return
     try {
-      await worker.startConnector(name, state.properties, state.target)
+      await worker.startConnector(name, withNulls(state), state.target)
     } catch (error) {
       throw new ConnectError(`Failed to start connector: ${name}`, { cause: error })
     }
@@ -117,7 +118,11 @@ export class AssignedWork {
         ...(checks !== null && { checks }),
       })
     } catch (error) {
-      voice.tell('warning', 'error', `task ${taskName(id)} was not started: ${messageOf(error)}`)
+      voice.tell(
+        'warning',
+        'error',
+        `task ${taskName(id)} was not started: ${describeFailure(error)}`,
+      )
     }
   }
 }

@@ -1,5 +1,6 @@
 import { messageOf } from '../../../src/base/errors.ts'
 import type { Properties } from '../../api.ts'
+import { withNulls } from '../../config/null-values.ts'
 import type { DistributedChecks } from '../../config/validation-context.ts'
 import { ConnectError, ForwardError, RequestError } from '../../errors.ts'
 import type { TargetState } from '../../run-state.ts'
@@ -133,10 +134,10 @@ export class DistributedHerder extends AbstractHerder implements Herder {
 
   async put(
     name: string,
-    given: GivenProperties,
+    properties: GivenProperties,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
-    const properties = await this.checked(given)
+    refuseErrors(await this.validate(properties))
     return this.#part.life.queue.add(async () => {
       this.#part.writes.requireLeader('Only the leader can set connector configs.')
       const known = this.configs.state().connectors.get(name)
@@ -153,10 +154,10 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   async patch(name: string, changes: GivenProperties): Promise<ConnectorInfo> {
     const properties = await this.#part.life.queue.add(() => {
       this.#part.writes.requireLeader('Only the leader can set connector configs.')
-      return this.stateOf(name).properties
+      return withNulls(this.stateOf(name))
     })
     const patched = Object.entries({ ...properties, ...changes }).filter(
-      ([, value]) => value !== null,
+      ([key]) => changes[key] !== null,
     )
     const options = { replaces: true, target: null }
     return (await this.put(name, Object.fromEntries(patched), options)).info
@@ -199,7 +200,8 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   restartTask(id: TaskId): Promise<void> {
     return this.#inTurn(async () => {
       const state = this.#requireKnown(id.connector)
-      if (state.taskConfigs[id.task] === undefined) {
+      // Kafka still knows the tasks of a stopped connector. They have no owner, which gives a 409.
+      if (state.taskConfigs[id.task] === undefined && !state.retiredTasks?.includes(id.task)) {
         throw new RequestError(404, `Unknown task: ${taskName(id)}`)
       }
       const isHere = this.#part.work.running.tasks.some((each) => taskName(each) === taskName(id))
@@ -271,14 +273,6 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   async fenceZombies(name: string, signature: RequestSignature): Promise<void> {
     this.#verify(signature)
     await this.#part.guard.fence(name)
-  }
-
-  /** A null that validation lets through counts as no value; a worker that is alone refuses it, as in Kafka Connect. */
-  protected override async checked(given: GivenProperties): Promise<Properties> {
-    refuseErrors(await this.validate(given))
-    return Object.fromEntries(
-      Object.entries(given).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
-    )
   }
 
   protected generation(): number {

@@ -1,7 +1,7 @@
 import { messageOf } from '../../../src/base/errors.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Properties } from '../../api.ts'
-import { LOG_LEVELS } from '../../loggers.ts'
+import { parseLogLevel } from '../../loggers.ts'
 import type { RunState } from '../../run-state.ts'
 import { samplingOf } from '../../runtime/task-parts.ts'
 import type { Worker } from '../../runtime/worker.ts'
@@ -96,6 +96,8 @@ export class GroupPart {
       publish: (name, made) => this.#publish(name, made),
       isDue: (name) => this.#hasTasks(name),
       onTooManyTasks: (name, error) => {
+        const text = `the connector failed: ${error.message}`
+        voiceOf(tell, name).tell('connector.failed', 'error', text)
         hooks.onStatus({ connector: name, task: null }, 'FAILED', options.traceOf(error))
       },
     })
@@ -126,7 +128,7 @@ export class GroupPart {
 
   /** Gives the names of the loggers that follow; none for a level that is none. */
   setLoggerLevel(namespace: string, level: string): readonly string[] {
-    const known = LOG_LEVELS.find((each) => each === level.toUpperCase())
+    const known = parseLogLevel(level)
     return known === undefined ? [] : this.#options.loggers.setLevel(namespace, known)
   }
 

@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../../src/base/config-validation.ts'
 import type { Properties } from '../../api.ts'
 import { ConnectError, ForwardError, RequestError } from '../../errors.ts'
 import type { TargetState } from '../../run-state.ts'
@@ -33,7 +34,7 @@ export class LeaderWrites {
     if (!this.isLeader) throw new ForwardError(message, this.leaderUrl)
   }
 
-  putConnector(name: string, properties: Properties, target: TargetState | null): Promise<void> {
+  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
     return this.#write(`writing a config for connector ${name} to the config topic`, () =>
       this.#configs.putConnector(name, properties, target),
     )

@@ -1,5 +1,5 @@
 import { RequestError } from '../../errors.ts'
-import { LOG_LEVELS, type LoggerLevel } from '../../loggers.ts'
+import { parseLogLevel, type LoggerLevel } from '../../loggers.ts'
 import { missingBody } from '../missing-body.ts'
 import { NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'
 
@@ -33,7 +33,8 @@ export const loggerRoutes: readonly RestRoute[] = [
       if (level === null) {
         throw new RequestError(400, "Desired 'level' parameter was not specified in request.")
       }
-      if (!LOG_LEVELS.some((each) => each === level.toUpperCase())) {
+      if (level === '') throw new RequestError(500, 'Illegal null or empty Level name.')
+      if (parseLogLevel(level) === undefined) {
         throw new RequestError(404, `invalid log level '${level}'.`)
       }
       // An unknown scope means this worker, as none does.

@@ -9,6 +9,8 @@ export interface Call {
   readonly headers?: Readonly<Record<string, string>>
   /** The call is repeated until the answer has this text. */
   readonly until?: string
+  /** Standalone workers are not sent this call. */
+  readonly isDistributedOnly?: boolean
 }
 
 export const get = (path: string, headers?: Call['headers']): Call => ({

@@ -1,4 +1,5 @@
 import { get, patch, post, put, raw, remove, settled, until, type Call } from './call.ts'
+import type { WorkerKind } from './exceptions.ts'
 import { validations } from './validations.ts'
 
 const SINK = 'org.apache.kafka.connect.file.FileStreamSinkConnector'
@@ -100,6 +101,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     raw('POST', '/connectors', '{"name":}'),
     raw('POST', '/connectors', 'name=x'),
     raw('POST', '/connectors', ''),
+    raw('POST', '/connectors', '\uFEFF{"name":"x"}'),
     raw('POST', '/connectors', '{}{}'),
     raw('POST', '/connectors', '{"name":"x"}', 'text/plain'),
     raw('POST', '/connectors', '{"name":"x"}', 'application/x-www-form-urlencoded'),
@@ -117,6 +119,12 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   ],
   'a setting without a value': [
     post('/connectors', { name: 'x', config: { ...source, file: null } }),
+    ...[
+      settled('x', 'FAILED'),
+      get('/connectors/x/config'),
+      post('/connectors/x/restart'),
+      patch('/connectors/x/config', { 'batch.size': '5' }),
+    ].map((call) => ({ ...call, isDistributedOnly: true })),
     remove('/connectors/x'),
   ],
   'a source from its making to its end': [
@@ -233,6 +241,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     put('/connectors/snk/stop'),
     settled('snk', 'STOPPED'),
     ...sinkOffsets(),
+    post('/connectors/snk/tasks/0/restart'),
     remove('/connectors/snk/offsets'),
     get('/connectors/snk/offsets'),
     remove('/connectors/snk'),
@@ -241,6 +250,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     post('/connectors', { name: 'still', config: source, initial_state: 'STOPPED' }),
     settled('still', 'STOPPED'),
     get('/connectors/still'),
+    // Java's standalone worker responds 404, then starts the task anyway and reports it as FAILED.
+    { ...post('/connectors/still/tasks/0/restart'), isDistributedOnly: true },
     patch('/connectors/still/offsets', {
       offsets: [{ partition: { filename: '{d}/in.txt' }, offset: { position: 4 } }],
     }),
@@ -320,6 +331,13 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     put('/admin/loggers/my?scope=galaxy', { level: 'WARN' }),
     get('/admin/loggers/my.own'),
     get('/admin/loggers/my'),
+    put('/admin/loggers/my', { level: 'WARN' }),
+    put('/admin/loggers/my.inherited', { level: 'WARN' }),
+    get('/admin/loggers/my.inherited'),
+    put('/admin/loggers/my.own', { level: 'ALL' }),
+    put('/admin/loggers/my.own', { level: ' info' }),
+    put('/admin/loggers/my.own', { level: '' }),
+    put('/admin/loggers/my', { level: 'WARN' }),
     put('/admin/loggers/my.own', []),
     get('/admin'),
     remove('/admin/loggers/root'),
@@ -378,6 +396,10 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   ...validations,
 }
 
+export function callsFor(scene: string, kind: WorkerKind): readonly Call[] {
+  return SCENES[scene]!.filter((call) => kind === 'distributed' || !call.isDistributedOnly)
+}
+
 function sinkOffsets(): readonly Call[] {
   const path = '/connectors/snk/offsets'
   const at = (partition: unknown, offset: unknown): Call =>
@@ -398,6 +420,8 @@ function sinkOffsets(): readonly Call[] {
     at({ ...known, kafka_partition: '0' }, { kafka_offset: '1' }),
     get(path),
     at(known, { kafka_offset: 2 }),
+    at(known, { kafka_offset: -1 }),
+    at(known, { kafka_offset: '9223372036854775808' }),
     get(path),
     at({ kafka_topic: '{t}', kafka_partition: 7 }, { kafka_offset: 2 }),
     at(known, null),

@@ -27,11 +27,6 @@ export const EXCEPTIONS: readonly Exception[] = [
     only: 'standalone',
   },
   {
-    call: 'POST /connectors {"name":"x","config":{"connector.class":"FileStreamSource","file":null,"topic":"{t}","tasks.max":"1"}}',
-    why: 'a null for a setting of the class itself is kept in Java, and the connector fails at it; here it is no setting',
-    only: 'distributed',
-  },
-  {
     call: 'DELETE /connectors/x',
     why: 'a connector whose settings it cannot read is made in Java, though the answer is an error; here it is not',
     only: 'standalone',

@@ -18,7 +18,7 @@ import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { ConnectWorker } from '../../../tools/apache-kafka/connect-worker.ts'
 import { findKafka } from '../find-kafka.ts'
-import { SCENES } from './calls.ts'
+import { callsFor, SCENES } from './calls.ts'
 import { EXCEPTIONS, exceptionFor, textOf, type WorkerKind } from './exceptions.ts'
 import { play, type Place } from './play.ts'
 import { brief, tidy, type TidyAnswer } from './same-answer.ts'
@@ -121,7 +121,7 @@ describe.skipIf(kafka === null).each([
       const expected: Record<string, TidyAnswer> = {}
       const seen: Record<string, TidyAnswer> = {}
       const answers: (TidyAnswer | null)[] = []
-      for (const [at, call] of SCENES[scene]!.entries()) {
+      for (const [at, call] of callsFor(scene, kind).entries()) {
         const kafkas = tidy(await play(theirs, call), theirs)
         const kafkettes = tidy(await play(own, call), own)
         const name = `${at} ${textOf(call)}`

@@ -131,6 +131,20 @@ export const validations: Readonly<Record<string, readonly Call[]>> = {
       'transforms.d.predicate': 'p',
     }),
   ],
+  'validation: transforms without their required settings': [
+    'Cast$Value',
+    'DropHeaders',
+    'ExtractField$Key',
+    'HeaderFrom$Value',
+    'HoistField$Value',
+    'InsertHeader',
+    'MaskField$Value',
+    'RegexRouter',
+    'TimestampConverter$Value',
+    'ValueToKey',
+  ].map((name) =>
+    ofSink({ transforms: 'a', 'transforms.a.type': `org.apache.kafka.connect.transforms.${name}` }),
+  ),
   'validation: converters': [
     ofSource({ 'key.converter': 'Nope' }),
     ofSource({ 'key.converter': '' }),

@@ -3,6 +3,8 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { HttpSinkClient } from '../../../connect/connectors/http-sink-client.ts'
+import { HTTP_SINK_CONFIG } from '../../../connect/connectors/http-sink-config.ts'
 import { startConnector, type TestSettings } from '../../../connect/testing/index.ts'
 
 interface Request {
@@ -29,7 +31,7 @@ beforeEach(async () => {
       const request = { method, url: path, headers, body }
       requests.push(request)
       const [status, more] = answer(request) ?? [200, {}]
-      response.writeHead(status, more).end(status === 200 ? '' : 'no\nthanks')
+      response.writeHead(status, more).end(status === 200 ? '' : (more['x-body'] ?? 'no\nthanks'))
     })
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -146,3 +148,113 @@ describe('HttpSink', () => {
     expect(await wrong({ headers: 'a:b|secret' })).not.toContain('secret')
   })
 })
+
+const DEAD_LETTERS = { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'dead' }
+const requestLines = (): string[] => requests.map((request) => `${request.method} ${request.url}`)
+
+/** Sends one record, expects the task to fail without a commit, and returns its messages. */
+async function failureReport(settings: TestSettings): Promise<string> {
+  const sink = await startConnector({ config: config({ ...DEAD_LETTERS, ...settings }) })
+  sink.send({ value: 1 })
+  await expect(sink.processed()).rejects.toThrow('POST')
+  expect(sink.deadLetters()).toEqual([])
+  expect(JSON.stringify(await sink.offsets())).not.toContain('"kafka_offset":1')
+  const report = JSON.stringify([sink.status(), sink.events])
+  await sink.stop()
+  return report
+}
+
+describe('HttpSink redirects', () => {
+  it.each([301, 302, 303])('fail the task on %i', async (status) => {
+    answer = ({ method }) => (method === 'POST' ? [status, { location: '/login?t=1' }] : null)
+    expect(await failureReport({})).toContain(`(${status}) to ${url}/login. `)
+    expect(requestLines()).toEqual(['POST /orders'])
+  })
+
+  it.each([307, 308])('are followed with the body on %i', async (status) => {
+    answer = () => (requests.length === 1 ? [status, { location: '/v2' }] : null)
+    await using sink = await startConnector({ config: config() })
+    sink.send({ value: 1 })
+    await sink.processed()
+    expect(requests[1]).toMatchObject({ method: 'POST', url: '/v2', body: '1' })
+  })
+
+  it('are not followed to another origin', async () => {
+    const location = url.replace('127.0.0.1', 'localhost')
+    answer = () => [307, { location }]
+    expect(await failureReport({})).toContain(location)
+    expect(requests).toHaveLength(1)
+  })
+
+  it('fail the task when they loop', async () => {
+    answer = () => [307, { location: '/orders' }]
+    expect(await failureReport({})).toContain('up to 20 times')
+  })
+})
+
+describe('HttpSink URL templates', () => {
+  it.each([
+    ['/users/${key}', [null, '', '.', '..', '\ud800'], '/users/%252e'],
+    ['/users/%2E${key}/a', ['.'], '/users/%2E%252e/a'],
+    ['/users?id=${key}', [null, ''], '/users?id=%252e'],
+  ])('report keys that would make %s address another resource', async (path, keys, expected) => {
+    const settings = {
+      ...DEAD_LETTERS,
+      'http.api.url': url + path,
+      'behavior.on.null.values': 'delete',
+    }
+    await using sink = await startConnector({ config: config(settings) })
+    sink.send(...[...keys, '%2e'].map((key) => ({ key, value: null })))
+    await sink.processed()
+    expect(requestLines()).toEqual([`DELETE ${expected}`])
+    expect(sink.deadLetters()).toHaveLength(keys.length)
+  })
+})
+
+describe('HttpSink secrets', () => {
+  it.each<Record<string, string>>([
+    { 'http.api.url': 'http://bob:s3cret@a.test/' },
+    { 'http.api.url': 'htp://a.test/s3cret' },
+    { 'http.api.url': 'http://${key}/s3cret' },
+    { headers: 'a:s3cret\nmore' },
+  ])('are hidden when %j is rejected', (settings) => {
+    const parse = (): unknown => HTTP_SINK_CONFIG.parse({ 'http.api.url': url, ...settings })
+    expect(parse).toThrow(/^Invalid value \[hidden\](?!.*s3cret)/s)
+  })
+
+  it('stay out of the status and events', async () => {
+    answer = () => [503, { 'x-body': 'bad s3cret-b or s3cret-c' }]
+    const report = await failureReport({
+      'http.api.url': `${url}/s3cret-a?token=s3cret-b`,
+      headers: 'Authorization: Bearer s3cret-c',
+      'max.retries': 1,
+      'retry.backoff.ms': 1,
+    })
+    expect(report).toContain('bad [hidden] or [hidden]')
+    expect(report).not.toContain('s3cret')
+  })
+})
+
+it.each([
+  ['Thu, 01 Jan 2026 00:01:00 GMT', 60_000],
+  ['99999999999', 3_600_000],
+  ['', 3000],
+])(
+  'HttpSink waits for Retry-After "%s", with the largest request timeout',
+  async (retryAfter, expectedMs) => {
+    const headers = { 'retry-after': retryAfter, date: 'Thu, 01 Jan 2026 00:00:00 GMT' }
+    answer = () => (requests.length === 1 ? [429, headers] : null)
+    const settings = { 'http.api.url': url, 'http.request.timeout.ms': '9223372036854775807' }
+    const waits: number[] = []
+    const client = new HttpSinkClient(HTTP_SINK_CONFIG.parse(settings), {
+      connector: 'c',
+      task: 0,
+      signal: new AbortController().signal,
+      nowMs: () => 0,
+      sleep: async (ms) => void waits.push(ms),
+      warn: () => undefined,
+    })
+    await client.send({ method: 'POST', url, body: '1' })
+    expect(waits).toEqual([expectedMs])
+  },
+)

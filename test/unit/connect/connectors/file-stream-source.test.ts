@@ -240,3 +240,12 @@ describe('cutting lines', () => {
     expect(cutter.next()!.length).toBe(500 * 65_536)
   })
 })
+
+it('keeps a byte order mark, as Kafka does, and warns about it', async () => {
+  const file = newFile()
+  writeFileSync(file, '\uFEFFone\ntwo\n')
+  const { task, warnings } = await new Driver({ file }).start()
+  expect(await task.poll()).toMatchObject([{ value: '\uFEFFone' }, { value: 'two' }])
+  expect(warnings).toEqual([expect.stringContaining('byte order mark')])
+  await task.stop()
+})

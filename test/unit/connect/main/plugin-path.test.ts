@@ -90,3 +90,9 @@ describe('plugin.path', () => {
     ])
   })
 })
+
+it('warns that a jar file is not loaded', async () => {
+  const jar = file('connect-file.jar', 'PK')
+  await load(jar)
+  expect(lines).toEqual([`plugin.path: ${jar} has no JavaScript modules; jar files are not loaded`])
+})

@@ -67,3 +67,16 @@ describe('a connector file', () => {
     }
   })
 })
+
+describe('a JSON connector file', () => {
+  it.each(['// a', '/* a */', '# a'])('is rejected by name when it starts with %s', (comment) => {
+    const path = file(`${comment}\n{"name":"c"}`)
+    expect(() => readConnectorFile(path)).toThrow(`${path}: invalid JSON (JSON does not allow comm`)
+  })
+
+  it('keeps the digits of a long', () => {
+    expect(readConnectorFile(file('{"a":9223372036854775807}')).properties).toEqual({
+      a: '9223372036854775807',
+    })
+  })
+})

@@ -1,0 +1,35 @@
+// Kafka's validation misses a null for a setting that the connector class defines. A distributed
+// worker stores the null, and the connector fails when it starts.
+import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { Properties } from '../api.ts'
+import { ConnectError } from '../errors.ts'
+
+export function withoutNulls(given: GivenValues): Properties {
+  return Object.fromEntries(
+    Object.entries(given).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+  )
+}
+
+/** A stored connector configuration as it was submitted. */
+export function withNulls(stored: {
+  readonly properties: Properties
+  readonly nullKeys?: readonly string[]
+}): GivenValues {
+  const { properties, nullKeys = [] } = stored
+  return { ...properties, ...Object.fromEntries(nullKeys.map((name) => [name, null])) }
+}
+
+/** Kafka's message about the first null value; null if there is none. */
+export function describeNullValue(given: GivenValues): string | null {
+  const name = Object.keys(given).find((key) => given[key] === null)
+  return name === undefined
+    ? null
+    : `Non-string value found in original settings for key ${name}: null`
+}
+
+/** Throws `ConnectError` if a value is null. */
+export function requireNonNull(given: GivenValues): Properties {
+  const problem = describeNullValue(given)
+  if (problem !== null) throw new ConnectError(problem)
+  return given as Properties
+}
