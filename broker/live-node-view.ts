@@ -225,6 +225,7 @@ function groupViews(shard: GroupShard): readonly GroupView[] {
     protocol: group instanceof ClassicGroup ? group.protocolName : null,
     members: [...group.memberIds],
     offsets: committedOffsets(shard, group.groupId),
+    isSubscribedTo: (topic) => group.isSubscribedTo(topic),
   }))
 }
 

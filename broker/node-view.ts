@@ -102,4 +102,5 @@ export interface GroupView {
   readonly protocol: string | null
   readonly members: readonly string[]
   readonly offsets: ReadonlyMap<string, number>
+  isSubscribedTo(topic: string): boolean
 }

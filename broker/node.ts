@@ -129,6 +129,19 @@ export class BrokerNode {
     return this.#broker?.replicas.retainAll() ?? 0
   }
 
+  /**
+   * For the reset of a test cluster: declares the records below these offsets (by `topic-partition`)
+   * obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip the
+   * gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records now.
+   */
+  discardRecords(offsets: Readonly<Record<string, number>>): void {
+    const replicas = this.#broker?.replicas
+    if (replicas === undefined) return
+    for (const each of replicas.partitions()) each.discardedBefore = offsets[each.key] ?? 0
+    if (Object.keys(offsets).length > 0) replicas.retainAll()
+    replicas.removeDeletedLogs()
+  }
+
   /** The active controller hands over to another voter; nothing happens on a node that is not it. */
   handOverController(successorId: number): void {
     this.#quorum.raft.handOver(successorId)

@@ -40,6 +40,8 @@ export type AppendOrigin = 'client' | 'coordinator' | 'raft'
 export interface LeaderAppendOptions {
   readonly leaderEpoch: LeaderEpoch
   readonly nowMs: TimestampMs
+  /** See `Clock.clientWallMs`. */
+  readonly clientNowMs?: TimestampMs
   readonly origin: AppendOrigin
   /** By cleanup.policy when left out. */
   readonly isTopicCompacted?: boolean
@@ -186,6 +188,7 @@ export class LogWriter {
     return checkClientRecords(records, {
       config,
       nowMs: options.nowMs,
+      clientNowMs: options.clientNowMs,
       isTopicCompacted: options.isTopicCompacted ?? config.cleanupPolicy.includes('compact'),
       partitionName: topicPartitionKey(this.#parts.topic, this.#parts.partition),
     })

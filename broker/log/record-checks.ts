@@ -29,6 +29,8 @@ export interface RecordError {
 export interface RecordRules {
   readonly config: LogConfig
   readonly nowMs: TimestampMs
+  /** See `Clock.clientWallMs`. */
+  readonly clientNowMs?: TimestampMs
   readonly isTopicCompacted: boolean
   /** `topic-partition`, for messages. */
   readonly partitionName: string
@@ -168,6 +170,8 @@ function timeProblem(
   if (config.messageTimestampType === 'CreateTime' && timestampMs !== NO_TIMESTAMP) {
     const aheadMs = roundInt64(timestampMs) - nowMs
     if (-aheadMs <= beforeMs && aheadMs <= afterMs) return null
+    const skewMs = roundInt64(timestampMs) - (rules.clientNowMs ?? nowMs)
+    if (-skewMs <= beforeMs && skewMs <= afterMs) return null
     const range = `[${subtractInt64(nowMs, beforeMs)}, ${addInt64(nowMs, afterMs)}]`
     return `Timestamp ${toBigInt64(timestampMs)} of message with offset ${record.offsetDelta} is out of range. The timestamp should be within ${range}`
   }

@@ -81,6 +81,13 @@ export class LogRemovals {
     }
   }
 
+  /** Removes everything that is waiting, without the delay. */
+  removeAll(): void {
+    this.#disarm()
+    this.#options.step(() => this.#removeDue(Infinity))
+    this.#arm()
+  }
+
   close(): void {
     this.#isClosed = true
     this.#disarm()
@@ -98,14 +105,13 @@ export class LogRemovals {
     const delayMs = Math.max(0, next.dueMs - clock.monoMs())
     this.#timer = clock.after(delayMs, 'replica.log-removal', () => {
       this.#timer = null
-      step(() => this.#removeDue())
+      step(() => this.#removeDue(clock.monoMs()))
       this.#arm()
     })
   }
 
-  #removeDue(): void {
-    const { clock, onDirectoryFailure } = this.#options
-    const nowMs = clock.monoMs()
+  #removeDue(nowMs: number): void {
+    const { onDirectoryFailure } = this.#options
     const first = this.#waiting.findIndex(({ dueMs }) => dueMs > nowMs)
     const due = this.#waiting.splice(0, first === -1 ? this.#waiting.length : first)
     for (const { directory, path } of due) {

@@ -52,6 +52,14 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
   }
   const { log } = partition
   const { fetchOffset } = entry
+  const skipTo = Math.min(partition.discardedBefore, log.logStartOffset)
+  if (reader.kind === 'consumer' && fetchOffset >= 0 && fetchOffset < skipTo) {
+    // To a consumer, discarded records look like a gap left by compaction.
+    return readPartition(partition, {
+      ...read,
+      entry: { ...entry, fetchOffset: skipTo, lastFetchedEpoch: -1 },
+    })
+  }
   const preferred = reader.kind === 'consumer' ? reader.preferred?.(partition, fetchOffset) : null
   if (typeof preferred === 'number') return answer(partition, { preferredReadReplica: preferred })
   const diverging = entry.lastFetchedEpoch === -1 ? null : divergence(partition, entry)

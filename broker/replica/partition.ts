@@ -66,6 +66,8 @@ export class Partition {
   readonly partition: number
   /** `topic-partition`. */
   readonly key: string
+  /** Set only by `BrokerNode.discardRecords`. */
+  discardedBefore: Offset = 0
   readonly #surroundings: PartitionSurroundings
   readonly #eligibility: FollowerEligibility
   #log: PartitionLog
@@ -217,6 +219,7 @@ export class Partition {
     const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: this.#surroundings.clock.wallMs(),
+      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
@@ -258,7 +261,8 @@ export class Partition {
   deleteRecordsBefore(offset: Offset): ErrorCode {
     if (this.#role === null) return ErrorCode.NOT_LEADER_OR_FOLLOWER
     const { cleanupPolicy } = this.#config.log
-    if (cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete')) {
+    const isDiscarded = offset > 0 && offset <= this.discardedBefore
+    if (!isDiscarded && cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete')) {
       return ErrorCode.POLICY_VIOLATION
     }
     if (offset < 0) return ErrorCode.OFFSET_OUT_OF_RANGE

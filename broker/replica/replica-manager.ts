@@ -243,6 +243,10 @@ export class ReplicaManager {
     return count
   }
 
+  removeDeletedLogs(): void {
+    this.#removals.removeAll()
+  }
+
   /** Produce: see `AppendInput`. */
   append(input: AppendInput): void {
     const { transaction } = input

@@ -11,7 +11,10 @@ export function deleteOldSegments(
   let count = 0
   for (const partition of partitions) {
     const failure = storageFailureOf(() => {
-      count += partition.log.deleteOldSegments(nowMs)
+      const { log, discardedBefore } = partition
+      // The active segment is never deleted for lying below the log start offset.
+      if (discardedBefore > 0 && log.logStartOffset === log.logEndOffset) log.rollActive(nowMs)
+      count += log.deleteOldSegments(nowMs)
     })
     if (failure !== null) onStorageFailure(partition, failure)
   }

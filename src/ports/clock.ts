@@ -10,6 +10,11 @@ export interface Clock {
   /** Wall time since the Unix epoch, whole. May jump; use it only for timestamps that are stored or shown. */
   wallMs(): number
   /**
+   * The wall time of clients in the same process, which differs when a test fakes `Date`. Record
+   * timestamps are valid if they are close to either time.
+   */
+  clientWallMs?(): number
+  /**
    * Runs `fn` once when `delayMs` (at least 0; `Infinity` is never) have passed, never early and never from
    * inside this call. `tag` names the purpose in traces.
    */

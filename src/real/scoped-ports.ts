@@ -92,6 +92,10 @@ class ScopedClock implements Clock {
     return this.#inner.monoMs()
   }
 
+  clientWallMs(): number {
+    return this.#inner.clientWallMs?.() ?? this.wallMs()
+  }
+
   wallMs(): number {
     return this.#inner.wallMs()
   }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../ports/clock.ts'
+import { fakeDateOffsetMs } from './system-timers.ts'
 
 /** By how much the wall time of one machine is wrong. May be changed at any time. */
 export interface WallShift {
@@ -19,6 +20,10 @@ export class ShiftedClock implements Clock {
 
   monoMs(): number {
     return this.#inner.monoMs()
+  }
+
+  clientWallMs(): number {
+    return this.wallMs() + fakeDateOffsetMs()
   }
 
   wallMs(): number {

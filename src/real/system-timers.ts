@@ -49,6 +49,11 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve))
 }
 
+/** How far a fake `Date` is ahead of the real time; 0 if `Date` is real. */
+export function fakeDateOffsetMs(): number {
+  return Date.now === wallClockMs ? 0 : Date.now() - wallClockMs()
+}
+
 /** Returns a function that runs the queue of a fake `process.nextTick`, or null if it is real. */
 export function fakeTickRunner(): (() => void) | null {
   const { clock } = Reflect.get(process, 'nextTick') as SinonFake

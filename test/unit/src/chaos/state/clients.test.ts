@@ -159,6 +159,7 @@ describe('producer sessions', () => {
 
 function shard(change: Partial<GroupView>, dump = ''): GroupShardView {
   const group: GroupView = {
+    isSubscribedTo: () => false,
     groupId: 'g',
     type: 'classic',
     state: 'Stable',
