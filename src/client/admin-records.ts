@@ -6,6 +6,7 @@ import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from './by-topic.ts'
 import { askLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from './offset-lookup.ts'
+import { countRecords, type OffsetRange, type RecordCount } from './record-count.ts'
 
 const CONSUMER_REPLICA_ID = -1
 
@@ -70,6 +71,11 @@ export class AdminRecords {
           })),
         ),
     })
+  }
+
+  /** Counts the records that a `read_committed` consumer gets from a range, up to `limit`. */
+  count(range: OffsetRange, limit = Infinity): Promise<RecordCount> {
+    return countRecords(this.#channel, range, limit)
   }
 
   /** Removes records before an offset. Values are the new first offsets. */

@@ -1,6 +1,7 @@
 import type { BrokerId, LeaderEpoch, Offset, ProducerId, TimestampMs } from '../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../base/topic-partition.ts'
 import { initProducerIdApi } from '../wire/messages/22-init-producer-id.ts'
+import { endTxnApi } from '../wire/messages/26-end-txn.ts'
 import { writeTxnMarkersApi } from '../wire/messages/27-write-txn-markers.ts'
 import {
   describeProducersApi,
@@ -15,6 +16,8 @@ import { askLeaders, type LeaderAnswer } from './leader-calls.ts'
 
 const FIRST_VERSION_WITH_DURATION = 1
 const FIRST_VERSION_WITH_PATTERN = 2
+/** From version 5 on, EndTxn bumps the producer's epoch (KIP-890). */
+const LAST_VERSION_WITHOUT_EPOCH_BUMP = 4
 
 export interface TransactionFilter {
   /** Of these producers; default: of all. */
@@ -202,6 +205,25 @@ export class AdminTransactions {
         ),
     })
     for (const outcome of outcomes.values()) if (outcome instanceof Error) throw outcome
+  }
+
+  /** Aborts an open transaction on behalf of its producer, which is not fenced by that. */
+  async abortAsProducer({
+    transactionalId,
+    producerId,
+    producerEpoch,
+  }: Pick<
+    TransactionDescription,
+    'transactionalId' | 'producerId' | 'producerEpoch'
+  >): Promise<void> {
+    await this.#channel.request({
+      what: `abort the transaction of "${transactionalId}"`,
+      to: { transactionalId },
+      api: endTxnApi,
+      limits: { max: LAST_VERSION_WITHOUT_EPOCH_BUMP },
+      body: () => ({ transactionalId, producerId, producerEpoch, committed: false }),
+      check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
+    })
   }
 
   /** Ends what a transactional id has open and fences its producer, by taking its place. */

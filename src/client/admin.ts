@@ -131,10 +131,12 @@ export class Admin {
     return this.#channel.request({ what: api.name, to, api, body: () => body, ...options })
   }
 
+  /** With `ifNotExists`, topics that already exist are left out of the result. */
   async createTopics(
     topics: readonly NewTopic[],
-    options: { readonly validateOnly?: boolean } = {},
+    options: { readonly validateOnly?: boolean; readonly ifNotExists?: boolean } = {},
   ): Promise<readonly CreatedTopic[]> {
+    const ignored = options.ifNotExists === true ? ErrorCode.TOPIC_ALREADY_EXISTS : null
     const { body } = await this.#channel.request({
       what: `create topics ${topics.map(({ name }) => name).join(', ')}`,
       to: 'controller',
@@ -144,9 +146,9 @@ export class Admin {
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
         validateOnly: options.validateOnly ?? false,
       }),
-      check: (response) => firstProblem(response.topics),
+      check: (response) => firstProblem(withoutError(response.topics, ignored)),
     })
-    return body.topics.map((topic) => ({
+    return withoutError(body.topics, ignored).map((topic) => ({
       name: topic.name,
       id: topic.topicId,
       partitions: topic.numPartitions,
@@ -154,7 +156,12 @@ export class Admin {
     }))
   }
 
-  async deleteTopics(names: readonly string[]): Promise<void> {
+  /** With `ifExists`, a topic that does not exist is not an error. */
+  async deleteTopics(
+    names: readonly string[],
+    options: { readonly ifExists?: boolean } = {},
+  ): Promise<void> {
+    const ignored = options.ifExists === true ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : null
     await this.#channel.request({
       what: `delete topics ${names.join(', ')}`,
       to: 'controller',
@@ -165,7 +172,7 @@ export class Admin {
           : { topicNames: names }),
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
-      check: (response) => firstProblem(response.responses),
+      check: (response) => firstProblem(withoutError(response.responses, ignored)),
     })
   }
 
@@ -288,6 +295,13 @@ export class Admin {
     metadata.apply(body, true)
     return metadata
   }
+}
+
+function withoutError<T extends { readonly errorCode: number }>(
+  results: readonly T[],
+  ignored: number | null,
+): readonly T[] {
+  return results.filter(({ errorCode }) => errorCode !== ignored)
 }
 
 function wireTopic(topic: NewTopic): Input<{

@@ -135,6 +135,12 @@ export class Metadata {
     this.#nodes = new Map([...this.#nodes, ...nodes.map((node) => [node.id, node] as const)])
   }
 
+  /** Drops a topic from the cache. Its leader epochs stay. */
+  forgetTopic(name: string): void {
+    this.#topics.delete(name)
+    this.#errors.delete(name)
+  }
+
   /** Forgets the brokers, so that the next request goes to a bootstrap server. Topics and epochs stay. */
   forgetNodes(): void {
     this.#nodes = new Map()

@@ -23,6 +23,8 @@ export interface ProducerRecord {
   readonly headers?: readonly ProducerHeader[]
   /** Default: the clock's wall time when `send` is called. */
   readonly timestampMs?: TimestampMs
+  /** The record joins no batch that would then exceed this size, even if `batch.size` allows it. */
+  readonly maxBatchBytes?: number
 }
 
 /** Where a record was stored. */
@@ -43,6 +45,7 @@ export interface PreparedRecord {
   readonly input: RecordInput & { readonly timestampMs: TimestampMs }
   /** Upper bound of its size in a batch. */
   readonly sizeBytes: number
+  readonly maxBatchBytes?: number
   readonly done: SendDone
 }
 
@@ -65,6 +68,7 @@ export function prepareRecord(
     partition: record.partition ?? null,
     input: { key, value, headers, timestampMs: record.timestampMs ?? nowMs },
     sizeBytes,
+    maxBatchBytes: record.maxBatchBytes,
     done,
   }
 }

@@ -154,14 +154,15 @@ export class Producer {
   }
 
   /** What is known of a topic; looks it up first when nothing is. */
-  partitionsFor(topic: string): Promise<TopicMetadata> {
+  partitionsFor(topic: string, minPartitions = 1): Promise<TopicMetadata> {
     const timeoutMs = this.config.long('max.block.ms')
-    return asPromise((done) => this.#updater.whenTopic(topic, 1, timeoutMs, done))
+    return asPromise((done) => this.#updater.whenTopic(topic, minPartitions, timeoutMs, done))
   }
 
-  /** Asks now where its topics are: for who knows that they have changed, as when one was made anew under its old name. */
-  refreshMetadata(): Promise<void> {
-    return new Promise((resolve) => this.#updater.refresh(resolve))
+  /** Stops refreshing a topic's metadata. The next `send` or `partitionsFor` looks it up again. */
+  forgetTopic(topic: string): void {
+    this.#updater.untrack([topic])
+    this.#cluster.metadata.forgetTopic(topic)
   }
 
   /** Flushes for at most `timeoutMs`, aborts an open transaction, fails what is left, and ends the connections. Safe to call twice. */
@@ -267,6 +268,14 @@ export class Producer {
         sizeBytes > maxBytes ? `max.request.size ${maxBytes}` : `buffer.memory ${bufferBytes}`
       const text = `a record of ${sizeBytes} bytes is larger than ${limit}`
       return new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, text)
+    }
+    const { timestampMs } = record.input
+    if (!Number.isSafeInteger(timestampMs)) {
+      const given = `the ${typeof timestampMs} ${timestampMs}`
+      return new KafkaError(
+        ErrorCode.INVALID_TIMESTAMP,
+        `timestampMs must be an integer below 2^53, not ${given}`,
+      )
     }
     const { partition } = record
     if (partition !== null && (!Number.isInteger(partition) || partition < 0)) {

@@ -86,7 +86,7 @@ export class Sender {
     const nowMs = this.#nowMs()
     const added = partition.append(
       record,
-      settings.batchBytes,
+      Math.min(settings.batchBytes, record.maxBatchBytes ?? Infinity),
       (ordinal) =>
         new ProducerBatch({
           topic: partition.topic,
