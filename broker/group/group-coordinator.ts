@@ -490,7 +490,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       respond: ({ error, topics: deleted }) =>
         respond(
           error === ErrorCode.NONE
-            ? { topics: mergeTopics([...refused, ...deleted]) }
+            ? { topics: mergeTopics(refused, deleted) }
             : { errorCode: error },
         ),
     })
@@ -545,8 +545,13 @@ function unknownPartition({ partitionIndex }: { readonly partitionIndex: number 
   return { partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
 }
 
-/** Merges the entries of each topic, in order of first appearance. */
-function mergeTopics(topics: CommitResult['topics']): CommitResult['topics'] {
+/** Kafka lists rejected partitions first and adds the other results to their topics. */
+function mergeTopics(
+  rejected: CommitResult['topics'],
+  deleted: CommitResult['topics'],
+): CommitResult['topics'] {
+  if (rejected.length === 0) return deleted
+  const topics = [...rejected, ...deleted]
   return [...Map.groupBy(topics, ({ name }) => name)].map(([name, entries]) => ({
     name,
     partitions: entries.flatMap(({ partitions }) => partitions),
