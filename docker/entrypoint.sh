@@ -19,6 +19,7 @@ case ${1:--} in
   server) shift; exec kafkette server --format --ready-file "$ready_file" "$@" ;;
   start) shift ;;
   -*) ;;
+  /* | sh | bash | kafkette) exec "$@" ;;
   *) exec kafkette "$@" ;;
 esac
 exec kafkette start --port 9092 --control-port "${KAFKETTE_CONTROL_PORT:-8080}" \
