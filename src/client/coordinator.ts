@@ -78,6 +78,10 @@ export class Coordinator {
       const waiting = this.#waiting
       this.#waiting = []
       if (typeof found === 'number') this.#nodeId = found
+      else if (error === null) {
+        const what = `find the coordinator of ${this.key}`
+        this.#cluster.emit('client.retrying', { what, why: found.message })
+      }
       for (const each of waiting) {
         if (typeof found === 'number') each(null, found)
         else each(found, null)

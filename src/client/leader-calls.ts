@@ -89,8 +89,10 @@ function askAll<Item extends TopicPartition, Req, Res, Value>(
   const landed = (): void => {
     if (pending > 0) return
     const late = open.map(keyOf).find((key) => !outcomes.has(key))
-    if (late === undefined) done(null)
-    else done(passing.get(late) ?? new KafkaError(ErrorCode.NETWORK_EXCEPTION))
+    if (late === undefined) return done(null)
+    const error = passing.get(late) ?? new KafkaError(ErrorCode.NETWORK_EXCEPTION)
+    cluster.emit('client.retrying', { what: `reach the leader of ${late}`, why: error.message })
+    done(error)
   }
   if (pending === 0) return landed()
   for (const [leader, asked] of byLeader) {
