@@ -60,7 +60,6 @@ export class EntryFile {
     return this.#entry(slot).readInt32BE(this.#offset(slot) + field)
   }
 
-  /** `NaN` when it is no safe integer. */
   int64At(slot: number, field: number): number {
     return readInt64(this.#entry(slot), this.#offset(slot) + field)
   }

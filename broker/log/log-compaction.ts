@@ -255,7 +255,14 @@ export class LogCompaction {
       if (bytes !== null) kept.push(Buffer.from(bytes))
       return true
     })
-    if (kept.length > 0) cleaned.append(Buffer.concat(kept))
+    if (kept.length === 0) return
+    const position = cleaned.sizeBytes
+    const written = Buffer.concat(kept)
+    cleaned.append(written)
+    // The originals are about to be deleted, so a lost write has to be noticed now.
+    if (!cleaned.log.read(position, written.length).equals(written)) {
+      throw this.#corrupt(cleaned, 'a lost write', position)
+    }
   }
 
   /** Shows whole batches of about one step's bytes. True when the end of the segment was reached. */
@@ -306,13 +313,14 @@ export class LogCompaction {
 
   /** From here on a start takes the compacted segment for the ones that it was made of. */
   #nameSwap(cleaned: Segment): void {
+    this.#loadSegment(cleaned.baseOffset, CLEANED_SUFFIX).closeFiles()
     this.#rename(cleaned.baseOffset, CLEANED_SUFFIX, SWAP_SUFFIX)
     this.#wait(() => this.#swap(cleaned))
     this.#syncDirectory()
   }
 
   #swap(cleaned: Segment): void {
-    const { disk, directory, config, nowMs, segments, onSwapped } = this.#options
+    const { disk, segments, onSwapped } = this.#options
     const { baseOffset } = cleaned
     const replaced = this.#group
     cleaned.closeFiles()
@@ -324,16 +332,24 @@ export class LogCompaction {
       disk.remove(this.#path(baseOffset, 'txnindex', ''))
     }
     this.#rename(baseOffset, SWAP_SUFFIX, '')
-    const { indexIntervalBytes } = config
-    const segment = new Segment({ disk, directory, baseOffset, indexIntervalBytes, nowMs })
-    const problem = segment.load()
-    if (problem !== null) throw new CorruptionError(`${segment.log.path}: ${problem}`)
+    const segment = this.#loadSegment(baseOffset, '')
     segments.replace(replaced, segment)
     this.#bytesBefore += replaced.reduce((sum, each) => sum + each.sizeBytes, 0)
     this.#bytesAfter += segment.sizeBytes
     onSwapped(segment)
     this.#wait(() => this.#beginGroup())
     this.#syncDirectory()
+  }
+
+  /** Throws `CorruptionError` if the stored log and indexes are inconsistent. */
+  #loadSegment(baseOffset: Offset, suffix: string): Segment {
+    const { disk, directory, config, nowMs } = this.#options
+    const { indexIntervalBytes } = config
+    const segment = new Segment({ disk, directory, baseOffset, indexIntervalBytes, nowMs, suffix })
+    const problem = segment.load()
+    if (problem === null) return segment
+    segment.closeFiles()
+    throw new CorruptionError(`${segment.log.path}: ${problem}`)
   }
 
   #rename(baseOffset: Offset, from: string, to: string): void {

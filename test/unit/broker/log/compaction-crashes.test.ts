@@ -139,6 +139,22 @@ describe('a compaction', () => {
     }
     expect(stops).toBeGreaterThan(40)
   })
+
+  it('keeps the original segments when the disk loses a write of its output', () => {
+    const world = new SimWorld({ seed: 1 })
+    const node = world.node('n')
+    const log = openLog(node.ports.disk, { config: CONFIG })
+    fill(log, new SimRandom(1, 1), 12)
+    log.flush(() => undefined)
+    world.runFor(1000)
+    const before = meaning(log)
+    node.disk.loseNextAppend()
+    expect(() => runCompaction(world, log, () => true)).toThrow(CorruptionError)
+    expect(meaning(log)).toEqual(before)
+    node.crash()
+    const reopened = openLog(node.restart().disk, { config: CONFIG, ...storedOf(log) })
+    expect(meaning(reopened)).toEqual(before)
+  })
 })
 
 describe('a segment that is missing', () => {
