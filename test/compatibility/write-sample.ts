@@ -1,0 +1,114 @@
+// Writes a sample of stored data with a released version, for stored-data.test.ts.
+// Usage: node test/compatibility/write-sample.ts CHECKOUT_OF_THE_RELEASE OUTPUT_DIRECTORY
+// Never rewrite an existing sample. The sample 0.1.0 was written by commit e64399a.
+import {
+  copyFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import type * as Offsets from '../../connect/main/offset-file.ts'
+import type * as Kafkette from '../../src/index.ts'
+import type * as Lmdb from '../../src/real/lmdb-store.ts'
+import { kafkaOf } from '../support/kafkajs.ts'
+
+const [release, output] = process.argv.slice(2).map((path) => resolve(path))
+if (release === undefined || output === undefined) throw new Error('Expected two directories')
+const load = (file: string): Promise<unknown> => import(pathToFileURL(join(release, file)).href)
+const { startCluster } = (await load('src/index.ts')) as typeof Kafkette
+const { OffsetFile } = (await load('connect/main/offset-file.ts')) as typeof Offsets
+const { LmdbStore } = (await load('src/real/lmdb-store.ts')) as typeof Lmdb
+
+// Relative paths keep the name of this directory out of the sample.
+const work = mkdtempSync(join(tmpdir(), 'kafkette-sample-'))
+process.chdir(work)
+const k = await startCluster({
+  brokers: 1,
+  dataDir: 'data',
+  connect: { workers: 1 },
+  topics: {
+    orders: { partitions: 2, configs: { 'max.message.bytes': '54321' } },
+    payments: { partitions: 1 },
+    lines: { partitions: 1 },
+  },
+})
+const kafka = kafkaOf(k)
+await k.produce('orders', [
+  { partition: 0, key: 'a', value: 'deleted' },
+  { partition: 0, key: 'b', value: 'two books', headers: { origin: 'shop' } },
+  { partition: 1, key: 'c', value: null },
+])
+const producer = kafka.producer({ transactionalId: 'payer', idempotent: true })
+await producer.connect()
+for (const outcome of ['abort', 'commit'] as const) {
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'payments', messages: [{ value: outcome }] })
+  await transaction.sendOffsets({
+    consumerGroupId: 'billing',
+    topics: [
+      { topic: 'orders', partitions: [{ partition: outcome === 'commit' ? 0 : 1, offset: '1' }] },
+    ],
+  })
+  await transaction[outcome]()
+}
+await producer.disconnect()
+const admin = kafka.admin()
+await admin.connect()
+await admin.setOffsets({
+  groupId: 'shipping',
+  topic: 'orders',
+  partitions: [
+    { partition: 0, offset: '2' },
+    { partition: 1, offset: '1' },
+  ],
+})
+await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
+await admin.disconnect()
+
+writeFileSync('input.txt', 'first\nsecond\n')
+await k.connect.run({
+  name: 'lines',
+  'connector.class': 'FileStreamSource',
+  file: 'input.txt',
+  topic: 'raw-lines',
+  'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+  transforms: 'route',
+  'transforms.route.type': 'org.apache.kafka.connect.transforms.RegexRouter',
+  'transforms.route.regex': '^(?!_)raw-(.*)',
+  'transforms.route.replacement': '$1',
+})
+await k.read('lines', { count: 2 })
+await k.connect.worker(1).stop()
+await k.stop()
+
+const files = readdirSync('data', { recursive: true, encoding: 'utf8' })
+  .filter((path) => statSync(join('data', path)).isFile())
+  .map((path) => [path, readFileSync(join('data', path), 'base64')])
+writeFileSync(join(output, 'data-directory.json.gz'), gzipSync(JSON.stringify(files)))
+
+const store = LmdbStore.open('data/broker-1/.kafkette.mdb')
+const entries = Object.fromEntries(store.keys('').map((key) => [key, store.get(key)]))
+writeFileSync(join(output, 'store-entries.json'), `${JSON.stringify(entries, null, 2)}\n`)
+await store.closed()
+
+await new OffsetFile(join(output, 'connect.offsets')).write([
+  { connector: 'lines', partition: { filename: 'input.txt' }, offset: { position: 13 } },
+  {
+    connector: 'tables',
+    partition: { table: 'café', shard: 1 },
+    offset: { id: 2n ** 60n + 1n, ratio: 0.5, done: false },
+  },
+])
+copyFileSync(
+  join(release, 'test/regressions/stop-with-a-failed-log-directory.json'),
+  join(output, 'saved.schedule'),
+)
+process.chdir(output)
+rmSync(work, { recursive: true })
