@@ -1,35 +1,80 @@
+import { appendFileSync, mkdirSync, readFileSync, statSync, truncateSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { serialize } from 'node:v8'
 import { open, type RootDatabase } from 'lmdb'
 import { assert } from '../base/assert.ts'
-import { KafketteError, messageOf } from '../base/errors.ts'
+import { CorruptionError, KafketteError, messageOf } from '../base/errors.ts'
 import { copyOfPlain } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
+import { checkLmdbFile } from './lmdb-file-check.ts'
+import { setImmediate } from './system-timers.ts'
+
+const LOCK_FILE_BYTES = 16 * 1024
+/** Two header pages at the page size of Apple silicon. */
+const NEW_FILE_BYTES = 32 * 1024
+const SPARE_PAGES = 8
+/** Allows for node headers and half-empty pages. */
+const STORED_BYTES_PER_BYTE = 4
+
+const OPTIONS = {
+  noSubdir: true,
+  noMemInit: true,
+  // A commit completes when it is durable, not as soon as it is visible.
+  overlappingSync: false,
+  // lmdb's own batching creates a promise that callers cannot reach, and that a failed commit
+  // rejects. This class batches instead.
+  eventTurnBatching: false,
+  txnStartThreshold: -1,
+}
 
 /**
- * A store in an LMDB environment (a directory), values in msgpackr. All values are also kept in memory, so
- * `get` sees a put at once. A failed write is fatal for the store: every later sync answers with it.
+ * A store in an LMDB file, with values in msgpackr. All values are also kept in memory, so `get`
+ * sees a put at once. After a failed commit nothing more is written, and every sync fails.
  */
 export class LmdbStore implements Store {
+  readonly #path: string
   readonly #database: RootDatabase<unknown, string>
-  readonly #values: Map<string, unknown>
-  #lastWrite: Promise<unknown> | null = null
+  readonly #values = new Map<string, unknown>()
+  readonly #changedKeys = new Set<string>()
+  readonly #failed = Promise.withResolvers<Error>()
+  #lastCommit: Promise<void> = Promise.resolve()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
 
-  /** Opens the environment, creating it when missing. A process must not have it open twice. */
+  /** Opens or creates the file, which must not be open elsewhere. Throws `KafketteError` STORE. */
   static open(path: string): LmdbStore {
     try {
-      // Without overlappingSync a write is answered when it is on the disk, not only when it is visible.
-      return new LmdbStore(open({ path, overlappingSync: false, noMemInit: true }))
+      prepareFiles(path)
+      return new LmdbStore(path)
     } catch (error) {
-      const message = `the store ${path} cannot be opened: ${messageOf(error)}`
-      throw new KafketteError('STORE', message, { cause: error })
+      const reason =
+        error instanceof CorruptionError
+          ? `the file is damaged (${error.message}); ` +
+            'restore it, or delete it to recover from the logs'
+          : messageOf(error)
+      throw new KafketteError('STORE', `the store ${path} cannot be opened: ${reason}`, {
+        cause: error,
+      })
     }
   }
 
-  private constructor(database: RootDatabase<unknown, string>) {
-    this.#database = database
-    this.#values = new Map()
-    for (const { key, value } of database.getRange({})) this.#values.set(key, value)
+  private constructor(path: string) {
+    this.#path = path
+    this.#database = open({ path, ...OPTIONS })
+    try {
+      for (const { key, value } of this.#database.getRange({})) {
+        if (typeof key !== 'string') throw new CorruptionError('a key is not text')
+        this.#values.set(key, value)
+      }
+    } catch (error) {
+      this.close()
+      throw new CorruptionError(messageOf(error))
+    }
+  }
+
+  /** Resolves with the error of the first failed commit. */
+  get failed(): Promise<Error> {
+    return this.#failed.promise
   }
 
   get(key: string): unknown {
@@ -40,12 +85,12 @@ export class LmdbStore implements Store {
     this.#assertOpen(key)
     assert(value !== undefined, `put of ${key} without a value`)
     this.#values.set(key, copyOfPlain(value))
-    this.#follow(this.#database.put(key, value))
+    this.#scheduleCommit(key)
   }
 
   delete(key: string): void {
     this.#assertOpen(key)
-    if (this.#values.delete(key)) this.#follow(this.#database.remove(key))
+    if (this.#values.delete(key)) this.#scheduleCommit(key)
   }
 
   keys(prefix: string): readonly string[] {
@@ -53,38 +98,96 @@ export class LmdbStore implements Store {
   }
 
   sync(done: (error: Error | null) => void): void {
-    const answer = (): void => done(this.#failure)
-    if (this.#lastWrite === null) setImmediate(answer)
-    else void this.#lastWrite.then(() => setImmediate(answer))
+    void this.#lastCommit.then(() => setImmediate(() => done(this.#failure)))
   }
 
-  /** Begins to close: writes under way are still made. Use `closed` to wait for the end. */
+  /** Starts to close the store; pending changes are still written. `closed` waits for the end. */
   close(): void {
     void this.closed()
   }
 
-  /** Closes the store unless that has begun, and waits until the environment may be opened again. */
+  /** Closes the store, and resolves when the file may be opened again. */
   closed(): Promise<void> {
-    this.#closing ??= this.#database.close().catch((error: unknown) => this.#fail(error))
+    this.#closing ??= this.#lastCommit
+      .then(() => this.#database.close())
+      .catch((error: unknown) => this.#fail(error))
     return this.#closing
   }
 
-  #follow(write: Promise<unknown>): void {
-    const followed = write
-      .catch((error: unknown) => this.#fail(error))
-      .finally(() => {
-        if (this.#lastWrite === followed) this.#lastWrite = null
-      })
-    this.#lastWrite = followed
+  /** One commit runs at a time. It takes all changes made until the end of the event loop turn. */
+  #scheduleCommit(key: string): void {
+    if (this.#changedKeys.size === 0) {
+      this.#lastCommit = this.#lastCommit
+        .then(() => new Promise((resolve) => setImmediate(resolve)))
+        .then(() => this.#commit())
+        .catch((error: unknown) => this.#fail(error))
+    }
+    this.#changedKeys.add(key)
+  }
+
+  async #commit(): Promise<void> {
+    if (this.#failure !== null) return
+    const database = this.#database
+    const changes = [...this.#changedKeys].map((key) => [key, this.#values.get(key)] as const)
+    this.#changedKeys.clear()
+    this.#reserveSpace(serialize(changes).length)
+    const writes: Promise<unknown>[] = []
+    const batch = database.batch(() => {
+      for (const [key, value] of changes) {
+        writes.push(value === undefined ? database.remove(key) : database.put(key, value))
+      }
+    })
+    // lmdb would start the commit from the global setImmediate, which a test may have faked. With
+    // our txnStartThreshold, a second operation starts it at once.
+    writes.push(
+      batch,
+      database.batch(() => undefined),
+    )
+    await Promise.all(writes.map((write) => write.catch((error: unknown) => this.#fail(error))))
+  }
+
+  /**
+   * Grows the file enough for a commit that copies every page. A full disk then fails here instead
+   * of in lmdb, whose native code can overrun a buffer while it formats a write error.
+   */
+  #reserveSpace(changedBytes: number): void {
+    const stats = this.#database.getStats() as { lastPageNumber: number; pageSize: number }
+    const newPages = Math.ceil((STORED_BYTES_PER_BYTE * changedBytes) / stats.pageSize)
+    growFile(this.#path, (2 * stats.lastPageNumber + newPages + SPARE_PAGES) * stats.pageSize)
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= new KafketteError('STORE', `write to the store: ${messageOf(error)}`, {
-      cause: error,
-    })
+    // lmdb prints the cause of a failed commit, and also rejects this promise with it.
+    const { commitError } = error as { readonly commitError?: Promise<never> }
+    commitError?.catch(() => undefined)
+    const reason = commitError === undefined ? messageOf(error) : 'the commit failed'
+    this.#failure ??= new KafketteError(
+      'STORE',
+      `cannot write to the store ${this.#path}: ${reason}`,
+      { cause: error },
+    )
+    this.#failed.resolve(this.#failure)
   }
 
   #assertOpen(key: string): void {
     assert(this.#closing === null, `change of ${key} in a closed store`)
   }
+}
+
+/** lmdb crashes when it fails to open a file, so this checks access, content and free space. */
+function prepareFiles(path: string): void {
+  mkdirSync(dirname(path), { recursive: true })
+  const content = readFileSync(path, { flag: 'a+' })
+  if (content.length > 0) checkLmdbFile(content)
+  const lockFile = `${path}-lock`
+  appendFileSync(lockFile, '')
+  growFile(lockFile, LOCK_FILE_BYTES + (content.length === 0 ? NEW_FILE_BYTES : 0))
+  // LMDB initializes only an empty file, so the lock file takes its space and gives it back.
+  if (content.length === 0) truncateSync(lockFile, LOCK_FILE_BYTES)
+}
+
+/** Writes zeros, because a sparse file would not reserve the space. */
+function growFile(path: string, bytes: number): void {
+  const missing = bytes - statSync(path).size
+  if (missing > 0) appendFileSync(path, Buffer.alloc(missing))
 }
