@@ -1,6 +1,8 @@
 import { ErrorCode } from '../src/wire/error-codes.ts'
 import type { ConfigDef } from '../src/base/config-def.ts'
 import type { Config } from '../src/base/config-def.ts'
+import { JavaPattern } from '../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../src/base/patterns/pattern-error.ts'
 import {
   brokerConfigDef,
   clientMetricsConfigDef,
@@ -163,9 +165,5 @@ function problemWithClientMetrics(values: Values): ConfigProblem | null {
 function isMatchPattern(pattern: string): boolean {
   const [key = '', regex = '', ...rest] = pattern.split('=')
   if (!MATCH_KEYS.has(key.trim()) || regex.trim() === '' || rest.length > 0) return false
-  try {
-    return new RegExp(regex.trim(), 'u').source !== ''
-  } catch {
-    return false
-  }
+  return catchPatternError(() => new JavaPattern(regex.trim())) instanceof JavaPattern
 }

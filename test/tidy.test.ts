@@ -232,8 +232,8 @@ const NODE_IN_CORE: Readonly<Record<string, readonly string[]>> = {
   'broker/config-documentation.ts': ['node:module'],
   'src/base/scram.ts': ['node:crypto'],
   'src/sim/trace.ts': ['node:crypto'],
-  // Native codecs are loaded when a batch needs them.
-  'src/wire/compression/lazy-package.ts': ['node:module'],
+  // Codecs and re2js are loaded on first use.
+  'src/base/lazy-package.ts': ['node:module'],
   'connect/herder/distributed/request-signing.ts': ['node:crypto'],
 }
 

@@ -3,7 +3,8 @@
 //   (KIP-664). States that do not exist are named in the answer.
 // Added: v1 duration (KIP-994); v2 pattern of the transactional id (KIP-1152).
 // Not done: nothing known.
-import { compileRe2 } from '../../src/base/re2.ts'
+import { PatternError } from '../../src/base/patterns/pattern-error.ts'
+import { compileRe2 } from '../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   listTransactionsApi,
@@ -22,8 +23,9 @@ export const listTransactionsHandler: ApiHandler<
   listeners: ['broker'],
   handle({ services }, request, respond) {
     const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request
-    const pattern = wholePattern(transactionalIdPattern)
-    if (pattern === 'invalid') {
+    const source = transactionalIdPattern ?? ''
+    const pattern = source === '' ? null : compileRe2(source)
+    if (pattern instanceof PatternError) {
       respond({ errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION })
       return
     }
@@ -35,9 +37,4 @@ export const listTransactionsHandler: ApiHandler<
     }
     respond(services.transactions.list(filter))
   },
-}
-
-/** Null matches all. */
-function wholePattern(pattern: string | null): RegExp | null | 'invalid' {
-  return pattern === null || pattern === '' ? null : (compileRe2(pattern) ?? 'invalid')
 }

@@ -1,5 +1,7 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { randomUuid, ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
@@ -155,13 +157,9 @@ function isFor(match: string, id: Uuid, client: TelemetryClient): boolean {
   })
 }
 
-/** An expression that another Kafka took, and that cannot be read here, is for nobody. */
+/** A stored pattern that is unsupported here, or exceeds the step limit, matches no client. */
 function isWhole(expression: string, text: string): boolean {
-  try {
-    return new RegExp(`^(?:${expression})$`, 'u').test(text)
-  } catch {
-    return false
-  }
+  return catchPatternError(() => new JavaPattern(expression).test(text)) === true
 }
 
 function listed(text: string): readonly string[] {

@@ -1,3 +1,4 @@
+import type { Re2Pattern } from '../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { TransactionState as DescribedTransaction } from '../../src/wire/messages/65-describe-transactions.ts'
 import type { ListTransactionsResponse } from '../../src/wire/messages/66-list-transactions.ts'
@@ -14,7 +15,7 @@ export interface ListFilter {
   /** Only those open for longer; negative for all. */
   readonly durationMs: number
   /** Matches the whole transactional id. */
-  readonly pattern: RegExp | null
+  readonly pattern: Re2Pattern | null
 }
 
 export function describeTransaction(
@@ -45,7 +46,7 @@ export function listTransactions(
     (producerIds.length === 0 || producerIds.includes(producerId)) &&
     (stateNames.length === 0 || stateNames.includes(state)) &&
     (durationMs < 0 || nowMs - startMs > durationMs) &&
-    (pattern === null || pattern.test(transactionalId))
+    (pattern === null || pattern.testExact(transactionalId))
   return {
     errorCode: ErrorCode.NONE,
     unknownStateFilters: stateNames.filter((name) => stateNamed(name) === null),

@@ -1,7 +1,7 @@
 import type { Config, ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import { javaPattern, wholeMatch } from '../data/java-regex.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConnectorPlugin, Properties } from '../api.ts'
 import type { ErrorSettings } from '../runtime/error-operator.ts'
 import type { Plugins } from '../plugins/plugins.ts'
@@ -32,7 +32,7 @@ export interface ConnectorConfig {
   readonly errors: ErrorSettings
   /** Of a sink; empty when it has a pattern. */
   readonly topics: readonly string[]
-  readonly topicsPattern: RegExp | null
+  readonly topicsPattern: JavaPattern | null
 }
 
 /** Checks a connector's settings, and its own plugin's. Throws `ConfigError`, which names the connector. */
@@ -86,7 +86,7 @@ function topicsOf(config: Config): Pick<ConnectorConfig, 'topics' | 'topicsPatte
     )
   }
   if (pattern === '') return { topics, topicsPattern: null }
-  return { topics: [], topicsPattern: wholeMatch(javaPattern(pattern)) }
+  return { topics: [], topicsPattern: new JavaPattern(pattern) }
 }
 
 function errorSettings(config: Config): ErrorSettings {

@@ -1,4 +1,5 @@
-import { javaPattern, wholeMatch } from '../data/java-regex.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import type { CheckedSetting, GivenValues } from '../../src/base/config-validation.ts'
 import { addError } from './distributed-checks.ts'
 
@@ -30,10 +31,6 @@ export function checkSinkTopics(checked: Map<string, CheckedSetting>, given: Giv
 }
 
 function matches(pattern: string, topic: string): boolean {
-  try {
-    return wholeMatch(javaPattern(pattern)).test(topic)
-  } catch {
-    // That it is no pattern was said before.
-    return false
-  }
+  // The validator of topics.regex reports an invalid pattern.
+  return catchPatternError(() => new JavaPattern(pattern).test(topic)) === true
 }

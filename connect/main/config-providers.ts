@@ -2,7 +2,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { isAbsolute, join, normalize, sep } from 'node:path'
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConfigProviderPlugin, ProvidedConfig, Properties } from '../api.ts'
+import { regexProblem } from '../config/regex-problem.ts'
 import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
 import { readPropertiesFile } from './properties-file.ts'
 
@@ -52,7 +54,10 @@ export const envConfigProviderPlugin: ConfigProviderPlugin = {
   version: CONNECT_VERSION,
   config: new ConfigDef([setting(ALLOWLIST_PATTERN, 'string', '.*', 'low')]),
   create: (properties) => {
-    const pattern = new RegExp(properties[ALLOWLIST_PATTERN] ?? '.*')
+    const source = properties[ALLOWLIST_PATTERN]?.trim() ?? '.*'
+    const problem = regexProblem(ALLOWLIST_PATTERN, source)
+    if (problem !== null) throw new ConfigError(problem)
+    const pattern = new JavaPattern(source)
     return {
       get: (path, keys) => {
         if (path !== '') {

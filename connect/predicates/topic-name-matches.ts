@@ -1,5 +1,5 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
-import { javaPattern, wholeMatch } from '../data/java-regex.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { regex, required } from '../transforms/transform-settings.ts'
 import { predicatePlugin } from './predicate-plugin.ts'
 
@@ -18,7 +18,7 @@ export const topicNameMatchesPlugin = predicatePlugin(
     ),
   ]),
   (config) => {
-    const pattern = wholeMatch(javaPattern(config.string('pattern')))
+    const pattern = new JavaPattern(config.string('pattern'))
     return { test: ({ topic }) => pattern.test(topic) }
   },
 )

@@ -22,7 +22,7 @@ export interface SinkTaskOptions extends TaskOptions {
   readonly task: SinkTask
   readonly consumer: ConnectConsumer
   /** Topics by name or by pattern. */
-  readonly subscription: readonly string[] | RegExp
+  readonly subscription: readonly string[] | Pick<RegExp, 'test'>
   /** Time that the last commit and leaving the group may take. */
   readonly closeTimeoutMs: number
   readonly operator: ErrorOperator

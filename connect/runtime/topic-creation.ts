@@ -1,5 +1,7 @@
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import { ConfigError } from '../../src/base/errors.ts'
+import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import { isRetriableError, KafkaError, type NewTopic } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -22,8 +24,8 @@ const REFUSED: ReadonlySet<number> = new Set([
 
 /** How topics are made whose names match. */
 interface CreationGroup {
-  readonly include: RegExp
-  readonly exclude: RegExp | null
+  readonly include: JavaPattern
+  readonly exclude: JavaPattern | null
   readonly partitions: number
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
@@ -59,13 +61,13 @@ function groupOf(name: string, own: Properties, fallback: Properties): CreationG
   }
 }
 
-function patternOf(group: string, name: string, list: string): RegExp {
+function patternOf(group: string, name: string, list: string): JavaPattern {
   const patterns = list.split(',').map((each) => each.trim())
-  try {
-    return new RegExp(`^(?:${patterns.join('|')})$`)
-  } catch {
-    throw new ConfigError(`${PREFIX}${group}.${name} is "${list}", which is no regular expression`)
-  }
+  const pattern = catchPatternError(() => new JavaPattern(patterns.join('|')))
+  if (pattern instanceof JavaPattern) return pattern
+  throw new ConfigError(
+    `${PREFIX}${group}.${name} is "${list}", which is not a valid pattern: ${pattern.message}`,
+  )
 }
 
 function numberOf(group: string, name: string, text: string | undefined): number {

@@ -18,7 +18,7 @@ export class MemoryConsumer implements ConnectConsumer {
   isClosed = false
   readonly #kafka: MemoryKafka
   readonly #life: ClientLife
-  #topics: readonly string[] | RegExp = []
+  #topics: readonly string[] | Pick<RegExp, 'test'> = []
   #listener: RebalanceListener = {}
   readonly #positions = new Map<string, TopicOffset>()
   #wake: (() => void) | null = null
@@ -29,7 +29,7 @@ export class MemoryConsumer implements ConnectConsumer {
     this.#life = life
   }
 
-  subscribe(to: readonly string[] | RegExp, listener: RebalanceListener = {}): void {
+  subscribe(to: readonly string[] | Pick<RegExp, 'test'>, listener: RebalanceListener = {}): void {
     this.#topics = to
     this.#listener = listener
   }
@@ -131,17 +131,12 @@ export class MemoryConsumer implements ConnectConsumer {
   /** The first partition of every topic that was named, and all others that have records. */
   #wanted(): readonly TopicPartition[] {
     const topics = this.#topics
-    const named = topics instanceof RegExp ? [] : topics.map((topic) => ({ topic, partition: 0 }))
+    const named = 'test' in topics ? [] : topics.map((topic) => ({ topic, partition: 0 }))
     const written = [...this.#kafka.topics.values()]
       .flatMap((log) => log.slice(0, 1))
-      .filter(({ topic }) =>
-        topics instanceof RegExp ? topics.test(topic) : topics.includes(topic),
-      )
+      .filter(({ topic }) => ('test' in topics ? topics.test(topic) : topics.includes(topic)))
       .map(({ topic, partition }) => ({ topic, partition }))
-    return [
-      ...named,
-      ...written.filter(({ partition }) => topics instanceof RegExp || partition > 0),
-    ]
+    return [...named, ...written.filter(({ partition }) => 'test' in topics || partition > 0)]
   }
 
   #assigned(): readonly TopicPartition[] {

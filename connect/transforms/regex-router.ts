@@ -1,6 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
+import { cacheByName, JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
-import { javaPattern, replaceFirst, wholeMatch } from '../data/java-regex.ts'
 import { transformPlugin } from './side.ts'
 import { regex, required } from './transform-settings.ts'
 
@@ -15,20 +15,19 @@ export const regexRouterPlugin = transformPlugin(
 )
 
 class RegexRouter implements Transform {
-  readonly #pattern: RegExp
-  readonly #whole: RegExp
-  readonly #replacement: string
+  readonly #route: (topic: string) => string
 
   constructor(config: Config) {
-    this.#pattern = javaPattern(config.string('regex'))
-    this.#whole = wholeMatch(this.#pattern)
-    this.#replacement = config.string('replacement')
+    const pattern = new JavaPattern(config.string('regex'))
+    const replacement = config.string('replacement')
+    // As in Kafka, the first match is replaced, which may be shorter than the name (`o|orders`).
+    this.#route = cacheByName((topic) =>
+      pattern.test(topic) ? pattern.replaceFirst(topic, replacement) : topic,
+    )
   }
 
-  /** What is replaced is the first match, which may be shorter than the whole name (`o|orders`). */
   apply<R extends ConnectRecord>(record: R): R {
-    if (!this.#whole.test(record.topic)) return record
-    const topic = replaceFirst(this.#pattern, record.topic, this.#replacement)
-    return { ...record, topic }
+    const topic = this.#route(record.topic)
+    return topic === record.topic ? record : { ...record, topic }
   }
 }

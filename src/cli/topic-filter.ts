@@ -1,3 +1,5 @@
+import { JavaPattern } from '../base/patterns/java-pattern.ts'
+import { catchPatternError, PatternError } from '../base/patterns/pattern-error.ts'
 import { ToolError } from './tool-errors.ts'
 
 const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
@@ -22,11 +24,11 @@ export function topicFilter(list: string): (name: string, excludeInternal: boole
     .replaceAll(' ', '')
     .replace(/^["']+/, '')
     .replace(/["']+$/, '')
-  let whole: RegExp
-  try {
-    whole = new RegExp(`^(?:${pattern})$`)
-  } catch {
-    throw new ToolError(`${pattern} is an invalid regex.`, 'java.lang.RuntimeException')
+  const whole = catchPatternError(() => new JavaPattern(pattern))
+  if (whole instanceof PatternError) {
+    // Kafka gives no reason, but a pattern that is valid in Java needs one.
+    const reason = whole.message.includes(' not supported') ? ` ${whole.message}` : ''
+    throw new ToolError(`${pattern} is an invalid regex.${reason}`, 'java.lang.RuntimeException')
   }
   return (name, excludeInternal) => whole.test(name) && !(excludeInternal && isInternalTopic(name))
 }

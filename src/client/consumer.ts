@@ -1,6 +1,7 @@
 import type { Config, UnknownName } from '../base/config-def.ts'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import type { Offset, TimestampMs } from '../base/ids.ts'
+import { catchPatternError } from '../base/patterns/pattern-error.ts'
 import { topicPartitionKey, type TopicPartition } from '../base/topic-partition.ts'
 import { parseClientConfig, type Properties } from './client-config.ts'
 import type { ClientPorts } from './client-ports.ts'
@@ -32,7 +33,7 @@ export interface SubscriptionPattern {
 }
 
 /** Topics by name, or all those (not internal ones) whose name matches: as seen from here, or by the broker. */
-export type SubscribeTo = readonly string[] | RegExp | SubscriptionPattern
+export type SubscribeTo = readonly string[] | Pick<RegExp, 'test'> | SubscriptionPattern
 
 /**
  * Reads records, alone or sharing partitions with its group, with the settings of Kafka's own consumer.
@@ -45,6 +46,7 @@ export class Consumer {
   readonly #core: ConsumerCore
   readonly #ports: ClientPorts
   #closing: Promise<void> | null = null
+  #patternError: Error | null = null
 
   /** Throws `ConfigError` for settings that cannot be used. */
   constructor(properties: Properties, ports: ClientPorts) {
@@ -58,7 +60,7 @@ export class Consumer {
   /** Joins the group of `group.id` at the next poll. Throws without one, or after `assign`. */
   subscribe(to: SubscribeTo, listener: RebalanceListener = {}): void {
     const hooks = hooksOf(listener)
-    if (to instanceof RegExp) this.#core.subscribe({ kind: 'pattern', pattern: to }, hooks)
+    if ('test' in to) this.#core.subscribe({ kind: 'pattern', pattern: this.#guarded(to) }, hooks)
     else if ('pattern' in to) this.#core.subscribe({ kind: 'regex', regex: to.pattern }, hooks)
     else this.#core.subscribe({ kind: 'topics', topics: [...to] }, hooks)
   }
@@ -82,6 +84,9 @@ export class Consumer {
    * Rejects with what went wrong in the background too; polling on is allowed.
    */
   poll(maxWaitMs: number): Promise<readonly ConsumerRecord[]> {
+    const error = this.#patternError
+    this.#patternError = null
+    if (error !== null) return Promise.reject(error)
     return asPromise((done) => this.#core.poll(maxWaitMs, done))
   }
 
@@ -234,6 +239,18 @@ export class Consumer {
     )
   }
 
+  /** Patterns are matched when metadata arrives, so an error is kept for the next poll. */
+  #guarded(pattern: Pick<RegExp, 'test'>): Pick<RegExp, 'test'> {
+    const test = (topic: string): boolean => {
+      const result = catchPatternError(() => pattern.test(topic))
+      if (typeof result === 'boolean') return result
+      this.#patternError = result
+      this.#ports.clock.after(0, 'consumer.pattern-error', () => this.wakeup())
+      return false
+    }
+    return { test: (topic) => this.#patternError === null && test(topic) }
+  }
+
   #timeoutMs(): number {
     return this.config.int('default.api.timeout.ms')
   }
@@ -271,7 +288,7 @@ function run(hook: () => void | Promise<void>, done: Done): void {
   } catch (error) {
     return done(asError(error))
   }
-  if (result instanceof Promise) void awaitHook(result, done)
+  if (typeof result === 'object') void awaitHook(result, done)
   else done(null)
 }
 

@@ -10,7 +10,7 @@ export type SubscriptionMode =
   | { readonly kind: 'none' }
   | { readonly kind: 'manual' }
   | { readonly kind: 'topics'; readonly topics: readonly string[] }
-  | { readonly kind: 'pattern'; readonly pattern: RegExp }
+  | { readonly kind: 'pattern'; readonly pattern: Pick<RegExp, 'test'> }
   | { readonly kind: 'regex'; readonly regex: string }
 
 export type ResetPolicy = 'earliest' | 'latest' | 'none'

@@ -1,3 +1,5 @@
+import { clientIdPattern } from '../base/patterns/client-id-pattern.ts'
+import { catchPatternError } from '../base/patterns/pattern-error.ts'
 import type {
   Address,
   Connection,
@@ -32,6 +34,7 @@ export interface CutNetworkOptions {
 export class CutNetwork implements Network {
   readonly #options: CutNetworkOptions
   readonly #connections = new Set<CutConnection>()
+  readonly #patterns = new WeakMap<CutWay['with'], RegExp>()
   #cuts: readonly CutWay[] = []
 
   constructor(options: CutNetworkOptions) {
@@ -94,6 +97,14 @@ export class CutNetwork implements Network {
   #isWith({ isAccepted, clientId, remote }: CutConnection, others: CutWay['with']): boolean {
     if ('ports' in others) return !isAccepted && others.ports.includes(remote.port)
     if (!isAccepted || clientId === undefined || !this.#options.isClient(clientId)) return false
-    return new RegExp(others.clients, others.flags).test(clientId ?? '')
+    const pattern = this.#patterns.get(others) ?? compilePattern(others.clients, others.flags)
+    this.#patterns.set(others, pattern)
+    return pattern.test(clientId ?? '')
   }
+}
+
+/** Patterns from the control API have no flags and always compile. Others are the test's own. */
+function compilePattern(source: string, flags: string): RegExp {
+  const bounded = flags === '' ? catchPatternError(() => clientIdPattern(source)) : null
+  return bounded instanceof RegExp ? bounded : new RegExp(source, flags)
 }

@@ -1,5 +1,5 @@
-import { re2Problem } from '../../../src/base/re2-syntax.ts'
-import { compileRe2 } from '../../../src/base/re2.ts'
+import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
+import { compileRe2, re2Problem } from '../../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
 import type { GroupKindOptions } from '../group-shard.ts'
@@ -100,7 +100,9 @@ export class Regexes {
     for (const regex of regexes) {
       if (group.regexMembers(regex) === 0) continue
       const pattern = compileRe2(regex)
-      const found = new Set(names.filter((name) => pattern?.test(name) === true))
+      const found = new Set(
+        pattern instanceof PatternError ? [] : names.filter((name) => pattern.testExact(name)),
+      )
       const known = group.regexes.get(regex)?.topics ?? new Set<string>()
       if (!isSameSet(found, known)) hasChanged = true
       const next: ResolvedRegex = { topics: found, version, timestampMs }

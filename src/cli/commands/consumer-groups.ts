@@ -1,4 +1,4 @@
-import { re2Problem } from '../../base/re2-syntax.ts'
+import { re2Problem } from '../../base/patterns/re2.ts'
 import type { Admin } from '../../client/index.ts'
 import {
   checkConsumerGroupOptions,

@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import type { JavaPattern } from '../../base/patterns/java-pattern.ts'
 import type { Properties } from '../../client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
@@ -7,6 +8,7 @@ import { ToolError, UsageError } from '../tool-errors.ts'
 import { parseEntries, settingsOfFile, withoutJavaOnly, withOldName } from './client-settings.ts'
 import { DEFAULT_FORMATTER } from './consumer-flags.ts'
 import { formatterOf, type MessageFormatter } from './message-formatter.ts'
+import { compilePatternOption } from './pattern-option.ts'
 
 const GROUPS = 100_000
 
@@ -18,7 +20,7 @@ export interface ConsumerPlan {
   readonly properties: Properties
   readonly from:
     | { readonly kind: 'topic'; readonly topic: string }
-    | { readonly kind: 'include'; readonly pattern: RegExp }
+    | { readonly kind: 'include'; readonly pattern: JavaPattern }
     | {
         readonly kind: 'partition'
         readonly topic: string
@@ -75,20 +77,12 @@ function checkTogether(options: ParsedOptions): void {
 
 function source(options: ParsedOptions): ConsumerPlan['from'] {
   const include = options.value('include')
-  if (include !== null) return { kind: 'include', pattern: patternOf(include) }
+  if (include !== null)
+    return { kind: 'include', pattern: compilePatternOption('--include', include) }
   const topic = options.value('topic') ?? ''
   const partition = options.number('partition')
   if (partition === null) return { kind: 'topic', topic }
   return { kind: 'partition', topic, partition, startAt: startOf(options) }
-}
-
-/** Java matches whole names. */
-function patternOf(text: string): RegExp {
-  try {
-    return new RegExp(`^(?:${text})$`)
-  } catch (error) {
-    throw new ToolError(`--include: ${(error as Error).message}`)
-  }
 }
 
 function startOf(options: ParsedOptions): StartAt {

@@ -1,6 +1,7 @@
-import { StringDecoder } from 'node:string_decoder'
+import type { JavaPattern } from '../../base/patterns/java-pattern.ts'
 import type { ProducerHeader, ProducerRecord, Properties } from '../../client/index.ts'
 import { ToolError } from '../tool-errors.ts'
+import { compilePatternOption } from './pattern-option.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
@@ -11,6 +12,8 @@ export interface LineFormat {
   readonly parseHeaders: boolean
   readonly headersDelimiter: string
   readonly headersSeparator: string
+  /** `headersSeparator`, which Kafka treats as a pattern; null unless headers are parsed. */
+  readonly headersPattern: JavaPattern | null
   readonly headersKeySeparator: string
   readonly ignoreError: boolean
   readonly nullMarker: string | null
@@ -20,12 +23,17 @@ export interface LineFormat {
 export function lineFormat(properties: Properties): LineFormat {
   const text = (name: string, otherwise: string): string => properties[name] ?? otherwise
   const isOn = (name: string): boolean => properties[name]?.trim().toLowerCase() === 'true'
+  const parseHeaders = isOn('parse.headers')
+  const headersSeparator = text('headers.separator', ',')
   const format = {
     parseKey: isOn('parse.key'),
     keySeparator: text('key.separator', '\t'),
-    parseHeaders: isOn('parse.headers'),
+    parseHeaders,
     headersDelimiter: text('headers.delimiter', '\t'),
-    headersSeparator: text('headers.separator', ','),
+    headersSeparator,
+    headersPattern: parseHeaders
+      ? compilePatternOption('headers.separator', headersSeparator)
+      : null,
     headersKeySeparator: text('headers.key.separator', ':'),
     ignoreError: isOn('ignore.error'),
     nullMarker: properties['null.marker'] ?? null,
@@ -81,10 +89,8 @@ export function recordOfLine(
 }
 
 function headersOf(format: LineFormat, text: string, lineNumber: number): ProducerHeader[] {
-  const { headersSeparator, headersKeySeparator, nullMarker } = format
-  // Java splits by the separator as a regular expression and drops empty parts at the end.
-  const pairs = text.split(new RegExp(headersSeparator))
-  while (pairs.length > 1 && pairs.at(-1) === '') pairs.pop()
+  const { headersPattern, headersKeySeparator, nullMarker } = format
+  const pairs = headersPattern?.split(text) ?? []
   return pairs.map((pair) => {
     const at = pair.indexOf(headersKeySeparator)
     if (at < 0) {
@@ -110,15 +116,15 @@ function problem(message: string): ToolError {
 }
 
 /**
- * The lines of a stream of UTF-8, which end with LF, CR or CRLF; the last one needs no end. A line is given as soon as
- * it is whole, so a CR does not wait for what follows it.
+ * Yields the lines of a UTF-8 stream, without a leading byte order mark. Lines end with LF, CR,
+ * CRLF or the end of the stream. A line that ends with CR is yielded without waiting for an LF.
  */
 export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
-  const decoder = new StringDecoder('utf8')
+  const decoder = new TextDecoder()
   let rest = ''
   let wasCr = false
   for await (const chunk of chunks) {
-    rest += decoder.write(chunk)
+    rest += decoder.decode(chunk, { stream: true })
     if (wasCr && rest.startsWith('\n')) rest = rest.slice(1)
     if (rest !== '') wasCr = false
     const lines = rest.split(/\r\n|\n|\r/)
@@ -126,6 +132,6 @@ export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<st
     rest = lines.pop() ?? ''
     yield* lines
   }
-  rest += decoder.end()
+  rest += decoder.decode()
   if (rest !== '') yield rest
 }

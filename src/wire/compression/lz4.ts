@@ -1,6 +1,6 @@
 import type * as Lz4 from 'lz4-napi'
 import { WireError } from '../../base/errors.ts'
-import { lazyPackage } from './lazy-package.ts'
+import { lazyPackage } from '../../base/lazy-package.ts'
 import { nativeError, OutputTooLargeError } from './native-error.ts'
 import { xxhash32 } from './xxhash32.ts'
 

@@ -1,7 +1,7 @@
 import type * as Snappy from 'snappy'
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
-import { lazyPackage } from './lazy-package.ts'
+import { lazyPackage } from '../../base/lazy-package.ts'
 import { nativeError } from './native-error.ts'
 
 const snappy = lazyPackage<typeof Snappy>('snappy')

@@ -67,6 +67,15 @@ describe('config providers', () => {
     expect(await resolved(variable, pattern)).toBe(variable)
   })
 
+  it('match allowlist.pattern against the whole variable name', async () => {
+    const variable = '${env:KAFKETTE_TEST_VALUE}'
+    const allowing = (pattern: string): Promise<unknown> =>
+      resolved(variable, { 'config.providers.env.param.allowlist.pattern': pattern })
+    expect(await allowing('TEST_.*')).toBe(variable)
+    expect(await allowing('\\p{Upper}+_TEST_.*')).toBe(process.env.KAFKETTE_TEST_VALUE)
+    await expect(allowing('(')).rejects.toThrow('allowlist.pattern: Invalid regex')
+  })
+
   it('say what is wrong', async () => {
     await expect(resolved('${file:/no/such/file:a}')).rejects.toThrow('cannot read /no/such/file')
     await expect(resolved('${env:path:A}')).rejects.toThrow('Path is not supported')

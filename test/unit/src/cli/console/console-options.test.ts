@@ -110,7 +110,7 @@ describe('options of console-consumer', () => {
   })
 
   it('match whole names with --include', () => {
-    const { from } = consumer('--include', 'a|b.*')
+    const { from } = consumer('--include', '(?i)A|b\\p{Alpha}')
     const matches = (name: string): boolean => from.kind === 'include' && from.pattern.test(name)
     expect(['a', 'bc', 'ab', 'ca'].map(matches)).toEqual([true, true, false, false])
   })
@@ -142,7 +142,7 @@ describe('options of console-consumer', () => {
     ],
     [['--topic', 't', '--formatter', 'foo'], 'foo'],
     [['--topic', 't', '--include', '('], 'Exactly one of'],
-    [['--include', '('], '--include: Invalid regular expression'],
+    [['--include', '('], '--include: Unclosed group'],
   ])('refuse %o', (args, message) => {
     expect(() => consumer(...args)).toThrow(message)
   })

@@ -10,6 +10,17 @@ const KEY = { 'parse.key': 'true' }
 const ALL = { ...KEY, 'parse.headers': ' TRUE ' }
 
 describe('recordOfLine', () => {
+  it('splits headers with a Java pattern', () => {
+    const { headers } = record('a:1|b:2\tk\tv', { ...ALL, 'headers.separator': '(\\Q|\\E)' })
+    expect(headers).toEqual([
+      { key: 'a', value: '1' },
+      { key: 'b', value: '2' },
+    ])
+    expect(() => lineFormat({ ...ALL, 'headers.separator': '*' })).toThrow(
+      'headers.separator: Dangling',
+    )
+  })
+
   it('takes a whole line for the value unless it is told to look for more', () => {
     expect(record('a\tb', {})).toEqual({ topic: 't', key: null, value: 'a\tb', headers: [] })
     expect(record('a\tb\tc', KEY)).toMatchObject({ key: 'a', value: 'b\tc' })
@@ -87,6 +98,11 @@ describe('linesOf', () => {
     [[], []],
   ])('cuts %o at every kind of line end', async (chunks, lines) => {
     expect(await cut(chunks.map((chunk) => Buffer.from(chunk)))).toEqual(lines)
+  })
+
+  it('drops a byte order mark only at the start of the input', async () => {
+    const bytes = Buffer.from('\ufeffa\n\ufeffb')
+    expect(await cut([bytes.subarray(0, 1), bytes.subarray(1)])).toEqual(['a', '\ufeffb'])
   })
 
   it('joins characters that come in two chunks', async () => {

@@ -2,10 +2,7 @@ import { createRequire } from 'node:module'
 
 const require = createRequire(import.meta.url)
 
-/**
- * A CommonJS package that is loaded when it is first needed: native code costs milliseconds at every start, and most clusters
- * never see a compressed batch.
- */
+/** Loads a CommonJS package on first use, so that clusters that never need it start faster. */
 export function lazyPackage<Package>(name: string): () => Package {
   let loaded: Package | null = null
   return () => (loaded ??= require(name) as Package)

@@ -1,8 +1,8 @@
 // Goal: a pattern means what it means to Kafka. Method: each was given to RE2/J 1.8, which Kafka uses, with all the texts; it
 // said which of them match as a whole, or why it does not take the pattern.
 import { describe, expect, it } from 'vitest'
-import { re2Problem } from '../../../../src/base/re2-syntax.ts'
-import { compileRe2 } from '../../../../src/base/re2.ts'
+import { PatternError } from '../../../../../src/base/patterns/pattern-error.ts'
+import { compileRe2 } from '../../../../../src/base/patterns/re2.ts'
 
 const TEXTS = [
   'data',
@@ -191,12 +191,27 @@ const CASES: readonly (readonly [pattern: string, matches: readonly string[] | s
   ['\\B', ['']],
 ]
 
-describe('a pattern of RE2', () => {
+function matching(source: string, texts: readonly string[]): readonly string[] | string {
+  const pattern = compileRe2(source)
+  if (pattern instanceof PatternError) return pattern.message
+  return texts.filter((text) => pattern.testExact(text))
+}
+
+describe('an RE2 pattern', () => {
   it.each(CASES)('%s', (pattern, expected) => {
-    const compiled = compileRe2(pattern)
-    const isRefused = typeof expected === 'string'
-    expect(compiled === null).toBe(isRefused)
-    const found = TEXTS.filter((text) => compiled?.test(text) === true)
-    expect(isRefused ? re2Problem(pattern) : found).toEqual(expected)
+    expect(matching(pattern, TEXTS)).toEqual(expected)
+  })
+
+  it('accepts a repeated flag', () => {
+    expect(matching('(?ii)data', TEXTS)).toEqual(['data', 'DATA'])
+  })
+
+  it('does not backtrack on nested repetitions', () => {
+    expect(matching('([a-z]+[.-]?)+\\.dlq', ['a'.repeat(249), 'a-b.dlq'])).toEqual(['a-b.dlq'])
+  })
+
+  it('is rejected if it is too large or too deep', () => {
+    expect(matching('a{1000}'.repeat(51), [])).toBe('expression too large')
+    expect(matching('('.repeat(5000) + ')'.repeat(5000), [])).toBe('expression nests too deeply')
   })
 })

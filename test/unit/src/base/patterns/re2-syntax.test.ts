@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { re2Problem } from '../../../../src/base/re2-syntax.ts'
+import { re2Problem } from '../../../../../src/base/patterns/re2.ts'
 
 // What RE2/J says of them was asked of kafka-consumer-groups.sh --validate-regex.
 describe('RE2 syntax', () => {
