@@ -1,5 +1,7 @@
 import { access, constants, open, readFile, realpath, rename, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../../src/base/busy-files.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { SourceMap } from '../api.ts'
 import {
@@ -123,7 +125,7 @@ export class OffsetFile implements OffsetStore {
     } finally {
       await file.close()
     }
-    await rename(temporary, this.#path)
+    await replaceFile(temporary, this.#path)
     await syncDirectory(dirname(this.#path))
   }
 
@@ -141,6 +143,18 @@ async function find(given: string): Promise<{ readonly found: boolean; readonly 
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     return { found: false, path: given }
   }
+}
+
+async function replaceFile(from: string, to: string): Promise<void> {
+  for (const delayMs of BUSY_RETRY_DELAYS_MS) {
+    try {
+      return await rename(from, to)
+    } catch (error) {
+      if (!isBusyError(error)) throw error
+      await sleep(delayMs)
+    }
+  }
+  return rename(from, to)
 }
 
 /** Makes the rename durable. Not every file system lets a directory be synced. */

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import {
   close,
   existsSync,
@@ -11,12 +12,23 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
+import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../base/busy-files.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import { pathParts } from '../base/file-tree.ts'
 import type { Disk, DiskFile, DiskSpace } from '../ports/disk.ts'
+import { CaseSensitiveNames, originalName } from './case-sensitive-names.ts'
 import { diskErrorCodeOf, diskErrorOf, NODE_WRITE_CALLS, NodeFile } from './node-file.ts'
 import type { WriteCalls } from './node-file.ts'
 import { OpenFiles } from './open-files.ts'
+
+/** How Windows, and some network and FUSE file systems, say that they cannot sync a directory. */
+const DIRECTORY_SYNC_UNSUPPORTED: ReadonlySet<unknown> = new Set([
+  'EPERM',
+  'EISDIR',
+  'EINVAL',
+  'ENOTSUP',
+])
+const UNLINKED_PREFIX = '.kafkette-unlinked-'
 
 export interface NodeDiskOptions {
   readonly writeCalls?: WriteCalls
@@ -29,10 +41,12 @@ export interface NodeDiskOptions {
 export class NodeDisk implements Disk {
   readonly #root: string
   readonly #calls: WriteCalls
+  readonly #names: CaseSensitiveNames
   readonly #files = new OpenFiles()
 
   constructor(rootDirectory: string, options: NodeDiskOptions = {}) {
     this.#root = resolve(rootDirectory)
+    this.#names = new CaseSensitiveNames(this.#root)
     this.#calls = options.writeCalls ?? NODE_WRITE_CALLS
     attempt('create', this.#root, () => mkdirSync(this.#root, { recursive: true }))
   }
@@ -57,7 +71,10 @@ export class NodeDisk implements Disk {
   list(directory: string): readonly string[] {
     const full = this.#fullPath(directory)
     try {
-      return readdirSync(full).sort()
+      return readdirSync(full)
+        .filter((name) => !name.startsWith(UNLINKED_PREFIX))
+        .map(originalName)
+        .sort()
     } catch (error) {
       if (diskErrorCodeOf(error) === 'ENOENT') return []
       throw diskErrorOf(error, `list of ${full}`)
@@ -72,24 +89,39 @@ export class NodeDisk implements Disk {
   rename(from: string, to: string): void {
     const source = this.#entryPath(from)
     const target = this.#entryPath(to)
-    attempt('rename', source, () => renameSync(source, target))
+    attempt('rename', source, () => {
+      try {
+        renameSync(source, target)
+      } catch (error) {
+        if (!isBusyError(error)) throw error
+        this.#renameOpenFiles(from, to)
+      }
+    })
     if (source !== target) this.#files.move(pathParts(from), pathParts(to))
   }
 
   remove(path: string): void {
     const full = this.#entryPath(path)
-    attempt('remove', full, () => rmSync(full, { recursive: true, force: true }))
+    attempt('remove', full, () => {
+      // On some Windows file systems, a deleted file keeps its name until it is closed.
+      if (process.platform === 'win32') {
+        for (const { parts } of this.#files.under(pathParts(path))) {
+          removeTree(this.#moveAside(join(full, ...parts)))
+        }
+      }
+      removeTree(full)
+    })
     this.#files.forget(pathParts(path))
   }
 
   syncDirectory(directory: string, done: (error: DiskErrorCode | null) => void): void {
     open(this.#fullPath(directory), 'r', (openError, fd) => {
       if (openError !== null) {
-        done(diskErrorCodeOf(openError))
+        done(directorySyncError(openError))
         return
       }
       fsync(fd, (syncError) => {
-        close(fd, () => done(syncError === null ? null : diskErrorCodeOf(syncError)))
+        close(fd, () => done(directorySyncError(syncError)))
       })
     })
   }
@@ -101,6 +133,37 @@ export class NodeDisk implements Disk {
     } catch {
       return null
     }
+  }
+
+  /** Windows neither renames a directory that contains open files nor replaces an open file. */
+  #renameOpenFiles(from: string, to: string): void {
+    const [source, target] = [this.#entryPath(from), this.#entryPath(to)]
+    const moved = this.#files.under(pathParts(from))
+    const replaced = this.#files.under(pathParts(to)).find(({ parts }) => parts.length === 0)?.file
+    // Replacing stays atomic unless a handle still needs the old content.
+    const aside = replaced?.hasHandles === true ? this.#moveAside(target) : null
+    const suspendedTarget = aside === null ? replaced : undefined
+    suspendedTarget?.suspend()
+    for (const { file } of moved) file.suspend()
+    let location = source
+    try {
+      retryWhileBusy(() => renameSync(source, target))
+      location = target
+    } catch (error) {
+      if (aside !== null) renameSync(aside, target)
+      suspendedTarget?.resume(target)
+      throw error
+    } finally {
+      for (const { file, parts } of moved) file.resume(join(location, ...parts))
+    }
+    if (aside !== null) removeTree(aside)
+  }
+
+  /** Frees the name of an open file, and returns the file's new path. */
+  #moveAside(full: string): string {
+    const aside = join(this.#root, UNLINKED_PREFIX + randomUUID())
+    retryWhileBusy(() => renameSync(full, aside))
+    return aside
   }
 
   #openFile(full: string): NodeFile {
@@ -116,14 +179,18 @@ export class NodeDisk implements Disk {
   }
 
   #fullPath(path: string): string {
-    return join(this.#root, ...pathParts(path))
+    const [first, ...rest] = pathParts(path)
+    // Only top-level names contain topic names.
+    return first === undefined
+      ? this.#root
+      : join(this.#root, this.#names.storedName(first), ...rest)
   }
 
   /** The same for what is renamed, removed or opened, which the root cannot be. */
   #entryPath(path: string): string {
-    const parts = pathParts(path)
-    assert(parts.length > 0, 'the root of a disk is no entry of it')
-    return join(this.#root, ...parts)
+    const full = this.#fullPath(path)
+    assert(full !== this.#root, 'the root of a disk is no entry of it')
+    return full
   }
 }
 
@@ -173,10 +240,34 @@ class NodeDiskFile implements DiskFile {
   }
 }
 
+/** Kafka also goes on without the directory sync on Windows (KAFKA-13391). */
+function directorySyncError(error: NodeJS.ErrnoException | null): DiskErrorCode | null {
+  if (error === null || DIRECTORY_SYNC_UNSUPPORTED.has(error.code)) return null
+  return diskErrorCodeOf(error)
+}
+
+function removeTree(path: string): void {
+  retryWhileBusy(() => rmSync(path, { recursive: true, force: true }))
+}
+
 function attempt<T>(verb: string, path: string, action: () => T): T {
   try {
     return action()
   } catch (error) {
     throw diskErrorOf(error, `${verb} of ${path}`)
   }
+}
+
+/** Blocks between attempts, because the Disk port is synchronous. */
+function retryWhileBusy(action: () => void): void {
+  for (const delayMs of BUSY_RETRY_DELAYS_MS) {
+    try {
+      action()
+      return
+    } catch (error) {
+      if (!isBusyError(error)) throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
+    }
+  }
+  action()
 }

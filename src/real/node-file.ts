@@ -2,6 +2,7 @@ import {
   closeSync,
   constants,
   fdatasync,
+  fdatasyncSync,
   fstatSync,
   ftruncateSync,
   openSync,
@@ -13,6 +14,8 @@ import { assert } from '../base/assert.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 
 const CHUNKS_PER_WRITE = 1024
+/** Node accepts this descriptor, and the operating system fails every call on it with EBADF. */
+const NO_DESCRIPTOR = 2 ** 31 - 1
 
 /** The calls through which bytes are written; a test puts short writes and full disks here. */
 export interface WriteCalls {
@@ -32,11 +35,15 @@ export const NODE_WRITE_CALLS: WriteCalls = {
  */
 export class NodeFile {
   readonly #path: string
-  readonly #fd: number
   readonly #calls: WriteCalls
+  #fd: number
   #size: number
   #holders = 0
   #isSyncing = false
+  /** Replaces the result of a running fsync whose descriptor `suspend` has closed. */
+  #suspendedSync: { error: DiskErrorCode | null } | null = null
+  /** The callbacks of the running fsync. */
+  #syncing: ((error: DiskErrorCode | null) => void)[] = []
   /** Those who asked while an fsync ran; the next one is for them all. */
   #waiting: ((error: DiskErrorCode | null) => void)[] = []
 
@@ -61,6 +68,10 @@ export class NodeFile {
     return this.#holders > 0 || this.#isSyncing
   }
 
+  get hasHandles(): boolean {
+    return this.#holders > 0
+  }
+
   hold(): void {
     this.#holders += 1
   }
@@ -69,6 +80,26 @@ export class NodeFile {
     assert(this.#holders > 0, `${this.#path} is closed too often`)
     this.#holders -= 1
     if (!this.isHeld) this.#close()
+  }
+
+  /** Closes the descriptor until `resume`, so that Windows can rename the file or its directory. */
+  suspend(): void {
+    if (this.#isSyncing) {
+      this.#suspendedSync ??= { error: null }
+      // This sync also covers the requests that are waiting for the next one.
+      this.#syncing = [...this.#syncing, ...this.#waiting.splice(0)]
+      try {
+        fdatasyncSync(this.#fd)
+      } catch (error) {
+        this.#suspendedSync.error = diskErrorCodeOf(error)
+      }
+    }
+    this.#close()
+    this.#fd = NO_DESCRIPTOR
+  }
+
+  resume(path: string): void {
+    this.#fd = openSync(path, constants.O_RDWR)
   }
 
   append(chunks: readonly Uint8Array[]): number {
@@ -117,20 +148,25 @@ export class NodeFile {
   }
 
   #sync(): void {
-    const answered = this.#waiting
+    this.#syncing = this.#waiting
     this.#waiting = []
     this.#isSyncing = true
     fdatasync(this.#fd, (error) => {
-      const code = error === null ? null : diskErrorCodeOf(error)
+      const result = this.#suspendedSync ?? {
+        error: error === null ? null : diskErrorCodeOf(error),
+      }
+      const answered = this.#syncing.splice(0)
+      this.#suspendedSync = null
       this.#isSyncing = false
       if (this.#waiting.length > 0) this.#sync()
       else if (!this.isHeld) this.#close()
-      answerAll(answered, code)
+      answerAll(answered, result.error)
     })
   }
 
   /** At once: to hand it to a thread takes longer. What was written is there, whatever closing says. */
   #close(): void {
+    if (this.#fd === NO_DESCRIPTOR) return
     try {
       closeSync(this.#fd)
     } catch (error) {

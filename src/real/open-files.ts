@@ -8,6 +8,11 @@ export interface OpenPlace {
   name: string
 }
 
+export interface OpenEntry {
+  readonly file: NodeFile
+  readonly parts: readonly string[]
+}
+
 /**
  * Open files by the parts of their path now. A tree: a broker has tens of thousands open, and removes and renames files
  * all the time.
@@ -25,6 +30,12 @@ export class OpenFiles {
       place = next
     }
     return place
+  }
+
+  /** The open files at and under a path, each with its path relative to that one. */
+  under(parts: readonly string[]): readonly OpenEntry[] {
+    const place = this.#find(parts)
+    return place === null ? [] : entriesOf(place, [])
   }
 
   /** The names at and under the path are gone; handles on those files stay good. */
@@ -57,6 +68,11 @@ export class OpenFiles {
     for (const name of parts) place = place?.below.get(name)
     return place ?? null
   }
+}
+
+function entriesOf({ file, below }: OpenPlace, parts: readonly string[]): readonly OpenEntry[] {
+  if (file?.isHeld === true) return [{ file, parts }]
+  return [...below].flatMap(([name, place]) => entriesOf(place, [...parts, name]))
 }
 
 function placeIn(above: OpenPlace | null, name: string): OpenPlace {

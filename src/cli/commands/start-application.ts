@@ -1,10 +1,14 @@
-import { spawn } from 'node:child_process'
+import { spawn, type ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
 import { KafketteError, messageOf } from '../../base/errors.ts'
+import { lazyPackage } from '../../base/lazy-package.ts'
 import type { StopRequest } from '../until-asked-to-stop.ts'
 
 /** Of shells, for a process that a signal has ended. */
 const SIGNAL_BASE = 128
+
+/** On Windows, commands such as `npm` are .cmd files, which need cmd.exe and its quoting rules. */
+const windowsSpawn = lazyPackage<typeof spawn>('cross-spawn')
 
 /**
  * Runs a command with these variables added to its environment, and gives its exit code. When this process is asked to end,
@@ -15,10 +19,12 @@ export async function startApplication(
   env: Readonly<Record<string, string>>,
   stop: StopRequest,
 ): Promise<number> {
-  const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...env } })
+  const start = process.platform === 'win32' ? windowsSpawn() : spawn
+  const child = start(file, args, { stdio: 'inherit', env: { ...process.env, ...env } })
   void stop.asked.then((reason) => {
-    // A terminal sends Ctrl-C to both, and many programs take a second one for impatience.
-    if (reason !== 'SIGINT' || !process.stdin.isTTY) child.kill('SIGTERM')
+    // A terminal sends these to both processes, and many programs exit at once on a second signal.
+    const isFromTerminal = (reason === 'SIGINT' || reason === 'SIGBREAK') && process.stdin.isTTY
+    if (!isFromTerminal) terminate(child)
   })
   return new Promise((resolve, reject) => {
     child.once('error', (error) => {
@@ -32,4 +38,15 @@ export async function startApplication(
       resolve(code ?? SIGNAL_BASE + (signal === null ? 0 : constants.signals[signal]))
     })
   })
+}
+
+function terminate(child: ChildProcess): void {
+  if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
+  if (process.platform !== 'win32') {
+    child.kill('SIGTERM')
+    return
+  }
+  // Windows has no SIGTERM, and killing cmd.exe alone would leave the application running.
+  const taskkill = spawn('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
+  taskkill.once('error', () => child.kill())
 }

@@ -1,0 +1,73 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { diskErrorOf } from './node-file.ts'
+
+/** The directory is listed again after this many new names, so deleted names do not pile up. */
+const MAX_NEW_NAMES = 10_000
+
+/**
+ * Keeps the entries of one directory apart when their names differ only in case. The topics
+ * `orders` and `Orders` are distinct, but macOS and Windows would give them the same partition
+ * directories. There, the later name is stored with a suffix that no topic name can contain.
+ */
+export class CaseSensitiveNames {
+  readonly #directory: string
+  /** The only spelling seen for each lowercase name; null if the directory has to be consulted. */
+  readonly #spellings = new Map<string, string | null>()
+  #capacity = 0
+
+  constructor(directory: string) {
+    this.#directory = directory
+  }
+
+  /** The name under which an entry is stored, or will be. */
+  storedName(name: string): string {
+    if (this.#spellings.size >= this.#capacity) this.#reload()
+    if (this.#recordSpelling(name)) return name
+    const entries = this.#entries()
+    const alias = aliasOf(name)
+    if (entries.includes(alias)) return alias
+    return !entries.includes(name) && existsSync(join(this.#directory, name)) ? alias : name
+  }
+
+  /** Returns whether this is the only spelling seen so far. */
+  #recordSpelling(name: string): boolean {
+    const key = name.toLowerCase()
+    const known = this.#spellings.get(key)
+    const isUnique = known === undefined || known === name
+    this.#spellings.set(key, isUnique ? name : null)
+    return isUnique
+  }
+
+  #reload(): void {
+    this.#spellings.clear()
+    for (const stored of this.#entries()) {
+      const name = originalName(stored)
+      if (name === stored) this.#recordSpelling(name)
+      else this.#spellings.set(name.toLowerCase(), null)
+    }
+    this.#capacity = this.#spellings.size + MAX_NEW_NAMES
+  }
+
+  #entries(): readonly string[] {
+    try {
+      return readdirSync(this.#directory)
+    } catch (error) {
+      // Without the directory there is nothing to collide with, and the operation itself fails.
+      const { code } = error as NodeJS.ErrnoException
+      if (code === 'ENOENT' || code === 'ENOTDIR') return []
+      throw diskErrorOf(error, `list of ${this.#directory}`)
+    }
+  }
+}
+
+/** The inverse of `CaseSensitiveNames.storedName`. */
+export function originalName(stored: string): string {
+  const [name = stored, suffix] = stored.split('+')
+  return suffix !== undefined && aliasOf(name) === stored ? name : stored
+}
+
+function aliasOf(name: string): string {
+  return `${name}+${crc32(name).toString(16)}`
+}
