@@ -1,11 +1,15 @@
 import type * as Re2js from 're2js'
 import { lazyPackage } from '../lazy-package.ts'
 import { PatternError } from './pattern-error.ts'
+import { unrollGroupRepeats } from './re2-repeats.ts'
 
 const re2js = lazyPackage<typeof Re2js>('re2js')
 
 /** Matching time is proportional to the program size, which counted repetitions multiply. */
 const MAX_INSTRUCTIONS = 50_000
+/** Allowed in addition, so that a long list of plain names always fits. */
+const INSTRUCTIONS_PER_CHARACTER = 2
+const TOO_LARGE = 'expression too large'
 
 /** Error descriptions that RE2/J, the library Kafka uses, words differently. */
 const RE2J_DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -20,6 +24,16 @@ export interface Re2Pattern {
 
 /** Compiles an RE2 pattern, or returns an error whose message is RE2/J's description. */
 export function compileRe2(source: string): Re2Pattern | PatternError {
+  const maxSize = MAX_INSTRUCTIONS + INSTRUCTIONS_PER_CHARACTER * source.length
+  const pattern = compile(source, maxSize)
+  if (!(pattern instanceof PatternError) || pattern.message !== 'invalid repeat count')
+    return pattern
+  // re2js limits the product of nested counts to 1,000, where RE2/J limits only each count.
+  const unrolled = unrollGroupRepeats(source, MAX_INSTRUCTIONS)
+  return unrolled === null ? new PatternError(TOO_LARGE) : compile(unrolled, maxSize)
+}
+
+function compile(source: string, maxSize: number): Re2Pattern | PatternError {
   const library = re2js()
   let pattern: Re2js.RE2JS
   try {
@@ -29,8 +43,7 @@ export function compileRe2(source: string): Re2Pattern | PatternError {
     const description = error.getDescription()
     return new PatternError(RE2J_DESCRIPTIONS[description] ?? description)
   }
-  const isTooLarge = pattern.programSize() > MAX_INSTRUCTIONS
-  return isTooLarge ? new PatternError('expression too large') : pattern
+  return pattern.programSize() > maxSize ? new PatternError(TOO_LARGE) : pattern
 }
 
 /** Describes why RE2 rejects the pattern; null if it is valid. */

@@ -210,8 +210,16 @@ describe('an RE2 pattern', () => {
     expect(matching('([a-z]+[.-]?)+\\.dlq', ['a'.repeat(249), 'a-b.dlq'])).toEqual(['a-b.dlq'])
   })
 
+  it('accepts nested counts whose product exceeds 1,000, as RE2/J does', () => {
+    const texts = [1, 2, 20, 21].map((count) => 'ab.'.repeat(count))
+    expect(matching('(?P<part>[a-z)]{1,64}\\.){2,20}?', texts)).toEqual(texts.slice(1, 3))
+    expect(matching('([[:alpha:](]{1,64}\\)?.){20,}', texts)).toEqual(texts.slice(2))
+    expect(matching('(a){1001}', [])).toBe('invalid repeat count')
+    expect(matching('((a{1000}){1000}){1000}', [])).toBe('expression too large')
+  })
+
   it('is rejected if it is too large or too deep', () => {
-    expect(matching('a{1000}'.repeat(51), [])).toBe('expression too large')
+    expect(matching('a{1000}'.repeat(60), [])).toBe('expression too large')
     expect(matching('('.repeat(5000) + ')'.repeat(5000), [])).toBe('expression nests too deeply')
   })
 })
