@@ -1,83 +1,112 @@
-// The examples for test runners other than vitest, which run those of `examples/vitest-*` itself: each by the real runner.
-import { fileURLToPath } from 'node:url'
-import { expect, it } from 'vitest'
-import { CliProcess } from '../support/cli-process.ts'
+// Runs the projects in test/runners, and the runner examples, with each supported runner version.
+import { beforeAll, describe, expect, it } from 'vitest'
 import { PATIENCE_MS } from '../support/eventually.ts'
+import { UserProject } from './support/user-project.ts'
+import { pinned } from './support/workspace.ts'
 
-const pathOf = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url))
-/** Their own five seconds would have to cover the compiling of our sources. */
-const PATIENT = `--testTimeout=${PATIENCE_MS}`
-const FROM_SOURCE = ['--import', new URL('../support/from-source.ts', import.meta.url).href]
+const TIMEOUT = `--testTimeout=${PATIENCE_MS}`
+const COMMON = [...pinned('kafkajs'), 'typescript@5.9.3', '@types/node@22.20.8']
 
-it("Node's test runner: each test finds the cluster as it was after its start", async () => {
-  const file = pathOf('examples/node-test-kafkajs/orders.test.ts')
-  await using run = new CliProcess('--test', ['--test-reporter=tap', ...FROM_SOURCE, file])
-  const { code, stdout } = await run.end()
-  expect(stdout).toMatch(/^# pass 2$/m)
-  expect(code).toBe(0)
-})
+function withTests(project: UserProject) {
+  project.copy('test/runners', 'runners')
+  project.copy('examples', 'examples')
+  return project
+}
 
-it("Node's test runner: says why there is no cluster any more", async () => {
-  const file = pathOf('test/runners/awaited/awaited.test.ts')
-  await using run = new CliProcess('--test', ['--test-reporter=tap', file])
-  const { stdout } = await run.end()
-  expect(stdout).toMatch(/^ok 1 - first$/m)
-  expect(stdout).toContain('to do: write test(...) without await at the top of the file')
-})
-
-it('vitest: all files share the cluster of the global setup', async () => {
-  const args = ['run', PATIENT, '--root', pathOf('test/runners/shared-cluster')]
-  await using run = new CliProcess(pathOf('node_modules/vitest/vitest.mjs'), args)
-  const { code, stdout } = await run.end()
-  expect(stdout).toMatch(/Tests +2 passed/)
-  expect(code).toBe(0)
-})
-
-it('vitest: files of one worker that import the same test share its cluster', async () => {
-  const args = ['run', PATIENT, '--root', pathOf('test/runners/one-worker')]
-  await using run = new CliProcess(pathOf('node_modules/vitest/vitest.mjs'), args)
-  const { code, stdout } = await run.end()
-  const clusters = [...stdout.matchAll(/^cluster (\S+)$/gm)].map(([, id]) => id)
-  expect(clusters).toHaveLength(2)
-  expect(new Set(clusters).size).toBe(1)
-  expect(code).toBe(0)
-})
-
-it.each([
-  ['kafkajs', []],
-  ['platformatic', ['--experimental-vm-modules']],
-])('jest with %s: each test finds the cluster as it was after its start', async (name, flags) => {
-  // Sources instead of the package, and no Babel for them.
-  const source = ['--testEnvironment', pathOf('src/fixture/runners/jest.ts'), '--transform', '{}']
-  const jest = pathOf('node_modules/jest/bin/jest.js')
-  const args = [jest, PATIENT, '--rootDir', pathOf(`examples/jest-${name}`), '--ci', ...source]
-  const config = ['--config', pathOf(`examples/jest-${name}/jest.config.json`)]
-  await using run = new CliProcess(flags[0] ?? '--no-warnings', [...args, ...config])
-  const { code, stderr } = await run.end()
-  expect(stderr).toMatch(/^Tests: +2 passed, 2 total$/m)
-  expect(stderr).not.toContain('did not exit')
-  expect(code).toBe(0)
-})
-
-it("Node's test runner: a fault that never happened fails its test", async () => {
-  const file = pathOf('test/runners/unfired/node.test.ts')
-  await using run = new CliProcess('--test-reporter=tap', [file])
-  const { stdout } = await run.end()
-  expect(stdout).toMatch(/^not ok 1 - unfired$.*no client sent a Produce.*^ok 2 - next$/ms)
-})
-
-it('jest: a fault that never happened fails its test', async () => {
-  const config = JSON.stringify({
-    rootDir: pathOf('test/runners/unfired'),
-    testRegex: 'jest.test.cjs',
-    testEnvironment: pathOf('src/fixture/runners/jest.ts'),
-    transform: {},
+describe('node:test', () => {
+  it.each([22, 24, 26] as const)('isolates tests from each other on Node %i', async (node) => {
+    const project = withTests(await UserProject.shared(node))
+    const output = await project.run(
+      'node --test-reporter=tap runners/node-test/isolation.test.mjs',
+    )
+    expect(output).toMatch(/^# pass 10$/m)
   })
-  await using run = new CliProcess(pathOf('node_modules/jest/bin/jest.js'), [
-    PATIENT,
-    '--config',
-    config,
-  ])
-  const { stderr } = await run.end()
-  expect(stderr).toMatch(/● unfired.*no client sent a Produce.*^Tests: +1 failed, 1 passed/ms)
+
+  it('explains why awaiting a top-level test stops the cluster', async () => {
+    const project = withTests(await UserProject.shared(24))
+    const output = await project.run(
+      'node --test --test-reporter=tap runners/awaited/awaited.test.mts',
+      1,
+    )
+    expect(output).toMatch(/^ok 1 - first$/m)
+    expect(output).toContain('test(...) without await at the top of the file')
+  })
+
+  it('fails a test whose fault never fired', async () => {
+    const project = withTests(await UserProject.shared())
+    const output = await project.run('node --test-reporter=tap runners/unfired/node.test.mts', 1)
+    expect(output).toMatch(/^not ok 1 - unfired$.*no client sent a Produce.*^ok 2 - next$/ms)
+  })
+})
+
+describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
+  let project: UserProject
+  const vitest = (root: string) => project.run(`vitest run ${TIMEOUT} --root ${root}`)
+  beforeAll(async () => {
+    project = withTests(await UserProject.install([`vitest@${version}`, ...COMMON]))
+  })
+
+  it('runs the example', async () => {
+    expect(await vitest('examples/vitest-kafkajs')).toMatch(/Tests +2 passed/)
+  })
+
+  it('isolates tests from each other and from fake timers', async () => {
+    expect(await vitest('runners/vitest')).toMatch(/Tests +8 passed/)
+  })
+
+  it("shares the global setup's cluster between files", async () => {
+    expect(await vitest('runners/shared-cluster')).toMatch(/Tests +2 passed/)
+  })
+
+  it('shares a cluster between the files of a worker, given worker-scoped fixtures', async () => {
+    const clusters = (await vitest('runners/one-worker')).match(/^cluster \S+$/gm)
+    expect(clusters).toHaveLength(2)
+    expect(new Set(clusters).size).toBe(version === '3.0.9' ? 2 : 1)
+  })
+
+  it('types the fixture and the matchers', async () => {
+    const flags = '--noEmit --strict --skipLibCheck --module nodenext --types node'
+    const files = 'examples/vitest-kafkajs/orders.test.mts runners/vitest/isolation.test.ts'
+    expect(await project.run(`tsc ${flags} ${files}`)).toBe('')
+  })
+})
+
+describe.each([
+  ['29.7.0', '29.5.14'],
+  ['30.5.2', '30.0.0'],
+])('jest %s', (version, typesVersion) => {
+  let project: UserProject
+  const jest = async (directory: string, flags = '', code = 0) => {
+    const output = await project.run(`cd ${directory} && jest ${TIMEOUT} ${flags}`, code)
+    expect(output).not.toContain('did not exit')
+    return output
+  }
+  beforeAll(async () => {
+    const packages = [`jest@${version}`, `@types/jest@${typesVersion}`, 'ts-jest@29.4.15']
+    project = withTests(await UserProject.install([...packages, ...COMMON]))
+  })
+
+  it('runs the example', async () => {
+    expect(await jest('examples/jest-kafkajs')).toMatch(/^Tests: +2 passed, 2 total$/m)
+  })
+
+  it('isolates tests from each other and from fake timers', async () => {
+    expect(await jest('runners/jest')).toMatch(/^Tests: .*13 passed/m)
+  })
+
+  it('fails a test whose fault never fired', async () => {
+    const config = { testRegex: 'jest.test.cjs', testEnvironment: 'kafkette/jest' }
+    project.write('runners/unfired/jest.config.json', config)
+    expect(await jest('runners/unfired', '', 1)).toMatch(
+      /● unfired.*no client sent a Produce.*^Tests: +1 failed, 1 passed/ms,
+    )
+  })
+
+  it("supports require('kafkette') with the default environment", async () => {
+    expect(await jest('runners/jest-require')).toMatch(/^Tests: +3 passed, 3 total$/m)
+  })
+
+  it('supports ts-jest with CommonJS output', async () => {
+    expect(await jest('runners/ts-jest')).toMatch(/^Tests: +1 passed, 1 total$/m)
+  })
 })

@@ -28,11 +28,7 @@ void startCluster({ brokers: 2 }).then((cluster) => {
 let project: UserProject
 beforeAll(async () => {
   // Later TypeScript releases have dropped node10 resolution.
-  project = await UserProject.install([
-    'typescript@5.9.3',
-    '@types/node@22.20.8',
-    'jest-environment-node@29.7.0',
-  ])
+  project = await UserProject.install(['typescript@5.9.3', '@types/node@22.20.8'])
 })
 
 it.each([

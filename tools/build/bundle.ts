@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join, posix, relative, sep } from 'node:path'
-import { rolldown, type Plugin } from 'rolldown'
+import { rolldown, type OutputChunk, type Plugin } from 'rolldown'
 import { bundledLicenses } from './bundled-licenses.ts'
 import { CACHE_LOADER, makeCacheable } from './cacheable-chunk.ts'
 import { DIST, ENTRY_POINTS, manifest, ROOT } from './manifest.ts'
@@ -34,7 +34,7 @@ const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
 
 /** Bundles the sources, and the devDependencies that they import, into ES modules in `dist`. */
-export async function writeBundle(): Promise<void> {
+export async function writeBundle(): Promise<readonly OutputChunk[]> {
   const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies })
   const entries = [...ENTRY_POINTS.map(({ path }) => path), ...PROGRAMS, CACHE_LOADER]
   const chunkByModule = new Map<string, string>()
@@ -77,6 +77,7 @@ export async function writeBundle(): Promise<void> {
   }
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds)
   writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), bundledLicenses(modules))
+  return chunks
 }
 
 function assignChunks(chunkByModule: Map<string, string>): Plugin {

@@ -1,14 +1,17 @@
 // `npm run build`. The layout of `dist` is explained in docs/decisions/0020-bundled-dependencies.md.
-import { rmSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeBundle } from './bundle.ts'
 import { writeCommonJsEntries } from './commonjs-entries.ts'
 import { writeDeclarations } from './declarations.ts'
 import { DIST, ROOT } from './manifest.ts'
 
+/** Files that the sources read at run time. */
+const DATA_FILES = ['broker/config-documentation.json']
+
 for (const stale of [DIST, join(ROOT, 'node_modules/.cache/kafkette')]) {
   rmSync(stale, { recursive: true, force: true })
 }
 writeDeclarations()
-await writeBundle()
-await writeCommonJsEntries()
+await writeCommonJsEntries(await writeBundle())
+for (const file of DATA_FILES) cpSync(join(ROOT, file), join(DIST, file))

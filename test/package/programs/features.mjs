@@ -40,7 +40,7 @@ test('generated certificates', async (t) => {
 test('compression codecs', async (t) => {
   const k = await start(t)
   for (const codec of ['gzip', 'snappy', 'lz4', 'zstd']) {
-    await assertRoundTrip(k, await k.topic({ config: { 'compression.type': codec } }))
+    await assertRoundTrip(k, await k.topic({ configs: { 'compression.type': codec } }))
   }
 })
 
@@ -48,7 +48,7 @@ test('faults and checks', async (t) => {
   const k = await start(t, { topics: { orders: {}, copies: {} } })
   assert.equal(faults.lostAnswer().disconnect, true)
   await k.produce('orders', [{ key: 'a', value: 'two books' }])
-  await assert.rejects(k.check.exactlyOnce({ from: 'orders', to: 'copies' }), {
+  await assert.rejects(k.check.exactlyOnce({ from: 'orders', into: 'copies' }), {
     code: 'CHECK_FAILED',
   })
 })

@@ -1,3 +1,3 @@
-import { clusterTest } from '../../../src/fixture/runners/vitest.ts'
+import { clusterTest } from 'kafkette/vitest'
 
 export const test = clusterTest({ topics: { orders: {} } })

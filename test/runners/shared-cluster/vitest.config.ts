@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
-  test: { globalSetup: ['../../../src/fixture/runners/vitest-setup.ts'], reporters: ['default'] },
+  test: { globalSetup: ['kafkette/vitest/setup'], reporters: ['default'] },
 })

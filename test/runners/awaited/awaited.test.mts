@@ -1,6 +1,6 @@
 // Node ends a file after the first test that is awaited: the second one must say so.
 import { test } from 'node:test'
-import { useCluster } from '../../../src/fixture/runners/node-test.ts'
+import { useCluster } from 'kafkette/node-test'
 
 await useCluster()
 await test('first', () => undefined)

@@ -1,0 +1,106 @@
+// Runs every command of the installed CLI against an installed `kafkette server`. The steps run in
+// order and build on each other. Options and output formats are tested in test/cli.
+import { Admin } from '@platformatic/kafka'
+import { beforeAll, expect, it, vi } from 'vitest'
+import { COMMANDS } from '../../src/cli/commands.ts'
+import { freePorts } from '../../src/real/free-port.ts'
+import { PATIENCE_MS } from '../support/eventually.ts'
+import { UserProject } from './support/user-project.ts'
+
+const STEPS: [command: string, args: string, output: RegExp][] = [
+  ['storage', 'info -c server.properties', /Found metadata/],
+  ['topics', '$B --create --topic orders', /Created topic orders/],
+  ['topics', "$B --list --topic '(?i)ORD.*'", /^orders$/m],
+  ['console-producer', '$B --topic orders < orders.txt', /^$/],
+  [
+    'console-consumer',
+    '$B --topic orders --group shipping --from-beginning --max-messages 2',
+    /two books\na lamp\n/,
+  ],
+  ['get-offsets', '$B --topic orders', /^orders:0:2$/m],
+  ['dump-log', '--print-data-log --files data/orders-0/*.log', /payload: a lamp/],
+  ['delete-records', '$B --offset-json-file delete.json', /low_watermark: 1/],
+  ['configs', '$B --topic orders --describe --all', /cleanup\.policy=delete/],
+  [
+    'client-metrics',
+    '$B --alter --name all --interval 1000',
+    /Altered client metrics config for all/,
+  ],
+  ['consumer-groups', '$B --describe --group shipping', /shipping +orders +0 +2 +2 +0/],
+  ['share-groups', '$B --list --state', /GROUP +STATE/],
+  ['groups', '$B --list', /shipping +Classic/],
+  ['transactions', '$B describe-producers --topic orders --partition 0', /ProducerId/],
+  ['reassign-partitions', '$B --list', /No partition reassignments found/],
+  [
+    'leader-election',
+    '$B --election-type preferred --topic orders --partition 0',
+    /already elected/,
+  ],
+  ['log-dirs', '$B --describe', /"partition":"orders-0"/],
+  ['cluster', 'cluster-id $B', /Cluster ID: \S{22}/],
+  ['metadata-quorum', '$B describe --status', /LeaderId: +1/],
+  ['features', '$B describe', /metadata\.version/],
+  ['broker-api-versions', '$B', /Produce\(0\)/],
+  ['completion', 'bash', /console-consumer/],
+  [
+    'start',
+    '--tls --connect 1 --control-port 0 --log-level debug -- printenv',
+    /^KAFKETTE_CONTROL_URL=http/m,
+  ],
+]
+
+let project: UserProject
+let address: string
+
+beforeAll(async () => {
+  project = await UserProject.shared()
+  const [port, controllerPort] = await freePorts(2)
+  address = `127.0.0.1:${port}`
+  project.write('orders.txt', 'two books\na lamp\n')
+  project.write('delete.json', {
+    version: 1,
+    partitions: [{ topic: 'orders', partition: 0, offset: 1 }],
+  })
+  project.write(
+    'server.properties',
+    `process.roles=broker,controller
+    node.id=1
+    listeners=PLAINTEXT://${address},CONTROLLER://127.0.0.1:${controllerPort}
+    controller.listener.names=CONTROLLER
+    controller.quorum.voters=1@127.0.0.1:${controllerPort}
+    offsets.topic.replication.factor=1
+    group.initial.rebalance.delay.ms=0
+    log.dirs=data`,
+  )
+  await project.run('kafkette storage format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qg')
+  const server = project.start('kafkette server --ready-file ready server.properties')
+  await vi.waitFor(() => project.read('ready'), PATIENCE_MS)
+  return () => server[Symbol.asyncDispose]()
+})
+
+it.each(STEPS)('kafkette %s %s', async (command, args, output) => {
+  const script = `kafkette ${command} ${args.replace('$B', `--bootstrap-server ${address}`)}`
+  expect(await project.run(script)).toMatch(output)
+})
+
+it('the server finds its configuration descriptions', async ({ onTestFinished }) => {
+  const admin = new Admin({ clientId: 'test', bootstrapBrokers: [address] })
+  onTestFinished(() => admin.close())
+  const [topic] = await admin.describeConfigs({
+    resources: [{ resourceType: 2, resourceName: 'orders', configurationKeys: ['retention.ms'] }],
+    includeDocumentation: true,
+  })
+  expect(topic?.configs[0]?.documentation).toMatch(/\w+ \w+/)
+})
+
+it('every command has a test', () => {
+  // examples.test.ts runs the workers.
+  const tested = [
+    'server',
+    'connect-standalone',
+    'connect-distributed',
+    ...STEPS.map(([name]) => name),
+  ]
+  const all = Object.values(COMMANDS).flatMap((group) => Object.keys(group))
+  expect(new Set(tested)).toEqual(new Set(all))
+})

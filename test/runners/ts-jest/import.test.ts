@@ -1,0 +1,9 @@
+import { startCluster, type Cluster } from 'kafkette'
+import type {} from 'kafkette/jest'
+
+test('an imported cluster has the same class as the global one', async () => {
+  const imported: Cluster = await startCluster()
+  await imported.stop()
+  expect(imported).toBeInstanceOf(k.constructor)
+  expect((await import('kafkette')).startCluster).toBe(startCluster)
+})
