@@ -25,6 +25,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: this.#surroundings.clock.wallMs(),
+      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
@@ -33,6 +34,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     replace: `    const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: this.#surroundings.clock.wallMs(),
+      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
