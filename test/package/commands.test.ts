@@ -3,7 +3,7 @@
 import { Admin } from '@platformatic/kafka'
 import { beforeAll, expect, it, vi } from 'vitest'
 import { COMMANDS } from '../../src/cli/commands.ts'
-import { freePorts } from '../../src/real/free-port.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'
 
@@ -54,7 +54,7 @@ let address: string
 
 beforeAll(async () => {
   project = await UserProject.shared()
-  const [port, controllerPort] = await freePorts(2)
+  const [port, controllerPort] = [await findFreePort(), await findFreePort()]
   address = `127.0.0.1:${port}`
   project.write('orders.txt', 'two books\na lamp\n')
   project.write('delete.json', {
