@@ -1,78 +1,81 @@
-// Question: what does a test pay for its cluster: the first, the second, a clean one, a copy, its memory, many of them?
-// Method: the package as it is built (`npm run build` before), each figure in processes of its own. The clock tells of the machine too: of several
-// runs, the quickest is nearest to what the work takes, and processor time depends less on what else runs.
-// Run with `npm run bench fixture`, or `npm run bench fixture 50` for more repeats.
+// Measures what a test pays for its cluster: startup, reset, fork and memory. Each figure comes from
+// new processes that load the built package.
+//
+//   npm run bench fixture [REPEATS] [BASELINE]
+//
+// BASELINE is the directory of another built checkout. Its runs alternate with ours.
 import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { existsSync, rmSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { rounded } from './support/figures.ts'
 import type { Cost, Figures } from './support/fixture-once.ts'
 
-const REPEATS = 20
-const ONCE = fileURLToPath(new URL('support/fixture-once.ts', import.meta.url))
-const BUILT = fileURLToPath(new URL('../dist/src/index.js', import.meta.url))
-/** What each may take, in milliseconds. */
-const LIMITS = {
-  cold: ['import, 3 brokers, a record written and read', 150],
-  uncached: ['the same without kept code', 150],
-  second: ['one more cluster of 3 brokers', 30],
-  reset: ['k.reset() after a test with a topic of its own', 5],
-  renew: ['k.reset() after one that wrote to a first topic', 5],
-  fork: ['k.fork() of 100,000 records', 20],
-} as const
-const MEMORY_LIMIT_MIB = 60
-/** Only these measure memory. With any flag of V8 Node compiles its own modules too, which it otherwise brings compiled. */
-const COLLECT_FIRST = new Set(['bare', 'idle', 'inTurn'])
+const ROOT = resolve(import.meta.dirname, '..')
+const ONCE = join(import.meta.dirname, 'support/fixture-once.ts')
+/** Only these tasks get `--expose-gc`, because any V8 flag slows down Node's own startup. */
+const MEMORY_TASKS = new Set(['bare', 'idle', 'inTurn'])
+/** The number of processes for each figure that is sampled repeatedly within a process. */
+const ROUNDS = 4
 
-if (!existsSync(BUILT)) throw new Error('there is no package to measure: npm run build')
-const repeats = Number(process.argv[3] ?? REPEATS)
-const table: Record<string, Record<string, number>> = {}
-// As after the first test that anybody has run with this package.
-run('whole')
-for (const [task, [name, limit]] of Object.entries(LIMITS)) {
-  const all = takes(task)
-  table[name] = {
-    'quickest ms': rounded(Math.min(...all.map(({ ms }) => ms))),
-    'median ms': median(all.map(({ ms }) => ms)),
-    'least processor ms': rounded(Math.min(...all.map(({ cpuMs }) => cpuMs))),
-    'limit ms': limit,
-  }
+const [repeatsText = '20', baseline] = process.argv.slice(3)
+const repeats = Number(repeatsText)
+if (!Number.isInteger(repeats) || repeats < 1) {
+  throw new Error(`REPEATS must be a positive integer, but is "${repeatsText}"`)
 }
-console.table(table)
-const memoryMiB = run<Figures>('idle')['memoryMiB'] ?? Number.NaN
-const bareMiB = run<Figures>('bare')['memoryMiB'] ?? Number.NaN
+const packages = baseline === undefined ? [ROOT] : [ROOT, resolve(baseline)]
+for (const root of packages) {
+  if (!existsSync(join(root, 'dist'))) throw new Error(`Run "npm run build" in ${root} first`)
+}
+
+// The `cold` task exits without stopping its cluster, so only `whole` writes the code cache.
+for (const root of packages) {
+  rmSync(join(root, 'node_modules/.cache/kafkette'), { recursive: true, force: true })
+}
+const firstStart = measure('cold', repeats)
+for (const root of packages) run('whole', root)
+console.table({
+  'startup, first after installation': firstStart,
+  'startup, warm code cache': measure('cold', repeats),
+  'another cluster in the same process': measure('second', ROUNDS),
+  'k.reset() after using a new topic': measure('reset', ROUNDS),
+  'k.reset() after using an initial topic': measure('renew', ROUNDS),
+  'k.fork() with 100,000 records': measure('fork', ROUNDS),
+})
+
 const inTurn = run<Figures>('inTurn')
 const atOnce = run<Figures>('atOnce')
 console.table({
-  '3 idle brokers, MiB over bare Node': {
-    is: rounded(memoryMiB - bareMiB),
-    limit: MEMORY_LIMIT_MIB,
-  },
-  '100 clusters in turn, handles left': { is: inTurn['handles'], limit: 0 },
-  '100 clusters in turn, heap grown by MiB': { is: rounded(inTurn['heapMiB']) },
-  '20 clusters at once, that work': { is: atOnce['right'], limit: 20 },
-  '20 clusters at once, ms until all have been read': { is: rounded(atOnce['ms']) },
+  '3 idle brokers, MiB above bare Node': rounded(
+    run<Figures>('idle')['memoryMiB']! - run<Figures>('bare')['memoryMiB']!,
+  ),
+  '100 consecutive clusters, handles left': inTurn['handles'],
+  '100 consecutive clusters, heap growth in MiB': rounded(inTurn['heapMiB']!),
+  '20 concurrent clusters, correct reads': atOnce['right'],
+  '20 concurrent clusters, total ms': rounded(atOnce['ms']!),
 })
 
-function takes(task: string): readonly Cost[] {
-  const inNewProcesses = (env: NodeJS.ProcessEnv): readonly Cost[] =>
-    Array.from({ length: repeats }, () => run<readonly Cost[]>('cold', 1, env)).flat()
-  if (task === 'cold') return inNewProcesses({})
-  if (task === 'uncached') return inNewProcesses({ NODE_DISABLE_COMPILE_CACHE: '1' })
-  return run<readonly Cost[]>(task, repeats)
+function measure(task: string, processes: number): Figures {
+  const samples = packages.map((root) => ({ root, costs: [] as Cost[] }))
+  for (let round = 0; round < processes; round += 1) {
+    for (const { root, costs } of round % 2 === 0 ? samples : samples.toReversed()) {
+      costs.push(...run<readonly Cost[]>(task, root))
+    }
+  }
+  const [ours = [], theirs] = samples.map(({ costs }) => costs)
+  const medianMs = median(ours, 'ms')
+  const figures = { 'median ms': medianMs, 'median CPU ms': median(ours, 'cpuMs') }
+  if (theirs === undefined) return figures
+  const baselineMs = median(theirs, 'ms')
+  return { ...figures, 'baseline ms': baselineMs, ratio: rounded(medianMs / baselineMs) }
 }
 
-function run<T>(task: string, times = 1, env: NodeJS.ProcessEnv = {}): T {
-  const flags = COLLECT_FIRST.has(task) ? ['--expose-gc'] : []
-  const args = [...flags, '--disable-warning=ExperimentalWarning', ONCE, task, String(times)]
-  const options = { encoding: 'utf8', env: { ...process.env, ...env } } as const
-  return JSON.parse(execFileSync(process.execPath, args, options)) as T
+function run<T>(task: string, root: string = ROOT): T {
+  const flags = MEMORY_TASKS.has(task) ? ['--expose-gc'] : []
+  const args = [...flags, '--disable-warning=ExperimentalWarning', ONCE, task, repeatsText, root]
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as T
 }
 
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b)
-  return rounded(sorted[Math.floor(sorted.length / 2)])
-}
-
-function rounded(value = Number.NaN): number {
-  return Math.round(value * 10) / 10
+function median(costs: readonly Cost[], field: keyof Cost): number {
+  const sorted = costs.map((cost) => cost[field]).sort((a, b) => a - b)
+  return rounded(sorted[Math.floor(sorted.length / 2)]!)
 }

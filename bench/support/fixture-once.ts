@@ -1,5 +1,5 @@
 // One process of bench/fixture.ts: takes one figure and prints it as JSON. Whatever a user pays is counted, the loading of the package too.
-import { fileURLToPath } from 'node:url'
+import { pathToFileURL } from 'node:url'
 import type * as Kafkette from '../../src/index.ts'
 
 /** Milliseconds on the clock and on the processor. */
@@ -91,7 +91,7 @@ const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[
   },
 }
 
-const [task = '', repeats = '1'] = process.argv.slice(2)
+const [task = '', repeats = '1', packageRoot = '.'] = process.argv.slice(2)
 const figures = await TASKS[task]?.(Number(repeats))
 process.stdout.write(JSON.stringify(figures), () => process.exit())
 
@@ -104,7 +104,7 @@ async function firstCluster(): Promise<Kafkette.Cluster> {
 }
 
 async function load(): Promise<typeof Kafkette> {
-  const built = fileURLToPath(new URL('../../dist/src/index.js', import.meta.url))
+  const built = pathToFileURL(`${packageRoot}/dist/src/index.js`).href
   return (await import(built)) as typeof Kafkette
 }
 
