@@ -66,6 +66,7 @@ function argparse(text: string, tool: ToolName): string {
     .replace(/Did you mean:[\s\S]*$/, '')
     .replace(/usage:[\s\S]*?(?=kafka-[a-z-]+:\s+error)/, '')
     .replace(/usage:[\s\S]*$/, 'HELP')
+    .replaceAll(/(?<=FinalizedVersionLevel: .*\sEpoch: )\d+/g, 'METADATA_OFFSET')
     .replaceAll(/\d+ ms ago/g, 'AGO')
     .replaceAll(/\b1[78]\d{11}\b/g, 'TIME')
     .replaceAll(/(?<=TIME *\t)\d+ *(?=\t|$)/g, 'DURATION')
