@@ -10,7 +10,8 @@ FROM node:24-slim
 RUN --mount=type=bind,from=build,source=/build/kafkette.tgz,target=/tmp/kafkette.tgz \
     npm install --global --ignore-scripts --no-audit --no-fund /tmp/kafkette.tgz \
     && npm cache clean --force \
-    && install --directory --owner=node --group=node /data /var/lib/kafka/data /tmp/kraft-combined-logs
+    && install --directory --owner=node --group=node \
+        /data /var/lib/kafka/data /tmp/kraft-combined-logs
 COPY --chmod=755 docker/*.sh /opt/kafkette/
 RUN mkdir -p /opt/kafka/bin \
     && for tool in broker-api-versions client-metrics cluster configs console-consumer \

@@ -1,4 +1,4 @@
 #!/bin/sh
-# Linked as /opt/kafka/bin/kafka-TOOL.sh, which health checks and setup scripts for apache/kafka call.
+# Linked as /opt/kafka/bin/kafka-TOOL.sh, for scripts that were written for apache/kafka.
 name=$(basename "$0" .sh)
 exec kafkette "${name#kafka-}" "$@"

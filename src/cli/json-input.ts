@@ -79,7 +79,7 @@ function preview(value: unknown): string {
   }
 }
 
-/** Throws a `ToolError` with Kafka's `message` for invalid JSON, and the syntax error as its cause. */
+/** For invalid JSON, throws a `ToolError` with `message`, caused by the syntax error. */
 export function parseJson(text: string, message: string): JsonInput {
   try {
     return new JsonInput(JSON.parse(text))

@@ -26,7 +26,7 @@ export async function run(argv: readonly string[]): Promise<void> {
   }
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program)
   try {
-    await program.parseAsync([...argv])
+    await program.parseAsync(withoutUnknownHelp(argv))
   } catch (error) {
     process.exitCode = report(error)
   }
@@ -35,8 +35,17 @@ export async function run(argv: readonly string[]): Promise<void> {
 /** What is no command, such as `--help` or a typo, is answered with all of them; so are scripts for the shell. */
 function isNeeded(name: string, wanted: string): boolean {
   if (wanted === '--version' || wanted === '-V') return false
-  const isKnown = Object.values(COMMANDS).some((commands) => Object.hasOwn(commands, wanted))
-  return !isKnown || wanted === 'completion' || name === wanted
+  return !isCommand(wanted) || wanted === 'completion' || name === wanted
+}
+
+function isCommand(name: string): boolean {
+  return Object.values(COMMANDS).some((commands) => Object.hasOwn(commands, name))
+}
+
+/** Commander suggests a command for `kafkette topcs`, but not for `kafkette help topcs`. */
+function withoutUnknownHelp(argv: readonly string[]): readonly string[] {
+  const [, , first, name] = argv
+  return first === 'help' && name !== undefined && !isCommand(name) ? argv.toSpliced(2, 1) : argv
 }
 
 /** Behind `| head` nobody reads the rest, and that is no mistake. */

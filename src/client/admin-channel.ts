@@ -90,6 +90,10 @@ export class AdminChannel {
         isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
         done,
         attempt: (_remainingMs, tried) => {
+          if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
+            const why = `broker ${request.to} is not in the cluster's metadata`
+            this.cluster.emit('client.retrying', { what, why })
+          }
           const landed = (error: Error | null, response: Res | null, version: number): void => {
             if (error !== null || response === null) return tried(error, null)
             const problem = request.check?.(response, coordinator) ?? null

@@ -43,6 +43,7 @@ it.each([
   ['server x --overide a=b', 'Did you mean: --override?'],
   ['server x --log-level debgu', 'did you mean "debug"?'],
   ['storage fromat -c x', 'did you mean "format"?'],
+  ['help topcs', 'Did you mean topics?'],
   ['start --isolation proces', 'did you mean "process"?'],
   ['connect-standalone --log-levle=info x', 'did you mean "--log-level"?'],
 ])('explains the mistake in "%s"', async (line, hint) => {

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readProperties } from '../../src/cli/command-config.ts'
+import { configsTool } from '../../src/cli/commands/configs.ts'
 import { consumerGroupsTool } from '../../src/cli/commands/consumer-groups.ts'
 import { deleteRecordsTool } from '../../src/cli/commands/delete-records.ts'
 import { leaderElectionTool } from '../../src/cli/commands/leader-election.ts'
@@ -70,6 +71,12 @@ it('delete-records names missing partitions and still handles the others', async
     expect.stringContaining('topic `t` has 2 partitions'),
     'partition: t-0\tlow_watermark: 0',
   ])
+})
+
+it('configs says that it is waiting for an unknown broker', async () => {
+  const config = 'default.api.timeout.ms=2000\nrequest.timeout.ms=2000\nretry.backoff.ms=1'
+  const line = lineWith('--describe --all --broker 9 --command-config', config)
+  expect((await runLine(configsTool, line)).err).toMatch(/^warning: .*broker 9 is not in the/)
 })
 
 describe('--reset-offsets --from-file', () => {
