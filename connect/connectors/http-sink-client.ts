@@ -3,6 +3,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { TaskContext } from '../api.ts'
 import { ConnectError } from '../errors.ts'
 import { headersOf } from './http-sink-config.ts'
+import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 
 const MAX_BACKOFF_MS = 60_000
 const MAX_RETRY_AFTER_MS = 3_600_000
@@ -69,7 +70,12 @@ export class HttpSinkClient {
   async #attempt(request: HttpRequest, redirects = 0): Promise<RetriableFailure | null> {
     const { method, url, body } = request
     const timeoutMs = Math.min(this.#config.long('http.request.timeout.ms'), MAX_TIMEOUT_MS)
-    const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), this.#context.signal])
+    const timeout = new AbortController()
+    const timer = setTimeout(
+      () => timeout.abort(new Error(`request timeout after ${timeoutMs} ms`)),
+      timeoutMs,
+    )
+    const signal = AbortSignal.any([timeout.signal, this.#context.signal])
     let response: Response
     let text: string
     try {
@@ -86,6 +92,8 @@ export class HttpSinkClient {
         problem: this.#redact(messageOf((error as Error).cause ?? error)),
         retryAfterMs: null,
       }
+    } finally {
+      clearTimeout(timer)
     }
     const { ok, status, headers } = response
     if (ok) return null
