@@ -40,7 +40,7 @@ export function layoutOf({ fields = [] }: Field): TopicLayout {
   }
 }
 
-/** Whether a field of a request lists its topics. A fetch session's forgotten topics do not count. */
+/** Whether a field of a request lists its topics. Forgotten topics do not count. */
 export function isRequestedTopics(field: Field): boolean {
   return isArray(field) && /^(?!forgotten).*topic|^resources$/i.test(field.name)
 }
