@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander'
 import { KafketteError, messageOf } from '../base/errors.ts'
 import { COMMANDS } from './commands.ts'
-import { checkNodeVersion, VERSION } from './environment.ts'
+import { VERSION } from './environment.ts'
 
 /** Exit codes: 0 done, 1 something failed, 2 the command line was wrong. Kafka's own tools have Kafka's codes. */
 const FAILED = 1
@@ -9,7 +9,6 @@ const USAGE = 2
 
 /** Carries out one command line; the exit code is left in `process.exitCode`. */
 export async function run(argv: readonly string[]): Promise<void> {
-  checkNodeVersion()
   for (const stream of [process.stdout, process.stderr]) stream.on('error', ignoreClosedPipe)
   const program = new Command('kafkette')
     .description('A small Kafka in TypeScript: a real cluster and a Connect worker without a JVM.')

@@ -10,7 +10,7 @@ assertSupportedNode()
 // Importing a built-in module evaluates all of its lazy getters, which costs milliseconds.
 const fs = process.getBuiltinModule('node:fs')
 const { createRequire } = process.getBuiltinModule('node:module')
-const { basename, dirname, join } = process.getBuiltinModule('node:path')
+const paths = process.getBuiltinModule('node:path')
 const { fileURLToPath } = process.getBuiltinModule('node:url')
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8')
 const vm = process.getBuiltinModule('node:vm')
@@ -41,8 +41,8 @@ let profile: Profile = 'tests'
 export function loadChunk(file: URL, packageRoot: URL): Chunk {
   const path = fileURLToPath(file)
   if (!isCacheEnabled()) return createRequire(path)(path) as Chunk
-  const directory = join(fileURLToPath(packageRoot), CACHE_DIRECTORY, profile)
-  const cacheFile = join(directory, basename(path, '.cjs'))
+  const directory = paths.join(fileURLToPath(packageRoot), CACHE_DIRECTORY, profile)
+  const cacheFile = paths.join(directory, paths.basename(path, '.cjs'))
   const source = fs.readFileSync(path)
   const sourceCrc = crc32(source)
   const cachedData = readCache(cacheFile, sourceCrc)
@@ -58,7 +58,7 @@ export function keepCode(): void {
   for (const [file, { script, sourceCrc }] of uncached) {
     uncached.delete(file)
     try {
-      fs.mkdirSync(dirname(file), { recursive: true })
+      fs.mkdirSync(paths.dirname(file), { recursive: true })
       const data = script.createCachedData()
       const crc = Buffer.alloc(CRC_BYTES)
       crc.writeUInt32BE(crc32(data, sourceCrc))

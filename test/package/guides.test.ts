@@ -4,7 +4,7 @@ import { GUIDES, readPage, runGuide, writeFiles } from './support/guide.ts'
 import { UserProject } from './support/user-project.ts'
 
 const README = readPage('README.md')
-const LANGUAGES = [
+const LANGUAGES = new Set([
   'ts',
   'js',
   'sh',
@@ -15,7 +15,7 @@ const LANGUAGES = [
   'yaml',
   'text',
   'json',
-]
+])
 
 it.each([22, 24, 26] as const)(
   "the README's example installs and passes on Node %i",
@@ -40,9 +40,7 @@ for (const guide of GUIDES.filter(({ needsPython }) => !needsPython)) {
 
 it('every code block names its language, so that none is left out by accident', () => {
   const unnamed = GUIDES.flatMap(({ path, blocks }) =>
-    blocks
-      .filter(({ language }) => !LANGUAGES.includes(language))
-      .map(({ line }) => `${path}:${line}`),
+    blocks.filter(({ language }) => !LANGUAGES.has(language)).map(({ line }) => `${path}:${line}`),
   )
   expect(unnamed).toEqual([])
 })
