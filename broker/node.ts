@@ -130,9 +130,9 @@ export class BrokerNode {
   }
 
   /**
-   * For the reset of a test cluster: declares the records below these offsets (by `topic-partition`)
-   * obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip the
-   * gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records now.
+   * For the reset of a test cluster: marks the records below these offsets (by `topic-partition`)
+   * as obsolete. DeleteRecords may then remove them even from a compacted topic, and consumers skip
+   * the gap instead of getting OFFSET_OUT_OF_RANGE. Also frees the storage of all deleted records.
    */
   discardRecords(offsets: Readonly<Record<string, number>>): void {
     const replicas = this.#broker?.replicas
