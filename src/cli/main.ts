@@ -15,8 +15,8 @@ if (problem !== null) {
 const { enableCompileCache, flushCompileCache } = process.getBuiltinModule('node:module')
 enableCompileCache()
 setTimeout(flushCompileCache, FLUSH_DELAY_MS).unref()
-const { keepCodeOf } = await import('../real/kept-code.ts')
-keepCodeOf('commands')
+const { useCodeCacheProfile } = await import('../real/code-cache.ts')
+useCodeCacheProfile('commands')
 
 const { run } = await import('./program.ts')
 await run(process.argv)

@@ -29,7 +29,13 @@ const BOOTSTRAP_CHUNKS = [
   { chunk: 'node-version', entry: 'src/real/node-version' },
   { chunk: 'code-cache', entry: CACHE_LOADER },
 ]
-const CACHED_CHUNKS = new Set(['workers', 'cluster', CLIENT_CHUNK.chunk])
+const CACHED_CHUNKS = new Set([
+  'plugins',
+  'workers',
+  'cluster',
+  'cluster-client',
+  CLIENT_CHUNK.chunk,
+])
 const MODULE_URL = 'import.meta.url'
 const DIST_URL = 'KAFKETTE_DIST_URL'
 

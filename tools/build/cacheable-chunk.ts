@@ -6,7 +6,7 @@ import { parseAst } from 'rolldown/parseAst'
 // A script can be cached after it has run. So a chunk is split into a script with one function, and
 // a module that passes the imports to that function and exports its results.
 
-export const CACHE_LOADER = 'src/real/kept-code'
+export const CACHE_LOADER = 'src/real/code-cache'
 
 /** Syntax that scripts lack. Each parameter is as long as its keyword, to keep source maps valid. */
 const MODULE_SYNTAX = [

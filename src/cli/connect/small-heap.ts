@@ -1,5 +1,5 @@
 import { flushCompileCache } from 'node:module'
-import { keepCode } from '../../real/kept-code.ts'
+import { saveCodeCache } from '../../real/code-cache.ts'
 
 /** What they save and cost: `docs/reference/measured.md`. Sizes of the heap cannot be set once Node runs; these can. */
 const FLAGS = [
@@ -16,7 +16,7 @@ const OWN_CHOICE = /--(max|min)[-_]semi[-_]space[-_]size/
 export function keepHeapSmall(): void {
   if (OWN_CHOICE.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '))) return
   // The next start would refuse code that was kept under other flags.
-  keepCode()
+  saveCodeCache()
   flushCompileCache()
   process.getBuiltinModule('node:v8').setFlagsFromString(FLAGS.join(' '))
 }

@@ -17,7 +17,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { makeCacheable } from '../../../tools/build/cacheable-chunk.ts'
 
-const LOADER = new URL('../../../src/real/kept-code.ts', import.meta.url)
+const LOADER = new URL('../../../src/real/code-cache.ts', import.meta.url)
 // Spelled separately so that vitest does not take it for this file's source map.
 const MAP_NOTE = 'sourceMappingURL'
 const PART = `import { sep } from "node:path"
@@ -31,9 +31,9 @@ export { greet as g, word as w, later, here }
 `
 const USE = `
 import { g, w, later, here } from './dist/chunks/part.js'
-import { keepCode } from './dist/src/real/kept-code.js'
+import { saveCodeCache } from './dist/src/real/code-cache.js'
 console.log(g('you'), w, await later(), here())
-keepCode()`
+saveCodeCache()`
 
 describe('a cacheable chunk', () => {
   let folder = ''
@@ -45,7 +45,7 @@ describe('a cacheable chunk', () => {
     const loader = stripTypeScriptTypes(readFileSync(LOADER, 'utf8'))
     copyFileSync(new URL('node-version.ts', LOADER), join(folder, 'dist/src/real/node-version.ts'))
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}')
-    writeFileSync(join(folder, 'dist/src/real/kept-code.js'), loader)
+    writeFileSync(join(folder, 'dist/src/real/code-cache.js'), loader)
     writeFileSync(join(folder, 'dist/chunks/word.js'), "export const word = 'hello'")
     writeFileSync(join(folder, 'dist/chunks/part.js'), PART)
     makeCacheable(join(folder, 'dist'), 'chunks/part.js')

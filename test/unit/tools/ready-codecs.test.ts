@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 
 const ROOT = new URL('../../../', import.meta.url)
 const COMPARE = `
-const { readyCodecs } = await import('${new URL('tools/ready-codecs.ts', ROOT).href}')
+const { readyCodecs } = await import('${new URL('tools/build/ready-codecs.ts', ROOT).href}')
 const { RUNTIME } = await import('${new URL('src/wire/schema-compiler.ts', ROOT).href}')
 const { encodeToBuffer } = await import('${new URL('src/wire/schema.ts', ROOT).href}')
 const { Reader } = await import('${new URL('src/wire/reader.ts', ROOT).href}')

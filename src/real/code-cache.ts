@@ -54,7 +54,7 @@ export function loadChunk(file: URL, packageRoot: URL): Chunk {
 }
 
 /** Writes the missing cache files. Call it once the commonly used functions have run. */
-export function keepCode(): void {
+export function saveCodeCache(): void {
   for (const [file, { script, sourceCrc }] of uncached) {
     uncached.delete(file)
     try {
@@ -74,10 +74,10 @@ export function keepCode(): void {
  * Selects the cache of a main program, which must call this before it loads any chunk. The cache is
  * saved on exit, or after a delay because servers are often killed.
  */
-export function keepCodeOf(name: Profile): void {
+export function useCodeCacheProfile(name: Profile): void {
   profile = name
-  setTimeout(keepCode, SAVE_DELAY_MS).unref()
-  process.once('exit', keepCode)
+  setTimeout(saveCodeCache, SAVE_DELAY_MS).unref()
+  process.once('exit', saveCodeCache)
 }
 
 /**
