@@ -7,6 +7,8 @@ import { pinned } from './support/workspace.ts'
 const TIMEOUT = `--testTimeout=${PATIENCE_MS}`
 const COMMON = [...pinned('kafkajs'), 'typescript@5.9.3', '@types/node@22.20.8']
 
+const PENDING_WAIT = 'Still waiting for group "nobody"'
+
 function withTests(project: UserProject) {
   project.copy('test/runners', 'runners')
   project.copy('examples', 'examples')
@@ -20,6 +22,13 @@ describe('node:test', () => {
       'node --test-reporter=tap runners/node-test/isolation.test.mjs',
     )
     expect(output).toMatch(/^# pass 10$/m)
+  })
+
+  it('reports the pending wait of a test that times out', async () => {
+    const project = withTests(await UserProject.shared())
+    const output = await project.run('node --test-reporter=tap runners/timed-out/node.test.mjs', 1)
+    expect(output).toContain(PENDING_WAIT)
+    expect(output).toMatch(/^ok 2 - next$/m)
   })
 
   it('explains why awaiting a top-level test stops the cluster', async () => {
@@ -64,6 +73,12 @@ describe.each(['3.0.9', '3.2.7', '4.1.12', '5.1.0'])('vitest %s', (version) => {
     expect(new Set(clusters).size).toBe(version === '3.0.9' ? 2 : 1)
   })
 
+  it('reports the pending wait of a test that times out', async () => {
+    const output = await project.run('vitest run --root runners/timed-out vitest.test', 1)
+    expect(output).toContain(PENDING_WAIT)
+    expect(output).toMatch(/Tests +1 failed \| 2 passed/)
+  })
+
   it('types the fixture and the matchers', async () => {
     const flags = '--noEmit --strict --skipLibCheck --module nodenext --types node'
     const files = 'examples/vitest-kafkajs/orders.test.mts runners/vitest/isolation.test.ts'
@@ -104,6 +119,12 @@ describe.each([
 
   it("supports require('kafkette') with the default environment", async () => {
     expect(await jest('runners/jest-require')).toMatch(/^Tests: +3 passed, 3 total$/m)
+  })
+
+  it('reports the pending wait of a test that times out', async () => {
+    const output = await jest('.', '--env kafkette/jest --testRegex timed-out/jest', 1)
+    expect(output).toContain(PENDING_WAIT)
+    expect(output).toMatch(/^Tests: +1 failed, 1 passed/m)
   })
 
   it('supports ts-jest with CommonJS output', async () => {
