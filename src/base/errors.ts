@@ -9,6 +9,10 @@ export class KafketteError extends Error {
   }
 }
 
+export function hasErrorCode(error: unknown, ...codes: readonly string[]): boolean {
+  return error instanceof KafketteError && codes.includes(error.code)
+}
+
 /** Bytes that are not what the protocol says: too long, cut short, an illegal value. */
 export class WireError extends KafketteError {
   constructor(message: string) {
