@@ -3,8 +3,8 @@ import { ConfigError } from '../../src/base/errors.ts'
 import type { ConfigProvider, ProvidedConfig, Properties } from '../api.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 
-/** `${provider:key}` or `${provider:path:key}`, as Kafka's ConfigTransformer finds it. */
-const REFERENCE = /\$\{(.*?):(?:(.*?):)?(.*?)\}/g
+/** Also consumes an unclosed placeholder, so that a search takes linear time. */
+const PLACEHOLDER = /\$\{[^}]*\}?/g
 
 export interface ResolvedProperties {
   readonly properties: Properties
@@ -42,8 +42,9 @@ export class ConfigResolver {
     }
     if (provided.size === 0) return { properties, ttlMs: null }
     const replace = (text: string): string =>
-      text.replace(REFERENCE, (whole, provider: string, path: string | undefined, key: string) => {
-        return provided.get(placeOf(provider, path))?.values[key] ?? whole
+      text.replace(PLACEHOLDER, (whole) => {
+        const reference = parseReference(whole)
+        return (reference && provided.get(placeOf(reference))?.values[reference.key]) ?? whole
       })
     const entries = Object.entries(properties).map(([name, text]) => [name, replace(text)] as const)
     const ttls = [...provided.values()].flatMap(({ ttlMs }) => ttlMs ?? [])
@@ -61,10 +62,11 @@ export class ConfigResolver {
   #places(properties: Properties): ReadonlyMap<string, ReadonlySet<string>> {
     const places = new Map<string, Set<string>>()
     for (const text of Object.values(properties)) {
-      for (const [, provider = '', path, key = ''] of text.matchAll(REFERENCE)) {
-        if (!this.#providers.has(provider)) continue
-        const place = placeOf(provider, path)
-        places.set(place, (places.get(place) ?? new Set()).add(key))
+      for (const [placeholder] of text.matchAll(PLACEHOLDER)) {
+        const reference = parseReference(placeholder)
+        if (reference === null || !this.#providers.has(reference.provider)) continue
+        const place = placeOf(reference)
+        places.set(place, (places.get(place) ?? new Set()).add(reference.key))
       }
     }
     return places
@@ -86,6 +88,22 @@ export async function resolveWorkerProperties(
   }
 }
 
-function placeOf(provider: string, path: string | undefined): string {
-  return JSON.stringify([provider, path ?? ''])
+interface Reference {
+  readonly provider: string
+  readonly path: string
+  readonly key: string
+}
+
+/** Reads `${provider:key}` or `${provider:path:key}`, as Kafka's ConfigTransformer does. */
+function parseReference(placeholder: string): Reference | null {
+  if (!placeholder.endsWith('}')) return null
+  const [provider = '', second, ...rest] = placeholder.slice(2, -1).split(':')
+  if (second === undefined) return null
+  return rest.length === 0
+    ? { provider, path: '', key: second }
+    : { provider, path: second, key: rest.join(':') }
+}
+
+function placeOf({ provider, path }: Reference): string {
+  return JSON.stringify([provider, path])
 }

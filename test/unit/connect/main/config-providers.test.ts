@@ -38,6 +38,18 @@ describe('config providers', () => {
     expect(await resolved('${env:KAFKETTE_TEST_VALUE}')).toBe('from the process')
   })
 
+  it('end each reference at its closing brace', async () => {
+    const [variable, value] = ['${env:KAFKETTE_TEST_VALUE}', 'from the process']
+    expect(await resolved(`${variable}:${variable}`)).toBe(`${value}:${value}`)
+    expect(await resolved(`/\${topic}?token=${variable}`)).toBe(`/\${topic}?token=${value}`)
+    expect(await resolved(`{"a":"${variable}","b":1}`)).toBe(`{"a":"${value}","b":1}`)
+  })
+
+  it('scan unclosed references in linear time', async () => {
+    const text = '${env:'.repeat(100_000)
+    expect(await resolved(text)).toBe(text)
+  })
+
   it('leave alone what they do not know', async () => {
     for (const text of [
       `\${file:${file}:nothing}`,
