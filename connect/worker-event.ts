@@ -42,7 +42,7 @@ export function voiceOf(
   const who = connector === null ? '' : `${connector}${task === null ? '' : `-${task}`}: `
   return {
     tell: (kind, level, message) => {
-      const text = `${who}${message.replace(/\s*\n\s*/g, ' ')}`
+      const text = `${who}${message.replace(/(?<!\s)\s*\n\s*/g, ' ')}`
       tell({ kind, level, connector, task, message: text, ...(logger && { logger }) })
     },
   }

@@ -1,4 +1,4 @@
-const RANGE = /([[(])\s*([^,\])]*?)\s*(?:(,)\s*([^\])]*?)\s*)?([\])])/g
+const RANGE = /([[(])([^,[\]()]*)(?:,([^[\]()]*))?([\])])/g
 
 interface Restriction {
   readonly low: string
@@ -22,9 +22,9 @@ export class VersionRange {
   static parse(text: string | null): VersionRange | null {
     const given = text?.trim() ?? ''
     if (given === '' || given.toLowerCase() === 'latest') return null
-    const found = [...given.matchAll(RANGE)].map(([, open, low = '', comma, high = '', close]) => ({
-      low,
-      high: comma === undefined ? low : high,
+    const found = [...given.matchAll(RANGE)].map(([, open, low = '', high = low, close]) => ({
+      low: low.trim(),
+      high: high.trim(),
       includesLow: open === '[',
       includesHigh: close === ']',
     }))

@@ -66,6 +66,6 @@ function lineOf(error: unknown): string {
 
 /** Java's form: the class and the message, then a tab before each place. */
 function stackOf(error: unknown): string {
-  const places = isError(error) ? (error.stack ?? '').split(/\n\s+(?=at )/).slice(1) : []
+  const places = isError(error) ? (error.stack ?? '').split(/\n[ \t]+(?=at )/).slice(1) : []
   return [lineOf(error), ...places].join('\n\t')
 }

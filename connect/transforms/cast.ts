@@ -145,7 +145,7 @@ function parseSpec(entries: readonly string[]): Spec {
   let whole: Target | null = null
   for (const entry of entries) {
     // As Java's split, which drops what is empty at the end.
-    const parts = entry.replace(/:+$/, '').split(':')
+    const parts = entry.replace(/(?<!:):+$/, '').split(':')
     if (parts.length > 2) {
       const list = `[${entries.join(', ')}]`
       throw new ConfigError(

@@ -31,7 +31,7 @@ function fields(name: string, documentation: string): ConfigKey {
 
 function problemOfRenames(value: ConfigValue): string | null {
   const pairs: readonly string[] = Array.isArray(value) ? value : []
-  const wrong = pairs.find((pair) => pair.replace(/:+$/, '').split(':').length !== 2)
+  const wrong = pairs.find((pair) => pair.replace(/(?<!:):+$/, '').split(':').length !== 2)
   if (wrong === undefined) return null
   return invalidValue('renames', `[${pairs.join(', ')}]`, `Invalid rename mapping: ${wrong}`)
 }

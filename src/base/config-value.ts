@@ -20,7 +20,7 @@ const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
 }
 
 /** What Java's String.trim takes away: control characters too, but no other blanks of Unicode. */
-const JAVA_BLANKS = /^[\0- ]+|[\0- ]+$/g
+const JAVA_BLANKS = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
 
 /** A parsed value, or why the text is none. */
 export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: string }

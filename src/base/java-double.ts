@@ -13,7 +13,8 @@ export function javaDouble(value: number): string {
 
 /** Java's `Double.parseDouble`; null when the text is no number. */
 export function parseDouble(text: string): number | null {
-  const [, digits] = /^\s*([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?\s*$/.exec(text) ?? []
+  const [, digits] =
+    /^\s*([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?\s*$/.exec(text) ?? []
   return digits === undefined ? null : Number(digits)
 }
 
