@@ -3,6 +3,7 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { TaskContext } from '../api.ts'
 import { ConnectError } from '../errors.ts'
 import { headersOf } from './http-sink-config.ts'
+import { listPathLiterals } from './http-sink-url.ts'
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 
 const MAX_BACKOFF_MS = 60_000
@@ -19,7 +20,7 @@ const RETRIABLE_STATUSES = new Set([408, 425, 429, 500, 502, 503, 504])
 export interface HttpRequest {
   readonly method: string
   readonly url: string
-  readonly body: string | null
+  readonly body: Buffer<ArrayBuffer> | null
 }
 
 interface RetriableFailure {
@@ -141,10 +142,12 @@ function describe({ method, url }: HttpRequest): string {
   return `${method} ${new URL(url).origin}`
 }
 
-/** Header values, with and without a scheme such as `Bearer`, and query values; longest first. */
+/** Header values, also without a scheme such as `Bearer`; the path; query values. Longest first. */
 function listSecrets(config: Config): readonly string[] {
-  const query = new URLSearchParams(/\?[^#]*/.exec(config.string('http.api.url'))?.[0])
+  const template = config.string('http.api.url')
+  const query = new URLSearchParams(/\?[^#]*/.exec(template)?.[0])
   return [
+    ...listPathLiterals(template),
     ...Object.values(headersOf(config)).flatMap((value) => [value, value.replace(/^\S+ +/, '')]),
     ...[...query.values()].flatMap((value) => [value, encodeURIComponent(value)]),
   ]

@@ -35,6 +35,15 @@ export function expandUrl(template: string, record: SinkRecord): string {
   throw new DataError("The record's key or topic does not form a valid host name in http.api.url")
 }
 
+/** The fixed parts of the template's path, without trailing slashes. */
+export function listPathLiterals(template: string): readonly string[] {
+  const path = URL_PARTS.exec(template)?.[2] ?? ''
+  return path
+    .replaceAll(PLACEHOLDER, '?')
+    .split('?')
+    .map((literal) => literal.replace(/\/$/, ''))
+}
+
 function expandSegment(segment: string, record: SinkRecord): string {
   const expanded = expand(segment, record, (text) => text !== '')
   if (expanded === segment || !DOT_SEGMENT.test(expanded)) return expanded
@@ -49,12 +58,23 @@ function expand(
   isAllowed: (text: string, name: string) => boolean,
 ): string {
   return part.replaceAll(PLACEHOLDER, (placeholder, name: string) => {
-    const text =
-      name === 'topic' ? record.topic : javaText(record.key ?? '', formattingSchema(record, 'key'))
-    if (text.isWellFormed() && isAllowed(text, name)) return encodeURIComponent(text)
+    const source = name === 'topic' ? record.topic : (record.key ?? '')
+    const text = javaText(source, formattingSchema(record, 'key'))
+    if (text.isWellFormed() && isAllowed(text, name)) {
+      return Buffer.isBuffer(source) ? encodeBytes(source) : encodeURIComponent(text)
+    }
     const problem = text === '' ? 'is null or empty' : 'contains characters that are invalid there'
     throw new DataError(
       `Cannot expand ${placeholder} in http.api.url: the record's ${name} ${problem}`,
     )
   })
+}
+
+/** Decoding as UTF-8 first would give different binary keys the same URL. */
+function encodeBytes(bytes: Buffer): string {
+  return Array.from(bytes, (byte) =>
+    byte < 0x80
+      ? encodeURIComponent(String.fromCharCode(byte))
+      : `%${byte.toString(16).toUpperCase()}`,
+  ).join('')
 }

@@ -36,11 +36,11 @@ export const httpSinkPlugin: SinkConnectorPlugin = {
   createTask: () => new HttpSinkTask(),
 }
 
-/** A record with its destination and serialized value; a tombstone has no text. */
+/** A record with its destination and serialized value; a tombstone has no bytes. */
 interface Entry {
   readonly record: SinkRecord
   readonly url: string
-  readonly text: string | null
+  readonly bytes: Buffer | null
 }
 
 class HttpSinkTask implements SinkTask {
@@ -86,7 +86,7 @@ class BatchSender {
     for (const record of records) {
       const entry = await this.#prepare(record)
       if (entry === null) continue
-      const isTombstone = entry.text === null
+      const isTombstone = entry.bytes === null
       if (isTombstone || entry.url !== batch[0]?.url) await this.#deliver(batch.splice(0))
       batch.push(entry)
       if (isTombstone || batch.length === this.#maxRecords) await this.#deliver(batch.splice(0))
@@ -103,7 +103,7 @@ class BatchSender {
     }
     try {
       const url = expandUrl(this.#config.string('http.api.url'), record)
-      return { record, url, text: this.#serialize(record) }
+      return { record, url, bytes: this.#serialize(record) }
     } catch (error) {
       if (!(error instanceof DataError)) throw error
       const { errantRecords } = this.#context
@@ -118,7 +118,7 @@ class BatchSender {
   async #deliver(batch: readonly Entry[]): Promise<void> {
     const [first] = batch
     if (first === undefined) return
-    const body = first.text === null ? null : this.#join(batch)
+    const body = first.bytes === null ? null : this.#join(batch)
     const method = body === null ? 'DELETE' : this.#config.string('request.method').toUpperCase()
     try {
       await this.#client.send({ method, url: first.url, body })
@@ -130,15 +130,19 @@ class BatchSender {
     }
   }
 
-  #serialize(record: SinkRecord): string | null {
-    if (record.value === null) return null
+  #serialize(record: SinkRecord): Buffer | null {
+    const { value } = record
+    if (value === null) return null
     const schema = formattingSchema(record, 'value')
-    return this.#isJson ? this.#writer.value(schema, record.value) : javaText(record.value, schema)
+    if (this.#isJson) return Buffer.from(this.#writer.value(schema, value))
+    return Buffer.isBuffer(value) ? value : Buffer.from(javaText(value, schema))
   }
 
-  #join(batch: readonly Entry[]): string {
-    const texts = batch.map(({ text }) => text)
-    return this.#isJson && this.#maxRecords > 1 ? `[${texts.join(',')}]` : texts.join('\n')
+  #join(batch: readonly Entry[]): Buffer<ArrayBuffer> {
+    const isList = this.#isJson && this.#maxRecords > 1
+    const separator = Buffer.from(isList ? ',' : '\n')
+    const parts = batch.flatMap(({ bytes }) => (bytes === null ? [] : [separator, bytes])).slice(1)
+    return Buffer.concat(isList ? [Buffer.from('['), ...parts, Buffer.from(']')] : parts)
   }
 }
 

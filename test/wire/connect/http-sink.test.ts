@@ -12,6 +12,7 @@ interface Request {
   readonly url: string | undefined
   readonly headers: IncomingMessage['headers']
   readonly body: string
+  readonly bytes: Buffer
 }
 
 let server: Server
@@ -24,11 +25,12 @@ beforeEach(async () => {
   requests = []
   answer = () => null
   server = createServer((incoming, response) => {
-    let body = ''
-    incoming.on('data', (chunk: Buffer) => (body += chunk.toString()))
+    const chunks: Buffer[] = []
+    incoming.on('data', (chunk: Buffer) => chunks.push(chunk))
     incoming.on('end', () => {
       const { method, url: path, headers } = incoming
-      const request = { method, url: path, headers, body }
+      const bytes = Buffer.concat(chunks)
+      const request = { method, url: path, headers, body: bytes.toString(), bytes }
       requests.push(request)
       const [status, more] = answer(request) ?? [200, {}]
       response.writeHead(status, more).end(status === 200 ? '' : (more['x-body'] ?? 'no\nthanks'))
@@ -211,7 +213,41 @@ describe('HttpSink URL templates', () => {
   })
 })
 
+it('HttpSink sends binary keys and values unchanged', async () => {
+  const converter = 'org.apache.kafka.connect.converters.ByteArrayConverter'
+  await using sink = await startConnector({
+    config: config({
+      'http.api.url': `${url}/\${key}`,
+      'key.converter': converter,
+      'value.converter': converter,
+      'request.body.format': 'string',
+      'batch.max.size': 2,
+      'behavior.on.null.values': 'delete',
+    }),
+  })
+  sink.send(
+    { key: Buffer.of(0xff), value: Buffer.of(0x80) },
+    { key: Buffer.of(0xff), value: Buffer.of(0x81) },
+    { key: Buffer.of(0xfe, 0x09), value: null },
+    { key: Buffer.from('é/a~'), value: null },
+  )
+  await sink.processed()
+  expect(requestLines()).toEqual(['POST /%FF', 'DELETE /%FE%09', 'DELETE /%C3%A9%2Fa~'])
+  expect(requests[0]?.bytes).toEqual(Buffer.of(0x80, 0x0a, 0x81))
+})
+
 describe('HttpSink secrets', () => {
+  it.each([
+    [503, { 'x-body': 'Cannot POST /hooks/s3cret/orders' }],
+    [301, { location: 'https://localhost/hooks/s3cret/orders' }],
+  ])('in the path are hidden when a %i response quotes the path', async (status, headers) => {
+    answer = () => [status, headers]
+    const settings = { 'http.api.url': `${url}/hooks/s3cret/\${topic}`, 'max.retries': 0 }
+    const report = await failureReport(settings)
+    expect(report).toContain('[hidden]/orders')
+    expect(report).not.toContain('s3cret')
+  })
+
   it.each<Record<string, string>>([
     { 'http.api.url': 'http://bob:s3cret@a.test/' },
     { 'http.api.url': 'htp://a.test/s3cret' },
@@ -254,7 +290,7 @@ it.each([
       sleep: async (ms) => void waits.push(ms),
       warn: () => undefined,
     })
-    await client.send({ method: 'POST', url, body: '1' })
+    await client.send({ method: 'POST', url, body: Buffer.from('1') })
     expect(waits).toEqual([expectedMs])
   },
 )
