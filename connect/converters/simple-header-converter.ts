@@ -2,7 +2,7 @@ import { ConfigDef } from '../../src/base/config-def.ts'
 import type { HeaderConverter, HeaderConverterPlugin } from '../api.ts'
 import { headerDateText } from '../data/calendar.ts'
 import { decimalText, javaText } from '../data/java-text.ts'
-import { Decimal, Instant } from '../data/logical.ts'
+import { Decimal, exactMsOf, Instant } from '../data/logical.ts'
 import type { Schema } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
 import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../data/value.ts'
@@ -42,7 +42,7 @@ function textOf(value: Value, schema: Schema | null, isNested: boolean): string 
   if (typeof value !== 'object') return javaText(value, schema)
   if (Buffer.isBuffer(value))
     return isNested ? quoted(value.toString('base64')) : value.toString('base64')
-  if (value instanceof Instant) return headerDateText(value.epochMs)
+  if (value instanceof Instant) return headerDateText(exactMsOf(value))
   if (value instanceof Decimal) return decimalText(value)
   if (value instanceof Struct) {
     const entries = value.schema.fields.map(

@@ -21,10 +21,19 @@ export interface CalendarTexts {
   readonly javaDate: string
 }
 
-export function calendarOf(epochMs: number): CalendarTexts {
-  const days = Math.floor(epochMs / DAY_MS)
+/** Days since 1970-01-01 and milliseconds since midnight. Both are safe integers for any int64. */
+export function splitDays(epochMs: number | bigint): readonly [days: number, ofDayMs: number] {
+  if (typeof epochMs === 'number') {
+    const days = Math.floor(epochMs / DAY_MS)
+    return [days, epochMs - days * DAY_MS]
+  }
+  const [carry, ofDayMs] = splitDays(Number(epochMs % BigInt(DAY_MS)))
+  return [Number(epochMs / BigInt(DAY_MS)) + carry, ofDayMs]
+}
+
+export function calendarOf(epochMs: number | bigint): CalendarTexts {
+  const [days, ofDay] = splitDays(epochMs)
   const { year, month, day } = civilOf(days)
-  const ofDay = epochMs - days * DAY_MS
   const clock = [3_600_000, 60_000, 1000]
     .map((unit, index) => pad(Math.floor(ofDay / unit) % (index === 0 ? 24 : 60), 2))
     .join(':')
@@ -36,10 +45,10 @@ export function calendarOf(epochMs: number): CalendarTexts {
 }
 
 /** How Connect writes a date as text: a time for the first day of the epoch, a date when the time is midnight, else both. */
-export function headerDateText(epochMs: number): string {
+export function headerDateText(epochMs: number | bigint): string {
   const texts = calendarOf(epochMs)
   if (epochMs < DAY_MS) return texts.time
-  return epochMs % DAY_MS === 0 ? texts.date : texts.timestamp
+  return splitDays(epochMs)[1] === 0 ? texts.date : texts.timestamp
 }
 
 /** Days since 1970-01-01, or null for a day that the calendar does not have. */

@@ -1,7 +1,6 @@
-import { civilOf, daysOf, MONTHS, WEEKDAYS } from './calendar.ts'
+import { civilOf, daysOf, MONTHS, splitDays, WEEKDAYS } from './calendar.ts'
 import { DatePatternReader } from './date-pattern-reader.ts'
 
-const DAY_MS = 86_400_000
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX'
 
 /** A letter with how often it stands there, or text to be taken as it is. */
@@ -21,7 +20,7 @@ export class DatePattern {
     this.#parts = partsOf(pattern)
   }
 
-  format(epochMs: number): string {
+  format(epochMs: number | bigint): string {
     return this.#parts
       .map((part) => ('literal' in part ? part.literal : fieldText(part, epochMs)))
       .join('')
@@ -54,9 +53,11 @@ function plain(quoted: string): string {
   return quoted.replaceAll("''", "'")
 }
 
-function fieldText({ letter, count }: { letter: string; count: number }, epochMs: number): string {
-  const days = Math.floor(epochMs / DAY_MS)
-  const ofDayMs = epochMs - days * DAY_MS
+function fieldText(
+  { letter, count }: { letter: string; count: number },
+  epochMs: number | bigint,
+): string {
+  const [days, ofDayMs] = splitDays(epochMs)
   const hour = Math.floor(ofDayMs / 3_600_000)
   const { year, month, day } = civilOf(days)
   const padded = (value: number): string => String(value).padStart(count, '0')

@@ -1,3 +1,4 @@
+import { toBigInt64 } from '../../src/base/int64.ts'
 import { Decimal } from './logical.ts'
 
 const INT32_LIMIT = 2 ** 31
@@ -43,6 +44,11 @@ export function parseFloating(text: string): number | null {
 export function plainInteger(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value
+}
+
+/** An int64 from the wire as Connect data: a bigint beyond 2^53, where a number means a float. */
+export function exactInteger(int64: number): number | bigint {
+  return Math.abs(int64) > Number.MAX_SAFE_INTEGER ? toBigInt64(int64) : int64
 }
 
 /** Exact in the low 64 bits. The scale comes from the record, so the power must be bounded. */

@@ -1,6 +1,6 @@
 import { calendarOf } from './calendar.ts'
 import { getFloatHint } from './float-hints.ts'
-import { Decimal, Instant } from './logical.ts'
+import { Decimal, exactMsOf, Instant } from './logical.ts'
 import type { Schema } from './schema.ts'
 import { Struct } from './struct.ts'
 import { isList, isMap, type Value } from './value.ts'
@@ -17,7 +17,7 @@ export function javaText(value: Value, schema: Schema | null = null): string {
   if (Buffer.isBuffer(value)) return value.toString('utf8')
   if (typeof value === 'number') return numberText(value, schema)
   if (typeof value !== 'object') return String(value)
-  if (value instanceof Instant) return calendarOf(value.epochMs).javaDate
+  if (value instanceof Instant) return calendarOf(exactMsOf(value)).javaDate
   if (value instanceof Decimal) return decimalText(value)
   if (value instanceof Struct) return structText(value)
   if (isMap(value)) {

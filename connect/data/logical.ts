@@ -1,5 +1,7 @@
 import { hasBrand } from '../../src/base/brand.ts'
+import { isInt64 } from '../../src/base/int64.ts'
 import { DataError } from '../errors.ts'
+import { splitDays } from './calendar.ts'
 import { Schema, type SchemaOptions } from './schema.ts'
 import type { Value } from './value.ts'
 
@@ -16,16 +18,33 @@ export const DECIMAL_NAME = `${PREFIX}Decimal`
 /** A point in time: the value of the logical types Date (midnight), Time (on 1970-01-01) and Timestamp. UTC. */
 export class Instant {
   readonly [INSTANT] = true
+  /** Rounded beyond 2^53. */
   readonly epochMs: number
+  /** Present only beyond 2^53. */
+  declare readonly exactEpochMs?: bigint
 
   static [Symbol.hasInstance](value: unknown): boolean {
     return hasBrand(value, INSTANT)
   }
 
-  constructor(epochMs: number) {
-    if (!Number.isSafeInteger(epochMs)) throw new DataError(`${epochMs} is no time in milliseconds`)
-    this.epochMs = epochMs
+  /** Takes a safe integer, or a bigint in the int64 range. Throws `DataError` otherwise. */
+  constructor(epochMs: number | bigint) {
+    this.epochMs = Number(epochMs)
+    if (Number.isSafeInteger(this.epochMs)) return
+    if (typeof epochMs !== 'bigint' || !isInt64(epochMs)) {
+      throw new DataError(`${epochMs} is no time in milliseconds`)
+    }
+    this.exactEpochMs = epochMs
   }
+}
+
+export function exactMsOf({ epochMs, exactEpochMs }: Instant): number | bigint {
+  return exactEpochMs ?? epochMs
+}
+
+/** Midnight of a day, counted from 1970-01-01. */
+export function instantOfDay(days: number): Instant {
+  return new Instant(BigInt(days) * BigInt(DAY_MS))
 }
 
 /** `unscaled` / 10^`scale` (Java's BigDecimal). */
@@ -112,14 +131,14 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
   [DATE_NAME]: {
     isInstance: (_schema, value) => value instanceof Instant,
     toBase: (_schema, value) => {
-      const { epochMs } = instant(value, 'Date')
-      if (epochMs % DAY_MS !== 0)
+      const [days, ofDayMs] = splitDays(exactMsOf(instant(value, 'Date')))
+      if (ofDayMs !== 0)
         throw new DataError(
           'Kafka Connect Date type should not have any time fields set to non-zero values.',
         )
-      return epochMs / DAY_MS
+      return days
     },
-    fromBase: (_schema, value) => new Instant(integer(value, 'Date') * DAY_MS),
+    fromBase: (_schema, value) => instantOfDay(integer(value, 'Date')),
   },
   [TIME_NAME]: {
     isInstance: (_schema, value) => value instanceof Instant,
@@ -143,8 +162,9 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
   },
   [TIMESTAMP_NAME]: {
     isInstance: (_schema, value) => value instanceof Instant,
-    toBase: (_schema, value) => instant(value, 'Timestamp').epochMs,
-    fromBase: (_schema, value) => new Instant(integer(value, 'Timestamp')),
+    toBase: (_schema, value) => exactMsOf(instant(value, 'Timestamp')),
+    fromBase: (_schema, value) =>
+      new Instant(typeof value === 'bigint' ? value : integer(value, 'Timestamp')),
   },
   [DECIMAL_NAME]: {
     isInstance: (_schema, value) => value instanceof Decimal,

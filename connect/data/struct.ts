@@ -1,7 +1,7 @@
 import { hasBrand } from '../../src/base/brand.ts'
 import { DataError } from '../errors.ts'
 import { javaClassText, schemaText } from './java-class.ts'
-import { Decimal, Instant, logicalTypeOf } from './logical.ts'
+import { Decimal, exactMsOf, Instant, logicalTypeOf } from './logical.ts'
 import type { Field, Schema, SchemaType } from './schema.ts'
 import { isList, isMap, type Value } from './value.ts'
 
@@ -126,7 +126,7 @@ export function sameValue(a: Value, b: Value): boolean {
   if (Object.is(a, b) || a === b) return true
   if (a === null || b === null || typeof a !== 'object' || typeof b !== 'object') return false
   if (Buffer.isBuffer(a)) return Buffer.isBuffer(b) && a.equals(b)
-  if (a instanceof Instant) return b instanceof Instant && a.epochMs === b.epochMs
+  if (a instanceof Instant) return b instanceof Instant && exactMsOf(a) === exactMsOf(b)
   if (a instanceof Decimal) return b instanceof Decimal && a.equals(b)
   if (a instanceof Struct) return b instanceof Struct && sameStruct(a, b)
   if (isMap(a)) return isMap(b) && sameMap(a, b)

@@ -7,7 +7,7 @@ import { getFloatHint, setFloatHint } from '../data/float-hints.ts'
 import { isWholeNumber, javaClassText, typeOfBareValue } from '../data/java-class.ts'
 import { narrowed, parseFloating, parseInteger } from '../data/java-number.ts'
 import { javaText } from '../data/java-text.ts'
-import { Decimal, Instant, logicalTypeOf } from '../data/logical.ts'
+import { Decimal, exactMsOf, Instant, logicalTypeOf } from '../data/logical.ts'
 import { FLOAT32_SCHEMA, FLOAT64_SCHEMA, Schema, type SchemaType } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
 import type { Value } from '../data/value.ts'
@@ -199,7 +199,7 @@ function cast(schema: Schema | null, value: Value, target: Target): Value {
 }
 
 function textOf(value: NonNullable<Value>, schema: Schema | null): string {
-  if (value instanceof Instant) return headerDateText(value.epochMs)
+  if (value instanceof Instant) return headerDateText(exactMsOf(value))
   return Buffer.isBuffer(value) ? value.toString('base64') : javaText(value, schema)
 }
 

@@ -1,6 +1,7 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { ConnectRecord, SinkRecord, Transform } from '../api.ts'
+import { exactInteger } from '../data/java-number.ts'
 import { Instant, timestampSchema } from '../data/logical.ts'
 import { Schema, optionalSchema } from '../data/schema.ts'
 import { Struct } from '../data/struct.ts'
@@ -90,7 +91,7 @@ class InsertField implements Transform {
     for (const { kind, name } of this.#insertions) {
       const inserted = this.#valueOf(kind, record)
       if (inserted === null) continue
-      result.put(name, kind === 'timestamp' ? new Instant(Number(inserted)) : inserted)
+      result.put(name, kind === 'timestamp' ? new Instant(inserted as number | bigint) : inserted)
     }
     return this.#side.replace(record, result.schema, result)
   }
@@ -104,7 +105,7 @@ class InsertField implements Transform {
       case 'offset':
         return sinkRecord(record).offset
       case 'timestamp':
-        return record.timestampMs
+        return record.timestampMs === null ? null : exactInteger(record.timestampMs)
       case 'static':
         return this.#staticValue
     }

@@ -1,13 +1,17 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
+import { splitDays } from '../data/calendar.ts'
 import { DatePattern } from '../data/date-pattern.ts'
 import { isWholeNumber, javaClassText, schemaText } from '../data/java-class.ts'
 import { plainInteger } from '../data/java-number.ts'
 import {
   DATE_NAME,
   dateSchema,
+  exactMsOf,
   Instant,
+  instantOfDay,
   TIME_NAME,
   timeSchema,
   TIMESTAMP_NAME,
@@ -24,7 +28,6 @@ import { sidedPlugins, type Side } from './side.ts'
 import { REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'converting timestamp formats'
-const DAY_MS = 86_400_000
 const NANOS_PER_UNIT: Readonly<Record<string, bigint>> = {
   seconds: 1_000_000_000n,
   milliseconds: 1_000_000n,
@@ -143,18 +146,18 @@ class TimestampConverter implements Transform {
       case 'string':
         return this.#pattern?.format(epochMs) ?? null
       case 'unix':
-        return plainInteger((BigInt(epochMs) * NANOS_PER_MS) / this.#nanosPerUnit)
+        return convertUnit(epochMs, NANOS_PER_MS, this.#nanosPerUnit)
       case 'Date':
-        return new Instant(Math.floor(epochMs / DAY_MS) * DAY_MS)
+        return instantOfDay(splitDays(epochMs)[0])
       case 'Time':
-        return new Instant(epochMs - Math.floor(epochMs / DAY_MS) * DAY_MS)
+        return new Instant(splitDays(epochMs)[1])
       case 'Timestamp':
         return new Instant(epochMs)
     }
   }
 
-  #epochMsOf(value: NonNullable<Value>, form: Form): number {
-    if (value instanceof Instant) return value.epochMs
+  #epochMsOf(value: NonNullable<Value>, form: Form): number | bigint {
+    if (value instanceof Instant) return exactMsOf(value)
     if (typeof value === 'string') {
       if (this.#pattern === null) {
         throw new DataError(
@@ -168,10 +171,16 @@ class TimestampConverter implements Transform {
       )
     }
     if (form === 'unix' && (typeof value === 'number' || typeof value === 'bigint')) {
-      return Number((BigInt(value) * this.#nanosPerUnit) / NANOS_PER_MS)
+      return convertUnit(value, this.#nanosPerUnit, NANOS_PER_MS)
     }
     throw new DataError(`Expected a timestamp, but found a ${javaClassText(value, null)}`)
   }
+}
+
+/** Saturates at the int64 limits, as Java's TimeUnit does. */
+function convertUnit(time: number | bigint, fromNanos: bigint, toNanos: bigint): number | bigint {
+  const converted = (BigInt(time) * fromNanos) / toNanos
+  return isInt64(converted) ? plainInteger(converted) : toBigInt64(time > 0 ? Infinity : -Infinity)
 }
 
 function patternOf(text: string, target: Form): DatePattern | null {

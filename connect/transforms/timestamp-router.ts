@@ -1,6 +1,7 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api.ts'
 import { DatePattern } from '../data/date-pattern.ts'
+import { exactInteger } from '../data/java-number.ts'
 import { DataError } from '../errors.ts'
 import { setting } from '../plugin-facts.ts'
 import { transformPlugin } from './side.ts'
@@ -38,7 +39,7 @@ class TimestampRouter implements Transform {
     const pattern = (this.#pattern ??= new DatePattern(this.#patternText))
     const topic = this.#topicFormat
       .replaceAll('${topic}', () => record.topic)
-      .replaceAll('${timestamp}', () => pattern.format(timestampMs))
+      .replaceAll('${timestamp}', () => pattern.format(exactInteger(timestampMs)))
     return { ...record, topic }
   }
 }

@@ -13,6 +13,10 @@ interface FileSinkCase {
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth)
 
+const logical = (name: string, type: string, payload: string): string =>
+  `{"schema":{"type":"${type}","name":"org.apache.kafka.connect.data.${name}","version":1},` +
+  `"payload":${payload}}`
+
 function transformCase(
   name: string,
   type: string,
@@ -44,6 +48,31 @@ export const FILE_SINK_CASES: readonly FileSinkCase[] = [
       ['{"schema":null,"payload":[1,2.0]}', '[1, 2.0]'],
     ],
   },
+  {
+    name: 'large-times',
+    config: { 'value.converter.schemas.enable': 'true' },
+    records: [
+      [logical('Timestamp', 'int64', '1700000000000000000'), 'Tue Jun 17 22:13:20 UTC 53872825'],
+      [logical('Timestamp', 'int64', '9223372036854775807'), 'Sun Aug 17 07:12:55 UTC 292278994'],
+      [logical('Date', 'int32', '2147483647'), 'Fri Jul 11 00:00:00 UTC 5881580'],
+    ],
+  },
+  transformCase('large-unix', 'TimestampConverter', { 'target.type': 'unix' }, [
+    '1700000000123456789',
+    '1700000000123456789',
+  ]),
+  transformCase(
+    'large-seconds',
+    'TimestampConverter',
+    { 'target.type': 'Timestamp', 'unix.precision': 'seconds' },
+    ['1700000000123456789', 'Sun Aug 17 07:12:55 UTC 292278994'],
+  ),
+  transformCase(
+    'large-text',
+    'TimestampConverter',
+    { 'target.type': 'string', format: 'yyyy-MM-dd HH:mm:ss.SSS' },
+    ['9223372036854775807', '292278994-08-17 07:12:55.807'],
+  ),
   {
     name: 'limits',
     records: [

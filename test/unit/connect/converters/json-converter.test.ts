@@ -196,3 +196,15 @@ describe('JsonConverter reads records of one kind', () => {
     expect(read(it, `\uFEFF${text('int32', '6')}`).value).toBe(6)
   })
 })
+
+it.each([
+  ['Timestamp', 'int64', '9223372036825200001'],
+  ['Timestamp', 'int64', '-9223372036854775808'],
+  ['Date', 'int32', '2147483647'],
+])('JsonConverter keeps a %s of type %s and value %s exact', (name, type, payload) => {
+  const text =
+    `{"schema":{"type":"${type}","optional":false,"name":"org.apache.kafka.connect.data.${name}",` +
+    `"version":1},"payload":${payload}}`
+  const { schema, value } = read(converter(), text)
+  expect(write(converter(), schema, value)).toBe(text)
+})
