@@ -21,7 +21,7 @@ describe('node:test', () => {
     const output = await project.run(
       'node --test-reporter=tap runners/node-test/isolation.test.mjs',
     )
-    expect(output).toMatch(/^# pass 10$/m)
+    expect(output).toMatch(/^# pass 12$/m)
   })
 
   it('reports the pending wait of a test that times out', async () => {

@@ -27,6 +27,21 @@ test('works under mock timers', async (t) => {
   await startsEmpty()
 })
 
+async function writesDuringCleanup() {
+  await k.produce('orders', ['from the cleanup'])
+  assert.deepEqual(await values('orders'), ['a lamp', 'from the cleanup'])
+}
+
+test('keeps its records for its cleanup', async (t) => {
+  t.after(writesDuringCleanup)
+  await startsEmpty()
+})
+
+describe('a suite with a cleanup', () => {
+  after(writesDuringCleanup)
+  test('starts empty', startsEmpty)
+})
+
 describe('a suite', () => {
   before(() => k.produce('orders', ['from the hook']))
   after(async () => assert.deepEqual(await values('orders'), ['a lamp']))
