@@ -8,18 +8,28 @@ const WINDOW_MS = 60_000
 
 /** Tells the user why a client keeps retrying. Each warning is printed once. */
 export function connectionWarnings(print: (line: string) => void): EventSink {
-  return new RetryWarnings(print)
+  return new RetryWarnings((message) => print(`warning: ${message}`))
+}
+
+/** Reports only connection failures, for a Connect worker, which explains its other retries itself. */
+export function unreachableBrokerWarnings(warn: (message: string) => void): EventSink {
+  const warnings = new RetryWarnings(warn)
+  return {
+    emit: (kind, fields) => {
+      if (kind === 'client.connected' || kind === 'client.disconnected') warnings.emit(kind, fields)
+    },
+  }
 }
 
 class RetryWarnings implements EventSink {
-  readonly #print: (line: string) => void
+  readonly #warn: (message: string) => void
   readonly #failures = new Map<string, { readonly count: number; readonly atMs: number }>()
   readonly #printed = new Set<string>()
   readonly #open = new Set<string>()
   #hasConnected = false
 
-  constructor(print: (line: string) => void) {
-    this.#print = print
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn
   }
 
   emit(kind: string, fields: Readonly<Record<string, EventField>>): void {
@@ -54,6 +64,6 @@ class RetryWarnings implements EventSink {
     this.#failures.set(problem, { count, atMs })
     if (count < attempts || this.#printed.has(problem)) return
     this.#printed.add(problem)
-    this.#print(`warning: ${problem}, trying again`)
+    this.#warn(`${problem}, trying again`)
   }
 }

@@ -15,7 +15,7 @@ import { NodeRandom } from '../../real/node-random.ts'
 import { keepHeapSmall } from '../connect/small-heap.ts'
 import { surviveStrayErrors } from '../connect/stray-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
-import { workerLogging } from '../connect/worker-output.ts'
+import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import { printError } from '../print-problem.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
@@ -91,7 +91,12 @@ async function startOrExplain(
       initialStates: new Map(
         files.map(({ properties, target }) => [properties.name ?? '', target]),
       ),
-      ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
+      ports: {
+        clock: new NodeClock(),
+        network: new NodeNetwork(),
+        random: new NodeRandom(),
+        events: workerClientEvents(flags),
+      },
       rest: new RestServer(),
       ...workerLogging(flags),
       onPhase: (reached) => {

@@ -1,0 +1,35 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { findFreePort } from '../../src/real/free-port.ts'
+import { kafkette } from '../support/cli-process.ts'
+import { ServerFolder } from '../support/server-files.ts'
+
+/** Writes the properties of a standalone or distributed worker whose broker is not running. */
+async function writeWorkerFile({ path }: ServerFolder): Promise<{ file: string; broker: string }> {
+  const broker = `127.0.0.1:${await findFreePort()}`
+  const file = join(path, 'worker.properties')
+  writeFileSync(
+    file,
+    `bootstrap.servers=${broker}
+    listeners=http://127.0.0.1:0
+    key.converter=StringConverter
+    value.converter=StringConverter
+    offset.storage.file.filename=${join(path, 'offsets')}
+    group.id=workers
+    config.storage.topic=configs
+    offset.storage.topic=offsets
+    status.storage.topic=statuses`,
+  )
+  return { file, broker }
+}
+
+it.each([
+  ['connect-standalone', 'text', /^warning: (\S+) cannot be reached \(ECONNREFUSED\)/m],
+  ['connect-distributed', 'json', /^{"level":40,.*"msg":"(\S+) cannot be reached/m],
+])('%s reports an unreachable broker while it retries', async (command, format, warning) => {
+  using folder = new ServerFolder()
+  const { file, broker } = await writeWorkerFile(folder)
+  await using worker = kafkette(command, file, '--log-format', format)
+  expect((await worker.text(warning, 'stderr'))[1]).toBe(broker)
+})
