@@ -42,6 +42,8 @@ describe('console-producer and console-consumer', () => {
         'Error processing message, terminating consumer process: ' +
         'org.apache.kafka.common.errors.TimeoutException\nProcessed a total of 0 messages\n',
     })
+    await using missing = consumer(file!, '--partition', '1')
+    await missing.text(/^warning: partition t-1 does not exist \(the topic has 1\)/, 'stderr')
   })
 
   it('stop at Ctrl-C, say how much it was, and commit only what was shown', async () => {

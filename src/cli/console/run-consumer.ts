@@ -79,7 +79,19 @@ class RecordReader {
       if (startAt === 'earliest') this.#consumer.seekToBeginning([{ topic, partition }])
       else if (startAt === 'latest') this.#consumer.seekToEnd([{ topic, partition }])
       else this.#consumer.seek({ topic, partition }, startAt)
+      void this.#warnIfMissing(topic, partition)
     }
+  }
+
+  /** The consumer keeps waiting, as Kafka's does, because the partition can still be added. */
+  async #warnIfMissing(topic: string, partition: number): Promise<void> {
+    // Polling reports an unknown topic or an unreachable broker.
+    const metadata = await this.#consumer.partitionsFor(topic).catch(() => null)
+    const count = metadata?.partitions.length
+    if (count === undefined || partition < count) return
+    this.#io.err(
+      `warning: partition ${topic}-${partition} does not exist (the topic has ${count}), waiting for it`,
+    )
   }
 
   stop(): void {
