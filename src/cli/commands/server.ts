@@ -28,6 +28,7 @@ const OPTIONS = [
 const ABOUT = `USAGE: kafkette server server.properties [--override property=value]* [--json]
 Runs one broker and/or controller from Kafka's own settings. Its log directory must be formatted once:
   kafkette storage format -t "$(kafkette storage random-uuid)" -c server.properties
+Add --standalone for a single controller whose file does not set controller.quorum.voters.
 KAFKA_* variables override the file, as in the apache/kafka image. With KAFKA_PROCESS_ROLES the
 file is optional. Without a file, or with CLUSTER_ID, a new node is formatted automatically.
 SIGTERM and Ctrl-C move the leaderships away and end in order; a second one ends at once.
