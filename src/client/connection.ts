@@ -187,7 +187,9 @@ export class ClientConnection {
     const problem = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
       cause: error,
     })
-    this.#end(error === null ? null : problem, problem)
+    // A broker rejects a request by closing the connection normally.
+    const isClean = error === null && this.#inFlight.length === 0
+    this.#end(isClean ? null : problem, problem)
   }
 
   #onData(bytes: Buffer): void {

@@ -74,3 +74,12 @@ describe('kafkette', () => {
     expect(await help.end()).toMatchObject({ code: 0, stderr: '' })
   })
 })
+
+it('a tool says why it retries when the broker closes the connection', async () => {
+  await using broker = kafkette(...'start --port 0 --json --user ada:pw'.split(' '))
+  const [, address] = await broker.text(/"bootstrapServers":"([^"]+)"/)
+  await using tool = kafkette('topics', '--bootstrap-server', address!, '--list')
+  await tool.text(/keeps closing the connection/, 'stderr')
+  broker.kill('SIGTERM')
+  expect((await broker.end()).code).toBe(0)
+})
