@@ -106,8 +106,9 @@ export class HttpSinkClient {
   }
 
   /**
-   * Only 307 and 308 keep the method and body, and another origin must not receive the headers.
-   * Other redirects fail the task: the URL is at fault, so the records are not dead letters.
+   * Follows a redirect that keeps the method and body under the Fetch standard, unless it would
+   * send the headers to another origin. Other redirects fail the task: the URL is at fault, so the
+   * records are not dead letters.
    */
   #redirect(
     request: HttpRequest,
@@ -115,8 +116,9 @@ export class HttpSinkClient {
     redirects: number,
   ): Promise<RetriableFailure | null> {
     const target = URL.parse(headers.get('location') ?? '', request.url)
-    const keepsBody = status === 307 || status === 308
-    if (keepsBody && target?.origin === new URL(request.url).origin && redirects < MAX_REDIRECTS) {
+    const followed = request.method === 'POST' ? [307, 308] : [301, 302, 307, 308]
+    const isSameOrigin = target?.origin === new URL(request.url).origin
+    if (followed.includes(status) && isSameOrigin && redirects < MAX_REDIRECTS) {
       const url = `${target.origin}${target.pathname}${target.search}`
       return this.#attempt({ ...request, url }, redirects + 1)
     }
@@ -124,7 +126,7 @@ export class HttpSinkClient {
       target === null ? 'an invalid URL' : target.origin + this.#redact(target.pathname)
     throw new ConnectError(
       `${describe(request)} was redirected (${status}) to ${location}. HttpSink follows only ` +
-        `307 and 308 within the same origin, up to ${MAX_REDIRECTS} times; check http.api.url`,
+        `${followed.join(', ')} within the same origin, up to ${MAX_REDIRECTS} times; check http.api.url`,
     )
   }
 

@@ -173,12 +173,17 @@ describe('HttpSink redirects', () => {
     expect(requestLines()).toEqual(['POST /orders'])
   })
 
-  it.each([307, 308])('are followed with the body on %i', async (status) => {
+  it.each([
+    ['POST', 307],
+    ['POST', 308],
+    ['PUT', 301],
+    ['PATCH', 302],
+  ])('are followed with the body for %s on %i', async (method, status) => {
     answer = () => (requests.length === 1 ? [status, { location: '/v2' }] : null)
-    await using sink = await startConnector({ config: config() })
+    await using sink = await startConnector({ config: config({ 'request.method': method }) })
     sink.send({ value: 1 })
     await sink.processed()
-    expect(requests[1]).toMatchObject({ method: 'POST', url: '/v2', body: '1' })
+    expect(requests[1]).toMatchObject({ method, url: '/v2', body: '1' })
   })
 
   it('are not followed to another origin', async () => {
