@@ -33,3 +33,13 @@ it.each([
   await using worker = kafkette(command, file, '--log-format', format)
   expect((await worker.text(warning, 'stderr'))[1]).toBe(broker)
 })
+
+it('connect-standalone names a connector file that has no connector name', async () => {
+  using folder = new ServerFolder()
+  const { file } = await writeWorkerFile(folder)
+  const connector = join(folder.path, 'source.properties')
+  writeFileSync(connector, 'connector.class=FileStreamSource')
+  await using worker = kafkette('connect-standalone', file, connector)
+  await worker.text(/source\.properties: Connector config lacks "name"/, 'stderr')
+  expect((await worker.end()).code).toBe(3)
+})

@@ -7,7 +7,7 @@ import {
   type StartPhase,
 } from '../../../connect/index.ts'
 import { RestServer } from '../../../connect/rest/index.ts'
-import { KafketteError } from '../../base/errors.ts'
+import { ConfigError, KafketteError } from '../../base/errors.ts'
 import { colors } from '../../real/colors.ts'
 import { NodeClock } from '../../real/node-clock.ts'
 import { NodeNetwork } from '../../real/node-network.ts'
@@ -84,7 +84,12 @@ async function startOrExplain(
   try {
     const workerProperties = readPropertiesFile(workerFile)
     phase = 'connectors'
-    const files = connectorFiles.map(readConnectorFile)
+    const files = connectorFiles.map((path) => {
+      const file = readConnectorFile(path)
+      // Later errors identify the connector by its name.
+      if ((file.properties.name ?? '').trim() !== '') return file
+      throw new ConfigError(`${path}: Connector config lacks "name", which has no default`)
+    })
     return await startStandalone({
       workerProperties,
       connectors: files.map(({ properties }) => properties),
