@@ -3,13 +3,15 @@
 /** Keep in step with `engines` in package.json. */
 const MIN_MAJOR = 22
 const MIN_MINOR = 18
+/** Node 23 got zstd in this release. */
+const MIN_MINOR_OF_23 = 8
 
 /** Returns a one-line explanation if the running Node is too old, or null if it is supported. */
-export function describeUnsupportedNode(): string | null {
-  const version = process.versions.node
+export function describeUnsupportedNode(version: string = process.versions.node): string | null {
   const [major = 0, minor = 0] = version.split('.').map(Number)
-  if (major > MIN_MAJOR || (major === MIN_MAJOR && minor >= MIN_MINOR)) return null
-  return `Kafkette requires Node ${MIN_MAJOR}.${MIN_MINOR} or newer, but this is Node ${version}.`
+  const [minMajor, minMinor] = major === 23 ? [23, MIN_MINOR_OF_23] : [MIN_MAJOR, MIN_MINOR]
+  if (major > minMajor || (major === minMajor && minor >= minMinor)) return null
+  return `Kafkette requires Node ${minMajor}.${minMinor} or newer, but this is Node ${version}.`
 }
 
 export function assertSupportedNode(): void {
