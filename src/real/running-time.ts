@@ -11,19 +11,28 @@ const LONGEST_STEP_MS = 100
 export class RunningTime {
   #lookedMs = monotonicMs()
   #stalledMs = 0
-  #looks: NodeJS.Timeout | null = setInterval(() => this.nowMs(), LOOK_EVERY_MS).unref()
+  #looks: NodeJS.Timeout | null = setInterval(() => this.#noteLoopTurn(), LOOK_EVERY_MS).unref()
 
+  /** Reading the time does not end a stall: code that reads it can still block the event loop. */
   nowMs(): number {
     const machineMs = monotonicMs()
-    const excessMs = machineMs - this.#lookedMs - LONGEST_STEP_MS
-    if (excessMs > 0 && this.#looks !== null) this.#stalledMs += excessMs
-    this.#lookedMs = machineMs
-    return machineMs - this.#stalledMs
+    return machineMs - this.#stalledMs - this.#excessMs(machineMs)
   }
 
   /** From now on all time counts. Safe to call again. */
   stop(): void {
     if (this.#looks !== null) clearInterval(this.#looks)
+    this.#noteLoopTurn()
     this.#looks = null
+  }
+
+  #noteLoopTurn(): void {
+    const machineMs = monotonicMs()
+    this.#stalledMs += this.#excessMs(machineMs)
+    this.#lookedMs = machineMs
+  }
+
+  #excessMs(machineMs: number): number {
+    return this.#looks === null ? 0 : Math.max(0, machineMs - this.#lookedMs - LONGEST_STEP_MS)
   }
 }
