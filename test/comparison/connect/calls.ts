@@ -326,6 +326,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     put('/admin/loggers/root', { level: 'LOUD' }),
     put('/admin/loggers/root', { level: null }),
     put('/admin/loggers/root?scope=cluster', { level: 'debug' }),
+    // The change arrives through the config topic, and would overwrite the levels set below.
+    { ...until('/admin/loggers/root', 'DEBUG'), isDistributedOnly: true },
     put('/admin/loggers/my.own?scope=worker', { level: 'trace' }),
     get('/admin/loggers/my.own'),
     put('/admin/loggers/my?scope=galaxy', { level: 'WARN' }),
