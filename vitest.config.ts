@@ -1,4 +1,16 @@
+import { join } from 'node:path'
+import { env } from 'node:process'
 import { defineConfig } from 'vitest/config'
+
+// Workers and the processes that tests start would otherwise each compile the sources again.
+env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/node-compile')
+
+/** These files count the handles of their process, or replace its timers or built-in modules. */
+const OWN_PROCESS = ['fake-timers', 'leaks', 'platforms', 'start-failure'].map(
+  (name) => `test/fixture/${name}.test.ts`,
+)
+/** Simulations only compute, so their duration depends on the machine. */
+const SIMULATION = { testTimeout: 240_000 }
 
 const project = (name: string, include: readonly string[], more = {}) => ({
   test: {
@@ -7,35 +19,42 @@ const project = (name: string, include: readonly string[], more = {}) => ({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     expect: { poll: { timeout: 30_000 } },
+    // The code runs faster when Node loads it itself.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     ...more,
   },
 })
 
-export default defineConfig({
+// No module of ours keeps state, so with `isolate: false` a worker's files can share their imports.
+const DEFAULT_PROJECTS = [
+  project('unit', ['test/*.test.ts', 'test/unit/**/*.test.ts'], {
+    isolate: false,
+    setupFiles: ['test/support/property-seed.ts'],
+  }),
+  project('sim', ['test/sim/*.test.ts'], SIMULATION),
+  project('wire', ['test/wire/**/*.test.ts', 'test/fixture/**/*.test.ts'], {
+    isolate: false,
+    exclude: OWN_PROCESS,
+  }),
+  project('cli', [
+    'test/cli/**/*.test.ts',
+    'test/compatibility/**/*.test.ts',
+    'test/integration/**/*.test.ts',
+    'test/scenarios/**/*.test.ts',
+    ...OWN_PROCESS,
+  ]),
+]
+
+// Running every scenario takes minutes, so `npm run test:catalogue` does it instead of `npm test`.
+const CATALOGUE = project('catalogue', ['test/sim/catalogue/*.test.ts'], {
+  ...SIMULATION,
+  maxConcurrency: 2,
+})
+
+export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['default', './tools/count-reporter.ts'],
     maxWorkers: 3,
-    projects: [
-      // No module of ours keeps state, so the files of one worker can share what they import.
-      project('unit', ['test/*.test.ts', 'test/unit/**/*.test.ts'], {
-        isolate: false,
-        setupFiles: ['test/support/property-seed.ts'],
-      }),
-      // All computing, which is quicker when Node loads the modules itself, and takes as long as the machine is slow.
-      project('sim', ['test/sim/**/*.test.ts'], {
-        testTimeout: 240_000,
-        experimental: { viteModuleRunner: false, nodeLoader: false },
-      }),
-      project('wire', [
-        'test/wire/**/*.test.ts',
-        'test/fixture/**/*.test.ts',
-        'test/compatibility/**/*.test.ts',
-      ]),
-      project('cli', [
-        'test/cli/**/*.test.ts',
-        'test/integration/**/*.test.ts',
-        'test/scenarios/**/*.test.ts',
-      ]),
-    ],
+    projects: mode === 'catalogue' ? [CATALOGUE] : DEFAULT_PROJECTS,
   },
-})
+}))

@@ -1,5 +1,5 @@
 // Unmodified kafkajs against an inline cluster over real TCP.
-import { ConfigResourceTypes, Kafka, logLevel } from 'kafkajs'
+import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../src/index.ts'
 import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
@@ -116,7 +116,11 @@ describe('kafkajs', () => {
     const configs = await admin.describeConfigs({
       includeSynonyms: false,
       resources: [
-        { type: ConfigResourceTypes.TOPIC, name: 'described', configNames: ['retention.ms'] },
+        {
+          type: kafkajs.ConfigResourceTypes.TOPIC,
+          name: 'described',
+          configNames: ['retention.ms'],
+        },
       ],
     })
     expect(configs.resources[0]!.configEntries[0]!.configValue).toBe('1234')

@@ -1,0 +1,23 @@
+// Every scenario that can be simulated meets its expectations with seed 1, and repeats its trace.
+import { expect, it } from 'vitest'
+import { carryOut, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
+import type { Scenario } from '../../../scenarios/lib/scenario.ts'
+import { CHOICE, SIMULATED } from './simulated.ts'
+
+async function run(scenario: Scenario): Promise<PlanReport> {
+  return (await carryOut(scenario, scenario.plan(CHOICE.seed), CHOICE)).report
+}
+
+it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(
+  '%s meets its expectations and repeats its trace',
+  async (_name, scenario) => {
+    const first = await run(scenario)
+    expect([first.broken, first.reason]).toEqual([null, null])
+    expect(first.verdict).toBe('pass')
+    expect(first.expectations.filter(({ isMet }) => isMet !== true)).toEqual([])
+    expect(first.timeline.length).toBeGreaterThan(0)
+    const second = await run(scenario)
+    expect(second.traceHash).toMatch(/^[0-9a-f]{64}$/)
+    expect(second.traceHash).toBe(first.traceHash)
+  },
+)

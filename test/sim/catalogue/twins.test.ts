@@ -1,0 +1,20 @@
+// A twin is a scenario with a weaker setting or a planted bug. Each must fail in its expected way.
+import { expect, it } from 'vitest'
+import { runTwin } from '../../../scenarios/lib/twins.ts'
+import { CHOICE, SIMULATED } from './simulated.ts'
+
+const TWINS = SIMULATED.flatMap((scenario) => scenario.twins.map((twin) => ({ scenario, twin })))
+
+for (const { scenario, twin } of TWINS) {
+  // A planted bug runs in its own process, so those twins can overlap.
+  const options = { concurrent: twin.plant !== undefined }
+  it(`${scenario.name} fails with the twin "${twin.name}"`, options, async () => {
+    const { isAsItShould, detail } = await runTwin(scenario, twin, CHOICE)
+    expect([isAsItShould, detail]).toEqual([true, detail])
+  })
+}
+
+it('voter-disk-wiped has a twin that wipes before the election', () => {
+  const names = TWINS.map(({ scenario, twin }) => [scenario.name, twin.name])
+  expect(names).toContainEqual(['voter-disk-wiped', 'wiped before the election'])
+})
