@@ -93,6 +93,7 @@ export class AdminChannel {
           if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
             const why = `broker ${request.to} is not in the cluster's metadata`
             this.cluster.emit('client.retrying', { what, why })
+            this.updater.requestUpdate()
           }
           const landed = (error: Error | null, response: Res | null, version: number): void => {
             if (error !== null || response === null) return tried(error, null)
