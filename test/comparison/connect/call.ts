@@ -9,6 +9,8 @@ export interface Call {
   readonly headers?: Readonly<Record<string, string>>
   /** The call is repeated until the answer has this text. */
   readonly until?: string
+  /** Apache Kafka can keep a response with this text forever. Ours must still reach `until`. */
+  readonly staleInKafka?: string
   /** Standalone workers are not sent this call. */
   readonly isDistributedOnly?: boolean
 }

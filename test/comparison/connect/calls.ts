@@ -187,7 +187,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     remove('/connectors/src'),
     remove('/connectors/src'),
     until('/connectors/src/status', 'No status found'),
-    until('/connectors/src/tasks/0/status', 'No status found'),
+    // A Java worker that stops the task can write its status after the leader has deleted it.
+    { ...until('/connectors/src/tasks/0/status', 'No status found'), staleInKafka: 'UNASSIGNED' },
     until('/connectors/src/topics', '"topics":[]'),
     get('/connectors'),
   ],

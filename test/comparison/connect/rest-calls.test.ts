@@ -127,7 +127,14 @@ describe.skipIf(kafka === null).each([
         const name = `${at} ${textOf(call)}`
         const exception = exceptionFor(call, kind)
         answers.push(exception === undefined ? brief(kafkas) : null)
-        if (exception === undefined) {
+        if (call.staleInKafka !== undefined && JSON.stringify(kafkas).includes(call.staleInKafka)) {
+          console.warn(`Apache Kafka kept a stale response to ${name}`)
+          expected[name] = {
+            ...kafkettes,
+            body: expect.objectContaining({ message: expect.stringContaining(call.until!) }),
+          }
+          seen[name] = kafkettes
+        } else if (exception === undefined) {
           expected[name] = kafkas
           seen[name] = kafkettes
         } else if (!isDeepStrictEqual(kafkas, kafkettes)) needed.add(exception.call)
