@@ -120,6 +120,7 @@ describe.skipIf(kafka === null).each([
       const [theirs, own] = places as [Place, Place]
       const expected: Record<string, TidyAnswer> = {}
       const seen: Record<string, TidyAnswer> = {}
+      const oursStale: string[] = []
       const answers: (TidyAnswer | null)[] = []
       for (const [at, call] of callsFor(scene, kind).entries()) {
         const kafkas = tidy(await play(theirs, call), theirs)
@@ -129,11 +130,7 @@ describe.skipIf(kafka === null).each([
         answers.push(exception === undefined ? brief(kafkas) : null)
         if (call.staleInKafka !== undefined && JSON.stringify(kafkas).includes(call.staleInKafka)) {
           console.warn(`Apache Kafka kept a stale response to ${name}`)
-          expected[name] = {
-            ...kafkettes,
-            body: expect.objectContaining({ message: expect.stringContaining(call.until!) }),
-          }
-          seen[name] = kafkettes
+          if (!JSON.stringify(kafkettes).includes(call.until!)) oursStale.push(name)
         } else if (exception === undefined) {
           expected[name] = kafkas
           seen[name] = kafkettes
@@ -141,6 +138,7 @@ describe.skipIf(kafka === null).each([
       }
       recorded[scene] = answers
       expect(seen).toEqual(expected)
+      expect(oursStale).toEqual([])
     },
     SCENE_MS,
   )
