@@ -194,6 +194,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   ],
   'offsets of a source': [
     post('/connectors', { name: 'src', config: source }),
+    // The offsets survive from the previous scene, so they do not show that the task has started.
+    settled('src', 'RUNNING', ['RUNNING']),
     until(OFFSETS, '"position":12'),
     patch(OFFSETS, { offsets: [{ partition: { filename: '{d}/in.txt' }, offset: null }] }),
     remove(OFFSETS),
@@ -259,6 +261,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     get('/connectors/still/offsets'),
     remove('/connectors/still/offsets'),
     post('/connectors/still/restart'),
+    settled('still', 'STOPPED'),
     post('/connectors/still/restart?includeTasks=true'),
     put('/connectors/still/config', { ...source, topic: '{t}-other' }),
     settled('still', 'STOPPED'),
@@ -378,6 +381,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     post('/connectors/n/restart', { a: 1 }),
     put('/connectors/n/resume?forward=false', {}),
     remove('/connectors/n?forward=true'),
+    // A HEAD response has no body that would identify a rebalance, so wait for it to end.
+    until('/connectors/n', 'not found'),
     { method: 'HEAD', path: '/connectors/n' },
     { method: 'HEAD', path: '/nope' },
     { method: 'TRACE', path: '/connectors' },
@@ -391,6 +396,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     get('/connectors/ui/tasks/0/status'),
     put('/connector-plugins/FileStreamSource/config/validate', { ...source, name: 'ui' }),
     put('/connectors/ui/config', { ...source, name: 'ui', 'tasks.max': '1' }),
+    settled('ui', 'RUNNING', ['RUNNING']),
     post('/connectors/ui/restart?includeTasks=true&onlyFailed=false'),
     settled('ui', 'RUNNING', ['RUNNING']),
     get('/admin/loggers/org.apache.kafka.connect'),

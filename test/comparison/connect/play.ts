@@ -4,6 +4,8 @@ import type { Call } from './call.ts'
 
 const PATIENCE_MS = 20_000
 const ASK_EVERY_MS = 100
+/** A worker rejects some requests while its group rebalances, and clients are expected to retry. */
+const REBALANCING = /due to stale configuration|a rebalance is expected|e\.g\. worker rebalance/
 
 export interface Answer {
   readonly status: number
@@ -22,17 +24,16 @@ export interface Place {
   readonly topic: string
 }
 
-/** Sends a call to a worker, again and again until it has the answer that is waited for. */
+/** Sends a call, and repeats it during a rebalance or until the response matches `call.until`. */
 export async function play(place: Place, call: Call): Promise<Answer> {
   const deadline = Date.now() + PATIENCE_MS
   for (;;) {
     const answer = await send(place, call)
-    if (
-      call.until === undefined ||
-      Date.now() > deadline ||
-      has(answer, call.until.replace('{t}', place.topic))
-    )
-      return answer
+    const isFinal =
+      call.until === undefined
+        ? answer.status < 400 || !REBALANCING.test(answer.body)
+        : has(answer, call.until.replace('{t}', place.topic))
+    if (isFinal || Date.now() > deadline) return answer
     await pause(ASK_EVERY_MS)
   }
 }
