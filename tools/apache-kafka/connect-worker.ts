@@ -55,7 +55,7 @@ export class ConnectWorker {
     while (!(await worker.#isReady())) {
       if (worker.#process.isRunning && performance.now() < deadlineMs) await pause(ASK_EVERY_MS)
       else {
-        worker.kill()
+        await worker.kill()
         throw new KafketteError('CONNECT_START', `the worker did not start: ${worker.output}`)
       }
     }
@@ -75,8 +75,9 @@ export class ConnectWorker {
     clearTimeout(timer)
   }
 
-  kill(): void {
+  async kill(): Promise<void> {
     this.#process.signal('SIGKILL')
+    await this.#process.ended
   }
 
   async #isReady(): Promise<boolean> {

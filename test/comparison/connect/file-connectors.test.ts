@@ -40,7 +40,7 @@ describe.skipIf(kafka === null)("Apache Kafka's file connectors", () => {
   })
 
   afterAll(async () => {
-    worker.kill()
+    await worker.kill()
     await k.stop()
     rmSync(directory, { recursive: true, force: true })
   })

@@ -1,161 +1,104 @@
-// Goal: scripts and tools made for Kafka Connect get the same answers from our worker. Method: a worker of Apache Kafka
-// and ours, each on a broker of its own, are asked the same from calls.ts, and the answers compared (same-answer.ts and
-// exceptions.ts say what is left out, and why): standalone workers, groups of one, and followers in groups of two.
-// `npm run compare:connect`.
-// KAFKETTE_SCENE=offsets takes the scenes with that word; KAFKETTE_RECORD=1 writes down what Java said for the plain tests.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+// Sends the calls of calls.ts to Apache Kafka's Connect workers and to ours, and compares the
+// responses. same-answer.ts and exceptions.ts list what is left out, and why.
+//
+// Java's workers are not deterministic: a response can show a status from the middle of a restart,
+// and no request tells when a restart has ended. So our workers run once, and Java's run up to
+// JAVA_RUNS times. Each of our scenes must equal that scene in a single Java run.
+//
+// Run with `npm run compare:connect`. KAFKETTE_SCENE=offsets selects the scenes that contain that
+// word, and KAFKETTE_RECORD=1 saves Java's responses for test/wire/connect-rest.test.ts.
+import { writeFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startDistributed, startStandalone } from '../../../connect/index.ts'
-import { HttpInterWorkerClient, RestServer } from '../../../connect/rest/index.ts'
-import { startCluster, type Cluster } from '../../../src/index.ts'
-import { findFreePort } from '../../../src/real/free-port.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
-import { ConnectWorker } from '../../../tools/apache-kafka/connect-worker.ts'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { findKafka } from '../find-kafka.ts'
 import { callsFor, SCENES } from './calls.ts'
 import { EXCEPTIONS, exceptionFor, textOf, type WorkerKind } from './exceptions.ts'
-import { play, type Place } from './play.ts'
-import { brief, tidy, type TidyAnswer } from './same-answer.ts'
+import { brief, type TidyAnswer } from './same-answer.ts'
+import { javaWorkerStarter, playScenes, startOurWorker, type Transcript } from './transcript.ts'
 
-const VECTORS = fileURLToPath(new URL('../../vectors', import.meta.url))
-const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
-const SCENE_MS = 120_000
-/** Of a worker in a group. */
-const GROUP = {
-  'group.id': 'rest',
-  'config.storage.topic': 'rest-configs',
-  'offset.storage.topic': 'rest-offsets',
-  'status.storage.topic': 'rest-status',
-  'config.storage.replication.factor': '1',
-  'offset.storage.replication.factor': '1',
-  'status.storage.replication.factor': '1',
-}
+const JAVA_RUNS = 4
+const RUN_TIMEOUT_MS = 300_000
 const kafka = await findKafka()
-const root = mkdtempSync(join(tmpdir(), 'kafkette-rest-'))
 const wanted = process.env['KAFKETTE_SCENE'] ?? ''
 const scenes = Object.keys(SCENES).filter((scene) => scene.includes(wanted))
-const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
-
-/** A worker of ours that can be asked. */
-interface Ours {
-  readonly url: string | null
-  stop(): Promise<void>
-}
-
-function startOurs(kind: WorkerKind, given: Record<string, string>): Promise<Ours> {
-  const workerProperties = { ...given, listeners: 'http://127.0.0.1:0' }
-  const rest = new RestServer()
-  if (kind === 'standalone') {
-    return startStandalone({ workerProperties, connectors: [], ports, rest })
-  }
-  const client = new HttpInterWorkerClient(workerProperties)
-  return startDistributed({ workerProperties, ports, rest, client })
-}
 
 describe.skipIf(kafka === null).each([
-  ['a worker that is alone', 'standalone', 1],
-  ['a worker of a group', 'distributed', 1],
-  ['a worker that another one leads', 'distributed', 2],
-] as const)('the REST API of %s beside that of Apache Kafka', (what, kind, workers) => {
-  const clusters: Cluster[] = []
-  const places: Place[] = []
-  const recorded: Record<string, readonly (TidyAnswer | null)[]> = {}
-  const needed = new Set<string>()
-  const java: ConnectWorker[] = []
-  const ours: Ours[] = []
+  ['a standalone worker', 'standalone', 1],
+  ['the leader of a group', 'distributed', 1],
+  ['a follower in a group', 'distributed', 2],
+] as const)('the REST API of %s, compared with Apache Kafka', (_, kind, workers) => {
+  let ours: Transcript
+  const java: Transcript = {}
 
-  /** Its own cluster, so that neither finds the other's topics and groups. */
-  async function propertiesFor(name: string): Promise<Record<string, string>> {
-    const properties = { 'auto.create.topics.enable': true }
-    const cluster = await startCluster({ brokers: 1, properties })
-    clusters.push(cluster)
-    const directory = join(root, what, name)
-    mkdirSync(directory, { recursive: true })
-    writeFileSync(join(directory, 'in.txt'), 'one\ntwo\nsix\n')
-    return {
-      'bootstrap.servers': cluster.bootstrapServers,
-      'key.converter': JSON_CONVERTER,
-      'value.converter': JSON_CONVERTER,
-      'offset.flush.interval.ms': '500',
-      ...(kind === 'standalone'
-        ? { 'offset.storage.file.filename': join(directory, 'offsets') }
-        : GROUP),
-    }
+  /** The responses that must be equal, keyed by the position and text of their calls. */
+  function compared(transcript: Transcript, scene: string): Record<string, TidyAnswer> {
+    const entries = callsFor(scene, kind).flatMap((call, at) =>
+      exceptionFor(call, kind) || contains(java[scene]![at]!, call.staleInKafka)
+        ? []
+        : [[`${at} ${textOf(call)}`, transcript[scene]![at]!] as const],
+    )
+    return Object.fromEntries(entries)
   }
 
-  beforeAll(async () => {
-    const properties = await propertiesFor('java')
-    const directory = join(root, what, 'java-files')
-    while (java.length < workers) {
-      const port = await findFreePort()
-      java.push(await ConnectWorker.start({ ...kafka!, directory, kind, properties, port }))
-    }
-    const own = await propertiesFor('ours')
-    while (ours.length < workers) ours.push(await startOurs(kind, own))
-    for (const [name, group] of Object.entries({ java, ours })) {
-      // The last one has found a leader.
-      const [url, ...others] = group.map((worker) => worker.url!).toReversed()
-      places.push({ url: url!, others, directory: join(root, what, name), topic: 'rest-calls' })
-    }
-  })
+  function differingCalls(scene: string): [call: string, answer: TidyAnswer][] {
+    const own = compared(ours, scene)
+    const theirs = Object.entries(compared(java, scene))
+    return theirs.filter(([call, answer]) => !isDeepStrictEqual(answer, own[call]))
+  }
 
-  afterAll(async () => {
-    for (const worker of java) worker.kill()
-    await Promise.all(ours.map((worker) => worker.stop()))
-    for (const cluster of clusters) await cluster.stop()
-    if (process.env['KAFKETTE_RECORD'] === '1' && workers === 1) {
-      writeFileSync(join(VECTORS, `connect-rest-${kind}.json`), vectorsText(recorded))
-    }
-  })
-
-  it.each(scenes)(
-    '%s',
-    async (scene) => {
-      const [theirs, own] = places as [Place, Place]
-      const expected: Record<string, TidyAnswer> = {}
-      const seen: Record<string, TidyAnswer> = {}
-      const oursStale: string[] = []
-      const answers: (TidyAnswer | null)[] = []
-      for (const [at, call] of callsFor(scene, kind).entries()) {
-        const kafkas = tidy(await play(theirs, call), theirs)
-        const kafkettes = tidy(await play(own, call), own)
-        const name = `${at} ${textOf(call)}`
-        const exception = exceptionFor(call, kind)
-        answers.push(exception === undefined ? brief(kafkas) : null)
-        if (call.staleInKafka !== undefined && JSON.stringify(kafkas).includes(call.staleInKafka)) {
-          console.warn(`Apache Kafka kept a stale response to ${name}`)
-          if (!JSON.stringify(kafkettes).includes(call.until!)) oursStale.push(name)
-        } else if (exception === undefined) {
-          expected[name] = kafkas
-          seen[name] = kafkettes
-        } else if (!isDeepStrictEqual(kafkas, kafkettes)) needed.add(exception.call)
+  beforeAll(
+    async () => {
+      ours = await playScenes(startOurWorker, kind, workers, scenes)
+      let open = scenes
+      for (let run = 1; run <= JAVA_RUNS && open.length > 0; run += 1) {
+        // A scene can depend on the topics and offsets that earlier scenes created.
+        const prefix = scenes.slice(0, scenes.indexOf(open.at(-1)!) + 1)
+        const transcript = await playScenes(javaWorkerStarter(kafka!), kind, workers, prefix)
+        for (const scene of open) java[scene] = transcript[scene]!
+        open = open.filter((scene) => differingCalls(scene).length > 0)
+        for (const scene of open) {
+          const [call, answer] = differingCalls(scene)[0]!
+          console.warn(`Java run ${run} differs in "${scene}": ${call}`, JSON.stringify(answer))
+        }
       }
-      recorded[scene] = answers
-      expect(seen).toEqual(expected)
-      expect(oursStale).toEqual([])
+      if (process.env['KAFKETTE_RECORD'] === '1' && workers === 1) saveVectors(kind, java)
     },
-    SCENE_MS,
+    (1 + JAVA_RUNS) * RUN_TIMEOUT_MS,
   )
 
+  it.each(scenes)('%s', (scene) => {
+    expect(compared(ours, scene)).toEqual(compared(java, scene))
+    const stale = callsFor(scene, kind).filter(
+      (call, at) => call.staleInKafka !== undefined && !contains(ours[scene]![at]!, call.until),
+    )
+    expect(stale).toEqual([])
+  })
+
   it.skipIf(wanted !== '')('needs every exception that is listed', () => {
+    const differing = new Set(
+      scenes.flatMap((scene) =>
+        callsFor(scene, kind)
+          .filter((__, at) => !isDeepStrictEqual(ours[scene]![at], java[scene]![at]))
+          .map(textOf),
+      ),
+    )
     const listed = EXCEPTIONS.filter(({ only = kind }) => only === kind)
-    expect(listed.map(({ call }) => call).filter((call) => !needed.has(call))).toEqual([])
+    expect(listed.map(({ call }) => call).filter((call) => !differing.has(call))).toEqual([])
   })
 })
 
-afterAll(() => rmSync(root, { recursive: true, force: true }))
+function contains(answer: TidyAnswer, text: string | undefined): boolean {
+  return text !== undefined && JSON.stringify(answer).includes(text)
+}
 
-/** An answer a line, so that a change can be read. */
-function vectorsText(answers: Readonly<Record<string, readonly unknown[]>>): string {
-  const scenes = Object.entries(answers).map(([scene, all]) => {
-    const lines = all.map((answer) => `  ${JSON.stringify(answer)}`)
+/** Writes one response per line, so that diffs are readable. An exception is saved as null. */
+function saveVectors(kind: WorkerKind, transcript: Transcript): void {
+  const blocks = Object.entries(transcript).map(([scene, answers]) => {
+    const lines = callsFor(scene, kind).map(
+      (call, at) => `  ${JSON.stringify(exceptionFor(call, kind) ? null : brief(answers[at]!))}`,
+    )
     return ` ${JSON.stringify(scene)}: [\n${lines.join(',\n')}\n ]`
   })
-  return `{\n${scenes.join(',\n')}\n}\n`
+  const file = new URL(`../../vectors/connect-rest-${kind}.json`, import.meta.url)
+  writeFileSync(file, `{\n${blocks.join(',\n')}\n}\n`)
 }

@@ -1,0 +1,95 @@
+// Starts Connect workers on a new cluster, plays scenes against them and returns the responses.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { startDistributed, startStandalone } from '../../../connect/index.ts'
+import { HttpInterWorkerClient, RestServer } from '../../../connect/rest/index.ts'
+import { startCluster } from '../../../src/index.ts'
+import { findFreePort } from '../../../src/real/free-port.ts'
+import { NodeClock } from '../../../src/real/node-clock.ts'
+import { NodeNetwork } from '../../../src/real/node-network.ts'
+import { NodeRandom } from '../../../src/real/node-random.ts'
+import { ConnectWorker } from '../../../tools/apache-kafka/connect-worker.ts'
+import type { KafkaJars } from '../find-kafka.ts'
+import { callsFor } from './calls.ts'
+import type { WorkerKind } from './exceptions.ts'
+import { play, type Place } from './play.ts'
+import { tidy, type TidyAnswer } from './same-answer.ts'
+
+const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
+const GROUP_PROPERTIES = {
+  'group.id': 'rest',
+  'config.storage.topic': 'rest-configs',
+  'offset.storage.topic': 'rest-offsets',
+  'status.storage.topic': 'rest-status',
+  'config.storage.replication.factor': '1',
+  'offset.storage.replication.factor': '1',
+  'status.storage.replication.factor': '1',
+}
+
+/** The responses of each scene, in the order of its calls. */
+export type Transcript = Record<string, readonly TidyAnswer[]>
+
+type StartWorker = (
+  kind: WorkerKind,
+  properties: Record<string, string>,
+  directory: string,
+) => Promise<{ readonly url: string | null; stop(): Promise<void> }>
+
+export const startOurWorker: StartWorker = (kind, properties) => {
+  const workerProperties = { ...properties, listeners: 'http://127.0.0.1:0' }
+  const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
+  const rest = new RestServer()
+  if (kind === 'standalone') {
+    return startStandalone({ workerProperties, connectors: [], ports, rest })
+  }
+  const client = new HttpInterWorkerClient(workerProperties)
+  return startDistributed({ workerProperties, ports, rest, client })
+}
+
+export function javaWorkerStarter(kafka: KafkaJars): StartWorker {
+  return async (kind, properties, directory) => {
+    const port = await findFreePort()
+    const worker = await ConnectWorker.start({ ...kafka, directory, kind, properties, port })
+    return { url: worker.url, stop: () => worker.kill() }
+  }
+}
+
+/** Sends every call to the last worker that started, which is a follower if there are several. */
+export async function playScenes(
+  startWorker: StartWorker,
+  kind: WorkerKind,
+  workers: number,
+  scenes: readonly string[],
+): Promise<Transcript> {
+  await using cleanup = new AsyncDisposableStack()
+  const directory = mkdtempSync(join(tmpdir(), 'kafkette-rest-'))
+  cleanup.defer(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }))
+  writeFileSync(join(directory, 'in.txt'), 'one\ntwo\nsix\n')
+  const cluster = cleanup.use(
+    await startCluster({ brokers: 1, properties: { 'auto.create.topics.enable': true } }),
+  )
+  const properties = {
+    'bootstrap.servers': cluster.bootstrapServers,
+    'key.converter': JSON_CONVERTER,
+    'value.converter': JSON_CONVERTER,
+    'offset.flush.interval.ms': '500',
+    ...(kind === 'standalone'
+      ? { 'offset.storage.file.filename': join(directory, 'offsets') }
+      : GROUP_PROPERTIES),
+  }
+  const urls: string[] = []
+  while (urls.length < workers) {
+    const worker = await startWorker(kind, properties, directory)
+    cleanup.defer(() => worker.stop())
+    urls.unshift(worker.url!)
+  }
+  const place: Place = { url: urls[0]!, others: urls.slice(1), directory, topic: 'rest-calls' }
+  const transcript: Transcript = {}
+  for (const scene of scenes) {
+    const answers: TidyAnswer[] = []
+    for (const call of callsFor(scene, kind)) answers.push(tidy(await play(place, call), place))
+    transcript[scene] = answers
+  }
+  return transcript
+}
