@@ -1,7 +1,6 @@
 // Goal: a Java worker and ours are one Connect group: each can lead, each reads what the other wrote. Method: a worker
 // of Apache Kafka and one in this process on a broker in this process. Skipped without Java and Maven.
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -10,11 +9,13 @@ import { HttpInterWorkerClient, RestServer } from '../../../connect/rest/index.t
 import { until } from '../../../scenarios/lib/until.ts'
 import { createClient } from '../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../src/index.ts'
+import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { ConnectWorker } from '../../../tools/apache-kafka/connect-worker.ts'
 import { findKafka } from '../find-kafka.ts'
+import { play } from './play.ts'
 
 const FILE = 'org.apache.kafka.connect.file.FileStream'
 const kafka = await findKafka()
@@ -49,16 +50,12 @@ function properties(): Record<string, string> {
 }
 
 async function startJava(): Promise<ConnectWorker> {
-  const probe = createServer()
-  await new Promise<void>((resolve) => probe.listen(0, '127.0.0.1', resolve))
-  const { port } = probe.address() as AddressInfo
-  await new Promise((resolve) => probe.close(resolve))
   return await ConnectWorker.start({
     ...kafka!,
     directory: join(root, 'java'),
     kind: 'distributed',
     properties: properties(),
-    port,
+    port: await findFreePort(),
   })
 }
 
@@ -76,13 +73,9 @@ type Side = 'java' | 'ours'
 
 async function ask<T>(side: Side, method: string, path: string, body?: unknown): Promise<T> {
   const url = side === 'java' ? java!.url : ours!.url.replace(/\/$/, '')
-  const response = await fetch(`${url}${path}`, {
-    method,
-    headers: { 'Content-Type': 'application/json' },
-    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-  })
-  const text = await response.text()
-  if (!response.ok) throw new Error(`${side} ${method} ${path}: ${response.status} ${text}`)
+  const place = { url, directory: root, topic: '' }
+  const { status, body: text } = await play(place, { method, path, body })
+  if (status >= 300) throw new Error(`${side} ${method} ${path}: ${status} ${text}`)
   return (text === '' ? null : JSON.parse(text)) as T
 }
 
@@ -244,9 +237,11 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
       const offsets = { offsets: [{ partition, offset: { position: 0 } }] }
       await ask('java', 'PUT', '/connectors/in1/stop')
       await ask('ours', 'PATCH', '/connectors/in1/offsets', offsets)
-      expect(await ask('java', 'GET', '/connectors/in1/offsets')).toEqual(offsets)
+      // Java's worker can briefly return the offsets from before a change.
+      const javaOffsets = (): Promise<unknown> => ask('java', 'GET', '/connectors/in1/offsets')
+      await expect.poll(javaOffsets, { timeout: 10_000 }).toEqual(offsets)
       await ask('ours', 'DELETE', '/connectors/in1/offsets')
-      expect(await ask('java', 'GET', '/connectors/in1/offsets')).toEqual({ offsets: [] })
+      await expect.poll(javaOffsets, { timeout: 10_000 }).toEqual({ offsets: [] })
       await ask('ours', 'PUT', '/connectors/in1/resume')
       await whenRunning(names, 2)
       await ask('java', 'DELETE', '/connectors/in2')
