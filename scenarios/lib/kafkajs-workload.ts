@@ -1,3 +1,4 @@
+import { connect, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Kafka, logLevel, type Consumer, type Producer } from 'kafkajs'
 import { valueOf, type History } from './history.ts'
@@ -34,6 +35,7 @@ export class KafkajsWorkload {
   readonly #consumers: Consumer[] = []
   readonly #loops: Promise<void>[] = []
   readonly #sequences = new Map<string, number>()
+  readonly #sockets = new Set<Socket>()
   #isProducing = false
 
   constructor(options: WorkloadOptions) {
@@ -45,6 +47,11 @@ export class KafkajsWorkload {
       connectionTimeout: 1000,
       requestTimeout: 5000,
       retry: RETRY,
+      socketFactory: ({ host, port, onConnect }) => {
+        const socket = connect({ host, port }, onConnect)
+        this.#sockets.add(socket)
+        return socket.once('close', () => this.#sockets.delete(socket))
+      },
     })
   }
 
@@ -81,6 +88,9 @@ export class KafkajsWorkload {
       ...this.#producers.map((producer) => producer.disconnect()),
       ...this.#consumers.map((consumer) => consumer.disconnect()),
     ])
+    // After a failover, a kafkajs consumer can reopen a connection to its coordinator that
+    // `disconnect()` does not close.
+    for (const socket of this.#sockets) socket.end()
   }
 
   async #startProducer(index: number): Promise<void> {
