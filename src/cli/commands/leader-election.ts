@@ -1,6 +1,6 @@
-import { TimeoutError } from '../../base/errors.ts'
+import { hasErrorCode, TimeoutError } from '../../base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { KafkaError, type Admin, type ElectionType } from '../../client/index.ts'
+import type { KafkaError, Admin, ElectionType } from '../../client/index.ts'
 import { readProperties, readTextFile } from '../command-config.ts'
 import { partitionsInHashOrder } from '../java-hash-map.ts'
 import { duplicates } from '../java-values.ts'
@@ -125,7 +125,7 @@ async function elect(
     const message =
       error instanceof TimeoutError
         ? 'Timeout waiting for election results'
-        : error instanceof KafkaError && error.code === 'CLUSTER_AUTHORIZATION_FAILED'
+        : hasErrorCode(error, 'CLUSTER_AUTHORIZATION_FAILED')
           ? 'Not authorized to perform leader election'
           : null
     if (message === null) throw error

@@ -1,4 +1,5 @@
-import { KafkaError, type Admin } from '../../client/index.ts'
+import { hasErrorCode } from '../../base/errors.ts'
+import type { Admin } from '../../client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
@@ -70,7 +71,7 @@ async function create(admin: Admin, options: ParsedOptions, io: ToolIo): Promise
   try {
     await named('createTopics', admin.createTopics([topic]))
   } catch (error) {
-    const isThere = error instanceof KafkaError && error.code === 'TOPIC_ALREADY_EXISTS'
+    const isThere = hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')
     if (isThere && options.has('if-not-exists')) return
     throw error
   }

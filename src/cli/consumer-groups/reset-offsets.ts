@@ -1,5 +1,6 @@
+import { hasErrorCode } from '../../base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { KafkaError, type Admin } from '../../client/index.ts'
+import type { Admin } from '../../client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import { bare, tellError, wrapped } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
@@ -60,7 +61,7 @@ async function stateOf(admin: Admin, groupId: string): Promise<string> {
   try {
     return stateName((await describeGroup(admin, groupId)).state)
   } catch (error) {
-    if (error instanceof KafkaError && error.code === 'GROUP_ID_NOT_FOUND') return 'Dead'
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return 'Dead'
     return wrapped(Promise.reject(error))
   }
 }

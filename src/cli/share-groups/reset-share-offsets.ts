@@ -1,3 +1,4 @@
+import { hasErrorCode } from '../../base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../client/index.ts'
 import { stateName } from '../groups/group-names.ts'
@@ -61,7 +62,7 @@ async function refusalOf(admin: Admin, groupId: string): Promise<string | null> 
     const isInactive = ['Empty', 'Dead'].includes(stateName(state))
     return isInactive ? null : `Share group '${groupId}' is not empty.`
   } catch (error) {
-    if (error instanceof KafkaError && error.code === 'GROUP_ID_NOT_FOUND') return null
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return null
     if (isFromCluster(error)) return error.message
     throw error
   }
@@ -71,7 +72,7 @@ async function readPartitions(admin: Admin, groupId: string): Promise<readonly T
   try {
     return await admin.shareGroups.offsets(groupId)
   } catch (error) {
-    if (error instanceof KafkaError && error.code === 'GROUP_ID_NOT_FOUND') return []
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return []
     throw error
   }
 }

@@ -1,9 +1,9 @@
+import { hasErrorCode } from '../../base/errors.ts'
 import { topicPartitionKey } from '../../base/topic-partition.ts'
 import { ZERO_UUID } from '../../base/uuid.ts'
 import {
   ConfigResourceType,
   UnsupportedVersionError,
-  KafkaError,
   type Admin,
   type DescribedConfig,
   type PartitionDescription,
@@ -139,7 +139,7 @@ async function reassignmentsOf(
   } catch (error) {
     const isRefused =
       error instanceof UnsupportedVersionError ||
-      (error instanceof KafkaError && error.code === 'CLUSTER_AUTHORIZATION_FAILED')
+      hasErrorCode(error, 'CLUSTER_AUTHORIZATION_FAILED')
     if (isRefused) return new Map()
     throw error
   }

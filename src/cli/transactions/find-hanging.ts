@@ -1,5 +1,6 @@
+import { hasErrorCode } from '../../base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
-import { KafkaError, type Admin, type ProducerDescription } from '../../client/index.ts'
+import type { Admin, ProducerDescription } from '../../client/index.ts'
 import { named, ToolError } from '../tool-errors.ts'
 import { orFail, valueOf } from './request-failure.ts'
 
@@ -133,7 +134,7 @@ async function partitionsOf(
   try {
     return (await admin.transactions.describe(transactionalId)).partitions
   } catch (error) {
-    if (error instanceof KafkaError && error.code === 'TRANSACTIONAL_ID_NOT_FOUND') return []
+    if (hasErrorCode(error, 'TRANSACTIONAL_ID_NOT_FOUND')) return []
     if (error instanceof ToolError) throw error
     return orFail(`Failed to describe ${count} transactions`, Promise.reject(error))
   }
