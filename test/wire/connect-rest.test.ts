@@ -5,19 +5,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startDistributed, startStandalone, type DistributedWorker } from '../../connect/index.ts'
-import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
+import type { DistributedWorker } from '../../connect/index.ts'
 import { startCluster, type Cluster } from '../../src/index.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
 import { callsFor, SCENES } from '../comparison/connect/calls.ts'
 import { exceptionFor, textOf, type WorkerKind } from '../comparison/connect/exceptions.ts'
 import { play, type Place } from '../comparison/connect/play.ts'
 import { brief, tidy, type TidyAnswer } from '../comparison/connect/same-answer.ts'
+import { startOurWorker } from '../comparison/connect/transcript.ts'
 
-const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-connect-rest-'))
 const clusters: Cluster[] = []
 
@@ -52,21 +48,18 @@ function start(
     'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
     'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
     'offset.flush.interval.ms': '200',
-    listeners: 'http://127.0.0.1:0',
     ...more,
   }
-  const rest = new RestServer()
   if (kind === 'distributed') {
     for (const topic of ['config', 'offset', 'status']) {
       workerProperties[`${topic}.storage.topic`] = `rest-${topic}`
       workerProperties[`${topic}.storage.replication.factor`] = '1'
     }
     workerProperties['group.id'] = 'rest'
-    const client = new HttpInterWorkerClient(workerProperties)
-    return startDistributed({ workerProperties, ports, rest, client })
+  } else {
+    workerProperties['offset.storage.file.filename'] ??= join(directory, 'offsets')
   }
-  workerProperties['offset.storage.file.filename'] ??= join(directory, 'offsets')
-  return startStandalone({ workerProperties, connectors: [], ports, rest })
+  return startOurWorker(kind, workerProperties)
 }
 
 describe.each([

@@ -36,8 +36,8 @@ type StartWorker = (
   directory: string,
 ) => Promise<{ readonly url: string | null; stop(): Promise<void> }>
 
-export const startOurWorker: StartWorker = (kind, properties) => {
-  const workerProperties = { ...properties, listeners: 'http://127.0.0.1:0' }
+export function startOurWorker(kind: WorkerKind, properties: Record<string, string>) {
+  const workerProperties = { listeners: 'http://127.0.0.1:0', ...properties }
   const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
   const rest = new RestServer()
   if (kind === 'standalone') {
