@@ -5,7 +5,7 @@
 // The time of the processor, for both and for clients and brokers together, does not count what else the machine does.
 // Run with `npm run bench groups`, or `npm run bench groups HOST:PORT` to ask another cluster the same, for example
 // Apache Kafka with group.initial.rebalance.delay.ms=0 and the properties below.
-import { startCluster } from '../src/index.ts'
+import { startCluster } from '../fixture/index.ts'
 import { createClient } from '../src/client/index.ts'
 import { kafkajsMember, nativeMember, type MakeMember } from './support/group-members.ts'
 import { Shares } from './support/shares.ts'

@@ -4,8 +4,8 @@
 // with six clients, which send and read ten times as much.
 // Time is that of the processor, so that a busy machine does not count; memory is cleaned up by threads of their own,
 // whose time is in it. Run with `npm run bench sim`, or `npm run bench sim 60` to measure for 60 seconds.
-import { runPlan } from '../src/chaos/run/run-plan.ts'
-import { standardPlan, type StandardClients } from '../src/chaos/swarm/standard-plan.ts'
+import { runPlan } from '../chaos/run/run-plan.ts'
+import { standardPlan, type StandardClients } from '../chaos/swarm/standard-plan.ts'
 
 const WARM_UP_RUNS = 80
 const SECONDS = 20

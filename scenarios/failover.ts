@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ZERO_UUID } from '../src/base/uuid.ts'
-import { startCluster, type Cluster, type NodeEvent } from '../src/index.ts'
+import { startCluster, type Cluster, type NodeEvent } from '../fixture/index.ts'
 import {
   groupSawAll,
   noAckedLoss,

@@ -1,5 +1,5 @@
-import type { HistoryEntry } from '../src/chaos/history/history.ts'
-import type { CommitOperation } from '../src/chaos/history/operation.ts'
+import type { HistoryEntry } from '../checker/history/history.ts'
+import type { CommitOperation } from '../checker/history/operation.ts'
 import { endedSends, type Evidence, type Mode } from './lib/evidence.ts'
 import { shows } from './lib/expectation.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from './lib/plan-builders.ts'

@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '../src/chaos/history/history.ts'
+import type { HistoryEntry } from '../checker/history/history.ts'
 import type { Evidence, HeardEvent } from './lib/evidence.ts'
 import { shows, sometimes } from './lib/expectation.ts'
 import {

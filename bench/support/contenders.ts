@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { kafkaVersion } from '../../tools/apache-kafka/jars.ts'
-import { MissingRequirementError } from '../../tools/apache-kafka/requirements.ts'
-import { kafkaCommand, type KafkaProgram } from '../../tools/apache-kafka/server-command.ts'
+import { kafkaVersion } from '../../chaos/apache-kafka/jars.ts'
+import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
+import { kafkaCommand, type KafkaProgram } from '../../chaos/apache-kafka/server-command.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-const MAIN = fileURLToPath(new URL('../../dist/src/cli/main.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url))
 
 /** A program that runs one node, or one Connect worker, from a file with Kafka's settings. */
 export interface Contender {

@@ -1,6 +1,8 @@
 // One process of bench/fixture.ts: takes one figure and prints it as JSON. Whatever a user pays is counted, the loading of the package too.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type * as Kafkette from '../../src/index.ts'
+import type * as Kafkette from '../../fixture/index.ts'
 
 /** Milliseconds on the clock and on the processor. */
 export interface Cost {
@@ -9,6 +11,11 @@ export interface Cost {
 }
 
 export type Figures = Readonly<Record<string, number>>
+
+/** The entry point has no `require` condition in release 0.1.0. */
+interface Manifest {
+  readonly exports: { readonly '.': { readonly default: string | { readonly default: string } } }
+}
 
 const MIB = 1024 * 1024
 const BATCHES = 10
@@ -104,8 +111,10 @@ async function firstCluster(): Promise<Kafkette.Cluster> {
 }
 
 async function load(): Promise<typeof Kafkette> {
-  const built = pathToFileURL(`${packageRoot}/dist/src/index.js`).href
-  return (await import(built)) as typeof Kafkette
+  const manifest = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8')) as Manifest
+  const target = manifest.exports['.'].default
+  const entry = join(packageRoot, typeof target === 'string' ? target : target.default)
+  return (await import(pathToFileURL(entry).href)) as typeof Kafkette
 }
 
 /** After tests that write to a topic and commit an offset. */

@@ -1,6 +1,6 @@
 // One process of bench/start.ts: starts clusters one after another and prints the times of each as JSON.
 import { enableCompileCache } from 'node:module'
-import type { Cluster, StartClusterOptions } from '../../src/index.ts'
+import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 
 /** From the call of `startCluster`, but for the import, which came before it; milliseconds. */
 export interface StartTimes {
@@ -20,7 +20,7 @@ const CLUSTERS = 5
 enableCompileCache()
 const [kind = 'inline'] = process.argv.slice(2)
 const importFromMs = performance.now()
-const { startCluster } = await import('../../src/index.ts')
+const { startCluster } = await import('../../fixture/index.ts')
 const importMs = performance.now() - importFromMs
 const times: StartTimes[] = []
 for (let round = 0; round < (kind === 'inline' ? CLUSTERS : 1); round += 1) {

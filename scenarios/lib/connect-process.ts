@@ -11,7 +11,7 @@ export interface ConnectProcessOptions {
   readonly sinkFile: string
 }
 
-const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const KEPT_OUTPUT_BYTES = 8192
 
 /**

@@ -28,7 +28,7 @@ export interface Condition {
   firstMs(evidence: Evidence, fromMs: number): number | null
 }
 
-/** The probe (src/chaos/probes) is hit at least once. Apache Kafka tells no events: there it is not asked for. */
+/** The probe (chaos/probes) is hit at least once. Apache Kafka tells no events: there it is not asked for. */
 export function sometimes(probe: string): Expectation {
   return {
     name: `sometimes ${probe}`,

@@ -1,5 +1,5 @@
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 
 const LARGEST_MS = 600

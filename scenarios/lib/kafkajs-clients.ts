@@ -1,8 +1,8 @@
-import { createKafkajsFactory, type KafkajsFactory } from '../../src/chaos/kafkajs/kafkajs-actor.ts'
-import { usesKafkajs } from '../../src/chaos/plan/client-names.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
-import type { KafkajsPlan } from '../../src/chaos/plan/workload-plan.ts'
-import type { RunOptions } from '../../src/chaos/run/run-plan.ts'
+import { createKafkajsFactory, type KafkajsFactory } from '../../chaos/kafkajs/kafkajs-actor.ts'
+import { usesKafkajs } from '../../checker/plan/client-names.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import type { KafkajsPlan } from '../../checker/plan/workload-plan.ts'
+import type { RunOptions } from '../../chaos/run/run-plan.ts'
 
 /** What a run of the plan needs for its kafkajs clients; nothing when it has none, and kafkajs is not loaded then. */
 export function kafkajsClients(plan: Plan): Pick<RunOptions, 'createKafkajs'> {

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Cluster } from '../../src/index.ts'
+import type { Cluster } from '../../fixture/index.ts'
 import type { ClusterView } from './cluster-view.ts'
 import type { ControllerWatch } from './controller-watch.ts'
 import type { History } from './history.ts'

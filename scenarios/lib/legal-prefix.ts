@@ -1,4 +1,4 @@
-import type { HistoryEntry } from '../../src/chaos/history/history.ts'
+import type { HistoryEntry } from '../../checker/history/history.ts'
 
 export interface Crash {
   readonly crashMs: number

@@ -1,5 +1,5 @@
-import type { Fault, FaultKind, FaultParams } from '../../src/chaos/plan/fault.ts'
-import type { ClusterPlan, TopicPlan } from '../../src/chaos/plan/plan.ts'
+import type { Fault, FaultKind, FaultParams } from '../../checker/plan/fault.ts'
+import type { ClusterPlan, TopicPlan } from '../../checker/plan/plan.ts'
 import type {
   ConnectGroupPlan,
   GroupPlan,
@@ -7,7 +7,7 @@ import type {
   ProducerPlan,
   ReaderPlan,
   WorkloadPlan,
-} from '../../src/chaos/plan/workload-plan.ts'
+} from '../../checker/plan/workload-plan.ts'
 import { durationMs } from './duration.ts'
 
 /** Partitions of a topic unless said otherwise. */

@@ -12,7 +12,7 @@
 //     workload: [producers(4), readers(2)],
 //     faults: [at('3s', 'pause', leaderOf('t', 0), { until: '8s' })],
 //     chaos: '12s',
-//     expect: [sometimes('a probe of src/chaos/probes'), within('2s', leaderChange('t', 0))],
+//     expect: [sometimes('a probe of chaos/probes'), within('2s', leaderChange('t', 0))],
 //     invariants: ['R5', 'D1'],
 //     twins: [{ name: 'a wrong setting', says: '...', change: (plan) => ({ ...plan }), mustFail: ['D1'] }],
 //   })
@@ -27,11 +27,11 @@
 // - A schedule that depends on the seed is given as `plan: (seed) => Plan` instead of cluster, topics, workload,
 //   faults and chaos. `play` and `simPlay` are for a scenario whose run over processes, or in
 //   simulation, is a program of its own; `bulk` for one that can be run with any number of records.
-import type { InvariantId } from '../../src/chaos/invariants.ts'
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../src/chaos/plan/plan.ts'
-import type { WorkloadPlan } from '../../src/chaos/plan/workload-plan.ts'
-import type { RunResult } from '../../src/chaos/run/run-result.ts'
+import type { InvariantId } from '../../checker/invariants.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../checker/plan/plan.ts'
+import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
+import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Tally } from './checks.ts'
 import { durationMs } from './duration.ts'
@@ -68,7 +68,7 @@ export interface Twin {
   /** One sentence: what is wrong, and what comes of it. */
   readonly says: string
   change?(plan: Plan): Plan
-  /** Name of a planted bug (src/chaos/mutants); such a twin runs in simulation only. */
+  /** Name of a planted bug (chaos/mutants); such a twin runs in simulation only. */
   readonly plant?: string
   /** Seeds to try until it fails, the scenario's own seed first; a planted bug may need some. Default 1. */
   readonly seeds?: number

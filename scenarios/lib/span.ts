@@ -1,4 +1,4 @@
-import type { FiredFault } from '../../src/chaos/run/run-result.ts'
+import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type EndedSend, type Evidence } from './evidence.ts'
 
 /** A part of the run, in milliseconds of it. */

@@ -1,5 +1,5 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
-import type { FiredFault } from '../../src/chaos/run/run-result.ts'
+import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type Evidence } from './evidence.ts'
 
 /** What is known of the partition that the story follows. */

@@ -1,4 +1,4 @@
-import type { CopierPlan, TransactionalPlan } from '../../src/chaos/plan/workload-plan.ts'
+import type { CopierPlan, TransactionalPlan } from '../../checker/plan/workload-plan.ts'
 
 /** A producer whose transactions put a record into each of three partitions and are committed. */
 export function transactional(

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
-import { plantedStart } from '../../src/chaos/mutants/planted-process.ts'
+import { plantedStart } from '../../chaos/mutants/planted-process.ts'
 import { carryOut, type CarriedOut, type PlanReport, type RunChoice } from './plan-run.ts'
 import type { Scenario, Twin } from './scenario.ts'
 

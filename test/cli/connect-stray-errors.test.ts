@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { kafkette } from '../support/cli-process.ts'
 
 const PLUGIN = fileURLToPath(new URL('../support/stray-plugin.ts', import.meta.url))

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel, type Producer } from 'kafkajs'
 import { expect, it } from 'vitest'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { kafkette } from '../support/cli-process.ts'
 import { ServerFolder } from '../support/server-files.ts'
 

@@ -1,5 +1,5 @@
-import { jarsDirectory } from '../../tools/apache-kafka/jars.ts'
-import { findJava, MissingRequirementError } from '../../tools/apache-kafka/requirements.ts'
+import { jarsDirectory } from '../../chaos/apache-kafka/jars.ts'
+import { findJava, MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
 
 export interface KafkaJars {
   readonly java: string

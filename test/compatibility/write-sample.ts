@@ -15,14 +15,14 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type * as Offsets from '../../connect/main/offset-file.ts'
-import type * as Kafkette from '../../src/index.ts'
+import type * as Kafkette from '../../fixture/index.ts'
 import type * as Lmdb from '../../src/real/lmdb-store.ts'
 import { kafkaOf } from '../support/kafkajs.ts'
 
 const [release, output] = process.argv.slice(2).map((path) => resolve(path))
 if (release === undefined || output === undefined) throw new Error('Expected two directories')
 const load = (file: string): Promise<unknown> => import(pathToFileURL(join(release, file)).href)
-const { startCluster } = (await load('src/index.ts')) as typeof Kafkette
+const { startCluster } = (await load('fixture/index.ts')) as typeof Kafkette
 const { OffsetFile } = (await load('connect/main/offset-file.ts')) as typeof Offsets
 const { LmdbStore } = (await load('src/real/lmdb-store.ts')) as typeof Lmdb
 

@@ -2,7 +2,7 @@
 // order and build on each other. Options and output formats are tested in test/cli.
 import { Admin } from '@platformatic/kafka'
 import { beforeAll, expect, it, vi } from 'vitest'
-import { COMMANDS } from '../../src/cli/commands.ts'
+import { COMMANDS } from '../../cli/commands.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { PATIENCE_MS } from '../support/eventually.ts'
 import { UserProject } from './support/user-project.ts'

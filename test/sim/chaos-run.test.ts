@@ -1,9 +1,9 @@
 // Goal: whole runs through the harness: usual faults pass every check, the same plan gives the same trace, and
 // every kind of fault fires and leaves a run that comes to a verdict.
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
-import { runPlan, runPlanAsync } from '../../src/chaos/run/run-plan.ts'
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import { runPlan, runPlanAsync } from '../../chaos/run/run-plan.ts'
 import { chaosPlan } from '../support/chaos-plan.ts'
 
 describe('a run', () => {

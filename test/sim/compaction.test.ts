@@ -2,9 +2,9 @@
 // crashes and power cuts, and the groups' own topic is compacted like any other. Method: whole runs
 // with tiny segments and an eager cleaner; every check of the harness looks.
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
-import { runPlan } from '../../src/chaos/run/run-plan.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import { runPlan } from '../../chaos/run/run-plan.ts'
 import { chaosPlan } from '../support/chaos-plan.ts'
 
 const EAGER = {

@@ -2,9 +2,9 @@
 // others, and it takes all of them up again once they are mended. Method: whole runs of three brokers with three log
 // directories each; every check of the harness looks. Without any of them left it ends.
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
-import { runPlan } from '../../src/chaos/run/run-plan.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import { runPlan } from '../../chaos/run/run-plan.ts'
 import { chaosPlan } from '../support/chaos-plan.ts'
 import { SimClient } from '../support/sim-client.ts'
 import { SimCluster } from '../support/sim-cluster.ts'

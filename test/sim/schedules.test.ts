@@ -5,8 +5,8 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { runAnyPlan } from '../../src/chaos/campaign/run-seed.ts'
-import { parseSchedule } from '../../src/chaos/plan/plan-file.ts'
+import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
+import { parseSchedule } from '../../checker/plan/plan-file.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const REGRESSIONS = fileURLToPath(new URL('../regressions', import.meta.url))
@@ -15,13 +15,7 @@ const PLANTED = 'test/sim/schedules/truncate-to-high-watermark.json'
 function replay(...more: string[]): { readonly status: number | null; readonly out: string } {
   const { status, stdout } = spawnSync(
     process.execPath,
-    [
-      '--disable-warning=ExperimentalWarning',
-      'src/chaos/cli/main.ts',
-      '--replay',
-      PLANTED,
-      ...more,
-    ],
+    ['--disable-warning=ExperimentalWarning', 'chaos/cli/main.ts', '--replay', PLANTED, ...more],
     { cwd: ROOT, encoding: 'utf8' },
   )
   return { status, out: stdout }

@@ -2,23 +2,23 @@ import {
   HISTORY_CHECKS,
   type CheckOutcome,
   type HistoryEvidence,
-} from '../../src/chaos/checks/index.ts'
-import { History, type HistoryEntry } from '../../src/chaos/history/history.ts'
+} from '../../checker/checks/index.ts'
+import { History, type HistoryEntry } from '../../checker/history/history.ts'
 import type {
   CommitOperation,
   OwnershipOperation,
   PollOperation,
   SendOperation,
-} from '../../src/chaos/history/operation.ts'
-import type { InvariantId } from '../../src/chaos/invariants.ts'
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan, TopicPlan } from '../../src/chaos/plan/plan.ts'
+} from '../../checker/history/operation.ts'
+import type { InvariantId } from '../../checker/invariants.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan, TopicPlan } from '../../checker/plan/plan.ts'
 import type {
   GroupPlan,
   ProducerPlan,
   ReaderPlan,
   WorkloadPlan,
-} from '../../src/chaos/plan/workload-plan.ts'
+} from '../../checker/plan/workload-plan.ts'
 
 export const TOPIC = 't-0'
 

@@ -1,5 +1,5 @@
 import { HistoryScript, GROUP, PRODUCER, READER, planOf, type Row } from './chaos-history.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
 
 export const MODEL_PLAN: Plan = planOf({
   workload: [PRODUCER, GROUP, { ...READER, partitions: [0, 1] }],

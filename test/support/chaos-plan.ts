@@ -1,5 +1,5 @@
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
 
 /** A small plan: three brokers, three controllers, one busy topic and one idle, two clients. */
 export function chaosPlan(

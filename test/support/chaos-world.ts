@@ -1,7 +1,7 @@
-import { History, type HistoryEntry } from '../../src/chaos/history/history.ts'
-import type { Operation, PollOperation, SendOperation } from '../../src/chaos/history/operation.ts'
-import type { Actor } from '../../src/chaos/run/stage.ts'
-import type { WorkloadContext } from '../../src/chaos/workload/workload-actor.ts'
+import { History, type HistoryEntry } from '../../checker/history/history.ts'
+import type { Operation, PollOperation, SendOperation } from '../../checker/history/operation.ts'
+import type { Actor } from '../../chaos/run/stage.ts'
+import type { WorkloadContext } from '../../chaos/workload/workload-actor.ts'
 import { SimClient } from './sim-client.ts'
 import { SimCluster } from './sim-cluster.ts'
 

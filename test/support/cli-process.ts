@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { TimeoutError } from '../../src/base/errors.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-export const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+export const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const LIMIT_MS = 55_000
 
 export interface Ended {

@@ -1,5 +1,5 @@
-import type { SeedOutcome } from '../../src/chaos/campaign/seed-outcome.ts'
-import type { SeedRequest } from '../../src/chaos/campaign/worker-messages.ts'
+import type { SeedOutcome } from '../../chaos/campaign/seed-outcome.ts'
+import type { SeedRequest } from '../../chaos/campaign/worker-messages.ts'
 
 // A runner for the workers of a campaign that runs nothing: the seed says how it ends.
 

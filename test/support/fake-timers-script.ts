@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { writeSync } from 'node:fs'
 import { mock } from 'node:test'
 import { install } from '@sinonjs/fake-timers'
-import type { StartClusterOptions } from '../../src/index.ts'
+import type { StartClusterOptions } from '../../fixture/index.ts'
 
 const [library, when, json = '{}'] = process.argv.slice(2)
 const options = JSON.parse(json) as StartClusterOptions
@@ -16,7 +16,7 @@ const fake = (): unknown =>
 const done = (step: string): number => writeSync(1, `${step}\n`)
 
 if (when === 'before') fake()
-const { startCluster } = await import('../../src/index.ts')
+const { startCluster } = await import('../../fixture/index.ts')
 if (when === 'after') fake()
 
 const k = await startCluster({ topics: { orders: {} }, ...options })

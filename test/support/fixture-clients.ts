@@ -1,6 +1,6 @@
 import { Kafka, logLevel, type Consumer, type Producer } from 'kafkajs'
 import { onTestFinished } from 'vitest'
-import { startCluster, type Cluster, type StartClusterOptions } from '../../src/index.ts'
+import { startCluster, type Cluster, type StartClusterOptions } from '../../fixture/index.ts'
 
 // A cluster and kafkajs clients that are closed, in reverse order, when the test finishes.
 

@@ -1,6 +1,6 @@
 // A user's script: it starts a cluster, uses it, ends it as its argument says, and must then end by itself.
 import { Kafka, logLevel } from 'kafkajs'
-import { startCluster, type StartClusterOptions } from '../../src/index.ts'
+import { startCluster, type StartClusterOptions } from '../../fixture/index.ts'
 
 const [how = '', options = '{}'] = process.argv.slice(2)
 const cluster = await startCluster(JSON.parse(options) as StartClusterOptions)

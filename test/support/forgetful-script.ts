@@ -1,6 +1,6 @@
 // A user's script that never stops its cluster, and has nothing else that would keep it alive during a call.
 import { fileURLToPath } from 'node:url'
-import { startCluster, type StartClusterOptions } from '../../src/index.ts'
+import { startCluster, type StartClusterOptions } from '../../fixture/index.ts'
 
 const options = JSON.parse(process.argv[2] ?? '{}') as StartClusterOptions
 const k = await startCluster(options)

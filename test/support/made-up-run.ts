@@ -1,7 +1,7 @@
-import type { Fault } from '../../src/chaos/plan/fault.ts'
-import type { Plan } from '../../src/chaos/plan/plan.ts'
-import type { ProducerPlan } from '../../src/chaos/plan/workload-plan.ts'
-import type { RunResult, Verdict } from '../../src/chaos/run/run-result.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import type { ProducerPlan } from '../../checker/plan/workload-plan.ts'
+import type { RunResult, Verdict } from '../../chaos/run/run-result.ts'
 
 /** A producer that does nothing odd. */
 export function producerPlan(changes: Partial<ProducerPlan> = {}): ProducerPlan {

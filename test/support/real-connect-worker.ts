@@ -1,6 +1,6 @@
 import { until } from '../../scenarios/lib/until.ts'
 import { createClient, type ConsumerRecord } from '../../src/client/index.ts'
-import type { Cluster } from '../../src/index.ts'
+import type { Cluster } from '../../fixture/index.ts'
 import { MemoryDisk } from '../../src/real/memory-disk.ts'
 import { MemoryStore } from '../../src/real/memory-store.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'

@@ -1,7 +1,7 @@
 // Run with --expose-gc. Prints the buffer memory of a cluster before and after a reset.
 import { setImmediate } from 'node:timers/promises'
 import { Kafka, logLevel } from 'kafkajs'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 
 async function bufferMiB(): Promise<number> {
   // Buffers are freed by the collection after the one that finds them unreachable.

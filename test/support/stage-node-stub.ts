@@ -1,4 +1,4 @@
-import type { NodeAddresses, StageNode } from '../../src/chaos/real/stage-node.ts'
+import type { NodeAddresses, StageNode } from '../../chaos/real/stage-node.ts'
 
 /** A node of a stage without a process: a test says when its start ends, and how. */
 export class StageNodeStub implements StageNode {

@@ -5,7 +5,7 @@ import {
   type KafkaTool,
   type PlainTool,
   type ToolIo,
-} from '../../src/cli/kafka-tool.ts'
+} from '../../cli/kafka-tool.ts'
 
 /** What one command line of a tool came to. */
 export interface ToolOutcome {

@@ -1,7 +1,7 @@
 // Goal: answers that `npm run conformance` once found to differ from Apache Kafka's stay as Kafka's are. Each is what
 // Apache Kafka 4.3.1 answered to the same request.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type Broker, type Cluster } from '../../src/index.ts'
+import { startCluster, type Broker, type Cluster } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
 import { offsetCommitApi } from '../../src/wire/messages/08-offset-commit.ts'

@@ -1,7 +1,7 @@
 // Goal: whatever bytes arrive, the broker answers with the protocol's error or closes that one
 // connection, goes on serving the others, and keeps what it has stored.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../src/index.ts'
+import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../../src/wire/messages/01-fetch.ts'

@@ -15,12 +15,12 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { until } from '../../scenarios/lib/until.ts'
 import { ConfigResourceType, createClient } from '../../src/client/index.ts'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 
-const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 const root = mkdtempSync(join(tmpdir(), 'kafkette-group-'))
 afterAll(() => rmSync(root, { recursive: true }))

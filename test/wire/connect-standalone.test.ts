@@ -15,13 +15,13 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { startStandalone, type StandaloneWorker, type WorkerEvent } from '../../connect/index.ts'
 import { createClient, type Client } from '../../src/client/index.ts'
-import { startCluster, type Cluster } from '../../src/index.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { until } from '../../scenarios/lib/until.ts'
 
-const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const TOPIC = 'connect-test'
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 

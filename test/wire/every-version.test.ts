@@ -2,7 +2,7 @@
 // each over a real socket, then named topics, groups and partitions that do not exist.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { API_HANDLERS } from '../../broker/api/index.ts'
-import { startCluster, type Cluster, type NodeEvent } from '../../src/index.ts'
+import { startCluster, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import type { Api, Field, Input } from '../../src/wire/schema.ts'
 import { ask } from '../support/raw-client.ts'
 

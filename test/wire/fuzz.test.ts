@@ -3,7 +3,7 @@
 // SECONDS` does the same for longer, with ten thousand connections, against a broker in a process of its own.
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../src/index.ts'
+import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'

@@ -1,7 +1,7 @@
 // Unmodified kafkajs against an inline cluster over real TCP.
 import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
-import { startCluster, type Cluster } from '../../src/index.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { ask } from '../support/raw-client.ts'

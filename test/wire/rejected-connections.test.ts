@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { startCluster, type Cluster } from '../../src/index.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { sendBytes } from '../support/raw-client.ts'
 
 async function start(options: Parameters<typeof startCluster>[0] = {}): Promise<Cluster> {

@@ -2,7 +2,7 @@
 // `test/comparison/sasl` had with it, on a real socket.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startCluster, type Cluster } from '../../src/index.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { CONVERSATIONS, hold, USERS, type Transcript } from '../comparison/sasl/conversations.ts'
 
 const VECTOR = new URL('../vectors/sasl.json', import.meta.url)

@@ -8,8 +8,8 @@ import { readyCodecs } from './ready-codecs.ts'
 
 /** Files that are started by name, as a process or a thread. */
 const PROGRAMS = [
-  'src/cli/main',
-  'src/fixture/brokers/broker-process',
+  'cli/main',
+  'fixture/brokers/broker-process',
   'connect/main/task-thread',
   'connect/main/connector-thread',
 ]
@@ -20,7 +20,7 @@ const PROGRAMS = [
 const STARTUP_CHUNKS = [
   { chunk: 'plugins', entry: 'connect/main/connector-thread' },
   { chunk: 'workers', entry: 'connect/main/task-thread' },
-  { chunk: 'cluster', entry: 'src/index' },
+  { chunk: 'cluster', entry: 'fixture/index' },
 ]
 /** Loaded when a test first uses its cluster, and by most commands. */
 const CLIENT_CHUNK = { chunk: 'clients', entry: 'src/client/index' }
@@ -101,7 +101,7 @@ function assignChunks(chunkByModule: Map<string, string>): Plugin {
         return ids
       }
       for (const { chunk, entry } of BOOTSTRAP_CHUNKS) assign(chunk, staticImports(entry))
-      const atStartup = staticImports('src/index')
+      const atStartup = staticImports('fixture/index')
       for (const { chunk, entry } of STARTUP_CHUNKS) {
         assign(
           chunk,

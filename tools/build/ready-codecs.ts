@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { codecSource } from '../../src/wire/schema-compiler.ts'
 import { isFlexible, type MessageSchema } from '../../src/wire/schema.ts'
 

@@ -3,11 +3,11 @@ import { Command, InvalidArgumentError } from 'commander'
 import logUpdate from 'log-update'
 import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import { startCluster } from '../../src/index.ts'
+import { startCluster } from '../../fixture/index.ts'
 import { apis } from '../../src/wire/messages/index.ts'
-import { jarsDirectory, kafkaVersion } from '../apache-kafka/jars.ts'
-import { PlainCluster } from '../apache-kafka/plain-cluster.ts'
-import { findJava, MissingRequirementError } from '../apache-kafka/requirements.ts'
+import { jarsDirectory, kafkaVersion } from '../../chaos/apache-kafka/jars.ts'
+import { PlainCluster } from '../../chaos/apache-kafka/plain-cluster.ts'
+import { findJava, MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
 import {
   CLIENT_PROGRAMS,
   runClient,

@@ -4,12 +4,12 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { KafketteError } from '../../src/base/errors.ts'
-import { newClusterId } from '../../src/fixture/node/cluster-file.ts'
-import { removeDirectory, temporaryDirectory } from '../../src/fixture/node/data-directory.ts'
+import { newClusterId } from '../../fixture/node/cluster-file.ts'
+import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import type { TargetAddresses } from './target.ts'
 
-const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const HOST = '127.0.0.1'
 const KEPT_OUTPUT_BYTES = 4000
 

@@ -1,6 +1,6 @@
 import { cpus, platform, release, totalmem } from 'node:os'
 import Table from 'cli-table3'
-import { commitHere } from '../../src/chaos/campaign/commit-here.ts'
+import { commitHere } from '../../chaos/campaign/commit-here.ts'
 import type { ClientResult } from './client-programs.ts'
 import type { FoundDifference, Pair, PairState } from './comparison.ts'
 import type { Tolerated } from './tolerated.ts'

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { jarsDirectory } from '../apache-kafka/jars.ts'
-import { findJava } from '../apache-kafka/requirements.ts'
+import { jarsDirectory } from '../../chaos/apache-kafka/jars.ts'
+import { findJava } from '../../chaos/apache-kafka/requirements.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const OUT = fileURLToPath(new URL('../../test/vectors/connect', import.meta.url))

@@ -3,7 +3,7 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { findCoordinatorApi } from '../../../src/wire/messages/10-find-coordinator.ts'
-import type { Cluster } from '../../../src/index.ts'
+import type { Cluster } from '../../../fixture/index.ts'
 
 const VERSION = 4
 const TIMEOUT_MS = 2000

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { CoordinatorType, type Client } from '../../../src/client/index.ts'
-import type { Cluster } from '../../../src/index.ts'
+import type { Cluster } from '../../../fixture/index.ts'
 import type { Story } from '../story.ts'
 import { until } from '../until.ts'
 import { coordinatorOf } from './coordinator-lookup.ts'

@@ -2,7 +2,7 @@ import { createClient, type Admin, type Client, type Consumer } from '../../../s
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { JavaProcess } from '../../../tools/apache-kafka/java-process.ts'
+import { JavaProcess } from '../../../chaos/apache-kafka/java-process.ts'
 import { until } from '../../../scenarios/lib/until.ts'
 import type { KafkaJars } from '../find-kafka.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import type { Cluster } from '../../../src/index.ts'
+import type { Cluster } from '../../../fixture/index.ts'
 
 /** Schemaless JSON records and the lines that Kafka's FileStreamSink writes for them. */
 interface FileSinkCase {

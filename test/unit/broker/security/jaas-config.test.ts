@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { jaasOptions } from '../../../../broker/security/jaas-config.ts'
-import { loginLine } from '../../../../src/fixture/security/client-access.ts'
+import { loginLine } from '../../../../fixture/security/client-access.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 

@@ -9,7 +9,7 @@ import {
 } from '../../../../connect/store/internal-clients.ts'
 import { KafkaTopicLog, type KafkaTopicLogOptions } from '../../../../connect/store/topic-log.ts'
 import { Admin, Producer } from '../../../../src/client/index.ts'
-import { startCluster, type Cluster } from '../../../../src/index.ts'
+import { startCluster, type Cluster } from '../../../../fixture/index.ts'
 import { NodeClock } from '../../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'

@@ -1,9 +1,9 @@
 // What a scenario file is made of: times, plans, expectations on small histories, the story, seeds that move faults.
 import { describe, expect, it } from 'vitest'
-import type { HistoryEntry } from '../../../../src/chaos/history/history.ts'
-import type { SendOperation } from '../../../../src/chaos/history/operation.ts'
-import { validatePlan } from '../../../../src/chaos/plan/validate-plan.ts'
-import { PROBES } from '../../../../src/chaos/probes/index.ts'
+import type { HistoryEntry } from '../../../../checker/history/history.ts'
+import type { SendOperation } from '../../../../checker/history/operation.ts'
+import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
+import { PROBES } from '../../../../chaos/probes/index.ts'
 import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
 import { durationMs } from '../../../../scenarios/lib/duration.ts'
 import type { Evidence, HeardEvent } from '../../../../scenarios/lib/evidence.ts'

@@ -2,7 +2,7 @@
 // ones change anything (KIP-618). Method: two of them in this process with one broker.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient, type Client } from '../../../../../src/client/index.ts'
-import { startCluster, type Cluster } from '../../../../../src/index.ts'
+import { startCluster, type Cluster } from '../../../../../fixture/index.ts'
 import { NodeClock } from '../../../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../../../src/real/node-random.ts'

@@ -1,0 +1,157 @@
+import type { Admin, Batch, Kafka, PartitionOffset } from 'kafkajs'
+import { topicPartitionKey } from '../../src/base/topic-partition.ts'
+import type { CopierPlan } from '../../checker/plan/workload-plan.ts'
+import type { Life, LifeContext } from '../workload/workload-actor.ts'
+import { attempt } from './attempt.ts'
+import type { KafkajsSandbox } from './kafkajs-life.ts'
+import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
+import { KafkajsSessions } from './kafkajs-sessions.ts'
+
+/** The next life waits so long for the member of the last one. */
+const SESSION_TIMEOUT_MS = 2000
+const RETRY_MS = 100
+
+/**
+ * One life of a copier that uses kafkajs: each batch of its consumer is a transaction, with `sendOffsets`. kafkajs cannot
+ * ask for stable offsets (KIP-447), so a consumer that joins again may begin before a commit that is still under way.
+ * Only offsets that are read after taking over the id count, and what lies before them is skipped.
+ */
+export class KafkajsCopier implements Life {
+  readonly #plan: CopierPlan
+  readonly #context: LifeContext
+  readonly #exit: () => void
+  readonly #kafka: Kafka
+  readonly #sessions: KafkajsSessions
+  /** By partition, what is to be copied next; null while there is no session. */
+  #next: Map<number, number> | null = null
+  /** A consumer that was started again does not wait for its last batch. */
+  #turn: Promise<void>
+  #isStopped = false
+  #isOver = false
+
+  constructor(plan: CopierPlan, context: LifeContext, { kafkajs, exit }: KafkajsSandbox) {
+    this.#plan = plan
+    this.#context = context
+    this.#exit = exit
+    this.#kafka = new kafkajs.Kafka({
+      ...kafkaConfigOf(context),
+      requestTimeout: plan.requestTimeoutMs,
+      logLevel: kafkajs.logLevel.NOTHING,
+    })
+    this.#sessions = new KafkajsSessions({
+      transactionalId: plan.transactionalId,
+      timeoutMs: plan.timeoutMs,
+      context,
+      kafka: this.#kafka,
+      partitioner: kafkajs.Partitioners.DefaultPartitioner,
+    })
+    this.#turn = this.#takeOver()
+    void this.#consume()
+  }
+
+  stop(): void {
+    if (this.#isStopped) return
+    this.#isStopped = true
+    void this.#drain()
+  }
+
+  pending(): string | null {
+    return this.#isOver ? null : `${this.#context.process} has not copied to the ends`
+  }
+
+  abandon(): void {
+    this.#isOver = true
+    this.#sessions.giveUp('DISCONNECTED')
+  }
+
+  async #consume(): Promise<void> {
+    const { groupId, topic } = this.#plan
+    while (!this.#isOver) {
+      const consumer = this.#kafka.consumer(consumerConfigOf(groupId, SESSION_TIMEOUT_MS))
+      const crash = lastCrashOf(consumer)
+      await attempt(async () => {
+        await consumer.connect()
+        await consumer.subscribe({ topics: [topic], fromBeginning: true })
+        await consumer.run({
+          autoCommit: false,
+          eachBatch: ({ batch }) => {
+            this.#turn = this.#turn.then(() => this.#copy(batch))
+            return this.#turn
+          },
+        })
+        await crash
+      })
+      void attempt(() => consumer.disconnect())
+      await pauseAbout(RETRY_MS, this.#context)
+    }
+  }
+
+  /** Until the batch is committed. Whether a transaction that failed was, the next session learns from the offsets. */
+  async #copy({ topic, partition, messages }: Batch): Promise<void> {
+    const { into, groupId, partitions, abortPermille, everyMs } = this.#plan
+    if (!partitions.includes(partition)) return
+    while (!this.#isOver) {
+      const next = this.#next?.get(partition) ?? 0
+      const offsets = messages.map(({ offset }) => Number(offset)).filter((each) => each >= next)
+      const last = offsets.at(-1)
+      if (last === undefined) return
+      const records = offsets.map((each) => ({
+        copyOf: `${topicPartitionKey(topic, partition)}@${each}`,
+      }))
+      const isCommit = this.#context.random.below(1000) >= abortPermille
+      const hasEnded = await this.#sessions.transact({
+        sends: [{ topic: into, partition, records }],
+        offset: { group: groupId, topic, partition, offset: last + 1 },
+        isCommit,
+      })
+      if (hasEnded && isCommit) this.#next?.set(partition, last + 1)
+      else await this.#takeOver()
+      await pauseAbout(everyMs, this.#context)
+    }
+  }
+
+  async #takeOver(): Promise<void> {
+    const { groupId, topic } = this.#plan
+    this.#next = null
+    while (!this.#isOver) {
+      if (await this.#sessions.begin()) {
+        this.#next = await this.#askOffsets(async (admin) => {
+          const topics = await admin.fetchOffsets({ groupId, topics: [topic] })
+          return topics.flatMap(({ partitions }) => partitions)
+        })
+        if (this.#next !== null) return
+      }
+      await pauseAbout(RETRY_MS, this.#context)
+    }
+  }
+
+  /** Goes on to the end of what is there; then the program ends. */
+  async #drain(): Promise<void> {
+    const { topic, partitions } = this.#plan
+    while (!this.#isOver) {
+      const ends = await this.#askOffsets((admin) => admin.fetchTopicOffsets(topic))
+      const isAtEnd = (each: number): boolean =>
+        (this.#next?.get(each) ?? -1) >= (ends?.get(each) ?? Infinity)
+      if (partitions.every(isAtEnd)) break
+      await pauseAbout(RETRY_MS, this.#context)
+    }
+    this.#isOver = true
+    this.#exit()
+  }
+
+  /** By partition; null when there was no answer. */
+  async #askOffsets(
+    ask: (admin: Admin) => Promise<readonly PartitionOffset[]>,
+  ): Promise<Map<number, number> | null> {
+    const admin = this.#kafka.admin()
+    try {
+      await admin.connect()
+      const found = await ask(admin)
+      return new Map(found.map(({ partition, offset }) => [partition, Math.max(0, Number(offset))]))
+    } catch {
+      return null
+    } finally {
+      void attempt(() => admin.disconnect())
+    }
+  }
+}

@@ -1,0 +1,301 @@
+import type {
+  Batch,
+  Consumer,
+  EachBatchPayload,
+  ICustomPartitioner,
+  Kafka,
+  KafkaConfig,
+  LogEntry,
+  Producer,
+} from 'kafkajs'
+import { assert } from '../../src/base/assert.ts'
+import type { SendOperation } from '../../checker/history/operation.ts'
+import type { KafkajsPlan } from '../../checker/plan/workload-plan.ts'
+import { decodePayload } from '../../checker/history/payload.ts'
+import type { Life, LifeContext } from '../workload/workload-actor.ts'
+import { attempt, nameOf } from './attempt.ts'
+import type { KafkajsCodec } from './kafkajs-codecs.ts'
+import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
+import { KafkajsSessions } from './kafkajs-sessions.ts'
+
+/** The part of the package's exports that is used. */
+export interface KafkajsExports {
+  readonly Kafka: new (config: KafkaConfig) => Kafka
+  readonly logLevel: { readonly NOTHING: number; readonly DEBUG: number }
+  readonly Partitioners: { readonly DefaultPartitioner: ICustomPartitioner }
+  readonly CompressionTypes: Readonly<Record<'Snappy' | 'LZ4' | 'ZSTD', number>>
+  readonly CompressionCodecs: Record<number, () => KafkajsCodec>
+}
+
+/** The library in a sandbox, and how to end the program that it is in. */
+export interface KafkajsSandbox {
+  readonly kafkajs: KafkajsExports
+  readonly exit: () => void
+}
+
+/** Less than what a run waits for clients that stop. */
+const LEAVING_LIMIT_MS = 15_000
+/** What becomes of a transaction whose program ends: less than a run waits for. */
+const TRANSACTION_TIMEOUT_MS = 5000
+/** One transaction in so many is aborted on purpose. */
+const ABORTED_ONE_IN = 4
+const SESSION_TIMEOUT_MS = 6000
+const AUTO_COMMIT_INTERVAL_MS = 500
+/** What a consumer that was told to stop says of each fetch that it does not send. */
+const FETCHES_NOTHING = 'consumer not running, exiting'
+/** So many in one moment are a loop without an end. */
+const SPIN_FETCHES = 1000
+
+/**
+ * One life of a program that uses kafkajs as its users do: a producer that awaits one send after the other, and
+ * consumers of one group with automatic commits. Each send goes to one partition, for kafkajs 2.2.4 may drop a
+ * partition of a send to several without a word when leaders move.
+ */
+export class KafkajsLife implements Life {
+  readonly #plan: KafkajsPlan
+  readonly #context: LifeContext
+  readonly #sandbox: KafkajsSandbox
+  readonly #kafka: Kafka
+  readonly #consumers = new Set<Consumer>()
+  readonly #transactions: KafkajsSessions | null
+  #sends = 0
+  #open: { readonly of: number; readonly operation: SendOperation } | null = null
+  #isProducing = true
+  #leaving = 0
+  #isStopped = false
+  #hasExited = false
+  #isAbandoned = false
+  #idleFetches = 0
+  #idleFetchMs = -1
+
+  constructor(plan: KafkajsPlan, context: LifeContext, sandbox: KafkajsSandbox) {
+    const { kafkajs } = sandbox
+    this.#plan = plan
+    this.#context = context
+    this.#sandbox = sandbox
+    this.#kafka = new kafkajs.Kafka({
+      ...kafkaConfigOf(context),
+      logLevel: kafkajs.logLevel.NOTHING,
+      logCreator: () => (entry) => this.#onLog(entry),
+    })
+    this.#transactions = this.#createTransactions()
+    void (this.#transactions === null ? this.#produce() : this.#transact(this.#transactions))
+    for (let member = 1; member <= plan.members; member += 1) void this.#consume(member)
+  }
+
+  stop(): void {
+    if (this.#isStopped) return
+    this.#isStopped = true
+    this.#kafka.logger().setLogLevel(this.#sandbox.kafkajs.logLevel.DEBUG)
+    // kafkajs 2.2.4 may wait for itself for ever, above all while it rebalances; its users end the program then.
+    this.#context.ports.clock.after(LEAVING_LIMIT_MS, 'kafkajs.leaving', () => this.#exit())
+    for (const consumer of this.#consumers) {
+      this.#leaving += 1
+      void attempt(() => consumer.disconnect()).then(() => {
+        this.#leaving -= 1
+        this.#exitWhenDone()
+      })
+    }
+  }
+
+  pending(): string | null {
+    if (this.#hasExited || !this.#isStopped) return null
+    const { process } = this.#context
+    return this.#isProducing
+      ? `${process}: kafkajs awaits a send`
+      : `${process}: ${this.#leaving} kafkajs consumers are leaving`
+  }
+
+  abandon(): void {
+    this.#isAbandoned = true
+    this.#transactions?.giveUp('DISCONNECTED')
+    this.#endOpen('info', { error: 'DISCONNECTED' })
+  }
+
+  /**
+   * After a send that failed kafkajs 2.2.4 gives its sequence number to the next record, which the broker then takes
+   * for a repeat if the first one has got there. So a producer is used up to its first failure.
+   */
+  async #produce(): Promise<void> {
+    while (!this.#isOver()) {
+      const producer = this.#createProducer()
+      let isUsable = await attempt(() => producer.connect())
+      while (isUsable && !this.#isOver()) {
+        isUsable = await this.#sendOne(producer)
+        await this.#pause()
+      }
+      // That may take for ever when a broker does not answer.
+      void attempt(() => producer.disconnect())
+      if (!isUsable) await this.#pause()
+    }
+    this.#isProducing = false
+    this.#exitWhenDone()
+  }
+
+  #createTransactions(): KafkajsSessions | null {
+    const { transactionalId } = this.#plan
+    if (transactionalId === undefined) return null
+    return new KafkajsSessions({
+      transactionalId,
+      timeoutMs: TRANSACTION_TIMEOUT_MS,
+      context: this.#context,
+      kafka: this.#kafka,
+      partitioner: this.#sandbox.kafkajs.Partitioners.DefaultPartitioner,
+    })
+  }
+
+  /** Transactions one after the other, a value for each partition in each. */
+  async #transact(sessions: KafkajsSessions): Promise<void> {
+    const { topic, partitions } = this.#plan
+    const sends = partitions.map((partition) => ({ topic, partition, records: [{}] }))
+    let count = 0
+    while (!this.#isOver()) {
+      let isUsable = await sessions.begin()
+      while (isUsable && !this.#isOver()) {
+        count += 1
+        isUsable = await sessions.transact({ sends, isCommit: count % ABORTED_ONE_IN !== 0 })
+        await this.#pause()
+      }
+      sessions.close()
+      if (!isUsable) await this.#pause()
+    }
+    this.#isProducing = false
+    this.#exitWhenDone()
+  }
+
+  #exitWhenDone(): void {
+    if (this.#isStopped && !this.#isProducing && this.#leaving === 0) this.#exit()
+  }
+
+  #exit(): void {
+    if (this.#hasExited || this.#isAbandoned) return
+    this.#hasExited = true
+    this.#sandbox.exit()
+    this.#transactions?.giveUp('TIMEOUT')
+    this.#endOpen('info', { error: 'TIMEOUT' })
+  }
+
+  /**
+   * A consumer of kafkajs 2.2.4 that is told to stop while it makes new fetchers, because a broker came or went, never
+   * stops these: they ask for nothing again and again and let nothing else in the process run. Its users kill it.
+   */
+  #onLog({ log: { message } }: LogEntry): void {
+    if (message !== FETCHES_NOTHING) return
+    const nowMs = this.#context.ports.clock.monoMs()
+    if (nowMs !== this.#idleFetchMs) this.#idleFetches = 0
+    this.#idleFetchMs = nowMs
+    this.#idleFetches += 1
+    if (this.#idleFetches < SPIN_FETCHES) return
+    this.#exit()
+    // Only this ends the loop.
+    throw new Error('the program is over')
+  }
+
+  #createProducer(): Producer {
+    const { idempotent } = this.#plan
+    return this.#kafka.producer({
+      idempotent,
+      ...(idempotent ? { maxInFlightRequests: 1 } : {}),
+      allowAutoTopicCreation: false,
+      createPartitioner: this.#sandbox.kafkajs.Partitioners.DefaultPartitioner,
+    })
+  }
+
+  /** False when it is not known what became of it. */
+  async #sendOne(producer: Producer): Promise<boolean> {
+    const { topic, partitions, idempotent } = this.#plan
+    const { history, process } = this.#context
+    const number = this.#sends
+    this.#sends += 1
+    const partition = partitions[number % partitions.length]
+    assert(partition !== undefined, 'a kafkajs plan names at least one partition')
+    const operation: SendOperation = {
+      op: 'send',
+      topic,
+      partition,
+      value: `${process}:${number}`,
+      key: null,
+      acks: -1,
+      idempotent,
+      producerId: -1,
+      producerEpoch: -1,
+    }
+    this.#open = { of: history.invoke(process, operation), operation }
+    try {
+      const messages = [{ value: operation.value, key: null, partition }]
+      const answers = await producer.send({ topic, messages, acks: -1 })
+      const offset = Number(answers[0]?.baseOffset ?? -1)
+      // Of a repeated batch that the broker no longer knows, kafkajs reports no offset.
+      this.#endOpen(offset >= 0 ? 'ok' : 'info', offset >= 0 ? { offset } : { error: 'NO_OFFSET' })
+      return true
+    } catch (error) {
+      // kafkajs hides its retries: whether one of them got through is not known.
+      this.#endOpen('info', { error: nameOf(error) })
+      return false
+    }
+  }
+
+  #endOpen(kind: 'ok' | 'info', outcome: { offset?: number; error?: string }): void {
+    const open = this.#open
+    if (open === null) return
+    this.#open = null
+    const { history, process } = this.#context
+    history.end(open.of, process, kind, { ...open.operation, ...outcome })
+  }
+
+  async #consume(member: number): Promise<void> {
+    const { groupId, sessionTimeoutMs = SESSION_TIMEOUT_MS } = this.#plan
+    const name = `${this.#context.process}-${member}`
+    while (!this.#isOver()) {
+      const consumer = this.#kafka.consumer(consumerConfigOf(groupId, sessionTimeoutMs))
+      this.#consumers.add(consumer)
+      const crash = lastCrashOf(consumer)
+      if (await attempt(() => this.#startConsumer(consumer, name))) await crash
+      if (this.#isStopped) return
+      this.#consumers.delete(consumer)
+      void attempt(() => consumer.disconnect())
+      await this.#pause()
+    }
+  }
+
+  async #startConsumer(consumer: Consumer, name: string): Promise<void> {
+    const next = new Map<number, number>()
+    await consumer.connect()
+    await consumer.subscribe({ topics: [this.#plan.topic], fromBeginning: true })
+    await consumer.run({
+      autoCommitInterval: AUTO_COMMIT_INTERVAL_MS,
+      eachBatch: (payload) => this.#onBatch(name, next, payload),
+    })
+  }
+
+  /** `next` has the offsets after the last records; where kafkajs goes on elsewhere is its own affair. */
+  #onBatch(member: string, next: Map<number, number>, { batch }: EachBatchPayload): Promise<void> {
+    const { topic, partition, messages, highWatermark } = batch
+    const position = Number((batch as Batch & { readonly fetchedOffset: string }).fetchedOffset)
+    this.#context.history.note(member, {
+      op: 'poll',
+      topic,
+      partition,
+      position,
+      isolation: 'read_committed',
+      isFirst: next.get(partition) !== position,
+      purpose: 'group',
+      records: messages.map(({ offset, value, key }) => ({
+        offset: Number(offset),
+        value: decodePayload(value),
+        key: key?.toString() ?? null,
+      })),
+      highWatermark: Number(highWatermark),
+    })
+    next.set(partition, Number(messages.at(-1)?.offset ?? position - 1) + 1)
+    return Promise.resolve()
+  }
+
+  #pause(): Promise<void> {
+    return pauseAbout(this.#plan.everyMs, this.#context)
+  }
+
+  #isOver(): boolean {
+    return this.#isStopped || this.#isAbandoned || this.#hasExited
+  }
+}

@@ -1,0 +1,195 @@
+import type { ICustomPartitioner, Kafka, Producer, Transaction } from 'kafkajs'
+import { present } from '../../src/base/assert.ts'
+import type {
+  EndTransactionOperation,
+  OffsetInTransactionOperation,
+  SendOperation,
+  SessionOperation,
+} from '../../checker/history/operation.ts'
+import type { LifeContext } from '../workload/workload-actor.ts'
+import { attempt, nameOf } from './attempt.ts'
+
+type Recorded =
+  | SendOperation
+  | SessionOperation
+  | OffsetInTransactionOperation
+  | EndTransactionOperation
+
+export interface KafkajsSessionsOptions {
+  readonly transactionalId: string
+  readonly timeoutMs: number
+  readonly context: LifeContext
+  readonly kafka: Kafka
+  readonly partitioner: ICustomPartitioner
+}
+
+/** Records for one partition, in one send; their values are made up. */
+export interface PlannedSend {
+  readonly topic: string
+  readonly partition: number
+  readonly records: readonly Pick<SendOperation, 'copyOf'>[]
+}
+
+export interface PlannedTransaction {
+  readonly sends: readonly PlannedSend[]
+  readonly offset?: Pick<OffsetInTransactionOperation, 'group' | 'topic' | 'partition' | 'offset'>
+  readonly isCommit: boolean
+}
+
+/**
+ * Transactional producers of kafkajs with one id, one after the other, and what they do in the history. It speaks the
+ * protocol of before Kafka 4.0. After whatever fails its users make a new producer, which takes over the id.
+ */
+export class KafkajsSessions {
+  readonly #options: KafkajsSessionsOptions
+  /** Begun and not ended, by index. */
+  readonly #open = new Map<number, Recorded>()
+  #producer: Producer | null = null
+  #sessions = 0
+  #transactions = 0
+  #values = 0
+
+  constructor(options: KafkajsSessionsOptions) {
+    this.#options = options
+  }
+
+  /** A new producer instead of the last one; false when it has not got the id. */
+  async begin(): Promise<boolean> {
+    const { kafka, partitioner, transactionalId, timeoutMs } = this.#options
+    this.close()
+    this.#sessions += 1
+    const producer = kafka.producer({
+      transactionalId,
+      transactionTimeout: timeoutMs,
+      idempotent: true,
+      maxInFlightRequests: 1,
+      allowAutoTopicCreation: false,
+      createPartitioner: partitioner,
+    })
+    this.#producer = producer
+    if (!(await attempt(() => producer.connect()))) return false
+    // kafkajs takes over the id with the first transaction; an empty one ends without a request.
+    return this.#record(
+      [{ op: 'begin-session', transactionalId, session: this.#session }],
+      async () => {
+        const transaction = await producer.transaction()
+        await transaction.abort()
+      },
+    )
+  }
+
+  /** Whether it has ended as planned; if not, its producer is used up. */
+  async transact({ sends, offset, isCommit }: PlannedTransaction): Promise<boolean> {
+    const producer = present(this.#producer, 'the producer of a session')
+    const transaction = await producer.transaction().catch(() => null)
+    if (transaction === null) return false
+    this.#transactions += 1
+    let isWhole = true
+    for (const send of sends) isWhole &&= await this.#send(transaction, send)
+    if (offset !== undefined) isWhole &&= await this.#sendOffset(transaction, offset)
+    const hasEnded = await this.#end(transaction, isWhole && isCommit)
+    return isWhole && hasEnded
+  }
+
+  /** Does not wait: that may take for ever when a broker does not answer. */
+  close(): void {
+    const producer = this.#producer
+    this.#producer = null
+    if (producer !== null) void attempt(() => producer.disconnect())
+  }
+
+  /** Nobody hears any more what becomes of what is open. */
+  giveUp(error: string): void {
+    for (const index of this.#open.keys()) this.#settle(index, { error })
+  }
+
+  get #session(): string {
+    return `${this.#options.context.process}#${this.#sessions}`
+  }
+
+  get #transaction(): string {
+    return `${this.#session}.${this.#transactions}`
+  }
+
+  #send(transaction: Transaction, { topic, partition, records }: PlannedSend): Promise<boolean> {
+    const operations = records.map((record): SendOperation => {
+      this.#values += 1
+      return {
+        op: 'send',
+        topic,
+        partition,
+        value: `${this.#options.context.process}:t${this.#values}`,
+        key: null,
+        acks: -1,
+        idempotent: true,
+        producerId: -1,
+        producerEpoch: -1,
+        transaction: this.#transaction,
+        ...record,
+      }
+    })
+    return this.#record(operations, async (indexes) => {
+      const messages = operations.map(({ value }) => ({ value, key: null, partition }))
+      const [answer] = await transaction.send({ topic, messages, acks: -1 })
+      // Of a repeated batch that the broker no longer knows, kafkajs reports no offset.
+      const base = Number(answer?.baseOffset ?? -1)
+      for (const [place, index] of indexes.entries()) {
+        this.#settle(index, base < 0 ? { error: 'NO_OFFSET' } : { offset: base + place })
+      }
+    })
+  }
+
+  #sendOffset(
+    transaction: Transaction,
+    planned: NonNullable<PlannedTransaction['offset']>,
+  ): Promise<boolean> {
+    const { group, topic, partition, offset } = planned
+    const topics = [{ topic, partitions: [{ partition, offset: String(offset) }] }]
+    return this.#record(
+      [{ op: 'offset-in-transaction', transaction: this.#transaction, ...planned }],
+      () => transaction.sendOffsets({ consumerGroupId: group, topics }),
+    )
+  }
+
+  #end(transaction: Transaction, isCommit: boolean): Promise<boolean> {
+    const operation = {
+      op: 'end-transaction',
+      transactionalId: this.#options.transactionalId,
+      session: this.#session,
+      transaction: this.#transaction,
+      isCommit,
+    } as const
+    return this.#record([operation], () => (isCommit ? transaction.commit() : transaction.abort()))
+  }
+
+  /** What the action does not settle itself ends with it. */
+  async #record(
+    operations: readonly Recorded[],
+    action: (indexes: readonly number[]) => Promise<void>,
+  ): Promise<boolean> {
+    const { history, process } = this.#options.context
+    const indexes = operations.map((operation) => {
+      const index = history.invoke(process, operation)
+      this.#open.set(index, operation)
+      return index
+    })
+    try {
+      await action(indexes)
+      for (const index of indexes) this.#settle(index, {})
+      return true
+    } catch (error) {
+      for (const index of indexes) this.#settle(index, { error: nameOf(error) })
+      return false
+    }
+  }
+
+  /** kafkajs hides its retries: after an error it is not known whether one of them got through. */
+  #settle(index: number, outcome: { readonly offset?: number; readonly error?: string }): void {
+    const operation = this.#open.get(index)
+    if (operation === undefined) return
+    this.#open.delete(index)
+    const { history, process } = this.#options.context
+    const kind = outcome.error === undefined ? 'ok' : 'info'
+    history.end(index, process, kind, { ...operation, ...outcome })
+  }
+}

@@ -1,0 +1,62 @@
+import type { DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
+import type { NodeEvent } from '../../src/ports/events.ts'
+import type { Random } from '../../src/ports/random.ts'
+import { FAULT_DEFAULTS, type Fault } from '../../checker/plan/fault.ts'
+import type { Undo } from './link-table.ts'
+import type { NodeLives } from './node-lives.ts'
+import { corruptIndexes, flipBit, loseTails, takeAway, wipe } from './process-files.ts'
+import type { StageNode } from './stage-node.ts'
+
+export interface DiskWorld {
+  readonly random: Random
+  /** Who starts and ends nodes; a start that fails is the stage's to tell. */
+  readonly lives: NodeLives
+  /** Tells what a node cannot tell of itself, in the words of the simulated world. */
+  readonly tell: (event: Omit<NodeEvent, 'atMs'>) => void
+}
+
+/** Carries out a fault of the disks of a node that is up; null when it does not apply, or is none of a disk. */
+export async function injectOnDisks(
+  node: StageNode,
+  { kind, params = {} }: Fault,
+  world: DiskWorld,
+): Promise<Undo | null> {
+  const { lives, random } = world
+  const whileDown = async (damage: () => void): Promise<Undo> => {
+    await lives.kill(node)
+    damage()
+    return () => lives.start(node)
+  }
+  const lasting = (options: DiskFaultOptions): Undo | null => node.disks?.break(options) ?? null
+  switch (kind) {
+    case 'power-cut':
+      return whileDown(() => losePower(node, world))
+    case 'wipe-disk':
+      return whileDown(() => wipe(node.directories))
+    case 'corrupt-index':
+      return whileDown(() => corruptIndexes(node.directories, random))
+    case 'bit-flip':
+      return flipBit(node.directories, params, random)
+    case 'disk-full':
+      return lasting({ full: true })
+    case 'slow-disk':
+      return lasting({ delayMs: Number(params['stallMs'] ?? FAULT_DEFAULTS.stallMs) })
+    case 'fsync-error':
+      return node.disks?.breakOnce({ fails: 'sync' }) ?? null
+    case 'log-dir-failure': {
+      const directory = Number(params['index'] ?? FAULT_DEFAULTS.index)
+      const path = node.directories[directory - 1]
+      if (path === undefined) return null
+      return lasting({ fails: 'write', directory }) ?? takeAway(path)
+    }
+    default:
+      return null
+  }
+}
+
+function losePower({ name, directories }: StageNode, { random, tell }: DiskWorld): void {
+  tell({ node: name, kind: 'node.crashed', fields: { losesUnsynced: true } })
+  for (const { path, lostBytes } of loseTails(directories, random)) {
+    tell({ node: name, kind: 'disk.lost-tail', fields: { path, lostBytes } })
+  }
+}

@@ -1,0 +1,137 @@
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import type { Random } from '../../src/ports/random.ts'
+import { NodeDisk } from '../../src/real/node-disk.ts'
+import { batchesIn, type StoredBatch } from '../../src/real/stored-batches.ts'
+import type { FaultParams } from '../../checker/plan/fault.ts'
+import type { Undo } from './link-table.ts'
+
+interface Segment {
+  readonly path: string
+  /** The newest of its log. */
+  readonly isTail: boolean
+}
+
+/**
+ * Flips a bit of a record, also under a node that runs; null when there is none. `where` is `closed`, `tail` or `any`
+ * segment. The undo mends it, unless the node has got rid of it.
+ */
+export function flipBit(
+  directories: readonly string[],
+  { where = 'any', topic, partition }: FaultParams,
+  random: Random,
+): Undo | null {
+  const fitting = segmentsIn(directories).filter(({ path, isTail }) => {
+    const [, name, number] = /^(.+)-(\d+)$/.exec(basename(dirname(path))) ?? []
+    const isOfLog = (topic ?? name) === name && String(partition ?? number) === number
+    return isOfLog && (where === 'any' || isTail === (where === 'tail'))
+  })
+  const batches = fitting.flatMap(({ path }) => batchesOf(path).map((batch) => ({ path, batch })))
+  const found = batches[random.below(Math.max(1, batches.length))]
+  if (found === undefined) return null
+  const position = found.batch.position + found.batch.sizeBytes - 2
+  // Stays open: a file that takes its name later is not the damaged one.
+  const file = openSync(found.path, 'r+')
+  const right = byteAt(file, position) ?? 0
+  const wrong = right ^ (1 << random.below(8))
+  writeSync(file, Uint8Array.of(wrong), 0, 1, position)
+  return () => {
+    if (byteAt(file, position) === wrong) writeSync(file, Uint8Array.of(right), 0, 1, position)
+    closeSync(file)
+  }
+}
+
+/**
+ * What a power cut leaves of the logs of a node that was killed. The page cache survives a SIGKILL, so it is made up:
+ * a broker that runs syncs when it begins a segment, and the newest one ends within a batch of its second half.
+ */
+export function loseTails(
+  directories: readonly string[],
+  random: Random,
+): readonly { readonly path: string; readonly lostBytes: number }[] {
+  return segmentsIn(directories).flatMap(({ path, isTail }) => {
+    const batches = isTail ? batchesOf(path) : []
+    const torn = batches.at(-1 - random.below(Math.max(1, Math.floor(batches.length / 2))))
+    if (torn === undefined) return []
+    const keptBytes = torn.position + 1 + random.below(torn.sizeBytes - 1)
+    const lostBytes = statSync(path).size - keptBytes
+    truncateSync(path, keptBytes)
+    return [{ path: join(basename(dirname(path)), basename(path)), lostBytes }]
+  })
+}
+
+/** Puts a file in the place of a directory: nothing can be opened in it any more, not even by root. */
+export function takeAway(directory: string): Undo {
+  const away = `${directory}.away`
+  renameSync(directory, away)
+  writeFileSync(directory, '')
+  return () => {
+    wipe([directory])
+    renameSync(away, directory)
+  }
+}
+
+/** Damages or removes every index of a node that is stopped. */
+export function corruptIndexes(directories: readonly string[], random: Random): void {
+  const paths = partitionFiles(directories, /\.(index|timeindex|snapshot)$/)
+  for (const path of paths) {
+    if (random.below(2) === 0) {
+      rmSync(path, { force: true })
+      continue
+    }
+    const size = statSync(path).size
+    writeFileSync(path, random.bytes(Math.max(8, Math.min(size, 4096))))
+  }
+}
+
+export function wipe(directories: readonly string[]): void {
+  for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 3 })
+}
+
+/** Log, index and snapshot files of user topics, sorted: internal topics and metadata are other experiments. */
+function partitionFiles(directories: readonly string[], ending: RegExp): readonly string[] {
+  const found: string[] = []
+  for (const directory of directories.filter((path) => existsSync(`${path}/`))) {
+    for (const entry of readdirSync(directory, { withFileTypes: true })) {
+      if (!entry.isDirectory() || entry.name.startsWith('__')) continue
+      const files = readdirSync(join(directory, entry.name)).filter((file) => ending.test(file))
+      found.push(...files.map((file) => join(directory, entry.name, file)))
+    }
+  }
+  return found.sort()
+}
+
+function segmentsIn(directories: readonly string[]): readonly Segment[] {
+  const paths = partitionFiles(directories, /^\d+\.log$/)
+  return paths.map((path, index) => ({
+    path,
+    isTail: dirname(paths[index + 1] ?? '') !== dirname(path),
+  }))
+}
+
+function batchesOf(path: string): readonly StoredBatch[] {
+  const file = new NodeDisk(dirname(path)).open(basename(path))
+  try {
+    return batchesIn(file)
+  } finally {
+    file.close()
+  }
+}
+
+/** Null behind the end. */
+function byteAt(file: number, position: number): number | null {
+  const byte = Buffer.alloc(1)
+  return readSync(file, byte, 0, 1, position) === 1 ? byte.readUInt8() : null
+}

@@ -1,0 +1,245 @@
+import type { TransactionLogValue } from '../../src/wire/records/transaction-coordinator.ts'
+import type { Batch } from './batch.ts'
+import type { PartitionGhost, ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { ReplicaWatch } from './replica-watch.ts'
+import type { StateCheck } from './state-check.ts'
+import {
+  partitionsOf,
+  stepsFrom,
+  TRANSACTIONS_TOPIC,
+  type TransactionStep,
+} from './transaction-log.ts'
+
+/** Kafka's ids of states, and from which each may be reached; -1: the id is new. */
+const STATES = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+]
+const BEFORE: readonly (readonly number[])[] = [
+  [-1, 0, 4, 5],
+  [0, 1, 4, 5],
+  [1],
+  [0, 1, 4, 5],
+  [2],
+  [3],
+]
+const EMPTY = 0
+const PREPARE_COMMIT = 2
+const PREPARE_ABORT = 3
+const COMPLETE_COMMIT = 4
+/** Of the protocol in which each end has an epoch of its own (KIP-890). */
+const BUMPING = 2
+
+/** A marker as it was first written, and the epoch of the records that it ended there; -1: there were none. */
+interface Marker {
+  readonly at: number
+  readonly isCommit: boolean
+  readonly dataEpoch: number
+}
+
+/** A transactional id as its log has it so far. */
+interface Known {
+  readonly value: TransactionLogValue
+  /** When the record was committed. */
+  readonly at: number
+}
+
+/**
+ * The log of the transaction coordinators against what happens on the partitions.
+ * T9 Steps are legal; no marker is written before the decision is committed, and the completion not before every
+ * partition has its marker, which says what was decided.
+ * T5 With transaction protocol 2 a marker has the epoch after that of the records it ends.
+ * T4 Once a producer is told its new epoch, no partition takes a record of an older one.
+ * What came before what is told by a count of the appends that were seen; the log is read at barriers.
+ */
+export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
+  readonly invariants = ['T4', 'T5', 'T9'] as const
+  readonly #watch: ReplicaWatch
+  #now = 0
+  /** When a batch was appended for the first time, and those of the coordinators' logs committed. */
+  readonly #appended = new Map<Batch, number>()
+  readonly #committed = new Map<PartitionGhost, { readonly end: number; readonly at: number }[]>()
+  /**
+   * By `topic-partition producer epoch`, in order. With the first protocol many transactions have one epoch, and a
+   * request for a marker may be repeated with both.
+   */
+  readonly #markers = new Map<string, Marker[]>()
+  /** Of each producer, its epochs with the last append in them. */
+  readonly #writes = new Map<number, Map<number, number>>()
+  readonly #fences: { readonly producerId: number; readonly epoch: number; readonly at: number }[] =
+    []
+  readonly #known = new Map<string, Known>()
+  readonly #next = new Map<PartitionGhost, number>()
+
+  constructor(watch: ReplicaWatch) {
+    this.#watch = watch
+    watch.observe(this)
+  }
+
+  onAppended(replica: ReplicaGhost, fromIndex: number): void {
+    const { log, ghost } = replica
+    const isLog = ghost.topic === TRANSACTIONS_TOPIC
+    for (let index = fromIndex; index < log.batches.length; index += 1) {
+      const batch = log.batches[index]
+      if (batch === undefined || (!isLog && !batch.isTransactional)) continue
+      if (this.#appended.has(batch)) continue
+      this.#now += 1
+      this.#appended.set(batch, this.#now)
+      if (batch.isCommit !== null) this.#noteMarker(ghost, log.batches, index)
+    }
+  }
+
+  onCommitted(ghost: PartitionGhost): void {
+    if (ghost.topic !== TRANSACTIONS_TOPIC) return this.#noteWrites(ghost)
+    this.#now += 1
+    const seen = this.#committed.get(ghost) ?? []
+    seen.push({ end: ghost.committed.at(-1)?.end ?? 0, at: this.#now })
+    this.#committed.set(ghost, seen)
+  }
+
+  atBarrier(): void {
+    if (!this.#watch.state.budget.holdsDurability) return
+    for (const ghost of this.#committed.keys()) this.#read(ghost)
+    this.#checkFences()
+  }
+
+  atEnd(): void {
+    this.atBarrier()
+  }
+
+  #noteMarker(ghost: PartitionGhost, batches: readonly Batch[], index: number): void {
+    const marker = batches[index]
+    if (marker === undefined || marker.isCommit === null) return
+    const { producerId, producerEpoch, isCommit } = marker
+    const key = `${ghost.key} ${producerId} ${producerEpoch}`
+    const markers = this.#markers.get(key) ?? []
+    this.#markers.set(key, markers)
+    markers.push({ at: this.#now, isCommit, dataEpoch: lastEpochBefore(batches, index) })
+  }
+
+  /** Of what is committed: a leader that was replaced may have been told before that a producer is no zombie. */
+  #noteWrites(ghost: PartitionGhost): void {
+    const from = this.#next.get(ghost) ?? 0
+    this.#next.set(ghost, ghost.committed.at(-1)?.end ?? from)
+    for (let index = ghost.committed.length - 1; index >= 0; index -= 1) {
+      const batch = ghost.committed[index]
+      if (batch === undefined || batch.base < from) return
+      if (batch.isTransactional && batch.isCommit === null) this.#noteWrite(batch)
+    }
+  }
+
+  #noteWrite(batch: Batch): void {
+    const { producerId, producerEpoch: epoch } = batch
+    const at = this.#appended.get(batch) ?? 0
+    const writes = this.#writes.get(producerId) ?? new Map<number, number>()
+    this.#writes.set(producerId, writes)
+    writes.set(epoch, Math.max(at, writes.get(epoch) ?? 0))
+  }
+
+  #read(ghost: PartitionGhost): void {
+    if (ghost.isUnclean) return
+    const from = this.#next.get(ghost) ?? 0
+    const end = ghost.committed.at(-1)?.end ?? 0
+    const steps = end > from ? stepsFrom(this.#watch, ghost, from) : []
+    if (steps === null) return
+    this.#next.set(ghost, end)
+    for (const step of steps) this.#take(ghost, step)
+  }
+
+  #take(ghost: PartitionGhost, { transactionalId, offset, value }: TransactionStep): void {
+    const before = this.#known.get(transactionalId) ?? null
+    if (value === null) {
+      this.#known.delete(transactionalId)
+      return
+    }
+    const { report } = this.#watch
+    const at = this.#committed.get(ghost)?.find(({ end }) => end > offset)?.at ?? this.#now
+    this.#known.set(transactionalId, { value, at })
+    // Compaction takes steps away, but never the newest below where it ended.
+    if (offset < ghost.compactedTo) return
+    const state = value.transactionStatus
+    const where = `${ghost.key} at ${offset}: ${transactionalId}`
+    report.evaluated('T9')
+    const from = before?.value.transactionStatus ?? -1
+    if (BEFORE[state]?.includes(from) !== true) {
+      const words = [from, state].map((id) => STATES[id] ?? 'nothing')
+      report.violated('T9', `${where} went from ${words.join(' to ')}`)
+    }
+    const { producerId, producerEpoch: epoch, clientTransactionVersion } = value
+    if (state === EMPTY) this.#fences.push({ producerId, epoch, at })
+    const isPrepare = state === PREPARE_COMMIT || state === PREPARE_ABORT
+    if (isPrepare && clientTransactionVersion >= BUMPING) this.#checkDecision(where, value, at)
+    const appendedAt = this.#appendedAt(ghost, offset)
+    if (state >= COMPLETE_COMMIT && before !== null && appendedAt !== null) {
+      this.#checkCompletion(where, before, appendedAt)
+    }
+  }
+
+  #appendedAt({ committed }: PartitionGhost, offset: number): number | null {
+    const batch = committed.findLast(({ base, end }) => base <= offset && offset < end)
+    return batch === undefined ? null : (this.#appended.get(batch) ?? null)
+  }
+
+  /** Each end has an epoch of its own there, so a marker of this epoch belongs to this decision. */
+  #checkDecision(where: string, value: TransactionLogValue, at: number): void {
+    for (const key of partitionsOf(value)) {
+      const [first] = this.#markers.get(`${key} ${value.producerId} ${value.producerEpoch}`) ?? []
+      if (first === undefined || first.at > at) continue
+      this.#watch.report.violated(
+        'T9',
+        `${where}: ${key} had its marker before the decision was committed`,
+      )
+    }
+  }
+
+  #checkCompletion(where: string, { value, at }: Known, appendedAt: number): void {
+    const { report } = this.#watch
+    const { producerId, producerEpoch, clientTransactionVersion } = value
+    const isCommit = value.transactionStatus === PREPARE_COMMIT
+    for (const key of partitionsOf(value)) {
+      // A topic that was deleted, or made anew, needs no marker.
+      if (this.#watch.ghostsByKey.get(key)?.length !== 1) continue
+      const markers = this.#markers.get(`${key} ${producerId} ${producerEpoch}`) ?? []
+      const marker = markers.find((each) => each.at > at && each.at < appendedAt)
+      report.evaluated('T5')
+      if (marker === undefined) {
+        report.violated('T9', `${where} was complete before ${key} had its marker`)
+      } else if (marker.isCommit !== isCommit) {
+        const said = marker.isCommit ? 'committed' : 'aborted'
+        report.violated('T9', `${where}: ${key} was told ${said}, which was not decided`)
+      }
+      const dataEpoch = marker?.dataEpoch ?? -1
+      if (clientTransactionVersion < BUMPING || dataEpoch < 0) continue
+      if (dataEpoch === producerEpoch - 1) continue
+      const ended = `the marker of epoch ${producerEpoch} ended records of epoch ${dataEpoch}`
+      report.violated('T5', `${where}: on ${key} ${ended}`)
+    }
+  }
+
+  #checkFences(): void {
+    const { report } = this.#watch
+    for (const { producerId, epoch, at } of this.#fences) {
+      report.evaluated('T4')
+      for (const [old, last] of this.#writes.get(producerId) ?? []) {
+        if (old >= epoch || last <= at) continue
+        const what = `producer ${producerId} wrote in epoch ${old} when epoch ${epoch} had begun`
+        report.violated('T4', what)
+      }
+    }
+  }
+}
+
+/** Of the records that a marker ends: those of its producer since the marker before; -1 when there are none. */
+function lastEpochBefore(batches: readonly Batch[], index: number): number {
+  const producerId = batches[index]?.producerId
+  for (let at = index - 1; at >= 0; at -= 1) {
+    const batch = batches[at]
+    if (batch?.producerId !== producerId || batch?.isTransactional !== true) continue
+    return batch.isControl ? -1 : batch.producerEpoch
+  }
+  return -1
+}

@@ -1,0 +1,26 @@
+import type { MetadataImage } from '../../broker/metadata/image.ts'
+
+/** Equal images, equal text. A snapshot does not say where a broker has registered: there it counts as its end. */
+export function dumpOfImage(image: MetadataImage): string {
+  const lines: string[] = []
+  for (const { registrationOffset: _, ...broker } of image.brokers.values()) {
+    lines.push(JSON.stringify(broker))
+  }
+  for (const controller of image.controllers.values()) lines.push(JSON.stringify(controller))
+  for (const topic of image.topicsById.values()) {
+    const configs = [...image.topicConfig(topic.name)].map(([name, value]) => `${name}=${value}`)
+    lines.push(`${topic.name} ${topic.id} ${configs.sort().join()}`)
+    for (const state of topic.partitions.values()) lines.push(JSON.stringify(state))
+  }
+  const features = [...image.features].map(([name, level]) => `${name}=${level}`)
+  lines.push(`${features.sort().join()} ${image.nextProducerId}`)
+  return lines.sort().join('\n')
+}
+
+/** The first thing that tells two dumps apart; null when they are equal. */
+export function imageDifference(own: string, expected: string): string | null {
+  if (own === expected) return null
+  const theirs = new Set(expected.split('\n'))
+  const odd = own.split('\n').find((line) => !theirs.has(line))
+  return odd === undefined ? 'something is missing' : `${odd} is not what the records say`
+}

@@ -1,0 +1,125 @@
+import { isActiveBroker } from '../../broker/metadata/cluster-image.ts'
+import { assignedDirectory } from '../../broker/metadata/directory-id.ts'
+import type { MetadataImage, PartitionState } from '../../broker/metadata/image.ts'
+import { LeaderRecoveryState, NO_LEADER } from '../../broker/metadata/partition-state.ts'
+import type { NodeEvent } from '../../src/ports/events.ts'
+import type { ReplicaGhost, ReplicaObserver } from './ghosts.ts'
+import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
+import { nodeIdOf } from './node-names.ts'
+import type { ReplicaWatch } from './replica-watch.ts'
+import type { StateCheck } from './state-check.ts'
+
+/**
+ * R16 ISR sanity, on every committed record about a partition: the ISR lies within the replicas and has no member that is
+ * eligible beside it (KIP-966); the partition epoch rises with each record (which is what compare-and-set stands on); a new
+ * leader raises the leader epoch (R6) and comes from the ISR before, or from the eligible ones when that was empty or is
+ * gone. When nobody of them is left it is who led last, or the election was an unclean one, which a plan must allow. After
+ * each batch no fenced broker and none that shuts down is in an ISR of several. When the controller has answered a broker
+ * that told of a failed log directory, no replica in that directory is in one either (KIP-858).
+ */
+export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObserver {
+  readonly invariants = ['R16', 'R6'] as const
+  readonly #metadata: MetadataWatch
+  readonly #watch: ReplicaWatch
+  /** Partitions that have had an unclean election, by topic id and index. */
+  readonly #unclean = new Set<string>()
+
+  constructor(metadata: MetadataWatch, watch: ReplicaWatch) {
+    this.#metadata = metadata
+    this.#watch = watch
+    metadata.observe(this)
+    watch.observe(this)
+  }
+
+  onReplica({ ghost }: ReplicaGhost): void {
+    if (this.#unclean.has(`${ghost.topicId}-${ghost.index}`)) ghost.isUnclean = true
+  }
+
+  onPartition(before: PartitionState | null, now: PartitionState): void {
+    const { report } = this.#metadata
+    const where = `${now.topic}-${now.partition} at partition epoch ${now.partitionEpoch}`
+    report.evaluated('R16')
+    if (now.elr.some((id) => now.isr.includes(id))) {
+      report.violated(
+        'R16',
+        `${where}: eligible [${now.elr.join()}] beside ISR [${now.isr.join()}]`,
+      )
+    }
+    if (!now.isr.every((id) => now.replicas.includes(id))) {
+      report.violated('R16', `${where}: ISR [${now.isr.join()}] of [${now.replicas.join()}]`)
+    }
+    if (now.leader !== NO_LEADER && !now.isr.includes(now.leader)) {
+      report.violated('R16', `${where}: leader ${now.leader} is not in the ISR [${now.isr.join()}]`)
+    }
+    if (before !== null) this.#checkChange(before, now, where)
+  }
+
+  onApplied(image: MetadataImage): void {
+    for (const topic of image.topicsById.values()) {
+      for (const state of topic.partitions.values()) this.#checkMembers(state, image)
+    }
+  }
+
+  onEvent({ kind, node, fields }: NodeEvent): void {
+    if (kind !== 'log-directory.reported' || !this.#metadata.isWithinBudget) return
+    const { image, report } = this.#metadata
+    const broker = nodeIdOf(node) ?? -1
+    for (const topic of image.topicsById.values()) {
+      for (const state of topic.partitions.values()) {
+        if (state.isr.length < 2 || !state.isr.includes(broker)) continue
+        if (assignedDirectory(state, broker) !== fields['id']) continue
+        const who = `${state.topic}-${state.partition}: ${broker} of the ISR [${state.isr.join()}]`
+        report.violated('R16', `${who} has told the controller that its log directory has failed`)
+      }
+    }
+  }
+
+  #checkChange(before: PartitionState, now: PartitionState, where: string): void {
+    const { report } = this.#metadata
+    if (now.partitionEpoch <= before.partitionEpoch) {
+      report.violated('R16', `${where}: it was ${before.partitionEpoch} before`)
+    }
+    if (now.leader === before.leader) return
+    report.evaluated('R6')
+    if (now.leaderEpoch <= before.leaderEpoch) {
+      const change = `${before.leader} to ${now.leader}`
+      report.violated('R6', `${where}: leader ${change} within leader epoch ${now.leaderEpoch}`)
+    }
+    const known = [...before.isr, ...before.elr, ...before.lastKnownElr]
+    if (now.leader === NO_LEADER || known.includes(now.leader)) return
+    // The last one to join the ISR ends a reassignment, and may have to lead in the same moment.
+    const isMoved =
+      before.removingReplicas.includes(before.leader) && now.removingReplicas.length === 0
+    if (isMoved && now.isr.includes(now.leader)) return
+    this.#onUnclean(before, now, where)
+  }
+
+  #onUnclean(before: PartitionState, now: PartitionState, where: string): void {
+    const { report, state } = this.#metadata
+    const isMarked = now.leaderRecoveryState === LeaderRecoveryState.RECOVERING
+    if (!state.budget.isUnclean || !isMarked) {
+      const isr = before.isr.join()
+      report.violated(
+        'R16',
+        `${where}: leader ${now.leader} comes from outside of the ISR [${isr}]`,
+      )
+    }
+    const id = `${now.topicId}-${now.partition}`
+    this.#unclean.add(id)
+    const ghost = this.#watch.ghosts.get(id)
+    if (ghost !== undefined) ghost.isUnclean = true
+  }
+
+  #checkMembers(state: PartitionState, image: MetadataImage): void {
+    // The last member stays, fenced or not: it alone has everything.
+    if (state.isr.length < 2) return
+    const bad = state.isr.find((id) => !isActiveBroker(image.brokers.get(id)))
+    if (bad === undefined) return
+    const { report } = this.#metadata
+    const where = `${state.topic}-${state.partition}`
+    report.violated(
+      'R16',
+      `${where}: ${bad} of the ISR [${state.isr.join()}] is fenced or shutting down`,
+    )
+  }
+}

@@ -1,0 +1,61 @@
+import { ConfigError } from '../../src/base/errors.ts'
+import { usesKafkajs } from '../../checker/plan/client-names.ts'
+import type { KafkajsProgramPlan, WorkloadPlan } from '../../checker/plan/workload-plan.ts'
+import type { Actor } from '../run/stage.ts'
+import { createAdminActor } from './admin-actor.ts'
+import { createConnectActor } from './connect-actor.ts'
+import { createConnectGroupActors } from './connect-group-actor.ts'
+import { createCopierActor } from './copier-actor.ts'
+import { createGroupActors } from './group-actor.ts'
+import { createLagWatcherActor } from './lag-watcher-actor.ts'
+import { createOffsetResetActor } from './offset-reset-actor.ts'
+import { createOffsetsWatcherActor } from './offsets-watcher-actor.ts'
+import { createProducerActor } from './producer-actor.ts'
+import { createReaderActor } from './reader-actor.ts'
+import { createShareGroupActors } from './share-group-actor.ts'
+import { createTransactionalActor } from './transactional-actor.ts'
+import type { WorkloadContext } from './workload-actor.ts'
+
+export interface CreateActorsContext extends WorkloadContext {
+  /** Makes the actors of `kafkajs` plans, whose sandbox is no part of the core. */
+  readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
+}
+
+/**
+ * The clients of one line of a plan. Each is on a machine of its own, named after it. Throws `ConfigError` for a
+ * `kafkajs` plan without `createKafkajs`.
+ */
+export function createActors(plan: WorkloadPlan, context: CreateActorsContext): readonly Actor[] {
+  if (usesKafkajs(plan)) {
+    if (context.createKafkajs === undefined) {
+      throw new ConfigError(`workload "${plan.name}" is of kafkajs, which cannot be made here`)
+    }
+    return context.createKafkajs(plan, context)
+  }
+  switch (plan.kind) {
+    case 'producer':
+      return [createProducerActor(plan, context)]
+    case 'reader':
+      return [createReaderActor(plan, context)]
+    case 'offsets-watcher':
+      return [createOffsetsWatcherActor(plan, context)]
+    case 'group':
+      return createGroupActors(plan, context)
+    case 'share-group':
+      return createShareGroupActors(plan, context)
+    case 'lag-watcher':
+      return [createLagWatcherActor(plan, context)]
+    case 'offset-reset':
+      return [createOffsetResetActor(plan, context)]
+    case 'admin':
+      return [createAdminActor(plan, context)]
+    case 'connect':
+      return [createConnectActor(plan, context)]
+    case 'connect-group':
+      return createConnectGroupActors(plan, context)
+    case 'transactional':
+      return [createTransactionalActor(plan, context)]
+    case 'copier':
+      return [createCopierActor(plan, context)]
+  }
+}

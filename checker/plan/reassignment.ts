@@ -1,0 +1,28 @@
+import type { BrokerId } from '../../src/base/ids.ts'
+import type { TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Fault } from './fault.ts'
+import type { TopicPlan } from './plan.ts'
+
+export interface MovedPartition extends TopicPartition {
+  readonly replicas: readonly BrokerId[]
+}
+
+/** Where a `reassign-topic` wants the partitions: on the same brokers, each partition with another one first. */
+export function reassignmentOf(
+  { target, params }: Fault,
+  topics: readonly TopicPlan[],
+): readonly MovedPartition[] {
+  const name = String(params?.['topic'] ?? target)
+  const topic = topics.find((each) => each.name === name) ?? topics[0]
+  const brokers = String(params?.['replicas'] ?? '')
+    .split(' ')
+    .map(Number)
+  return Array.from({ length: topic?.partitions ?? 0 }, (_, partition) => {
+    const first = partition % brokers.length
+    return {
+      topic: topic?.name ?? name,
+      partition,
+      replicas: [...brokers.slice(first), ...brokers.slice(0, first)],
+    }
+  })
+}

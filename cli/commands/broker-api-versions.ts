@@ -1,0 +1,52 @@
+import type { Admin, EndpointDescription } from '../../src/client/index.ts'
+import type { UsableVersion } from '../../src/client/usable-versions.ts'
+import { brokersOf } from '../command-config.ts'
+import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { option } from '../options/option-parser.ts'
+import { requireOptions } from '../options/option-rules.ts'
+import { named } from '../tool-errors.ts'
+
+/** kafka-broker-api-versions.sh. */
+export const brokerApiVersionsTool: KafkaTool = {
+  name: 'broker-api-versions',
+  summary: 'Show which APIs brokers serve (kafka-broker-api-versions.sh).',
+  about: 'This tool helps to retrieve broker version information.',
+  options: [
+    option(
+      'bootstrap-server',
+      'REQUIRED: host:port of one or more brokers.',
+      'server to connect to',
+    ),
+    option('command-config', 'A properties file for the admin client.', 'config file'),
+  ],
+  check: (options) => requireOptions(options, ['bootstrap-server']),
+  connection: brokersOf,
+  run: async (admin, _options, io) => {
+    const { endpoints } = await named('listNodes', admin.cluster.brokers())
+    for (const endpoint of endpoints) await showBroker(admin, endpoint, io)
+  },
+}
+
+/** `kafkette broker-api-versions`. */
+export function brokerApiVersionsCommand(): ToolCommand {
+  return toolCommand(brokerApiVersionsTool)
+}
+
+async function showBroker(admin: Admin, broker: EndpointDescription, io: ToolIo): Promise<void> {
+  const { usableVersions } = await import('../../src/client/usable-versions.ts')
+  const { host, port, id, rack } = broker
+  const versions = usableVersions(await admin.features.servedVersions(id))
+  io.out(`${host}:${port} (id: ${id} rack: ${rack ?? 'null'} isFenced: false) -> (`)
+  io.out(versions.map((each) => `\t${versionText(each)}`).join(',\n'))
+  io.out(')')
+}
+
+/** `Fetch(1): 4 to 18 [usable: 18]`. */
+function versionText({ key, name, served, usable }: UsableVersion): string {
+  const api = `${name ?? 'UNKNOWN'}(${key})`
+  if (served === null) return `${api}: UNSUPPORTED`
+  const [min, max] = served
+  const range = min === max ? `${min}` : `${min} to ${max}`
+  if (name === null) return `${api}: ${range}`
+  return `${api}: ${range} [usable: ${usable ?? 'UNSUPPORTED'}]`
+}

@@ -1,0 +1,150 @@
+import { randomUuid } from '../../src/base/uuid.ts'
+import { AlterOperation, ConfigResourceType, type Admin } from '../../src/client/index.ts'
+import { NodeRandom } from '../../src/real/node-random.ts'
+import { brokersOf } from '../command-config.ts'
+import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
+import { forbidTogether } from '../options/option-rules.ts'
+import { named, ToolError, UsageError } from '../tool-errors.ts'
+
+const ACTIONS = ['alter', 'delete', 'describe', 'list']
+const TYPE = ConfigResourceType.CLIENT_METRICS
+/** The setting of each flag. */
+const SETTINGS = [
+  ['interval', 'interval.ms'],
+  ['match', 'match'],
+  ['metrics', 'metrics'],
+] as const
+
+/** kafka-client-metrics.sh. */
+export const clientMetricsTool: KafkaTool = {
+  name: 'client-metrics',
+  summary: 'Say which metrics clients are to send to brokers (kafka-client-metrics.sh).',
+  about: 'This tool helps to manipulate and describe client metrics configurations.',
+  options: [
+    option(
+      'bootstrap-server',
+      'REQUIRED: host:port of one or more brokers.',
+      'server to connect to',
+    ),
+    option('command-config', 'A properties file for the admin client.', 'config file'),
+    flag('alter', 'Set what a subscription asks for.'),
+    flag('delete', 'Delete a subscription.'),
+    flag('describe', 'Show one subscription, or all.'),
+    flag('list', 'List the subscriptions.'),
+    option('name', 'The subscription.', 'name'),
+    flag('generate-name', 'With --alter: a new subscription with a name of its own.'),
+    option('metrics', "Prefixes of metrics, with commas; '' for the default.", 'm1,m2'),
+    option('interval', "Milliseconds between two sends; '' for the default.", 'ms'),
+    option(
+      'match',
+      "Which clients are meant: label=pattern, with commas; '' for all.",
+      'k1=v1,k2=v2',
+    ),
+  ],
+  check,
+  connection: brokersOf,
+  run,
+  report: (error, phase, io) => {
+    if (phase === 'options') io.err(error.message)
+    else io.out(`Error while executing client metrics command : ${error.message}`)
+  },
+}
+
+/** `kafkette client-metrics`. */
+export function clientMetricsCommand(): ToolCommand {
+  return toolCommand(clientMetricsTool)
+}
+
+function check(options: ParsedOptions): void {
+  if (ACTIONS.filter((action) => options.has(action)).length !== 1) {
+    const problem =
+      'Command must include exactly one action: --alter, --delete, --describe or --list.'
+    throw new UsageError(problem)
+  }
+  if (!options.has('bootstrap-server')) throw new ToolError('--bootstrap-server must be specified.')
+  const settings = SETTINGS.map(([name]) => name)
+  forbidTogether(options, 'list', ['name', 'generate-name', ...settings])
+  forbidTogether(options, 'describe', ['generate-name', ...settings])
+  forbidTogether(options, 'delete', ['generate-name', ...settings])
+  if (options.has('alter')) {
+    if (options.has('name') === options.has('generate-name')) {
+      throw new ToolError('One of --name or --generate-name must be specified with --alter.')
+    }
+    if (!/^(?:[+-]?\d+)?$/.test(options.value('interval') ?? '')) {
+      throw new ToolError('Invalid interval value. Enter an integer, or leave empty to reset.')
+    }
+  }
+  if (options.has('delete') && !options.has('name')) {
+    throw new ToolError('A client metrics resource name must be specified with --delete.')
+  }
+}
+
+async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
+  const name = options.value('name')
+  if (options.has('list')) io.out((await resources(admin)).join('\n'))
+  else if (options.has('describe')) await describe(admin, name, io)
+  else if (options.has('alter')) await alter(admin, name, options, io)
+  else {
+    const settings = await admin.configResources.describe({ type: TYPE, name: name ?? '' })
+    const own = settings.filter(({ source }) => source === OWN_SOURCE)
+    await change(
+      admin,
+      name ?? '',
+      own.map((config) => [config.name, '']),
+    )
+    io.out(`Deleted client metrics config for ${name}.`)
+  }
+}
+
+/** DYNAMIC_CLIENT_METRICS_CONFIG. */
+const OWN_SOURCE = 7
+
+async function describe(admin: Admin, name: string | null, io: ToolIo): Promise<void> {
+  const all = await resources(admin)
+  if (name !== null && !all.includes(name)) {
+    io.out(`The client metric resource ${name} doesn't exist and doesn't have dynamic config.`)
+    return
+  }
+  for (const each of name === null ? all : [name]) {
+    io.out(`Client metrics configs for ${each} are:`)
+    const settings = await admin.configResources.describe({ type: TYPE, name: each })
+    const sorted = [...settings].sort((a, b) => (a.name < b.name ? -1 : 1))
+    for (const { name: key, value } of sorted) io.out(`  ${key}=${value ?? 'null'}`)
+  }
+}
+
+async function alter(
+  admin: Admin,
+  given: string | null,
+  options: ParsedOptions,
+  io: ToolIo,
+): Promise<void> {
+  const random = new NodeRandom()
+  const name = given ?? randomUuid((count) => random.bytes(count))
+  const changes = SETTINGS.flatMap(([flagName, key]) => {
+    const value = options.value(flagName)
+    return value === null ? [] : [[key, value] as const]
+  })
+  await change(admin, name, changes)
+  io.out(`Altered client metrics config for ${name}.`)
+}
+
+/** Sets settings; an empty value brings the default back. */
+async function change(
+  admin: Admin,
+  name: string,
+  settings: readonly (readonly [key: string, value: string])[],
+): Promise<void> {
+  const alterations = settings.map(([key, value]) => ({
+    name: key,
+    operation: value === '' ? AlterOperation.DELETE : AlterOperation.SET,
+    value,
+  }))
+  const alteration = { resource: { type: TYPE, name }, alterations }
+  await named('incrementalAlterConfigs', admin.configResources.alter([alteration]))
+}
+
+function resources(admin: Admin): Promise<readonly string[]> {
+  return named('listConfigResources', admin.configResources.list(TYPE))
+}

@@ -1,0 +1,112 @@
+import { Command } from 'commander'
+import {
+  readPropertiesFile,
+  startDistributed,
+  type DistributedPhase,
+  type DistributedWorker,
+} from '../../connect/index.ts'
+import { HttpInterWorkerClient, RestServer } from '../../connect/rest/index.ts'
+import { KafketteError } from '../../src/base/errors.ts'
+import { colors } from '../../src/real/colors.ts'
+import { NodeClock } from '../../src/real/node-clock.ts'
+import { NodeNetwork } from '../../src/real/node-network.ts'
+import { NodeRandom } from '../../src/real/node-random.ts'
+import { keepHeapSmall } from '../connect/small-heap.ts'
+import { surviveStrayErrors } from '../connect/stray-errors.ts'
+import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
+import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import { printError } from '../print-problem.ts'
+import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
+
+/** Kafka's exit codes of its connect-distributed. */
+const USAGE = 1
+const GROUP_FAILED = 1
+const STARTUP_FAILED = 2
+
+const USAGE_TEXT = 'usage: kafkette connect-distributed worker.properties'
+
+/** `kafkette connect-distributed`: one worker of a Connect group with Apache Kafka's properties file, until Ctrl-C. */
+export function connectDistributedCommand(): Command {
+  return new Command('connect-distributed')
+    .description('Run one worker of a Kafka Connect group, until Ctrl-C.')
+    .argument('[files...]', 'worker.properties')
+    .addOption(logLevelOption('info'))
+    .addOption(logFormatOption())
+    .allowUnknownOption()
+    .addHelpText('after', EXAMPLES)
+    .action(run)
+}
+
+const EXAMPLES = `
+Example:
+  kafkette connect-distributed connect-distributed.properties
+  curl -X PUT -H 'Content-Type: application/json' localhost:8083/connectors/lines/config \\
+    -d '{"connector.class": "FileStreamSource", "file": "lines.txt", "topic": "lines"}'
+
+Workers with the same group.id share their connectors and tasks, Java workers too.
+
+Exit codes: 0 stopped, 1 wrong usage, or the group's topics cannot be used, 2 the worker could not be started.`
+
+async function run(files: readonly string[], flags: LogFlags): Promise<void> {
+  const option = files.find((file) => file.startsWith('-'))
+  const [workerFile] = files
+  if (option !== undefined || workerFile === undefined) {
+    if (option !== undefined) printError(unknownOptionMessage('connect-distributed', option))
+    process.stderr.write(`${USAGE_TEXT}\n`)
+    process.exitCode = USAGE
+    return
+  }
+  surviveStrayErrors()
+  const stop = untilAskedToStop({ endsWithStdin: false })
+  const worker = await startOrExplain(workerFile, flags, stop)
+  if (worker === null) return
+  process.stdout.write(
+    `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Ctrl-C stops it.')}\n`,
+  )
+  keepHeapSmall()
+  const reason = await stop.asked
+  process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
+  await worker.stop()
+  process.stdout.write('stopped\n')
+  // A task that was given up may still hold something open.
+  process.exit()
+}
+
+/** Null: it was not started, and the reason was printed. */
+async function startOrExplain(
+  workerFile: string,
+  flags: LogFlags,
+  stop: StopRequest,
+): Promise<DistributedWorker | null> {
+  let phase: DistributedPhase = 'worker'
+  let isReady = false
+  // Asked to stop before there is anything to stop.
+  void stop.asked.then(() => (isReady ? undefined : process.exit()))
+  try {
+    const workerProperties = readPropertiesFile(workerFile)
+    const worker = await startDistributed({
+      workerProperties,
+      ports: {
+        clock: new NodeClock(),
+        network: new NodeNetwork(),
+        random: new NodeRandom(),
+        events: workerClientEvents(flags),
+      },
+      rest: new RestServer(),
+      client: new HttpInterWorkerClient(workerProperties),
+      ...workerLogging(flags),
+      onPhase: (reached) => {
+        phase = reached
+      },
+    })
+    isReady = true
+    return worker
+  } catch (error) {
+    if (!(error instanceof KafketteError)) throw error
+    printError(error.message)
+    stop.release()
+    process.exitCode = (phase as DistributedPhase) === 'worker' ? STARTUP_FAILED : GROUP_FAILED
+    return null
+  }
+}

@@ -1,0 +1,118 @@
+import { Command } from 'commander'
+import {
+  readConnectorFile,
+  readPropertiesFile,
+  startStandalone,
+  type StandaloneWorker,
+  type StartPhase,
+} from '../../connect/index.ts'
+import { RestServer } from '../../connect/rest/index.ts'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { colors } from '../../src/real/colors.ts'
+import { NodeClock } from '../../src/real/node-clock.ts'
+import { NodeNetwork } from '../../src/real/node-network.ts'
+import { NodeRandom } from '../../src/real/node-random.ts'
+import { keepHeapSmall } from '../connect/small-heap.ts'
+import { surviveStrayErrors } from '../connect/stray-errors.ts'
+import { unknownOptionMessage } from '../connect/unknown-option.ts'
+import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
+import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
+import { printError } from '../print-problem.ts'
+import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
+
+/** Kafka's exit codes of its connect-standalone. */
+const USAGE = 1
+const STARTUP_FAILED = 2
+const CONNECTORS_FAILED = 3
+
+const USAGE_TEXT =
+  'usage: kafkette connect-standalone worker.properties [connector1.properties connector2.json ...]'
+
+/** `kafkette connect-standalone`: a Connect worker with the properties files of Apache Kafka, until Ctrl-C. */
+export function connectStandaloneCommand(): Command {
+  return new Command('connect-standalone')
+    .description('Run a Kafka Connect worker that is alone, with its connectors, until Ctrl-C.')
+    .argument('[files...]', 'worker.properties, then one file a connector (properties or JSON)')
+    .addOption(logLevelOption('info'))
+    .addOption(logFormatOption())
+    .allowUnknownOption()
+    .addHelpText('after', EXAMPLES)
+    .action(run)
+}
+
+const EXAMPLES = `
+Example:
+  kafkette connect-standalone connect-standalone.properties file-source.properties file-sink.properties
+
+Exit codes: 0 stopped, 1 wrong usage, 2 the worker could not be started, 3 a connector could not be started.`
+
+async function run(files: readonly string[], flags: LogFlags): Promise<void> {
+  const option = files.find((file) => file.startsWith('-'))
+  const [workerFile, ...connectorFiles] = files
+  if (option !== undefined || workerFile === undefined) {
+    if (option !== undefined) printError(unknownOptionMessage('connect-standalone', option))
+    process.stderr.write(`${USAGE_TEXT}\n`)
+    process.exitCode = USAGE
+    return
+  }
+  surviveStrayErrors()
+  const stop = untilAskedToStop({ endsWithStdin: false })
+  const worker = await startOrExplain(workerFile, connectorFiles, flags, stop)
+  if (worker === null) return
+  process.stdout.write(
+    `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Ctrl-C stops it.')}\n`,
+  )
+  keepHeapSmall()
+  const reason = await stop.asked
+  process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
+  await worker.stop()
+  process.stdout.write('stopped\n')
+  // A task that was given up may still hold something open.
+  process.exit()
+}
+
+/** Null: it was not started, and the reason was printed. */
+async function startOrExplain(
+  workerFile: string,
+  connectorFiles: readonly string[],
+  flags: LogFlags,
+  stop: StopRequest,
+): Promise<StandaloneWorker | null> {
+  let phase: StartPhase = 'worker'
+  // Asked to stop before there is anything to stop.
+  void stop.asked.then(() => (phase === 'worker' ? process.exit() : undefined))
+  try {
+    const workerProperties = readPropertiesFile(workerFile)
+    phase = 'connectors'
+    const files = connectorFiles.map((path) => {
+      const file = readConnectorFile(path)
+      // Later errors identify the connector by its name.
+      if ((file.properties.name ?? '').trim() !== '') return file
+      throw new ConfigError(`${path}: Connector config lacks "name", which has no default`)
+    })
+    return await startStandalone({
+      workerProperties,
+      connectors: files.map(({ properties }) => properties),
+      initialStates: new Map(
+        files.map(({ properties, target }) => [properties.name ?? '', target]),
+      ),
+      ports: {
+        clock: new NodeClock(),
+        network: new NodeNetwork(),
+        random: new NodeRandom(),
+        events: workerClientEvents(flags),
+      },
+      rest: new RestServer(),
+      ...workerLogging(flags),
+      onPhase: (reached) => {
+        phase = reached
+      },
+    })
+  } catch (error) {
+    if (!(error instanceof KafketteError)) throw error
+    printError(error.message)
+    stop.release()
+    process.exitCode = phase === 'worker' ? STARTUP_FAILED : CONNECTORS_FAILED
+    return null
+  }
+}

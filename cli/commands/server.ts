@@ -1,0 +1,98 @@
+import { InvalidArgumentError } from 'commander'
+import { KafketteError } from '../../src/base/errors.ts'
+import { LOG_FORMATS, LOG_LEVELS } from '../../fixture/logging/log-options.ts'
+import { daemonMessage, isDaemonFlag } from '../daemon-flag.ts'
+import { VERSION } from '../environment.ts'
+import { explain, ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { parseChoice, parseLogLevel } from '../log-flags.ts'
+import { optionHelp } from '../options/option-help.ts'
+import { flag, option, parseOptions, type ParsedOptions } from '../options/option-parser.ts'
+import { OptionError, UsageError } from '../tool-errors.ts'
+
+const FAILED = 1
+
+/** Any of these variables shows that the environment is meant to configure a node. */
+const NODE_VARIABLE = /^KAFKA_(PROCESS_ROLES|NODE_ID|ZOOKEEPER_CONNECT)$/
+
+const OPTIONS = [
+  option('override', 'Overrides the file and the environment; may be repeated.', 'property=value'),
+  option('log-level', `One of ${LOG_LEVELS.join(', ')}. Default: warn.`, 'level'),
+  option('log-format', 'Either text or json. Default: text.', 'format'),
+  option('ready-file', 'Create this file when the node is ready, for a health check.', 'path'),
+  flag('format', 'Format the log directories first if the node is new.'),
+  flag('json', 'Print one line of JSON when ready, and nothing else on standard output.'),
+  flag('help', 'Show this help.'),
+  flag('version', 'Show the version.'),
+]
+
+const ABOUT = `USAGE: kafkette server server.properties [--override property=value]* [--json]
+Runs one broker and/or controller from Kafka's own settings. Its log directory must be formatted once:
+  kafkette storage format -t "$(kafkette storage random-uuid)" -c server.properties
+Add --standalone for a single controller whose file does not set controller.quorum.voters.
+KAFKA_* variables override the file, as in the apache/kafka image. With KAFKA_PROCESS_ROLES the
+file is optional. Without a file, or with CLUSTER_ID, a new node is formatted automatically.
+SIGTERM and Ctrl-C move the leaderships away and end in order; a second one ends at once.
+Exit codes: 0 stopped, 1 it could not start or it died, 130 ended at once.
+`
+
+/** `kafkette server`: one broker and/or controller as a process, as kafka-server-start.sh. */
+export function serverCommand(): ToolCommand {
+  const summary = "Run one broker and/or controller from Kafka's server.properties."
+  const names = OPTIONS.map(({ name }) => `--${name}`)
+  return new ToolCommand('server', summary, names, serve, () => `${ABOUT}\n${optionHelp(OPTIONS)}`)
+}
+
+/** Gives the exit code when it cannot start; a server that runs ends the process itself. */
+async function serve(args: readonly string[], io: ToolIo): Promise<number> {
+  try {
+    if (args.some(isDaemonFlag)) throw new OptionError(daemonMessage('server server.properties'))
+    const options = parseOptions(OPTIONS, args)
+    const [file = null, ...extra] = options.positionals
+    if (extra.length > 0) throw new UsageError(`Found non argument parameters: ${extra.join(',')}`)
+    if (options.has('version')) {
+      io.out(VERSION)
+      return 0
+    }
+    const isConfigured =
+      file !== null || Object.keys(process.env).some((name) => NODE_VARIABLE.test(name))
+    if (!isConfigured || options.has('help')) throw new UsageError(ABOUT)
+    const overrides = options.values('override')
+    const problem = overrides.find((entry) => entry.indexOf('=') <= 0)
+    if (problem !== undefined) {
+      io.err(`error: --override: expected property=value, not "${problem}"`)
+      return FAILED
+    }
+    const logLevel = parseValue(options, 'log-level', parseLogLevel)
+    const logFormat = parseValue(options, 'log-format', (text) => parseChoice(text, LOG_FORMATS))
+    const { runServer } = await import('../server/run-server.ts')
+    return await runServer({
+      file,
+      overrides,
+      logLevel,
+      logFormat,
+      readyFile: options.value('ready-file'),
+      shouldFormat: options.has('format'),
+      isJson: options.has('json'),
+    })
+  } catch (error) {
+    if (!(error instanceof KafketteError)) throw error
+    io.err(error.message)
+    explain(error, io)
+    if (error instanceof UsageError) io.err(optionHelp(OPTIONS))
+    return FAILED
+  }
+}
+
+function parseValue<T>(
+  options: ParsedOptions,
+  name: string,
+  parse: (text: string) => T,
+): T | undefined {
+  const text = options.value(name)
+  try {
+    return text === null ? undefined : parse(text)
+  } catch (error) {
+    if (!(error instanceof InvalidArgumentError)) throw error
+    throw new OptionError(`Cannot parse argument '${text}' of option ${name}. ${error.message}`)
+  }
+}

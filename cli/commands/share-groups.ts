@@ -1,0 +1,35 @@
+import type { Admin } from '../../src/client/index.ts'
+import { groupAction } from '../groups/group-action.ts'
+import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import type { ParsedOptions } from '../options/option-parser.ts'
+import { deleteShareGroups, deleteShareOffsets } from '../share-groups/delete-share-groups.ts'
+import { describeShareGroups } from '../share-groups/describe-share-groups.ts'
+import { listShareGroups } from '../share-groups/list-share-groups.ts'
+import { resetShareOffsets } from '../share-groups/reset-share-offsets.ts'
+import { checkShareGroupOptions, SHARE_GROUP_OPTIONS } from '../share-groups/share-group-options.ts'
+
+/** kafka-share-groups.sh. */
+export const shareGroupsTool: PlainTool = {
+  name: 'share-groups',
+  summary: 'Show share groups, reset and delete their offsets (kafka-share-groups.sh).',
+  about: 'This tool helps to list, describe, reset and delete share groups.',
+  options: SHARE_GROUP_OPTIONS,
+  run: (options, io) => {
+    checkShareGroupOptions(options)
+    return groupAction('share', options, io, (admin) => act(admin, options, io))
+  },
+}
+
+/** `kafkette share-groups`. */
+export function shareGroupsCommand(): ToolCommand {
+  return plainToolCommand(shareGroupsTool)
+}
+
+async function act(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<number> {
+  if (options.has('reset-offsets')) return resetShareOffsets(admin, options, io)
+  if (options.has('list')) await listShareGroups(admin, options, io)
+  else if (options.has('describe')) await describeShareGroups(admin, options, io)
+  else if (options.has('delete')) await deleteShareGroups(admin, options, io)
+  else await deleteShareOffsets(admin, options, io)
+  return 0
+}

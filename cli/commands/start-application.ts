@@ -1,0 +1,52 @@
+import { spawn, type ChildProcess } from 'node:child_process'
+import { constants } from 'node:os'
+import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { lazyPackage } from '../../src/base/lazy-package.ts'
+import type { StopRequest } from '../until-asked-to-stop.ts'
+
+/** Of shells, for a process that a signal has ended. */
+const SIGNAL_BASE = 128
+
+/** On Windows, commands such as `npm` are .cmd files, which need cmd.exe and its quoting rules. */
+const windowsSpawn = lazyPackage<typeof spawn>('cross-spawn')
+
+/**
+ * Runs a command with these variables added to its environment, and gives its exit code. When this process is asked to end,
+ * so is the command. Throws `KafketteError` when it cannot be started.
+ */
+export async function startApplication(
+  [file = '', ...args]: readonly string[],
+  env: Readonly<Record<string, string>>,
+  stop: StopRequest,
+): Promise<number> {
+  const start = process.platform === 'win32' ? windowsSpawn() : spawn
+  const child = start(file, args, { stdio: 'inherit', env: { ...process.env, ...env } })
+  void stop.asked.then((reason) => {
+    // A terminal sends these to both processes, and many programs exit at once on a second signal.
+    const isFromTerminal = (reason === 'SIGINT' || reason === 'SIGBREAK') && process.stdin.isTTY
+    if (!isFromTerminal) terminate(child)
+  })
+  return new Promise((resolve, reject) => {
+    child.once('error', (error) => {
+      const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT'
+      const reason = isAbsent
+        ? `there is no such program on the PATH; one of your project's packages runs by "npx ${file}"`
+        : messageOf(error)
+      reject(new KafketteError('COMMAND', `cannot run ${file}: ${reason}`, { cause: error }))
+    })
+    child.once('exit', (code, signal) => {
+      resolve(code ?? SIGNAL_BASE + (signal === null ? 0 : constants.signals[signal]))
+    })
+  })
+}
+
+function terminate(child: ChildProcess): void {
+  if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
+  if (process.platform !== 'win32') {
+    child.kill('SIGTERM')
+    return
+  }
+  // Windows has no SIGTERM, and killing cmd.exe alone would leave the application running.
+  const taskkill = spawn('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
+  taskkill.once('error', () => child.kill())
+}

@@ -1,0 +1,189 @@
+import { Command, InvalidArgumentError } from 'commander'
+import { ConfigError, KafketteError } from '../../src/base/errors.ts'
+import { colors } from '../../src/real/colors.ts'
+import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
+import type { Started, StartFlags } from '../start/launch.ts'
+import { banner, readyLine } from '../start/ready-output.ts'
+import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
+import { startApplication } from './start-application.ts'
+
+const PORT = 9092
+
+/** `kafkette start`: a running cluster for any client, until Ctrl-C, or for as long as a command runs. */
+export function startCommand(): Command {
+  const command = new Command('start')
+    .description(
+      'Start a cluster for any Kafka client; it runs until Ctrl-C, or as long as a command.',
+    )
+    .argument('[command...]', 'a command that finds the cluster in KAFKA_BOOTSTRAP_SERVERS')
+    .option('-b, --brokers <count>', 'number of brokers, each also a controller', wholeNumber, 1)
+    .option(
+      '-p, --port <port>',
+      `port of the first broker, the others follow (0: any; default: ${PORT}, with a command any)`,
+      wholeNumber,
+    )
+    .option('--connect <workers>', 'number of Kafka Connect workers', wholeNumber)
+    .option('-d, --data-dir <path>', 'keep the data here (default: a temporary directory)')
+    .addOption(
+      choiceOption('-i, --isolation <kind>', 'all brokers in this process, or a process each', [
+        'inline',
+        'process',
+      ]).default('inline'),
+    )
+    .addOption(
+      choiceOption('--clock <kind>', 'the control API can advance a virtual clock', [
+        'real',
+        'virtual',
+      ]).default('real'),
+    )
+    .option(
+      '-s, --set <name=value>',
+      "a broker setting by Kafka's name; may be repeated",
+      addSetting,
+    )
+    .option('--json', 'print one line of JSON when ready; end when standard input closes')
+    .addOption(logLevelOption('warn'))
+    .addOption(logFormatOption())
+  return addNetworkOptions(command).addHelpText('after', EXAMPLES).action(start)
+}
+
+function addNetworkOptions(command: Command): Command {
+  return command
+    .option('--advertised-host <name>', 'advertise this name, and listen on all interfaces')
+    .option(
+      '--container-host <name>',
+      'add a second listener on all interfaces, advertised under this name',
+    )
+    .option('--container-port <port>', 'first port of that listener (default: 19092)', wholeNumber)
+    .option(
+      '--connect-port <port>',
+      'REST port of the first Connect worker, the others follow (default: any)',
+      wholeNumber,
+    )
+    .option(
+      '--control-port <port>',
+      'serve the control API: kill brokers, inject faults, wait, reset (0: any port)',
+      wholeNumber,
+    )
+    .option(
+      '--allowed-host <name>',
+      'another host name that the control API and Connect accept; may be repeated',
+      (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
+    )
+    .option('--tls [mutual]', 'require TLS; "mutual" also requires a client certificate')
+    .option(
+      '--user <name:password>',
+      'require a SASL login; may be repeated. GET /clients/java returns the client settings',
+      addUser,
+    )
+}
+
+const EXAMPLES = `
+Examples:
+  kafkette start --brokers 3
+  kafkette start --brokers 3 --isolation process --data-dir ./data
+  kafkette start --set num.partitions=6 --set log.retention.hours=1
+  kafkette start --brokers 3 --port 0 --json --control-port 0
+  kafkette start --container-host host.docker.internal --connect-port 8083
+  kafkette start -- npm test`
+
+async function start(command: readonly string[], flags: StartFlags): Promise<void> {
+  const isJson = flags.json === true
+  const [extra] = command
+  if (extra !== undefined && !process.argv.includes('--')) {
+    throw new ConfigError(
+      `unexpected argument "${extra}"; a command to run stands behind "--": kafkette start -- ${extra}`,
+    )
+  }
+  if (isJson && command.length > 0) {
+    throw new ConfigError('--json is for a parent process; a command finds all in its environment')
+  }
+  if (flags.tls !== undefined && flags.controlPort === undefined) {
+    throw new ConfigError(
+      '--tls needs --control-port: clients get the certificate to trust there, at /clients/java',
+    )
+  }
+  if (flags.containerPort !== undefined && flags.containerHost === undefined) {
+    throw new ConfigError('--container-port requires --container-host')
+  }
+  const stop = untilAskedToStop({ endsWithStdin: isJson })
+  try {
+    const port = flags.port ?? (command.length > 0 ? 0 : PORT)
+    const started = await startUnlessAsked({ ...flags, port }, command.length > 0, stop)
+    if (started === null) return
+    if (command.length > 0) await runCommand(command, started, stop)
+    else await runUntilAsked(started, stop, isJson)
+  } finally {
+    stop.release()
+  }
+}
+
+async function runUntilAsked(started: Started, stop: StopRequest, isJson: boolean): Promise<void> {
+  const { cluster } = started
+  process.stdout.write(isJson ? `${readyLine(started)}\n` : banner(started))
+  const died = cluster.allDied.then(() => null)
+  const reason = await Promise.race([stop.asked, died])
+  if (!isJson && reason !== null) process.stdout.write(colors.dim(`stopping (${reason}) ...\n`))
+  await cluster.stop()
+  if (reason === null) throw new KafketteError('ALL_DIED', 'every broker has died')
+  if (!isJson) process.stdout.write('stopped\n')
+}
+
+/** Standard output belongs to the command, and so does the exit code. */
+async function runCommand(
+  command: readonly string[],
+  { cluster, control, containerServers }: Started,
+  stop: StopRequest,
+): Promise<void> {
+  const env = {
+    ...cluster.env,
+    ...(control !== null && { KAFKETTE_CONTROL_URL: control.url }),
+    ...(containerServers !== null && { KAFKETTE_CONTAINER_BOOTSTRAP_SERVERS: containerServers }),
+  }
+  try {
+    process.exitCode = await startApplication(command, env, stop)
+  } finally {
+    await cluster.stop()
+  }
+}
+
+/** Null when the process was asked to end before the cluster was up. */
+async function startUnlessAsked(
+  flags: StartFlags,
+  hasCommand: boolean,
+  stop: StopRequest,
+): Promise<Started | null> {
+  // Loaded only now: a mistake on the command line and --help answer at once.
+  const { launch } = await import('../start/launch.ts')
+  try {
+    return await launch(flags, hasCommand, stop.signal)
+  } catch (error) {
+    if (stop.signal.aborted) return null
+    throw error
+  }
+}
+
+function wholeNumber(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a whole number')
+  return Number(text)
+}
+
+function addSetting(
+  text: string,
+  earlier: Readonly<Record<string, string>> | undefined,
+): Readonly<Record<string, string>> {
+  const at = text.indexOf('=')
+  if (at <= 0) throw new InvalidArgumentError('expected name=value')
+  return { ...earlier, [text.slice(0, at).trim()]: text.slice(at + 1).trim() }
+}
+
+function addUser(
+  text: string,
+  earlier: Readonly<Record<string, string>> | undefined,
+): Readonly<Record<string, string>> {
+  const [, name, password] = /^([^:]+):(.+)$/.exec(text) ?? []
+  if (name === undefined || password === undefined) {
+    throw new InvalidArgumentError('expected name:password')
+  }
+  return { ...earlier, [name]: password }
+}

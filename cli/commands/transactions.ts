@@ -1,0 +1,209 @@
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { messageOf } from '../../src/base/errors.ts'
+import type { Admin, Properties } from '../../src/client/index.ts'
+import { connectionOf, runArgumentTool, textOf, withAdmin } from '../argument-tool.ts'
+import { tabTable } from '../columns.ts'
+import { readProperties } from '../command-config.ts'
+import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
+import { argumentWords, toolHelp, type ParsedArguments } from '../options/argument-parser.ts'
+import { named, ToolError } from '../tool-errors.ts'
+import { abortSpec, abortTransaction } from '../transactions/abort-transaction.ts'
+import { findHanging } from '../transactions/find-hanging.ts'
+import { failure, orFail, valueOf } from '../transactions/request-failure.ts'
+import { TRANSACTIONS_TOOL } from '../transactions/transaction-arguments.ts'
+
+const DEFAULT_MAX_TIMEOUT_MINUTES = 15
+const MINUTE_MS = 60_000
+const NONE = 'None'
+
+type Action = (admin: Admin) => Promise<void>
+
+/** `kafkette transactions`. */
+export function transactionsCommand(): ToolCommand {
+  const summary = 'Describe transactions, find and abort those that hang (kafka-transactions.sh).'
+  const words = argumentWords(TRANSACTIONS_TOOL)
+  return new ToolCommand('transactions', summary, words, runTransactions, () =>
+    toolHelp(TRANSACTIONS_TOOL),
+  )
+}
+
+/** Gives the exit code. */
+export function runTransactions(args: readonly string[], io: ToolIo): Promise<number> {
+  const run = async (parsed: ParsedArguments): Promise<void> => {
+    const action = actionOf(parsed, (rows) => {
+      for (const line of tabTable(rows)) io.out(line)
+    })
+    await withAdmin(connectionOf(parsed, propertiesOf(parsed)), io, action)
+  }
+  return runArgumentTool(TRANSACTIONS_TOOL, args, io, run, 1)
+}
+
+function propertiesOf({ values }: ParsedArguments): Properties {
+  const file = textOf(values, 'command-config')
+  try {
+    return file === null ? {} : readProperties(file)
+  } catch (error) {
+    throw new ToolError(failure('Failed to load admin client properties', messageOf(error)))
+  }
+}
+
+type Print = (rows: readonly (readonly string[])[]) => void
+
+/** Throws `ToolError` for what can be refused without asking anybody. */
+function actionOf(parsed: ParsedArguments, print: Print): Action {
+  const { command, values } = parsed
+  switch (command) {
+    case 'list':
+      return listAction(parsed, print)
+    case 'describe':
+      return describeAction(textOf(values, 'transactional-id') ?? '', print)
+    case 'describe-producers':
+      return producersAction(parsed, print)
+    case 'abort': {
+      const spec = abortSpec(parsed)
+      return (admin) => abortTransaction(admin, partitionOf(parsed), spec)
+    }
+    case 'find-hanging':
+      return hangingAction(parsed, print)
+    default: {
+      const transactionalId = textOf(values, 'transactionalId') ?? ''
+      const failed = `Failed to force terminate transactionalId \`${transactionalId}\``
+      return (admin) => orFail(failed, admin.transactions.forceTerminate(transactionalId))
+    }
+  }
+}
+
+function listAction(parsed: ParsedArguments, print: Print): Action {
+  const durationMs = numberOf(parsed, 'duration-filter') ?? -1
+  const pattern = textOf(parsed.values, 'transactional-id-pattern')
+  return async (admin) => {
+    const answer = admin.transactions.list({ durationMs, pattern })
+    const listed = await orFail(
+      'Failed to list transactions',
+      named('listTransactions(api=METADATA)', answer),
+    )
+    print([
+      ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'],
+      ...listed.map(({ transactionalId, coordinator, producerId, state }) => [
+        transactionalId,
+        `${coordinator}`,
+        `${producerId}`,
+        state,
+      ]),
+    ])
+  }
+}
+
+function describeAction(transactionalId: string, print: Print): Action {
+  return async (admin) => {
+    const answer = admin.transactions.describe(transactionalId)
+    const described = await orFail(
+      `Failed to describe transaction state of transactional-id \`${transactionalId}\``,
+      named('describeTransactions(api=FIND_COORDINATOR)', answer),
+      ({ code, message }) => {
+        const why =
+          code === 'TRANSACTIONAL_ID_NOT_FOUND' ? 'because the ID could not be found' : null
+        return why === null
+          ? message
+          : `DescribeTransactions request for transactionalId \`${transactionalId}\` failed ${why}`
+      },
+    )
+    const { startedMs } = described
+    print([
+      DESCRIPTION_TITLE,
+      [
+        `${described.coordinator}`,
+        transactionalId,
+        `${described.producerId}`,
+        `${described.producerEpoch}`,
+        described.state,
+        `${described.timeoutMs}`,
+        `${startedMs ?? NONE}`,
+        `${startedMs === null ? NONE : Date.now() - startedMs}`,
+        described.partitions
+          .map(({ topic, partition }) => topicPartitionKey(topic, partition))
+          .join(','),
+      ],
+    ])
+  }
+}
+
+const DESCRIPTION_TITLE = [
+  'CoordinatorId',
+  'TransactionalId',
+  'ProducerId',
+  'ProducerEpoch',
+  'TransactionState',
+  'TransactionTimeoutMs',
+  'CurrentTransactionStartTimeMs',
+  'TransactionDurationMs',
+  'TopicPartitions',
+]
+
+function producersAction(parsed: ParsedArguments, print: Print): Action {
+  const partition = partitionOf(parsed)
+  const key = topicPartitionKey(partition.topic, partition.partition)
+  const broker = numberOf(parsed, 'broker-id')
+  const where = broker === null ? 'leader' : `broker ${broker}`
+  const failed = `Failed to describe producers for partition ${key} on ${where}`
+  return async (admin) => {
+    // Leaders are looked for until the time is up; that there is no such topic is known at once.
+    if (broker === null) await orFail(failed, admin.topics.describe([partition.topic]))
+    const answer = admin.transactions.describeProducers([partition], { broker })
+    const outcomes = await orFail(
+      failed,
+      named('describeProducers(api=DESCRIBE_PRODUCERS)', answer),
+    )
+    const producers = await orFail(failed, valueOf(outcomes.get(key)))
+    print([
+      PRODUCERS_TITLE,
+      ...producers.map((producer) => [
+        `${producer.producerId}`,
+        `${producer.producerEpoch}`,
+        `${producer.coordinatorEpoch}`,
+        `${producer.lastSequence}`,
+        `${producer.lastTimestampMs}`,
+        `${producer.openSince ?? NONE}`,
+      ]),
+    ])
+  }
+}
+
+const PRODUCERS_TITLE = [
+  'ProducerId',
+  'ProducerEpoch',
+  'LatestCoordinatorEpoch',
+  'LastSequence',
+  'LastTimestamp',
+  'CurrentTransactionStartOffset',
+]
+
+function hangingAction(parsed: ParsedArguments, print: Print): Action {
+  const topic = textOf(parsed.values, 'topic')
+  const broker = numberOf(parsed, 'broker-id')
+  const partition = numberOf(parsed, 'partition')
+  if (topic === null && broker === null) {
+    throw new ToolError(
+      'The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search',
+    )
+  }
+  if (partition !== null && topic === null) {
+    throw new ToolError('The --partition argument requires --topic to be provided')
+  }
+  const minutes = numberOf(parsed, 'max-transaction-timeout') ?? DEFAULT_MAX_TIMEOUT_MINUTES
+  const maxTimeoutMs = minutes * MINUTE_MS
+  return async (admin) => {
+    const search = { broker, topic, partition, maxTimeoutMs, nowMs: Date.now() }
+    print(await findHanging(admin, search))
+  }
+}
+
+function partitionOf(parsed: ParsedArguments): TopicPartition {
+  const topic = textOf(parsed.values, 'topic') ?? ''
+  return { topic, partition: numberOf(parsed, 'partition') ?? 0 }
+}
+
+function numberOf({ values }: ParsedArguments, name: string): number | null {
+  const text = textOf(values, name)
+  return text === null ? null : Number(text)
+}

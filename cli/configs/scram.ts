@@ -1,0 +1,78 @@
+import { randomBytes } from 'node:crypto'
+import {
+  MIN_SCRAM_ITERATIONS,
+  saltedPasswordOf,
+  SCRAM_MECHANISMS,
+  type ScramMechanism,
+} from '../../src/base/scram.ts'
+import type { Admin, ScramUpsertion } from '../../src/client/index.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import { executionMessage, named, ToolError } from '../tool-errors.ts'
+
+const SALT_BYTES = 20
+
+export function isScram(name: string): boolean {
+  return SCRAM_MECHANISMS.some((mechanism) => mechanism.name === name)
+}
+
+/** `[iterations=8192,]password=secret` as what the cluster stores (RFC 5802). Throws `ToolError`. */
+export function scramUpsertion(name: string, text: string): ScramUpsertion {
+  const mechanism = mechanismOf(name)
+  const [whole, given, password = ''] =
+    /^(?:iterations=(-?[0-9]*),)?password=(.*)$/.exec(text) ?? []
+  if (whole === undefined) {
+    throw new ToolError(`Invalid credential property ${name.replaceAll('-', '_')}=${text}`)
+  }
+  const isDefault = given === undefined || given === '-1'
+  const iterations = isDefault ? MIN_SCRAM_ITERATIONS : Number(given)
+  if (iterations < MIN_SCRAM_ITERATIONS) {
+    throw new ToolError(
+      `Iterations ${iterations} is less than the minimum ${MIN_SCRAM_ITERATIONS} required for ${name}`,
+    )
+  }
+  const salt = randomBytes(SALT_BYTES)
+  const saltedPassword = saltedPasswordOf(mechanism, password, salt, iterations)
+  return { mechanism: mechanism.code, iterations, salt, saltedPassword }
+}
+
+export async function alterScram(
+  admin: Admin,
+  user: string,
+  added: ReadonlyMap<string, string>,
+  deleted: readonly string[],
+): Promise<void> {
+  const upsertions = [...added].map(([name, text]) => scramUpsertion(name, text))
+  const deletions = deleted.map((name) => mechanismOf(name).code)
+  await named('alterUserScramCredentials', admin.quotas.alterScram(user, upsertions, deletions))
+}
+
+/** Shows which credentials users have; of all when there are none. */
+export async function describeScram(
+  admin: Admin,
+  users: readonly string[],
+  io: ToolIo,
+): Promise<void> {
+  const described = await named('describeUserScramCredentials', admin.quotas.describeScram(users))
+  for (const { user, error, credentials } of described) {
+    if (error !== null) {
+      io.out(
+        `Error retrieving SCRAM credential configs for user-principal '${user}': ${executionMessage(error)}`,
+      )
+      continue
+    }
+    const texts = credentials.map(
+      ({ mechanism, iterations }) => `${mechanismName(mechanism)}=iterations=${iterations}`,
+    )
+    io.out(`SCRAM credential configs for user-principal '${user}' are ${texts.join(', ')}`)
+  }
+}
+
+function mechanismOf(name: string): ScramMechanism {
+  const found = SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name)
+  if (found === undefined) throw new ToolError(`Invalid SCRAM mechanism ${name}`)
+  return found
+}
+
+function mechanismName(code: number): string {
+  return SCRAM_MECHANISMS.find((mechanism) => mechanism.code === code)?.name ?? 'UNKNOWN'
+}

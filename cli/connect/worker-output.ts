@@ -1,0 +1,33 @@
+import type { WorkerEvent } from '../../connect/index.ts'
+import { LOG_LEVELS, toLoggerLevel } from '../../fixture/logging/log-options.ts'
+import { LogWriter } from '../../fixture/logging/log-writer.ts'
+import type { EventSink } from '../../src/ports/events.ts'
+import { unreachableBrokerWarnings } from '../connection-warnings.ts'
+import type { LogFlags } from '../log-flags.ts'
+import { printError, printWarning } from '../print-problem.ts'
+
+/** The logging options of a worker. The worker's own loggers filter its events. */
+export function workerLogging({ logLevel = 'info', logFormat }: LogFlags): {
+  readonly logLevel: ReturnType<typeof toLoggerLevel>
+  readonly onEvent: (event: WorkerEvent) => void
+} {
+  const writer = new LogWriter('json')
+  const writeJson = (event: WorkerEvent): void => writer.writeWorkerEvent(event, 'connect')
+  return { logLevel: toLoggerLevel(logLevel), onEvent: logFormat === 'json' ? writeJson : print }
+}
+
+/** Logs why the worker's clients keep reconnecting. */
+export function workerClientEvents(flags: LogFlags): EventSink {
+  const { onEvent } = workerLogging(flags)
+  const isEnabled = LOG_LEVELS.indexOf(flags.logLevel ?? 'info') <= LOG_LEVELS.indexOf('warn')
+  return unreachableBrokerWarnings((message) => {
+    if (isEnabled) onEvent({ kind: 'warning', level: 'warn', connector: null, task: null, message })
+  })
+}
+
+function print({ level, message }: WorkerEvent): void {
+  if (level === 'info') process.stdout.write(`${message}\n`)
+  else if (level === 'warn') printWarning(message)
+  else if (level === 'error') printError(message)
+  else process.stderr.write(`${level}: ${message}\n`)
+}

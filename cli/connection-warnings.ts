@@ -1,0 +1,69 @@
+import type { EventField, EventSink } from '../src/ports/events.ts'
+import { monotonicMs } from '../src/real/system-timers.ts'
+
+/** Topic creation and leader elections normally finish within fewer attempts. */
+const ATTEMPTS = 5
+/** Failures further apart than this are unrelated. */
+const WINDOW_MS = 60_000
+
+/** Tells the user why a client keeps retrying. Each warning is printed once. */
+export function connectionWarnings(print: (line: string) => void): EventSink {
+  return new RetryWarnings((message) => print(`warning: ${message}`))
+}
+
+/** Reports only connection failures, for a Connect worker, which explains its other retries itself. */
+export function unreachableBrokerWarnings(warn: (message: string) => void): EventSink {
+  const warnings = new RetryWarnings(warn)
+  return {
+    emit: (kind, fields) => {
+      if (kind === 'client.connected' || kind === 'client.disconnected') warnings.emit(kind, fields)
+    },
+  }
+}
+
+class RetryWarnings implements EventSink {
+  readonly #warn: (message: string) => void
+  readonly #failures = new Map<string, { readonly count: number; readonly atMs: number }>()
+  readonly #printed = new Set<string>()
+  readonly #open = new Set<string>()
+  #hasConnected = false
+
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn
+  }
+
+  emit(kind: string, fields: Readonly<Record<string, EventField>>): void {
+    const { address, lane, topics, what, why } = fields
+    const connection = `${String(address)} ${String(lane)}`
+    if (kind === 'client.connected') {
+      this.#hasConnected = true
+      this.#open.add(connection)
+    } else if (kind === 'client.disconnected') {
+      const wasOpen = this.#open.delete(connection)
+      if (typeof why === 'string') this.#onConnectionError(String(address), why, wasOpen)
+    } else if (kind === 'client.metadata-problem') {
+      this.#warnAfter(ATTEMPTS, `no metadata for ${String(topics)}`)
+    } else if (kind === 'client.retrying') {
+      this.#warnAfter(ATTEMPTS, `cannot ${String(what)} (${String(why)})`)
+    }
+  }
+
+  #onConnectionError(address: string, why: string, wasOpen: boolean): void {
+    if (wasOpen) {
+      this.#warnAfter(ATTEMPTS, `${address} keeps closing the connection (it may require SASL)`)
+      return
+    }
+    const [code] = /\bE[A-Z]{4,}\b/.exec(why) ?? [why]
+    this.#warnAfter(this.#hasConnected ? 2 : 1, `${address} cannot be reached (${code})`)
+  }
+
+  #warnAfter(attempts: number, problem: string): void {
+    const atMs = monotonicMs()
+    const last = this.#failures.get(problem)
+    const count = last !== undefined && atMs - last.atMs < WINDOW_MS ? last.count + 1 : 1
+    this.#failures.set(problem, { count, atMs })
+    if (count < attempts || this.#printed.has(problem)) return
+    this.#printed.add(problem)
+    this.#warn(`${problem}, trying again`)
+  }
+}

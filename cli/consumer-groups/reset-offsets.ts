@@ -1,0 +1,183 @@
+import { hasErrorCode } from '../../src/base/errors.ts'
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Admin } from '../../src/client/index.ts'
+import { readTextFile } from '../command-config.ts'
+import { bare, tellError, wrapped } from '../groups/group-action.ts'
+import { stateName } from '../groups/group-names.ts'
+import { namesInHashOrder } from '../java-hash-map.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import { parseDateTime, parseDuration } from '../offsets/java-time.ts'
+import {
+  checkTopics,
+  earliestOffsets,
+  latestOffsets,
+  offsetsAt,
+  type Offsets,
+} from '../offsets/log-offsets.ts'
+import {
+  groupReset,
+  printNewOffsets,
+  type GroupReset,
+  type NewOffset,
+} from '../offsets/new-offsets.ts'
+import { wantedPartitions } from '../offsets/wanted-partitions.ts'
+import type { ParsedOptions } from '../options/option-parser.ts'
+import { UsageError } from '../tool-errors.ts'
+import { RESET_SCENARIOS } from './consumer-group-options.ts'
+import { describeGroup, groupIds } from './describe-groups.ts'
+import { exportPlan, parsePlan } from './reset-plan.ts'
+
+interface Scope {
+  readonly admin: Admin
+  readonly options: ParsedOptions
+  readonly io: ToolIo
+  readonly groupId: string
+  readonly partitions: readonly TopicPartition[]
+}
+
+/** `--reset-offsets`: shows what the groups would get, and sets it with `--execute`. */
+export async function resetOffsets(
+  admin: Admin,
+  options: ParsedOptions,
+  io: ToolIo,
+): Promise<void> {
+  const resets: GroupReset[] = []
+  for (const groupId of namesInHashOrder([...new Set(await groupIds(admin, options))])) {
+    const state = await stateOf(admin, groupId)
+    const isInactive = state === 'Empty' || state === 'Dead'
+    if (!isInactive) {
+      const problem = `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
+      tellError(problem, io)
+    }
+    const offsets = isInactive ? await resetGroup(admin, groupId, options, io) : []
+    resets.push(groupReset(groupId, offsets))
+  }
+  if (options.has('export')) io.out(exportPlan(resets, options.values('group').length === 1))
+  else printNewOffsets(resets, io)
+}
+
+/** A group that is not there can be given offsets too. */
+async function stateOf(admin: Admin, groupId: string): Promise<string> {
+  try {
+    return stateName((await describeGroup(admin, groupId)).state)
+  } catch (error) {
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return 'Dead'
+    return wrapped(Promise.reject(error))
+  }
+}
+
+async function resetGroup(
+  admin: Admin,
+  groupId: string,
+  options: ParsedOptions,
+  io: ToolIo,
+): Promise<readonly NewOffset[]> {
+  const partitions = await partitionsToReset(admin, groupId, options)
+  const offsets = await newOffsets({ admin, options, io, groupId, partitions })
+  const isExecuted = options.has('execute') && !options.has('dry-run')
+  if (isExecuted && offsets.length > 0) await bare(admin.groups.alterOffsets(groupId, offsets))
+  return offsets
+}
+
+async function partitionsToReset(
+  admin: Admin,
+  groupId: string,
+  options: ParsedOptions,
+): Promise<readonly TopicPartition[]> {
+  if (options.has('all-topics')) return [...(await committedOf(admin, groupId)).values()]
+  if (options.has('topic')) return wantedPartitions(admin, options.values('topic'))
+  if (options.has('from-file')) return []
+  throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
+}
+
+function newOffsets(scope: Scope): Promise<readonly NewOffset[]> {
+  const { admin, options, io, partitions } = scope
+  const at = async (offsets: Promise<Offsets>): Promise<readonly NewOffset[]> =>
+    withOffsets(partitions, await offsets)
+  if (options.has('to-offset')) {
+    const offset = options.number('to-offset') ?? 0
+    return inRange(
+      admin,
+      partitions.map((each) => ({ ...each, offset })),
+    )
+  }
+  if (options.has('to-earliest')) return at(earliestOffsets(admin, partitions))
+  if (options.has('to-latest')) return at(latestOffsets(admin, partitions))
+  if (options.has('shift-by')) return shifted(scope, options.number('shift-by') ?? 0)
+  if (options.has('to-datetime')) {
+    const timestampMs = parseDateTime(options.value('to-datetime') ?? '')
+    return at(offsetsAt(admin, partitions, timestampMs, io))
+  }
+  if (options.has('by-duration')) {
+    const timestampMs = Date.now() - parseDuration(options.value('by-duration') ?? '')
+    return at(offsetsAt(admin, partitions, timestampMs, io))
+  }
+  if (options.has('from-file')) return fromFile(scope)
+  if (options.has('to-current')) return current(scope)
+  const names = RESET_SCENARIOS.map((name) => `[${name}]`).join(', ')
+  const problem = `Option '[reset-offsets]' requires one of the following scenarios: [${names}]`
+  throw new UsageError(problem)
+}
+
+async function shifted(
+  { admin, groupId, partitions }: Scope,
+  shiftBy: number,
+): Promise<readonly NewOffset[]> {
+  const committed = await committedOf(admin, groupId)
+  const wanted = partitions.map(({ topic, partition }) => {
+    const key = topicPartitionKey(topic, partition)
+    const offset = committed.get(key)?.offset
+    if (offset !== undefined) return { topic, partition, offset: offset + shiftBy }
+    const problem = `Cannot shift offset for partition ${key} since there is no current committed offset`
+    throw new UsageError(problem)
+  })
+  return inRange(admin, wanted)
+}
+
+/** What is committed; the end where nothing is. */
+async function current({ admin, groupId, partitions }: Scope): Promise<readonly NewOffset[]> {
+  const committed = await committedOf(admin, groupId)
+  const known = [...committed].map(([key, { offset }]) => [key, offset] as const)
+  const open = partitions.filter(
+    ({ topic, partition }) => !committed.has(topicPartitionKey(topic, partition)),
+  )
+  return withOffsets(partitions, new Map([...known, ...(await latestOffsets(admin, open))]))
+}
+
+async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonly NewOffset[]> {
+  const groups = options.values('group')
+  const text = readTextFile(options.value('from-file') ?? '')
+  const planned = parsePlan(text, groups.length === 1 ? groupId : null, io.err).get(groupId)
+  if (planned === undefined) {
+    tellError(`No reset plan for group ${groupId} found`, io)
+    return []
+  }
+  await checkTopics(admin, planned)
+  return inRange(admin, planned)
+}
+
+/** Offsets outside a log become its first or its end. */
+async function inRange(admin: Admin, offsets: readonly NewOffset[]): Promise<readonly NewOffset[]> {
+  const first = await earliestOffsets(admin, offsets)
+  const end = await latestOffsets(admin, offsets)
+  return offsets.map((each) => {
+    const key = topicPartitionKey(each.topic, each.partition)
+    const offset = Math.min(Math.max(each.offset, first.get(key) ?? 0), end.get(key) ?? Infinity)
+    return { ...each, offset }
+  })
+}
+
+function withOffsets(
+  partitions: readonly TopicPartition[],
+  offsets: Offsets,
+): readonly NewOffset[] {
+  return partitions.map(({ topic, partition }) => ({
+    topic,
+    partition,
+    offset: offsets.get(topicPartitionKey(topic, partition)) ?? 0,
+  }))
+}
+
+function committedOf(admin: Admin, groupId: string): ReturnType<Admin['groups']['offsets']> {
+  return wrapped(admin.groups.offsets(groupId))
+}

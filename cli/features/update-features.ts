@@ -1,0 +1,76 @@
+import { KafkaError, type Admin } from '../../src/client/index.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import type { ParsedArguments } from '../options/argument-parser.ts'
+import { named, ToolError } from '../tool-errors.ts'
+import {
+  levelsOfRelease,
+  METADATA,
+  metadataLevel,
+  parseFeatureLevel,
+  type FeatureLevel,
+} from './feature-levels.ts'
+
+export type FeatureAction = 'upgrade' | 'downgrade' | 'disable'
+
+/** The levels that the command line asks for, in order of name. Throws `ToolError`. */
+export function wantedLevels(
+  action: FeatureAction,
+  { values, repeated }: ParsedArguments,
+  io: ToolIo,
+): readonly FeatureLevel[] {
+  const features = repeated.get('feature') ?? []
+  const metadata = values.get('metadata')
+  const release = values.get('release-version')
+  if (release !== undefined && (metadata !== undefined || features.length > 0)) {
+    throw new ToolError('Can not specify `release-version` with other feature flags.')
+  }
+  const levels = new Map<string, number>()
+  if (metadata !== undefined) {
+    io.out(' `metadata` flag is deprecated and may be removed in a future release.')
+    levels.set(METADATA, metadataLevel(String(metadata)))
+  }
+  if (release !== undefined) {
+    for (const { name, level } of levelsOfRelease(String(release))) {
+      if (level > 0) levels.set(name, level)
+    }
+  }
+  for (const text of features) {
+    const wanted = action === 'disable' ? { name: text, level: 0 } : parseFeatureLevel(text)
+    if (levels.has(wanted.name)) {
+      throw new ToolError(`Feature ${wanted.name} was specified more than once.`)
+    }
+    levels.set(wanted.name, wanted.level)
+  }
+  if (levels.size === 0) throw new ToolError(`You must specify at least one feature to ${action}`)
+  return [...levels]
+    .map(([name, level]) => ({ name, level }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+}
+
+/** All levels are set, or none. Throws `ToolError` after it told why. */
+export async function updateFeatures(
+  admin: Admin,
+  action: FeatureAction,
+  levels: readonly FeatureLevel[],
+  options: { readonly isDry: boolean; readonly isUnsafe: boolean },
+  io: ToolIo,
+): Promise<void> {
+  const { isDry, isUnsafe } = options
+  const downgrade = isUnsafe ? 'unsafe-downgrade' : 'safe-downgrade'
+  const type = action === 'upgrade' ? action : downgrade
+  const what = ({ name, level }: FeatureLevel): string =>
+    action === 'disable' ? `${action} ${name}` : `${action} ${name} to ${level}`
+  try {
+    const update = admin.features.update(levels, type, { validateOnly: isDry })
+    await named('updateFeatures', update)
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    const failed = isDry ? 'Can not' : 'Could not'
+    for (const each of levels) io.out(`${failed} ${what(each)}. ${error.message}`)
+    throw new ToolError(`${levels.length} out of ${levels.length} operation(s) failed.`)
+  }
+  const done = isDry ? `can be ${action}d` : `was ${action}d`
+  for (const { name, level } of levels) {
+    io.out(action === 'disable' ? `${name} ${done}.` : `${name} ${done} to ${level}.`)
+  }
+}

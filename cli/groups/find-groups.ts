@@ -1,0 +1,34 @@
+import { TimeoutError } from '../../src/base/errors.ts'
+import type { Admin, GroupListing } from '../../src/client/index.ts'
+import { namesInHashOrder } from '../java-hash-map.ts'
+import { ToolError } from '../tool-errors.ts'
+import { wrapped } from './group-action.ts'
+
+const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
+
+/** The groups that `isWanted`. Errors are told as the tools for groups of one kind tell them. */
+export async function findGroups(
+  admin: Admin,
+  isWanted: (group: GroupListing) => boolean,
+): Promise<readonly GroupListing[]> {
+  try {
+    return (await wrapped(listedGroups(admin))).filter(isWanted)
+  } catch (error) {
+    if (!(error instanceof ToolError) || error.javaClass !== KAFKA_EXCEPTION) throw error
+    const why = `${error.javaClass}: ${error.message}`
+    throw new ToolError(why, 'java.util.concurrent.ExecutionException', { cause: error.cause })
+  }
+}
+
+/** All groups, in the order in which Kafka's tools have them. */
+export async function listedGroups(admin: Admin): Promise<readonly GroupListing[]> {
+  const groups = new Map<string, GroupListing>()
+  try {
+    for (const group of await admin.groups.list()) groups.set(group.groupId, group)
+  } catch (error) {
+    if (!(error instanceof TimeoutError)) throw error
+    const why = 'Failed to find brokers to send ListGroups'
+    throw new ToolError(why, KAFKA_EXCEPTION, { cause: error })
+  }
+  return namesInHashOrder([...groups.keys()]).flatMap((id) => groups.get(id) ?? [])
+}

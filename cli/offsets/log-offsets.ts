@@ -1,0 +1,68 @@
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { OffsetSpec, type Admin, type OffsetFound } from '../../src/client/index.ts'
+import { wrapped } from '../groups/group-action.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import { findMissingPartitions } from './missing-partitions.ts'
+
+/** By `topic-partition`. */
+export type Offsets = ReadonlyMap<string, number>
+
+export function latestOffsets(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+): Promise<Offsets> {
+  return offsetsOf(admin, partitions, OffsetSpec.LATEST)
+}
+
+export function earliestOffsets(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+): Promise<Offsets> {
+  return offsetsOf(admin, partitions, OffsetSpec.EARLIEST)
+}
+
+/** The first records at or after a time; where there is none, the end, which is told. */
+export async function offsetsAt(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+  timestampMs: number,
+  io: ToolIo,
+): Promise<Offsets> {
+  const found = await offsetsOf(admin, partitions, timestampMs)
+  const later = partitions.filter(
+    ({ topic, partition }) => (found.get(topicPartitionKey(topic, partition)) ?? -1) < 0,
+  )
+  for (const { topic, partition } of later) {
+    io.out('')
+    io.out(
+      `Warn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.`,
+    )
+  }
+  return new Map([...found, ...(await latestOffsets(admin, later))])
+}
+
+/** Rejects if a topic or partition does not exist. */
+export async function checkTopics(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+): Promise<void> {
+  const [missing] = (await findMissingPartitions(admin, partitions)).values()
+  if (missing !== undefined) await wrapped(Promise.reject(missing))
+}
+
+async function offsetsOf(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+  timestampMs: number,
+): Promise<Offsets> {
+  if (partitions.length === 0) return new Map()
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestampMs }))
+  const answers = await admin.records.offsets(queries)
+  const offsets = new Map<string, number>()
+  for (const [key, answer] of answers) offsets.set(key, (await wrapped(settled(answer))).offset)
+  return offsets
+}
+
+function settled(answer: OffsetFound | Error): Promise<OffsetFound> {
+  return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer)
+}

@@ -1,0 +1,69 @@
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import type { Admin } from '../../src/client/index.ts'
+import { bare, wrapped } from '../groups/group-action.ts'
+import { ToolError, UsageError } from '../tool-errors.ts'
+
+const UNKNOWN = 'org.apache.kafka.common.errors.UnknownTopicOrPartitionException'
+
+/** `--topic` in the forms `t` and `t:0,1`. */
+export interface TopicArguments {
+  readonly partitions: readonly TopicPartition[]
+  /** Of which all partitions are meant. */
+  readonly topics: readonly string[]
+}
+
+/** Throws `UsageError`. */
+export function parseTopicArguments(texts: readonly string[]): TopicArguments {
+  return {
+    partitions: texts.filter((text) => text.includes(':')).flatMap(parsePartitions),
+    topics: texts.filter((text) => !text.includes(':')),
+  }
+}
+
+/** The partitions that `--topic` means; they must exist. */
+export async function wantedPartitions(
+  admin: Admin,
+  texts: readonly string[],
+): Promise<readonly TopicPartition[]> {
+  const { partitions, topics } = parseTopicArguments(texts)
+  const named = [...new Set(partitions.map(({ topic }) => topic))]
+  const described = [
+    ...(topics.length === 0 ? [] : await bare(admin.topics.describe(topics))),
+    ...(named.length === 0 ? [] : await wrapped(admin.topics.describe(named))),
+  ]
+  const all = described.flatMap(({ name, partitions: items }) =>
+    items.map(({ partition, leader }) => ({ topic: name, partition, leader })),
+  )
+  const wanted = [...partitions, ...all.filter(({ topic }) => topics.includes(topic))]
+  const known = new Map(all.map((each) => [keyOf(each), each]))
+  refuse(wanted, (each) => !known.has(keyOf(each)), 'do not exist', UNKNOWN)
+  refuse(wanted, (each) => (known.get(keyOf(each))?.leader ?? -1) < 0, 'have no leader', UNKNOWN)
+  return wanted.map(({ topic, partition }) => ({ topic, partition }))
+}
+
+function refuse(
+  partitions: readonly TopicPartition[],
+  isWrong: (partition: TopicPartition) => boolean,
+  problem: string,
+  javaClass: string,
+): void {
+  const wrong = partitions.filter(isWrong).map(keyOf)
+  if (wrong.length > 0) {
+    throw new ToolError(`The partitions "${wrong.join(',')}" ${problem}`, javaClass)
+  }
+}
+
+function parsePartitions(text: string): readonly TopicPartition[] {
+  const [topic = '', list = '', ...more] = text.split(':')
+  if (list === '' || more.length > 0) {
+    throw new UsageError(`Invalid topic arg '${text}', expected topic name and partitions`)
+  }
+  return list.split(',').map((id) => {
+    if (/^[+-]?\d+$/.test(id)) return { topic, partition: Number(id) }
+    throw new UsageError(`Invalid partition '${id}' specified in topic arg '${text}''`)
+  })
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return topicPartitionKey(topic, partition)
+}

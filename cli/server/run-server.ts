@@ -1,0 +1,149 @@
+import { writeFileSync } from 'node:fs'
+import { KafketteError, messageOf } from '../../src/base/errors.ts'
+import { EventLogger } from '../../fixture/logging/event-logger.ts'
+import { initialLoggerLevels, LOG_LEVELS_SETTING } from '../../fixture/logging/log-options.ts'
+import { parseServerProperties, ServerNode } from '../../fixture/node/server-node.ts'
+import { colors } from '../../src/real/colors.ts'
+import type { LogFlags } from '../log-flags.ts'
+import { printError, printWarning } from '../print-problem.ts'
+import { untilAskedToStop } from '../until-asked-to-stop.ts'
+import { formatIfNew } from './auto-format.ts'
+import { loggingFromVariables } from './kafka-variables.ts'
+import { loadServerProperties } from './server-properties.ts'
+
+const FAILED = 1
+const SLOW_START_MS = 10_000
+
+export interface RunServerOptions extends LogFlags {
+  readonly file: string | null
+  readonly readyFile: string | null
+  readonly shouldFormat: boolean
+  /** `property=value`, the later one counts. */
+  readonly overrides: readonly string[]
+  readonly isJson: boolean
+}
+
+/** Runs until a signal or its death, which end the process; gives the exit code when it could not start. */
+export async function runServer(options: RunServerOptions): Promise<number> {
+  const stop = untilAskedToStop({ endsWithStdin: false })
+  process.on('uncaughtException', (error) => {
+    process.stderr.write(`${error.stack ?? error.message}\n`)
+    process.exit(FAILED)
+  })
+  const startedMs = performance.now()
+  let server: ServerNode
+  try {
+    server = startServer(options)
+  } catch (error) {
+    stop.release()
+    explain(error)
+    return FAILED
+  }
+  const death = server.died.then((error) => {
+    explain(error)
+    process.exit(FAILED)
+  })
+  const slowStart = setTimeout(
+    () => printWarning(`not ready yet: ${server.waitReason}`),
+    SLOW_START_MS,
+  )
+  const isUp = await Promise.race([up(server), stop.asked.then(() => false), death])
+  clearTimeout(slowStart)
+  if (isUp && options.readyFile !== null) writeReadyFile(options.readyFile)
+  if (isUp) process.stdout.write(readyText(server, options.isJson, performance.now() - startedMs))
+  const reason = await Promise.race([stop.asked, death])
+  say(options, colors.dim(`stopping (${reason}) ...`))
+  await server.stop()
+  say(options, 'stopped')
+  // Connections of peers that hold on would keep the process.
+  process.exit(0)
+}
+
+/** False: what kept it from coming up is told by its death. */
+async function up(server: ServerNode): Promise<boolean> {
+  try {
+    await server.ready
+    return true
+  } catch {
+    return false
+  }
+}
+
+function startServer(options: RunServerOptions): ServerNode {
+  const { file, overrides, logFormat = 'text' } = options
+  const { env } = process
+  const logging = loggingFromVariables(env, options.logLevel, printWarning)
+  const given = {
+    ...loadServerProperties({ file, env, overrides }, printWarning),
+    ...logging.properties,
+  }
+  const properties = {
+    ...given,
+    [LOG_LEVELS_SETTING]: initialLoggerLevels(logging.logLevel, given),
+  }
+  const clusterId = (env['CLUSTER_ID'] ?? '').trim() || null
+  if (options.shouldFormat || file === null || clusterId !== null) {
+    formatIfNew(parseServerProperties(properties), clusterId)
+  }
+  const logger = new EventLogger(logging.logLevel, logFormat)
+  const server = new ServerNode({
+    properties,
+    file,
+    onEvent: (event) => logger.logNodeEvent(event),
+  })
+  if (clusterId !== null && clusterId !== server.clusterId) {
+    printWarning(`CLUSTER_ID is ignored: the data belongs to cluster ${server.clusterId}`)
+  }
+  return server
+}
+
+function writeReadyFile(path: string): void {
+  try {
+    writeFileSync(path, '')
+  } catch (error) {
+    printError(`--ready-file: ${messageOf(error)}`)
+  }
+}
+
+function readyText(server: ServerNode, isJson: boolean, startMs: number): string {
+  const { nodeId, clusterId, directory, plan } = server
+  const roles = [
+    ...(plan.roles.isBroker ? ['broker'] : []),
+    ...(plan.roles.isController ? ['controller'] : []),
+  ]
+  const advertised = [...plan.advertised].map(([name, { host, port }]) => ({ name, host, port }))
+  const bootstrap = advertised.map(({ host, port }) => `${host}:${port}`)
+  if (isJson) {
+    const { brokers, controllers } = plan
+    return `${JSON.stringify({
+      nodeId,
+      clusterId,
+      roles,
+      pid: process.pid,
+      bootstrapServers: bootstrap[0] ?? '',
+      listeners: [...brokers, ...controllers],
+      advertisedListeners: advertised,
+      logDir: directory,
+    })}\n`
+  }
+  const rows = [...plan.brokers, ...plan.controllers].map(
+    ({ name, host, port }) => `  ${name}://${host}:${port}`,
+  )
+  return [
+    `${colors.green('ready')}  node ${nodeId} (${roles.join(', ')}) of cluster ${clusterId} in ${Math.round(startMs)} ms`,
+    ...rows,
+    `  data in ${directory}`,
+    '',
+  ].join('\n')
+}
+
+function say({ isJson }: RunServerOptions, line: string): void {
+  if (!isJson) process.stdout.write(`${line}\n`)
+}
+
+/** One line for the user's mistakes and the world's; a stack only for our own. */
+function explain(error: unknown): void {
+  const isExpected = error instanceof KafketteError
+  const text = isExpected || !(error instanceof Error) ? messageOf(error) : (error.stack ?? '')
+  printError(text)
+}

@@ -1,0 +1,90 @@
+import { hasErrorCode } from '../../src/base/errors.ts'
+import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
+import { KafkaError, type Admin } from '../../src/client/index.ts'
+import { stateName } from '../groups/group-names.ts'
+import { javaList } from '../java-values.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import { parseDateTime } from '../offsets/java-time.ts'
+import { earliestOffsets, latestOffsets, offsetsAt, type Offsets } from '../offsets/log-offsets.ts'
+import { groupReset, printNewOffsets, type GroupReset } from '../offsets/new-offsets.ts'
+import { wantedPartitions } from '../offsets/wanted-partitions.ts'
+import type { ParsedOptions } from '../options/option-parser.ts'
+import { isFromCluster, ToolError } from '../tool-errors.ts'
+import { describeShareGroup } from './describe-share-groups.ts'
+
+const FAILED = 1
+
+/** `--reset-offsets`: shows what the group would get, and sets it with `--execute`. Gives the exit code. */
+export async function resetShareOffsets(
+  admin: Admin,
+  options: ParsedOptions,
+  io: ToolIo,
+): Promise<number> {
+  const groupId = options.value('group') ?? ''
+  const refusal = await refusalOf(admin, groupId)
+  if (refusal !== null) {
+    io.err(refusal)
+    return FAILED
+  }
+  const partitions = options.has('topic')
+    ? await wantedPartitions(admin, options.values('topic'))
+    : await readPartitions(admin, groupId)
+  const found = await newOffsets(admin, partitions, options, io)
+  const reset = groupReset(
+    groupId,
+    partitions.map(({ topic, partition }) => ({
+      topic,
+      partition,
+      offset: found.get(topicPartitionKey(topic, partition)) ?? 0,
+    })),
+  )
+  if (options.has('execute')) await alterOffsets(admin, reset)
+  printNewOffsets([reset], io)
+  return 0
+}
+
+async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Promise<void> {
+  if (offsets.length === 0) return
+  try {
+    await admin.shareGroups.alterOffsets(groupId, offsets)
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    const names = offsets.map(({ topic, partition }) => topicPartitionKey(topic, partition))
+    const problem = `Failed altering group offsets for the following partitions: ${javaList(names)}`
+    throw new ToolError(problem, undefined, { cause: error })
+  }
+}
+
+/** Why the offsets of a group cannot be set. A group that is not there can be given offsets too. */
+async function refusalOf(admin: Admin, groupId: string): Promise<string | null> {
+  try {
+    const { state } = await describeShareGroup(admin, groupId)
+    const isInactive = ['Empty', 'Dead'].includes(stateName(state))
+    return isInactive ? null : `Share group '${groupId}' is not empty.`
+  } catch (error) {
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return null
+    if (isFromCluster(error)) return error.message
+    throw error
+  }
+}
+
+async function readPartitions(admin: Admin, groupId: string): Promise<readonly TopicPartition[]> {
+  try {
+    return await admin.shareGroups.offsets(groupId)
+  } catch (error) {
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return []
+    throw error
+  }
+}
+
+function newOffsets(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+  options: ParsedOptions,
+  io: ToolIo,
+): Promise<Offsets> {
+  if (options.has('to-earliest')) return earliestOffsets(admin, partitions)
+  if (options.has('to-latest')) return latestOffsets(admin, partitions)
+  const timestampMs = parseDateTime(options.value('to-datetime') ?? '')
+  return offsetsAt(admin, partitions, timestampMs, io)
+}

@@ -1,0 +1,18 @@
+import type { Admin, GroupListing } from '../../src/client/index.ts'
+import { findGroups } from '../groups/find-groups.ts'
+import { typeName } from '../groups/group-names.ts'
+import type { ParsedOptions } from '../options/option-parser.ts'
+
+/** All share groups. */
+export function findShareGroups(admin: Admin): Promise<readonly GroupListing[]> {
+  return findGroups(admin, ({ type }) => typeName(type) === 'Share')
+}
+
+/** The groups that the command line names, or all of them. */
+export async function shareGroupIds(
+  admin: Admin,
+  options: ParsedOptions,
+): Promise<readonly string[]> {
+  if (!options.has('all-groups')) return [...new Set(options.values('group'))]
+  return (await findShareGroups(admin)).map(({ groupId }) => groupId)
+}

@@ -1,0 +1,54 @@
+import { colors } from '../../src/real/colors.ts'
+import type { Started } from './launch.ts'
+
+/** The output of `--json`. */
+export function readyLine({ cluster, control, containerServers }: Started): string {
+  const brokers = cluster.brokers.map(({ id, host, port, pid }) => ({ id, host, port, pid }))
+  return JSON.stringify({
+    bootstrapServers: cluster.bootstrapServers,
+    ...(containerServers !== null && { containerBootstrapServers: containerServers }),
+    brokers,
+    pids: [...new Set(brokers.map(({ pid }) => pid))],
+    ...(control !== null && {
+      controlPort: control.port,
+      controlUrl: control.url,
+      controlHost: control.host,
+    }),
+    ...(cluster.env['KAFKA_CONNECT_URL'] !== undefined && {
+      connectUrl: cluster.env['KAFKA_CONNECT_URL'],
+    }),
+  })
+}
+
+export function banner(started: Started): string {
+  const { cluster, control, bindHost, containerServers, fromVariables } = started
+  const connectUrl = cluster.env['KAFKA_CONNECT_URL']
+  const rows = cluster.brokers.map(
+    ({ id, host, port, pid }) =>
+      `  broker ${id}  ${host}:${port}  ${colors.dim(`pid ${pid}`)}${bindNote(bindHost)}`,
+  )
+  return [
+    `${colors.green('ready')}  cluster ${cluster.clusterId} in ${Math.round(cluster.startMs)} ms`,
+    ...rows,
+    '',
+    `  bootstrap.servers=${colors.bold(cluster.bootstrapServers)}`,
+    ...(containerServers === null
+      ? []
+      : [`  for containers: ${containerServers}${bindNote('0.0.0.0')}`]),
+    ...(connectUrl === undefined
+      ? []
+      : [`  Kafka Connect at ${connectUrl}${bindNote(cluster.connect.worker(1).host)}`]),
+    ...(control === null ? [] : [`  controls at ${control.url}${bindNote(control.host)}`]),
+    `  data in ${cluster.dataDir ?? 'memory'}`,
+    ...(fromVariables.length === 0
+      ? []
+      : [`  from KAFKA_* variables: ${fromVariables.join(', ')}`]),
+    '',
+    colors.dim('Ctrl-C stops it.'),
+    '',
+  ].join('\n')
+}
+
+function bindNote(host: string): string {
+  return host === '127.0.0.1' ? '' : ` (listening on ${host})`
+}

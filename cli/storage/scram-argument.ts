@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto'
+import { KafketteError } from '../../src/base/errors.ts'
+import {
+  MAX_SCRAM_ITERATIONS,
+  MIN_SCRAM_ITERATIONS,
+  saltedPasswordOf,
+  SCRAM_MECHANISMS,
+  scramKeysOf,
+  type ScramMechanism,
+} from '../../src/base/scram.ts'
+import type { ScramCredential } from '../../fixture/node/format-storage.ts'
+
+const SALT_BYTES = 20
+const KNOWN: ReadonlySet<string> = new Set([
+  'name',
+  'salt',
+  'iterations',
+  'password',
+  'saltedpassword',
+])
+
+/**
+ * A credential as `--add-scram` takes it: `SCRAM-SHA-256=[name=alice,password=secret]`, with `iterations` and `salt` if
+ * wanted, and `saltedpassword` in place of the password. Throws `KafketteError` FORMAT in the words of Kafka's tool.
+ */
+export function scramCredential(text: string): ScramCredential {
+  const at = text.indexOf('=')
+  if (at < 0) throw refusal(`Failed to find equals sign in SCRAM argument '${text}'`)
+  const mechanism = mechanismOf(text.slice(0, at))
+  const parts = partsOf(text.slice(at + 1))
+  const name = parts.get('name')
+  if (name === undefined) throw refusal("You must supply 'name' to add-scram")
+  const givenSalt = parts.get('salt')
+  const salt = givenSalt === undefined ? randomBytes(SALT_BYTES) : bytesOf('salt', givenSalt)
+  const iterations = iterationsOf(parts.get('iterations'), mechanism)
+  const salted = givenPassword(parts, { mechanism, salt, iterations })
+  const unknown = [...parts.keys()].filter((key) => !KNOWN.has(key)).sort()
+  if (unknown.length > 0) throw refusal(`Unknown SCRAM configurations: ${unknown.join(', ')}`)
+  return { name, mechanism: mechanism.code, salt, iterations, ...scramKeysOf(mechanism, salted) }
+}
+
+function mechanismOf(name: string): ScramMechanism {
+  const found = SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name)
+  if (found === undefined) throw refusal(`The add-scram mechanism ${name} is not supported.`)
+  return found
+}
+
+/** `[key=value,key="value"]`; the last value of a key counts. No value can have a comma. */
+function partsOf(text: string): ReadonlyMap<string, string> {
+  for (const [bracket, isThere, where] of [
+    ['[', text.startsWith('['), 'start'],
+    [']', text.endsWith(']'), 'end'],
+  ] as const) {
+    if (!isThere) throw refusal(`Expected configuration string to ${where} with ${bracket}`)
+  }
+  const entries = text
+    .slice(1, -1)
+    .replace(/(?<=.),+$/, '')
+    .split(',')
+  return new Map(
+    entries.map((entry) => {
+      const at = entry.indexOf('=')
+      if (at < 0) throw refusal(`No equals sign found in SCRAM component: ${entry}`)
+      return [entry.slice(0, at), entry.slice(at + 1).replace(/^"(.*)"$/s, '$1')] as const
+    }),
+  )
+}
+
+function iterationsOf(text: string | undefined, { name }: ScramMechanism): number {
+  if (text === undefined) return MIN_SCRAM_ITERATIONS
+  if (!/^[+-]?\d+$/.test(text)) throw refusal(`Failed to parse iterations count: ${text}`)
+  const iterations = Number(text)
+  const refuse = (bound: string): KafketteError =>
+    refusal(
+      `The 'iterations' value must be ${bound} for add-scram using ${name.replaceAll('-', '_')}`,
+    )
+  if (iterations < MIN_SCRAM_ITERATIONS) throw refuse(`>= ${MIN_SCRAM_ITERATIONS}`)
+  if (iterations > MAX_SCRAM_ITERATIONS) throw refuse(`<= ${MAX_SCRAM_ITERATIONS}`)
+  return iterations
+}
+
+interface Derivation {
+  readonly mechanism: ScramMechanism
+  readonly salt: Buffer
+  readonly iterations: number
+}
+
+function givenPassword(
+  parts: ReadonlyMap<string, string>,
+  { mechanism, salt, iterations }: Derivation,
+): Buffer {
+  const password = parts.get('password')
+  if (password === '') throw refusal('Empty key')
+  if (password !== undefined) {
+    return saltedPasswordOf(mechanism, password, salt, iterations)
+  }
+  const salted = parts.get('saltedpassword')
+  if (salted === undefined) {
+    throw refusal("You must supply one of 'password' or 'saltedpassword' to add-scram")
+  }
+  if (!parts.has('salt')) {
+    throw refusal("You must supply 'salt' with 'saltedpassword' to add-scram")
+  }
+  return bytesOf('saltedPassword', salted)
+}
+
+function bytesOf(what: string, text: string): Buffer {
+  const isBase64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/
+  if (!isBase64.test(text)) throw refusal(`Failed to decode given ${what}: ${text}`)
+  return Buffer.from(text, 'base64')
+}
+
+function refusal(message: string): KafketteError {
+  return new KafketteError('FORMAT', message)
+}

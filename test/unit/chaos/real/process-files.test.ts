@@ -1,0 +1,52 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { flipBit, loseTails, takeAway } from '../../../../chaos/real/process-files.ts'
+import { removeDirectory, temporaryDirectory } from '../../../../fixture/node/data-directory.ts'
+import { SimRandom } from '../../../../src/sim/sim-random.ts'
+
+const BATCH_BYTES = 100
+const SEGMENT = Buffer.alloc(4 * BATCH_BYTES)
+for (const index of [0, 1, 2, 3]) SEGMENT.writeInt32BE(BATCH_BYTES - 12, index * BATCH_BYTES + 8)
+const FILES = ['__cluster_metadata-0/0.log', 't-1/0.log', 't-1/4.log', 't-10/0.log', 'u-0/0.log']
+
+function logDirectory(): string {
+  const root = temporaryDirectory()
+  onTestFinished(() => removeDirectory(root))
+  for (const file of FILES) {
+    mkdirSync(join(root, 'logs', file, '..'), { recursive: true })
+    writeFileSync(join(root, 'logs', file), SEGMENT)
+  }
+  return join(root, 'logs')
+}
+
+function changedIn(directory: string): readonly string[] {
+  return FILES.filter((file) => !readFileSync(join(directory, file)).equals(SEGMENT))
+}
+
+describe('the files of a node', () => {
+  it('have a wrong bit where it is asked for, until it is mended', () => {
+    const directory = logDirectory()
+    const random = SimRandom.ofSeed(1)
+    expect(flipBit([directory], { where: 'closed', topic: 'u' }, random)).toBeNull()
+    const mend = flipBit([directory], { where: 'tail', topic: 't', partition: 1 }, random)!
+    expect(changedIn(directory)).toEqual(['t-1/4.log'])
+    mend()
+    expect(changedIn(directory)).toEqual([])
+  })
+
+  it('end within a batch of the newest segment of each user log after a power cut', () => {
+    const directory = logDirectory()
+    const lost = loseTails([directory], SimRandom.ofSeed(1))
+    expect(changedIn(directory)).toEqual(['t-1/4.log', 't-10/0.log', 'u-0/0.log'])
+    expect(lost.map(({ lostBytes }) => lostBytes % BATCH_BYTES > 0)).toEqual([true, true, true])
+  })
+
+  it('cannot be opened while their directory is away', () => {
+    const directory = logDirectory()
+    const bringBack = takeAway(directory)
+    expect(() => changedIn(directory)).toThrow('ENOTDIR')
+    bringBack()
+    expect(changedIn(directory)).toEqual([])
+  })
+})

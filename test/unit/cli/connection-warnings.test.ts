@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest'
+import { connectionWarnings } from '../../../cli/connection-warnings.ts'
+
+it('warns once for each unreachable node', () => {
+  const lines: string[] = []
+  const events = connectionWarnings((line) => lines.push(line))
+  const lose = (address: string, why: string | null): void =>
+    events.emit('client.disconnected', { address, why })
+  lose('a:1', 'connection with a:1: connect ECONNREFUSED')
+  lose('a:1', 'connection with a:1: connect ECONNREFUSED')
+  lose('b:1', 'no answer in time')
+  lose('c:1', null)
+  events.emit('client.connected', { address: 'c:1' })
+  lose('d:1', 'connect ECONNREFUSED')
+  expect(lines).toEqual([
+    'warning: a:1 cannot be reached (ECONNREFUSED), trying again',
+    'warning: b:1 cannot be reached (no answer in time), trying again',
+  ])
+})
+
+it.each([
+  ['client.disconnected', { address: 'kafka:1', why: 'ENOTFOUND' }, 'kafka:1 cannot be reached'],
+  ['client.disconnected', { address: 'a:1', why: 'closed' }, 'a:1 keeps closing the connection'],
+  ['client.metadata-problem', { topics: '{t=UNKNOWN}' }, 'no metadata for {t=UNKNOWN}'],
+  ['client.retrying', { what: 'find g', why: 'down' }, 'cannot find g (down)'],
+])('warns about a repeated %s after bootstrapping', (kind, fields, warning) => {
+  const lines: string[] = []
+  const events = connectionWarnings((line) => lines.push(line))
+  for (let attempt = 0; attempt < 10; attempt += 1) {
+    events.emit('client.connected', { address: 'a:1' })
+    events.emit(kind, fields)
+  }
+  expect(lines).toEqual([expect.stringContaining(warning)])
+})

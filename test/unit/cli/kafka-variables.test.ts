@@ -1,0 +1,99 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { formatIfNew } from '../../../cli/server/auto-format.ts'
+import { loggingFromVariables, settingsFromVariables } from '../../../cli/server/kafka-variables.ts'
+import { loadServerProperties } from '../../../cli/server/server-properties.ts'
+import { readStartVariables } from '../../../cli/start/start-variables.ts'
+import { parseServerProperties } from '../../../fixture/node/server-node.ts'
+import { ServerFolder } from '../../support/server-files.ts'
+
+let warnings: string[] = []
+const warn = (message: string): void => void warnings.push(message)
+beforeEach(() => {
+  warnings = []
+})
+
+it('maps variables as the apache/kafka image does', () => {
+  const env = { KAFKA_A_B__C___D____E: '1', KAFKA_X: 'a \\\n  b\nc\n', KAFKA_OPTS: 'x', HOME: '/' }
+  expect(settingsFromVariables(env)).toMatchObject([
+    { name: 'a.b_c-d-.e', value: '1' },
+    { name: 'x', value: 'a b\nc' },
+  ])
+})
+
+it('reads log4j levels, and warns about unknown loggers', () => {
+  const env = { KAFKA_LOG4J_ROOT_LOGLEVEL: 'OFF', KAFKA_LOG4J_LOGGERS: 'kafka.log=debug, x=INFO' }
+  expect(loggingFromVariables(env, undefined, warn)).toEqual({
+    logLevel: 'silent',
+    properties: { 'kafkette.log.levels': 'kafka.log=DEBUG' },
+  })
+  expect(warnings).toEqual(['KAFKA_LOG4J_LOGGERS: ignoring the unknown logger "x"'])
+  expect(loggingFromVariables(env, 'info', warn).logLevel).toBe('info')
+})
+
+describe('server', () => {
+  it('prefers overrides to variables, and variables to the file', () => {
+    using folder = new ServerFolder()
+    const file = folder.write(1, 0, { 'num.partitions': '2', 'broker.rack': 'a' }).path
+    const env = { KAFKA_NUM_PARTITIONS: '5', KAFKA_BROKER_RACK: 'b', KAFKA_NODE_IT: '2' }
+    expect(loadServerProperties({ file, env, overrides: ['broker.rack=c'] }, warn)).toMatchObject({
+      'node.id': '1',
+      'num.partitions': '5',
+      'broker.rack': 'c',
+    })
+    expect(warnings).toEqual([
+      'unknown setting "node.it" from KAFKA_NODE_IT (did you mean "node.id"?)',
+    ])
+  })
+
+  it('resolves the variables that name secret files', () => {
+    using folder = new ServerFolder()
+    const credentials = join(folder.path, 'credentials')
+    writeFileSync(credentials, 'secret\n')
+    const env = { KAFKA_SSL_KEYSTORE_FILENAME: 'k.p12', KAFKA_SSL_KEY_CREDENTIALS: credentials }
+    expect(loadServerProperties({ file: null, env, overrides: [] }, warn)).toEqual({
+      'ssl.keystore.location': '/etc/kafka/secrets/k.p12',
+      'ssl.key.password': 'secret',
+    })
+  })
+
+  it('recognizes ZooKeeper-mode settings', () => {
+    const overrides = ['broker.id=7', 'zookeeper.connect=localhost:2181']
+    expect(() => loadServerProperties({ file: null, env: {}, overrides }, warn)).toThrow(
+      /ZooKeeper mode.*node\.id=7/s,
+    )
+    expect(warnings).toEqual([])
+  })
+
+  it('does not format a controller as standalone if it bootstraps from another', () => {
+    using folder = new ServerFolder()
+    const config = parseServerProperties({
+      'node.id': '2',
+      'process.roles': 'controller',
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.bootstrap.servers': 'c1:9093',
+      listeners: 'CONTROLLER://c2:9093',
+      'log.dirs': folder.path,
+    })
+    expect(() => formatIfNew(config, null)).toThrow('Cannot format this controller automatically')
+  })
+})
+
+describe('start', () => {
+  const env = { KAFKA_NUM_PARTITIONS: '5', KAFKA_NODE_ID: '3', KAFKA_TOPIC: 'orders' }
+  const warned = (): unknown[] => warnings.map((line) => line.split(' ')[0])
+
+  it('applies valid settings and warns about the rest', () => {
+    const invalid = { KAFKA_LOG_RETENTION_MS: 'long', CLUSTER_ID: 'prod' }
+    expect(readStartVariables({ ...env, ...invalid }, false, warn)).toEqual({
+      properties: { 'num.partitions': '5' },
+    })
+    expect(warned()).toEqual(['KAFKA_NODE_ID', 'KAFKA_TOPIC', ...Object.keys(invalid)])
+  })
+
+  it('leaves the variables to a wrapped command, and warns about broker settings', () => {
+    expect(readStartVariables(env, true, warn)).toEqual({ properties: {} })
+    expect(warned()).toEqual(['KAFKA_NUM_PARTITIONS', 'KAFKA_NODE_ID'])
+  })
+})
