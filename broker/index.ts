@@ -1,7 +1,7 @@
 import type { NodePorts } from '../src/ports/ports.ts'
-import { BrokerNode, type NodeOptions } from './node.ts'
+import { BrokerNode, type NodeOptions } from './node/node.ts'
 
-export type { BrokerNode, NodeOptions, ShutdownKind } from './node.ts'
+export type { BrokerNode, NodeOptions, ShutdownKind } from './node/node.ts'
 
 /**
  * One node of a cluster over the given ports: a broker, a voter of the controller quorum, or both, as
@@ -10,8 +10,8 @@ export type { BrokerNode, NodeOptions, ShutdownKind } from './node.ts'
 export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
   return new BrokerNode(options, ports)
 }
-export type { CompactionSummary } from './replica/log-cleaner.ts'
-export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './live-node-view.ts'
+export type { CompactionSummary } from './replica/log-manager/log-cleaner.ts'
+export { dumpOfGroupLog, dumpOfShareLog, dumpOfTransactionLog } from './inspect/live-node-view.ts'
 export { liveStateOf, rebuiltStateOf } from './log/log-state.ts'
 export type {
   GroupShardView,
@@ -21,12 +21,12 @@ export type {
   ShareShardView,
   TransactionShardView,
   TransactionView,
-} from './node-view.ts'
+} from './inspect/node-view.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
-export { ledLogs, type LedLog, type LoggedBatch } from './led-logs.ts'
-export { listenerPlan, type ListenerPlan } from './listener-config.ts'
-export { writeBootstrapCheckpoint, type ScramCredential } from './bootstrap-checkpoint.ts'
+export { ledLogs, type LedLog, type LoggedBatch } from './inspect/led-logs.ts'
+export { listenerPlan, type ListenerPlan } from './config/listener-config.ts'
+export { writeBootstrapCheckpoint, type ScramCredential } from './storage/bootstrap-checkpoint.ts'
 export {
   METADATA_VERSION,
   METADATA_VERSION_LEVEL,
@@ -34,8 +34,8 @@ export {
   NEW_CLUSTER_FEATURES,
   SUPPORTED_FEATURES,
 } from './metadata/features.ts'
-export { logPathsOf, type LogPaths } from './node-directories.ts'
-export { META_FILE, readMeta, writeMeta, type NodeIdentity } from './node-identity.ts'
+export { logPathsOf, type LogPaths } from './storage/node-directories.ts'
+export { META_FILE, readMeta, writeMeta, type NodeIdentity } from './storage/node-identity.ts'
 export {
   API_NAMES,
   ERROR_CODES,
@@ -52,7 +52,7 @@ export {
   LOGGER_NAMES,
   type LoggerLevel,
   type LoggerName,
-} from './server/broker-loggers.ts'
+} from './telemetry/broker-loggers.ts'
 export { digestAt, digestsOf } from './server/record-digests.ts'
 export type { ScopedError } from './server/request-split.ts'
 export {
@@ -62,10 +62,10 @@ export {
   type SentBatch,
 } from './server/sent-batches.ts'
 export { PROTOCOL_VERSIONS } from './server/protocol-cap.ts'
-export { resumeCopies, type NodeCopy, type QuorumCopy } from './node-copies.ts'
-export { findVoters, type VoterSearch } from './voter-discovery.ts'
+export { resumeCopies, type NodeCopy, type QuorumCopy } from './inspect/node-copies.ts'
+export { findVoters, type VoterSearch } from './node/voter-discovery.ts'
 export {
   readVotersCheckpoint,
   writeVotersCheckpoint,
   type DynamicVoter,
-} from './voters-checkpoint.ts'
+} from './storage/voters-checkpoint.ts'

@@ -1,43 +1,43 @@
 import type { ClientPorts } from '../src/client/index.ts'
-import type { Plugin, Properties } from './api.ts'
+import type { Plugin, Properties } from './api/plugin-types.ts'
 import type { RestApi } from './herder/rest-api.ts'
 import { StandaloneHerder } from './herder/standalone.ts'
-import { Loggers, type LogLevel } from './loggers.ts'
+import { Loggers, type LogLevel } from './common/loggers.ts'
 import { connectorStatuses, type ConnectorStatus } from './main/connector-status.ts'
 import { OffsetFile } from './main/offset-file.ts'
 import { loadPlugins } from './main/plugin-path.ts'
 import { PluginThreads } from './main/plugin-threads.ts'
-import { builtinPlugins } from './plugins/builtin-plugins.ts'
+import { builtinPlugins } from './main/builtin-plugins.ts'
 import { checkConverters } from './runtime/connector-parts.ts'
-import { causesOf, type TraceOf } from './runtime/failure-trace.ts'
+import { causesOf, type TraceOf } from './runtime/errors/failure-trace.ts'
 import { kafkaClients } from './runtime/kafka-clients.ts'
 import type { Metric } from './runtime/metrics/metric.ts'
-import type { OffsetStore } from './runtime/offset-store.ts'
+import type { OffsetStore } from './store/offset-store.ts'
 import { Plugins } from './plugins/plugins.ts'
-import { resolveWorkerProperties } from './providers/config-resolver.ts'
+import { resolveWorkerProperties } from './plugins/config-resolver.ts'
 import { parseStandaloneConfig, type WorkerConfig } from './config/worker-config.ts'
-import type { TargetState } from './run-state.ts'
+import type { TargetState } from './common/run-state.ts'
 import { MemoryConfigStore } from './store/memory-config-store.ts'
 import { MemoryStatusStore } from './store/memory-status-store.ts'
-import { voiceOf, type WorkerEvent } from './worker-event.ts'
+import { voiceOf, type WorkerEvent } from './common/worker-event.ts'
 
-export type * from './api.ts'
-export type { Schema, SchemaType, SchemaOptions, Field } from './data/schema.ts'
-export type { SchemaAndValue, Value } from './data/value.ts'
+export type * from './api/plugin-types.ts'
+export type { Schema, SchemaType, SchemaOptions, Field } from './api/data/schema.ts'
+export type { SchemaAndValue, Value } from './api/data/value.ts'
 export {
   ConnectError,
   DataError,
   ForwardError,
   RequestError,
   RetriableConnectError,
-} from './errors.ts'
+} from './api/errors.ts'
 export type { ConnectorReport, Herder, InstanceReport, TaskReport } from './herder/herder.ts'
 export type { RestAddress, RestApi } from './herder/rest-api.ts'
 export type { InterWorkerClient } from './herder/distributed/inter-worker-client.ts'
 export { signatureOf, type RequestSigner } from './herder/distributed/request-signing.ts'
-export type { LogLevel } from './loggers.ts'
+export type { LogLevel } from './common/loggers.ts'
 export type { Metric } from './runtime/metrics/metric.ts'
-export type { OffsetStore } from './runtime/offset-store.ts'
+export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
 export { readConnectorFile, readPropertiesFile } from './main/properties-file.ts'
 export type { ConnectorStatus, TaskStatus } from './main/connector-status.ts'
@@ -47,8 +47,8 @@ export {
   type DistributedWorker,
   type StartDistributedOptions,
 } from './main/start-distributed.ts'
-export type { RunState, TargetState } from './run-state.ts'
-export type { WorkerEvent } from './worker-event.ts'
+export type { RunState, TargetState } from './common/run-state.ts'
+export type { WorkerEvent } from './common/worker-event.ts'
 
 /** How far a worker came before it could not be started; Kafka's command ends with another code for each. */
 export type StartPhase = 'worker' | 'connectors'

@@ -5,7 +5,7 @@
  */
 export type { ConfigType, ConfigValue } from '../src/base/config-value.ts'
 export { ConfigError } from '../src/base/errors.ts'
-export type * from './api.ts'
+export type * from './api/plugin-types.ts'
 export {
   dateSchema,
   Decimal,
@@ -13,8 +13,8 @@ export {
   Instant,
   timeSchema,
   timestampSchema,
-} from './data/logical.ts'
-export { project } from './data/projector.ts'
+} from './api/data/logical.ts'
+export { project } from './api/data/projector.ts'
 export {
   BOOLEAN_SCHEMA,
   BYTES_SCHEMA,
@@ -31,14 +31,14 @@ export {
   type Field,
   type SchemaOptions,
   type SchemaType,
-} from './data/schema.ts'
-export { Struct } from './data/struct.ts'
-export type { SchemaAndValue, Value } from './data/value.ts'
+} from './api/data/schema.ts'
+export { Struct } from './api/data/struct.ts'
+export type { SchemaAndValue, Value } from './api/data/value.ts'
 export {
   defineConfig,
   type DefinedConfig,
   type SettingOptions,
   type ValuesOf,
-} from './defined-config.ts'
-export { ConnectError, DataError, RetriableConnectError } from './errors.ts'
-export { sourceRecord, type NewSourceRecord } from './source-record.ts'
+} from './api/defined-config.ts'
+export { ConnectError, DataError, RetriableConnectError } from './api/errors.ts'
+export { sourceRecord, type NewSourceRecord } from './api/source-record.ts'

@@ -16,7 +16,7 @@ const SOURCE = new URL('./configs/configs.json', import.meta.url)
 /** As JSON.parse reads it. */
 const LONG_MAX = 2 ** 63
 
-/** The text of `broker/config-keys.ts`. */
+/** The text of `broker/config/config-keys.ts`. */
 export function generateConfigKeys(): string {
   const rows = JSON.parse(readFileSync(SOURCE, 'utf8')) as readonly ConfigRow[]
   const lines = rows.map((row) => {

@@ -14,7 +14,7 @@ const ROOT = join(import.meta.dirname, '..')
 const OWNED_FOLDERS = ['src/wire/messages', 'src/wire/records']
 
 const files = generateProtocol()
-files.set('broker/config-keys.ts', generateConfigKeys())
+files.set('broker/config/config-keys.ts', generateConfigKeys())
 files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())
 files.set('docs/reference/connect-settings.md', connectSettings())

@@ -20,11 +20,11 @@ import {
 } from '../../src/wire/record-batch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
-import type { AppendPartitionResult } from '../replica/delayed-produce.ts'
-import type { TransactionSupport } from '../replica/transaction-verifier.ts'
-import type { ApiHandler, RequestContext, Respond } from '../server/request-context.ts'
-import { mergedTopics } from './repeated-topics.ts'
-import { leaderEndpoints, resolveTopic } from './topic-lookup.ts'
+import type { AppendPartitionResult } from '../replica/produce/delayed-produce.ts'
+import type { TransactionSupport } from '../replica/produce/transaction-verifier.ts'
+import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import { mergedTopics } from './shared/repeated-topics.ts'
+import { leaderEndpoints, resolveTopic } from './shared/topic-lookup.ts'
 
 type TopicAnswer = NonNullable<Input<ProduceResponse>['responses']>[number]
 type PartitionAnswer = NonNullable<TopicAnswer['partitionResponses']>[number]

@@ -18,11 +18,11 @@ import {
   fetchFailure,
   type FetchEntry,
   type FetchPartitionResult,
-} from '../replica/fetch-result.ts'
-import type { PartitionRef, SessionPartition } from '../replica/fetch-session.ts'
-import type { FetchContext, FetchSessionAnswer } from '../replica/fetch-sessions.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { leaderEndpoints } from './topic-lookup.ts'
+} from '../replica/fetch/fetch-result.ts'
+import type { PartitionRef, SessionPartition } from '../replica/fetch/fetch-session.ts'
+import type { FetchContext, FetchSessionAnswer } from '../replica/fetch/fetch-sessions.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { leaderEndpoints } from './shared/topic-lookup.ts'
 
 type TopicAnswer = NonNullable<Input<FetchResponse>['responses']>[number]
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number]

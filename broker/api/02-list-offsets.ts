@@ -10,8 +10,8 @@ import {
 } from '../../src/wire/messages/02-list-offsets.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { ListOffsetsResult } from '../replica/offset-lookup.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { mergedTopics } from './repeated-topics.ts'
+import type { ApiHandler } from './request-context.ts'
+import { mergedTopics } from './shared/repeated-topics.ts'
 
 const LEADER_EPOCH_VERSION = 4
 

@@ -15,9 +15,9 @@ import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import type { MetadataImage, PartitionState, TopicImage } from '../metadata/image.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from './authorized-operations.ts'
-import { partitionHealth } from './partition-health.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from './shared/authorized-operations.ts'
+import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<MetadataResponse>
 type TopicAnswer = NonNullable<Response['topics']>[number]

@@ -8,8 +8,8 @@ import {
   type OffsetCommitRequest,
   type OffsetCommitResponse,
 } from '../../src/wire/messages/08-offset-commit.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { commitExisting, type RespondCommit } from './committed-partitions.ts'
+import type { ApiHandler } from './request-context.ts'
+import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
 export const offsetCommitHandler: ApiHandler<OffsetCommitRequest, OffsetCommitResponse> = {
   api: offsetCommitApi,

@@ -8,7 +8,7 @@ import {
   type OffsetFetchRequest,
   type OffsetFetchResponse,
 } from '../../src/wire/messages/09-offset-fetch.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const offsetFetchHandler: ApiHandler<OffsetFetchRequest, OffsetFetchResponse> = {
   api: offsetFetchApi,

@@ -17,7 +17,7 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 
 const GROUP = 0
 const TRANSACTION = 1

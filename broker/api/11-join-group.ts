@@ -8,7 +8,7 @@ import {
   type JoinGroupRequest,
   type JoinGroupResponse,
 } from '../../src/wire/messages/11-join-group.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const joinGroupHandler: ApiHandler<JoinGroupRequest, JoinGroupResponse> = {
   api: joinGroupApi,

@@ -7,7 +7,7 @@ import {
   type HeartbeatRequest,
   type HeartbeatResponse,
 } from '../../src/wire/messages/12-heartbeat.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const heartbeatHandler: ApiHandler<HeartbeatRequest, HeartbeatResponse> = {
   api: heartbeatApi,

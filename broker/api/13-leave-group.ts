@@ -7,7 +7,7 @@ import {
   type LeaveGroupRequest,
   type LeaveGroupResponse,
 } from '../../src/wire/messages/13-leave-group.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const leaveGroupHandler: ApiHandler<LeaveGroupRequest, LeaveGroupResponse> = {
   api: leaveGroupApi,

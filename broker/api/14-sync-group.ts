@@ -7,7 +7,7 @@ import {
   type SyncGroupRequest,
   type SyncGroupResponse,
 } from '../../src/wire/messages/14-sync-group.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const syncGroupHandler: ApiHandler<SyncGroupRequest, SyncGroupResponse> = {
   api: syncGroupApi,

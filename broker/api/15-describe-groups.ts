@@ -9,8 +9,8 @@ import {
   type DescribeGroupsResponse,
 } from '../../src/wire/messages/15-describe-groups.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { GROUP_OPERATIONS } from './authorized-operations.ts'
+import type { ApiHandler } from './request-context.ts'
+import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
 
 type Groups = NonNullable<Input<DescribeGroupsResponse>['groups']>
 

@@ -7,7 +7,7 @@ import {
   type ListGroupsRequest,
   type ListGroupsResponse,
 } from '../../src/wire/messages/16-list-groups.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const listGroupsHandler: ApiHandler<ListGroupsRequest, ListGroupsResponse> = {
   api: listGroupsApi,

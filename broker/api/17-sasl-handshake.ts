@@ -9,7 +9,7 @@ import {
   type SaslHandshakeRequest,
   type SaslHandshakeResponse,
 } from '../../src/wire/messages/17-sasl-handshake.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse> = {
   api: saslHandshakeApi,

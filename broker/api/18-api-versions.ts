@@ -14,7 +14,7 @@ import {
 } from '../../src/wire/messages/18-api-versions.ts'
 import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { SUPPORTED_FEATURES } from '../metadata/features.ts'
-import type { ApiHandler, RequestContext, Respond } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** KAFKA-18659: some clients mis-handle a higher minimum, so 4.x brokers advertise 0 and refuse 0 to 2. */

@@ -7,8 +7,8 @@ import {
   type CreateTopicsRequest,
   type CreateTopicsResponse,
 } from '../../src/wire/messages/19-create-topics.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const createTopicsHandler: ApiHandler<CreateTopicsRequest, CreateTopicsResponse> = {
   api: createTopicsApi,

@@ -7,8 +7,8 @@ import {
   type DeleteTopicsRequest,
   type DeleteTopicsResponse,
 } from '../../src/wire/messages/20-delete-topics.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const deleteTopicsHandler: ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse> = {
   api: deleteTopicsApi,

@@ -13,7 +13,7 @@ import {
 } from '../../src/wire/messages/21-delete-records.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 
 interface Entry {
   readonly topic: string

@@ -10,8 +10,8 @@ import {
   type InitProducerIdRequest,
   type InitProducerIdResponse,
 } from '../../src/wire/messages/22-init-producer-id.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { fencedErrorFor } from './transaction-errors.ts'
+import type { ApiHandler } from './request-context.ts'
+import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 4
 

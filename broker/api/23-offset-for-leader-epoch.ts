@@ -7,7 +7,7 @@ import {
   type OffsetForLeaderEpochRequest,
   type OffsetForLeaderEpochResponse,
 } from '../../src/wire/messages/23-offset-for-leader-epoch.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const offsetForLeaderEpochHandler: ApiHandler<
   OffsetForLeaderEpochRequest,

@@ -15,8 +15,8 @@ import {
 } from '../../src/wire/messages/24-add-partitions-to-txn.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { fencedErrorFor } from './transaction-errors.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
 const BATCHED_VERSION = 4

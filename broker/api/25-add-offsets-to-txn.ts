@@ -9,8 +9,8 @@ import {
 } from '../../src/wire/messages/25-add-offsets-to-txn.ts'
 import { coordinatorPartition } from '../../src/base/java-hash.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { fencedErrorFor } from './transaction-errors.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
 

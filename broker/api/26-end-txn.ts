@@ -8,8 +8,8 @@ import {
   type EndTxnRequest,
   type EndTxnResponse,
 } from '../../src/wire/messages/26-end-txn.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { fencedErrorFor } from './transaction-errors.ts'
+import type { ApiHandler } from './request-context.ts'
+import { fencedErrorFor } from './shared/transaction-errors.ts'
 
 const FENCED_VERSION = 2
 const EPOCH_BUMP_VERSION = 5

@@ -16,7 +16,7 @@ import {
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 
 /** Errors by `topic-partition`. */
 type Results = Map<string, number>

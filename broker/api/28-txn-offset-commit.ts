@@ -8,8 +8,8 @@ import {
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '../../src/wire/messages/28-txn-offset-commit.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { commitExisting, type RespondCommit } from './committed-partitions.ts'
+import type { ApiHandler } from './request-context.ts'
+import { commitExisting, type RespondCommit } from './shared/committed-partitions.ts'
 
 export const txnOffsetCommitHandler: ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> = {
   api: txnOffsetCommitApi,

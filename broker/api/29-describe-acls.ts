@@ -7,8 +7,8 @@ import {
   type DescribeAclsRequest,
   type DescribeAclsResponse,
 } from '../../src/wire/messages/29-describe-acls.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { hasUnknownCode, NO_AUTHORIZER } from './acl-request.ts'
+import type { ApiHandler } from './request-context.ts'
+import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
 
 export const describeAclsHandler: ApiHandler<DescribeAclsRequest, DescribeAclsResponse> = {
   api: describeAclsApi,

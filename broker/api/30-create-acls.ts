@@ -7,8 +7,8 @@ import {
   type CreateAclsRequest,
   type CreateAclsResponse,
 } from '../../src/wire/messages/30-create-acls.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { hasUnknownCode, NO_AUTHORIZER } from './acl-request.ts'
+import type { ApiHandler } from './request-context.ts'
+import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
 
 export const createAclsHandler: ApiHandler<CreateAclsRequest, CreateAclsResponse> = {
   api: createAclsApi,

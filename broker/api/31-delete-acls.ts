@@ -7,8 +7,8 @@ import {
   type DeleteAclsRequest,
   type DeleteAclsResponse,
 } from '../../src/wire/messages/31-delete-acls.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { hasUnknownCode, NO_AUTHORIZER } from './acl-request.ts'
+import type { ApiHandler } from './request-context.ts'
+import { hasUnknownCode, NO_AUTHORIZER } from './shared/acl-request.ts'
 
 export const deleteAclsHandler: ApiHandler<DeleteAclsRequest, DeleteAclsResponse> = {
   api: deleteAclsApi,

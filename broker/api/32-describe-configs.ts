@@ -20,11 +20,11 @@ import {
   describeTopic,
   normalizeValue,
   type DescribedConfig,
-} from '../config-description.ts'
-import { findDocumentation } from '../config-documentation.ts'
+} from '../config/config-description.ts'
+import { findDocumentation } from '../config/config-documentation.ts'
 import { problemWithTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
-import type { ApiHandler, NodeServices } from '../server/request-context.ts'
+import type { ApiHandler, NodeServices } from './request-context.ts'
 
 /** Topics, brokers, broker loggers, client metrics and groups; another type makes the request unreadable. */
 const RESOURCE_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))

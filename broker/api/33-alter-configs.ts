@@ -10,7 +10,7 @@ import {
   type AlterConfigsResponse,
 } from '../../src/wire/messages/33-alter-configs.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
-import type { ApiHandler, NodeServices } from '../server/request-context.ts'
+import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
   answeredHere,
   invalidRequest,
@@ -20,8 +20,8 @@ import {
   problemWithBroker,
   problemWithConfigs,
   type Refusal,
-} from './config-preparation.ts'
-import { forwardToController } from './forwarding.ts'
+} from './shared/config-preparation.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 type Resource = AlterConfigsRequest['resources'][number]
 

@@ -8,7 +8,7 @@ import {
   type AlterReplicaLogDirsRequest,
   type AlterReplicaLogDirsResponse,
 } from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const alterReplicaLogDirsHandler: ApiHandler<
   AlterReplicaLogDirsRequest,

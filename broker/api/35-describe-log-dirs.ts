@@ -10,9 +10,9 @@ import {
   type DescribeLogDirsResponse,
 } from '../../src/wire/messages/35-describe-log-dirs.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { FutureLog } from '../replica/future-log.ts'
+import type { FutureLog } from '../replica/log-manager/future-log.ts'
 import type { Partition } from '../replica/partition.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 const UNKNOWN_BYTES = -1
 

@@ -9,7 +9,7 @@ import {
   type SaslAuthenticateRequest,
   type SaslAuthenticateResponse,
 } from '../../src/wire/messages/36-sasl-authenticate.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const saslAuthenticateHandler: ApiHandler<
   SaslAuthenticateRequest,

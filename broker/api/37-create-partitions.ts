@@ -7,8 +7,8 @@ import {
   type CreatePartitionsRequest,
   type CreatePartitionsResponse,
 } from '../../src/wire/messages/37-create-partitions.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const createPartitionsHandler: ApiHandler<
   CreatePartitionsRequest,

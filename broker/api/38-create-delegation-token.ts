@@ -8,7 +8,7 @@ import {
   type CreateDelegationTokenRequest,
   type CreateDelegationTokenResponse,
 } from '../../src/wire/messages/38-create-delegation-token.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 const ANONYMOUS = { principalType: 'User', principalName: 'ANONYMOUS' }
 const REQUESTER = {

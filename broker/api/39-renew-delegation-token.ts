@@ -8,7 +8,7 @@ import {
   type RenewDelegationTokenRequest,
   type RenewDelegationTokenResponse,
 } from '../../src/wire/messages/39-renew-delegation-token.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 const NO_TIME = -1
 

@@ -8,7 +8,7 @@ import {
   type ExpireDelegationTokenRequest,
   type ExpireDelegationTokenResponse,
 } from '../../src/wire/messages/40-expire-delegation-token.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 const NO_TIME = -1
 

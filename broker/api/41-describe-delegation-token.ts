@@ -8,7 +8,7 @@ import {
   type DescribeDelegationTokenRequest,
   type DescribeDelegationTokenResponse,
 } from '../../src/wire/messages/41-describe-delegation-token.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const describeDelegationTokenHandler: ApiHandler<
   DescribeDelegationTokenRequest,

@@ -7,7 +7,7 @@ import {
   type DeleteGroupsRequest,
   type DeleteGroupsResponse,
 } from '../../src/wire/messages/42-delete-groups.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const deleteGroupsHandler: ApiHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
   api: deleteGroupsApi,

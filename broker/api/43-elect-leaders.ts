@@ -7,8 +7,8 @@ import {
   type ElectLeadersRequest,
   type ElectLeadersResponse,
 } from '../../src/wire/messages/43-elect-leaders.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const electLeadersHandler: ApiHandler<ElectLeadersRequest, ElectLeadersResponse> = {
   api: electLeadersApi,

@@ -11,9 +11,9 @@ import {
   type IncrementalAlterConfigsRequest,
   type IncrementalAlterConfigsResponse,
 } from '../../src/wire/messages/44-incremental-alter-configs.ts'
-import { brokerConfigDef } from '../config.ts'
+import { brokerConfigDef } from '../config/config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
-import type { ApiHandler, NodeServices } from '../server/request-context.ts'
+import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
   answeredHere,
   DONE,
@@ -26,8 +26,8 @@ import {
   problemWithBrokerName,
   problemWithConfigs,
   type Refusal,
-} from './config-preparation.ts'
-import { forwardToController } from './forwarding.ts'
+} from './shared/config-preparation.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 const SET = 0
 const DELETE = 1

@@ -8,8 +8,8 @@ import {
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponse,
 } from '../../src/wire/messages/45-alter-partition-reassignments.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const alterPartitionReassignmentsHandler: ApiHandler<
   AlterPartitionReassignmentsRequest,

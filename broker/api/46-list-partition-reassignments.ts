@@ -7,8 +7,8 @@ import {
   type ListPartitionReassignmentsRequest,
   type ListPartitionReassignmentsResponse,
 } from '../../src/wire/messages/46-list-partition-reassignments.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 /** A client that leaves no time at all is answered all the same. */
 const SHORTEST_TIMEOUT_MS = 1000

@@ -7,7 +7,7 @@ import {
   type OffsetDeleteRequest,
   type OffsetDeleteResponse,
 } from '../../src/wire/messages/47-offset-delete.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const offsetDeleteHandler: ApiHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
   api: offsetDeleteApi,

@@ -10,7 +10,7 @@ import {
   type DescribeClientQuotasResponse,
 } from '../../src/wire/messages/48-describe-client-quotas.ts'
 import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '../metadata/client-quotas-image.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 const EXACT = 0
 const DEFAULT = 1

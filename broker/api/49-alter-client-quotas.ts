@@ -7,8 +7,8 @@ import {
   type AlterClientQuotasRequest,
   type AlterClientQuotasResponse,
 } from '../../src/wire/messages/49-alter-client-quotas.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const alterClientQuotasHandler: ApiHandler<
   AlterClientQuotasRequest,

@@ -10,7 +10,7 @@ import {
 } from '../../src/wire/messages/50-describe-user-scram-credentials.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { ScramImage } from '../metadata/scram-image.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 type Result = Input<DescribeUserScramCredentialsResponse['results'][number]>
 

@@ -8,8 +8,8 @@ import {
   type AlterUserScramCredentialsResponse,
 } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
 import { refusedCredentials } from '../controller/scram-changes.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const alterUserScramCredentialsHandler: ApiHandler<
   AlterUserScramCredentialsRequest,

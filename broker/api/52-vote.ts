@@ -3,7 +3,7 @@
 // Added: v1 voter ids and directory ids (KIP-853); v2 pre-vote (KIP-996).
 // Not done: nothing known.
 import { voteApi, type VoteRequest, type VoteResponse } from '../../src/wire/messages/52-vote.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const voteHandler: ApiHandler<VoteRequest, VoteResponse> = {
   api: voteApi,

@@ -7,7 +7,7 @@ import {
   type BeginQuorumEpochRequest,
   type BeginQuorumEpochResponse,
 } from '../../src/wire/messages/53-begin-quorum-epoch.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const beginQuorumEpochHandler: ApiHandler<
   BeginQuorumEpochRequest,

@@ -7,7 +7,7 @@ import {
   type EndQuorumEpochRequest,
   type EndQuorumEpochResponse,
 } from '../../src/wire/messages/54-end-quorum-epoch.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const endQuorumEpochHandler: ApiHandler<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
   api: endQuorumEpochApi,

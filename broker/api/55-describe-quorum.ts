@@ -8,8 +8,8 @@ import {
   type DescribeQuorumRequest,
   type DescribeQuorumResponse,
 } from '../../src/wire/messages/55-describe-quorum.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const describeQuorumHandler: ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse> = {
   api: describeQuorumApi,

@@ -7,7 +7,7 @@ import {
   type AlterPartitionRequest,
   type AlterPartitionResponse,
 } from '../../src/wire/messages/56-alter-partition.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const alterPartitionHandler: ApiHandler<AlterPartitionRequest, AlterPartitionResponse> = {
   api: alterPartitionApi,

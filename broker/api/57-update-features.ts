@@ -8,8 +8,8 @@ import {
   type UpdateFeaturesRequest,
   type UpdateFeaturesResponse,
 } from '../../src/wire/messages/57-update-features.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 /** A client that leaves no time at all is answered all the same. */
 const SHORTEST_TIMEOUT_MS = 1000

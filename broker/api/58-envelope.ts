@@ -14,7 +14,7 @@ import {
 import { apiByKey } from '../../src/wire/messages/index.ts'
 import { decodeRequestHeader, decodeResponse } from '../../src/wire/request.ts'
 import { saysNotController } from '../../src/wire/not-controller.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
   api: envelopeApi,

@@ -7,7 +7,7 @@ import {
   type FetchSnapshotRequest,
   type FetchSnapshotResponse,
 } from '../../src/wire/messages/59-fetch-snapshot.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const fetchSnapshotHandler: ApiHandler<FetchSnapshotRequest, FetchSnapshotResponse> = {
   api: fetchSnapshotApi,

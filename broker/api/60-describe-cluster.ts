@@ -11,8 +11,8 @@ import {
 } from '../../src/wire/messages/60-describe-cluster.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { CLUSTER_OPERATIONS } from './authorized-operations.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { CLUSTER_OPERATIONS } from './shared/authorized-operations.ts'
 
 const BROKERS = 1
 const CONTROLLERS = 2

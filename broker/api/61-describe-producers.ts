@@ -10,7 +10,7 @@ import {
   type DescribeProducersResponse,
 } from '../../src/wire/messages/61-describe-producers.ts'
 import { problemWithTopicName } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 
 export const describeProducersHandler: ApiHandler<
   DescribeProducersRequest,

@@ -8,7 +8,7 @@ import {
   type BrokerRegistrationRequest,
   type BrokerRegistrationResponse,
 } from '../../src/wire/messages/62-broker-registration.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const brokerRegistrationHandler: ApiHandler<
   BrokerRegistrationRequest,

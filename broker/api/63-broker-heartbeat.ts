@@ -8,7 +8,7 @@ import {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
 } from '../../src/wire/messages/63-broker-heartbeat.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const brokerHeartbeatHandler: ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
   api: brokerHeartbeatApi,

@@ -7,8 +7,8 @@ import {
   type UnregisterBrokerRequest,
   type UnregisterBrokerResponse,
 } from '../../src/wire/messages/64-unregister-broker.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
 
 export const unregisterBrokerHandler: ApiHandler<
   UnregisterBrokerRequest,

@@ -9,7 +9,7 @@ import {
   type DescribeTransactionsResponse,
 } from '../../src/wire/messages/65-describe-transactions.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 type Described = NonNullable<Input<DescribeTransactionsResponse>['transactionStates']>[number]
 

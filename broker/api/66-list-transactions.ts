@@ -11,7 +11,7 @@ import {
   type ListTransactionsRequest,
   type ListTransactionsResponse,
 } from '../../src/wire/messages/66-list-transactions.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const listTransactionsHandler: ApiHandler<
   ListTransactionsRequest,

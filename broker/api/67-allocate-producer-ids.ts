@@ -7,7 +7,7 @@ import {
   type AllocateProducerIdsRequest,
   type AllocateProducerIdsResponse,
 } from '../../src/wire/messages/67-allocate-producer-ids.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const allocateProducerIdsHandler: ApiHandler<
   AllocateProducerIdsRequest,

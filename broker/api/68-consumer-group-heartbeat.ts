@@ -10,8 +10,8 @@ import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
 } from '../../src/wire/messages/68-consumer-group-heartbeat.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { servesConsumerGroups } from './rebalance-protocols.ts'
+import type { ApiHandler } from './request-context.ts'
+import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
 export const consumerGroupHeartbeatHandler: ApiHandler<
   ConsumerGroupHeartbeatRequest,

@@ -8,9 +8,9 @@ import {
   type ConsumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponse,
 } from '../../src/wire/messages/69-consumer-group-describe.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { GROUP_OPERATIONS } from './authorized-operations.ts'
-import { servesConsumerGroups } from './rebalance-protocols.ts'
+import type { ApiHandler } from './request-context.ts'
+import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
+import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
 export const consumerGroupDescribeHandler: ApiHandler<
   ConsumerGroupDescribeRequest,

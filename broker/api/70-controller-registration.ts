@@ -7,7 +7,7 @@ import {
   type ControllerRegistrationRequest,
   type ControllerRegistrationResponse,
 } from '../../src/wire/messages/70-controller-registration.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const controllerRegistrationHandler: ApiHandler<
   ControllerRegistrationRequest,

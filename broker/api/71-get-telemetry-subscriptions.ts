@@ -8,7 +8,7 @@ import {
   type GetTelemetrySubscriptionsRequest,
   type GetTelemetrySubscriptionsResponse,
 } from '../../src/wire/messages/71-get-telemetry-subscriptions.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 /** zstd, lz4, gzip and snappy, in the order in which Kafka prefers them. */
 const COMPRESSION_TYPES = [4, 3, 1, 2]

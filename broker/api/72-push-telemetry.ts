@@ -7,7 +7,7 @@ import {
   type PushTelemetryRequest,
   type PushTelemetryResponse,
 } from '../../src/wire/messages/72-push-telemetry.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const pushTelemetryHandler: ApiHandler<PushTelemetryRequest, PushTelemetryResponse> = {
   api: pushTelemetryApi,

@@ -8,7 +8,7 @@ import {
   type AssignReplicasToDirsRequest,
   type AssignReplicasToDirsResponse,
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const assignReplicasToDirsHandler: ApiHandler<
   AssignReplicasToDirsRequest,

@@ -11,7 +11,7 @@ import {
 } from '../../src/wire/messages/74-list-config-resources.ts'
 import { endpointNamed } from '../metadata/cluster-image.ts'
 import { ResourceType, type ConfigResource } from '../metadata/configs-image.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 
 /** Kafka's order. */
 const TYPES: readonly number[] = [

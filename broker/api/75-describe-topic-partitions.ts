@@ -13,9 +13,9 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import type { PartitionState, TopicImage } from '../metadata/image.ts'
 import { isInternalTopic, isLegalTopicName } from '../metadata/topic-name.ts'
-import type { ApiHandler, RequestContext } from '../server/request-context.ts'
-import { TOPIC_OPERATIONS } from './authorized-operations.ts'
-import { partitionHealth } from './partition-health.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
+import { TOPIC_OPERATIONS } from './shared/authorized-operations.ts'
+import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<DescribeTopicPartitionsResponse>
 type TopicAnswer = NonNullable<Response['topics']>[number]

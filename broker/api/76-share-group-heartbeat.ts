@@ -8,9 +8,9 @@ import {
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
 } from '../../src/wire/messages/76-share-group-heartbeat.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { isMemberId } from './share-acknowledgements.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './share-answers.ts'
+import type { ApiHandler } from './request-context.ts'
+import { isMemberId } from './shared/share-acknowledgements.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
 
 export const shareGroupHeartbeatHandler: ApiHandler<
   ShareGroupHeartbeatRequest,

@@ -7,9 +7,9 @@ import {
   type ShareGroupDescribeRequest,
   type ShareGroupDescribeResponse,
 } from '../../src/wire/messages/77-share-group-describe.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { GROUP_OPERATIONS } from './authorized-operations.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './share-answers.ts'
+import type { ApiHandler } from './request-context.ts'
+import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
 
 export const shareGroupDescribeHandler: ApiHandler<
   ShareGroupDescribeRequest,

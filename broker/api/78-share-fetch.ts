@@ -11,15 +11,19 @@ import {
 } from '../../src/wire/messages/78-share-fetch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
-import type { ApiHandler, RequestContext, Respond } from '../server/request-context.ts'
+import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 import type { AskedPartition, ShareFetchResult } from '../share/share-fetch.ts'
 import {
   CLOSING_EPOCH,
   type SessionPartition,
   type ShareSessionView,
 } from '../share/share-sessions.ts'
-import { acknowledgeAll, isMemberId, type AcknowledgedPartition } from './share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, movedLeaders } from './share-answers.ts'
+import {
+  acknowledgeAll,
+  isMemberId,
+  type AcknowledgedPartition,
+} from './shared/share-acknowledgements.ts'
+import { areSharesEnabled, byTopic, movedLeaders } from './shared/share-answers.ts'
 
 /** Whole batches, or exactly so many records. */
 const BATCH_MODE = 0

@@ -9,10 +9,10 @@ import {
   type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponse,
 } from '../../src/wire/messages/79-share-acknowledge.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
-import { acknowledgeAll, isMemberId } from './share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, movedLeaders } from './share-answers.ts'
+import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
+import { areSharesEnabled, byTopic, movedLeaders } from './shared/share-answers.ts'
 
 export const shareAcknowledgeHandler: ApiHandler<
   ShareAcknowledgeRequest,

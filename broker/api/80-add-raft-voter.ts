@@ -9,9 +9,9 @@ import {
 } from '../../src/wire/messages/80-add-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { refusedVoterChange } from '../controller/quorum/voter-changes.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { forwardToController } from './forwarding.ts'
-import { quorumOf } from './quorum-target.ts'
+import type { ApiHandler } from './request-context.ts'
+import { forwardToController } from './shared/forwarding.ts'
+import { quorumOf } from './shared/quorum-target.ts'
 
 export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterResponse> = {
   api: addRaftVoterApi,

@@ -9,7 +9,7 @@ import {
 } from '../../src/wire/messages/82-update-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { ApiHandler, NodeServices } from '../server/request-context.ts'
+import type { ApiHandler, NodeServices } from './request-context.ts'
 
 export const updateRaftVoterHandler: ApiHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse> = {
   api: updateRaftVoterApi,

@@ -8,7 +8,7 @@ import {
   type InitializeShareGroupStateRequest,
   type InitializeShareGroupStateResponse,
 } from '../../src/wire/messages/83-initialize-share-group-state.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const initializeShareGroupStateHandler: ApiHandler<
   InitializeShareGroupStateRequest,

@@ -7,7 +7,7 @@ import {
   type ReadShareGroupStateRequest,
   type ReadShareGroupStateResponse,
 } from '../../src/wire/messages/84-read-share-group-state.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const readShareGroupStateHandler: ApiHandler<
   ReadShareGroupStateRequest,

@@ -7,7 +7,7 @@ import {
   type WriteShareGroupStateRequest,
   type WriteShareGroupStateResponse,
 } from '../../src/wire/messages/85-write-share-group-state.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const writeShareGroupStateHandler: ApiHandler<
   WriteShareGroupStateRequest,

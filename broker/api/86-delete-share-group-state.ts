@@ -7,7 +7,7 @@ import {
   type DeleteShareGroupStateRequest,
   type DeleteShareGroupStateResponse,
 } from '../../src/wire/messages/86-delete-share-group-state.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const deleteShareGroupStateHandler: ApiHandler<
   DeleteShareGroupStateRequest,

@@ -7,7 +7,7 @@ import {
   type ReadShareGroupStateSummaryRequest,
   type ReadShareGroupStateSummaryResponse,
 } from '../../src/wire/messages/87-read-share-group-state-summary.ts'
-import type { ApiHandler } from '../server/request-context.ts'
+import type { ApiHandler } from './request-context.ts'
 
 export const readShareGroupStateSummaryHandler: ApiHandler<
   ReadShareGroupStateSummaryRequest,

@@ -11,8 +11,8 @@ import {
 } from '../../src/wire/messages/90-describe-share-group-offsets.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { areSharesEnabled } from './share-answers.ts'
+import type { ApiHandler } from './request-context.ts'
+import { areSharesEnabled } from './shared/share-answers.ts'
 
 export const describeShareGroupOffsetsHandler: ApiHandler<
   DescribeShareGroupOffsetsRequest,

@@ -7,8 +7,8 @@ import {
   type AlterShareGroupOffsetsRequest,
   type AlterShareGroupOffsetsResponse,
 } from '../../src/wire/messages/91-alter-share-group-offsets.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './share-answers.ts'
+import type { ApiHandler } from './request-context.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
 
 export const alterShareGroupOffsetsHandler: ApiHandler<
   AlterShareGroupOffsetsRequest,

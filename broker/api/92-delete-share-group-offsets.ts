@@ -7,8 +7,8 @@ import {
   type DeleteShareGroupOffsetsRequest,
   type DeleteShareGroupOffsetsResponse,
 } from '../../src/wire/messages/92-delete-share-group-offsets.ts'
-import type { ApiHandler } from '../server/request-context.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './share-answers.ts'
+import type { ApiHandler } from './request-context.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
 
 export const deleteShareGroupOffsetsHandler: ApiHandler<
   DeleteShareGroupOffsetsRequest,

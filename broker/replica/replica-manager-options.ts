@@ -8,7 +8,7 @@ import type { Random } from '../../src/ports/random.ts'
 import type { Store } from '../../src/ports/store.ts'
 import type { MetadataImage, PartitionState } from '../metadata/image.ts'
 import type { AlterPartitionSender } from './isr-updates.ts'
-import type { LogDirectories, LogDirectory } from './log-directories.ts'
+import type { LogDirectories, LogDirectory } from './log-manager/log-directories.ts'
 import type { StorageFailure } from './storage-failure.ts'
 
 /** What the replicas of a broker need of it. */

@@ -1,6 +1,6 @@
 import type { Config } from '../../src/base/config-def.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import { flushTask } from './flush-scheduler.ts'
+import { flushTask } from './log-manager/flush-scheduler.ts'
 import type { Partition } from './partition.ts'
 import type { PeriodicTask } from './periodic-tasks.ts'
 

@@ -12,7 +12,7 @@ import {
   type BrokerHeartbeatResponse,
 } from '../../src/wire/messages/63-broker-heartbeat.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { ControllerSender } from './request-context.ts'
+import type { ControllerSender } from '../api/request-context.ts'
 
 export interface BrokerLifecycleOptions {
   readonly brokerId: number

@@ -1,10 +1,10 @@
 import { ConnectionError, TimeoutError } from '../../src/base/errors.ts'
-import { MovingConnection, type ClientConnection } from '../../src/client/connection.ts'
+import { MovingConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { saysNotController } from '../../src/wire/not-controller.ts'
-import type { ControllerSender } from './request-context.ts'
+import type { ControllerSender } from '../api/request-context.ts'
 
 export interface ControllerChannelOptions {
   readonly network: Network

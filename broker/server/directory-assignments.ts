@@ -7,7 +7,7 @@ import {
   type AssignReplicasToDirsResponse,
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { ControllerSender } from './request-context.ts'
+import type { ControllerSender } from '../api/request-context.ts'
 
 export interface DirectoryAssignmentsOptions {
   readonly brokerId: number

@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { allocateProducerIdsApi } from '../../src/wire/messages/67-allocate-producer-ids.ts'
-import type { ControllerSender, ProducerIdSource } from './request-context.ts'
+import type { ControllerSender, ProducerIdSource } from '../api/request-context.ts'
 
 export interface ProducerIdsOptions {
   readonly brokerId: number

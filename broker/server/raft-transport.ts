@@ -1,5 +1,5 @@
 import { ConnectionError } from '../../src/base/errors.ts'
-import { ClientConnection } from '../../src/client/connection.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'

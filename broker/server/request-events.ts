@@ -1,6 +1,6 @@
 import type { EventField } from '../../src/ports/events.ts'
 import { ErrorCode, errorMessage, isRetriable } from '../../src/wire/error-codes.ts'
-import type { RequestContext } from './request-context.ts'
+import type { RequestContext } from '../api/request-context.ts'
 import type { ErrorName, RequestExchange } from './request-exchange.ts'
 
 type Struct = Readonly<Record<string, unknown>>

@@ -11,7 +11,7 @@ import type { AskedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
-import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import type { ApiHandler, RequestContext, Respond } from '../api/request-context.ts'
 
 /** An API of the protocol, by its name in Kafka: `Produce`, `Fetch`, `OffsetCommit`. */
 export type ApiName = keyof ApiTypes

@@ -15,7 +15,7 @@ import type {
   RequestContext,
   Respond,
   ServedApi,
-} from './request-context.ts'
+} from '../api/request-context.ts'
 
 export type AnyHandler = ApiHandler<unknown, unknown>
 

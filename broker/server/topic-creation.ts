@@ -11,7 +11,7 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '../metadata/topic-name.ts'
-import type { ControllerSender, TopicCreation } from './request-context.ts'
+import type { ControllerSender, TopicCreation } from '../api/request-context.ts'
 
 export interface AutoTopicCreationOptions {
   readonly config: Config

@@ -1,5 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
-import { MovingConnection } from '../../src/client/connection.ts'
+import { MovingConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'

@@ -1,5 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
-import { MovingConnection, type ClientConnection } from '../../src/client/connection.ts'
+import { MovingConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'

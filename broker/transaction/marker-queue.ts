@@ -1,4 +1,4 @@
-import { MovingConnection } from '../../src/client/connection.ts'
+import { MovingConnection } from '../../src/client/network/connection.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'

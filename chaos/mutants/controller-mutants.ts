@@ -91,7 +91,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
     says: 'the controller writes into the image of its own node, so uncommitted changes are published there',
     invariants: ['Q12', 'Q6', 'CRASH'],
     profile: 'quorum',
-    file: 'broker/controller-part.ts',
+    file: 'broker/node/controller-part.ts',
     find: 'this.#options.quorum().publisher.image.clone()',
     replace: 'this.#options.quorum().publisher.image',
     maxSeeds: 1000,

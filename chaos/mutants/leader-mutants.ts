@@ -84,7 +84,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     says: 'a fetch that a broker sent before its restart still counts for its position (KIP-903)',
     invariants: ['R15', 'R10', 'R8', 'R7', 'D1', 'CRASH'],
     profile: 'data',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: 'return partition.isFromPastLife(reader.brokerId, reader.brokerEpoch)\n    ? ErrorCode.NOT_LEADER_OR_FOLLOWER\n    : ErrorCode.NONE',
     replace: 'return ErrorCode.NONE',
     maxSeeds: 1000,
@@ -94,7 +94,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     says: 'a leader counts the offset that a follower asks for before it knows that their logs agree up to there',
     invariants: ['R15', 'R10', 'R8', 'R7', 'R14', 'R2', 'D1', 'D3'],
     profile: 'data',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: `  if (diverging !== null) {
     partition.tell(`,
     replace: `  if (diverging !== null) {
@@ -112,7 +112,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     says: 'consumers read to the log end, past what is committed',
     invariants: ['D3', 'D5'],
     profile: 'data',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: 'return reader.isCommittedOnly ? log.lastStableOffset : log.highWatermark',
     replace: 'return reader.isCommittedOnly ? log.lastStableOffset : log.logEndOffset',
     maxSeeds: 1000,
@@ -142,7 +142,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     says: 'a fetch that has waited is given the newest batch, also when several have come at once',
     invariants: ['D5', 'G6', 'R3', 'L2', 'L4'],
     profile: 'data',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: 'const offset = request.entry.fetchOffset\n',
     replace: `const from = request.entry.fetchOffset
   const offset = request.updatesFollower ? from : Math.max(from, endOffset - 1)
@@ -154,7 +154,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     says: 'followers ask again at once when there is nothing new, for ever',
     invariants: ['L8'],
     profile: 'data',
-    file: 'broker/replica/follower-fetcher.ts',
+    file: 'broker/replica/follower/follower-fetcher.ts',
     find: 'maxWaitMs: settings.waitMaxMs,',
     replace: 'maxWaitMs: 0,',
     maxSeeds: 1000,

@@ -121,7 +121,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     says: 'a batch is acknowledged with the offset of its last record, which only single records forgive',
     invariants: ['D6', 'R3', 'R4'],
     profile: 'data',
-    file: 'broker/replica/produce-service.ts',
+    file: 'broker/replica/produce/produce-service.ts',
     find: 'baseOffset: result.baseOffset,',
     replace: 'baseOffset: result.lastOffset,',
     maxSeeds: 1000,

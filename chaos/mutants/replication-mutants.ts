@@ -22,7 +22,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     says: 'a leader serves fetches of any leader epoch, and counts them for its in-sync set (before KIP-320)',
     invariants: ['R15', 'R14', 'R1', 'R2', 'R8', 'R7', 'R10', 'CRASH'],
     profile: 'data',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: 'const error = partition.accessError(entry.currentLeaderEpoch, needsLeader)',
     replace: 'const error = partition.accessError(-1, needsLeader)',
     maxSeeds: 1000,

@@ -119,7 +119,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     says: 'a leader asks the coordinator about a transaction, and takes the write whatever it says (before KIP-890)',
     invariants: ['L6', 'T4', 'T6', 'L3'],
     profile: 'transactions',
-    file: 'broker/replica/transactional-appends.ts',
+    file: 'broker/replica/produce/transactional-appends.ts',
     find: 'if (error !== undefined) verdicts.errors.set(index, error)',
     replace: 'if (error === ErrorCode.NOT_COORDINATOR) verdicts.errors.set(index, error)',
     maxSeeds: 1000,
@@ -149,7 +149,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     says: 'isolation.level=read_committed reads up to the high watermark',
     invariants: ['D3', 'T3', 'T2'],
     profile: 'transactions',
-    file: 'broker/replica/partition-read.ts',
+    file: 'broker/replica/fetch/partition-read.ts',
     find: 'return reader.isCommittedOnly ? log.lastStableOffset : log.highWatermark',
     replace: 'return reader.isCommittedOnly ? log.highWatermark : log.highWatermark',
     maxSeeds: 1000,
@@ -220,7 +220,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     says: 'the client commits what was sent although a batch was given up while the commit waited for it (found by this harness)',
     invariants: ['T1'],
     profile: 'transactions',
-    file: 'src/client/sender.ts',
+    file: 'src/client/producer/sender.ts',
     find: `      this.#options.transactions?.onBatchFailed(error)
       if (!batch.isEnded) this.#fail(batch, error)`,
     replace: `      this.#fail(batch, error)

@@ -1,5 +1,5 @@
-import { ClientConnection } from '../../src/client/connection.ts'
-import type { CoordinatorType } from '../../src/client/coordinator.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
+import type { CoordinatorType } from '../../src/client/network/coordinator.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'

@@ -1,4 +1,4 @@
-import { CoordinatorType } from '../../src/client/coordinator.ts'
+import { CoordinatorType } from '../../src/client/network/coordinator.ts'
 import { parseTarget, type Target } from '../../checker/plan/target.ts'
 import type { ClusterPicture, WatchedPartition } from './cluster-watch.ts'
 import { nodeNameOf } from './stage-layout.ts'

@@ -16,8 +16,8 @@ import { problemOf, type Problem } from '../run/problem.ts'
 import type { RunResult, Verdict } from '../run/run-result.ts'
 import type { Actor } from '../run/stage.ts'
 import { createActors, type CreateActorsContext } from '../workload/create-actors.ts'
-import { FinalReader, finalReadersOf } from '../workload/final-reader.ts'
-import { VerificationProduce } from '../workload/verification-produce.ts'
+import { FinalReader, finalReadersOf } from '../workload/consumer/final-reader.ts'
+import { VerificationProduce } from '../workload/producer/verification-produce.ts'
 import type { LiveStage } from './live-stage.ts'
 
 const POLL_MS = 20

@@ -1,5 +1,5 @@
 import { createClient, type Admin, type Client } from '../../src/client/index.ts'
-import { AlterOperation, ConfigResourceType } from '../../src/client/admin-configs.ts'
+import { AlterOperation, ConfigResourceType } from '../../src/client/admin/admin-configs.ts'
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Address } from '../../src/ports/network.ts'

@@ -1,5 +1,5 @@
 import type { Admin, EndpointDescription } from '../../src/client/index.ts'
-import type { UsableVersion } from '../../src/client/usable-versions.ts'
+import type { UsableVersion } from '../../src/client/network/usable-versions.ts'
 import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { option } from '../options/option-parser.ts'
@@ -33,7 +33,7 @@ export function brokerApiVersionsCommand(): ToolCommand {
 }
 
 async function showBroker(admin: Admin, broker: EndpointDescription, io: ToolIo): Promise<void> {
-  const { usableVersions } = await import('../../src/client/usable-versions.ts')
+  const { usableVersions } = await import('../../src/client/network/usable-versions.ts')
   const { host, port, id, rack } = broker
   const versions = usableVersions(await admin.features.servedVersions(id))
   io.out(`${host}:${port} (id: ${id} rack: ${rack ?? 'null'} isFenced: false) -> (`)

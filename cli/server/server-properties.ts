@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { rejectZooKeeperMode, unknownSettings } from '../../fixture/node/server-node.ts'
+import { rejectZooKeeperMode, unknownSettings } from '../../fixture/server/server-node.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 import {
   settingsFromVariables,

@@ -28,7 +28,7 @@ export function runRandomUuid(): void {
 export async function runInfo(file: string): Promise<void> {
   await explained(async () => {
     const { storageReport } = await import('./storage-report.ts')
-    const { parseServerProperties } = await import('../../fixture/node/server-node.ts')
+    const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
     const { lines, isSound } = storageReport(parseServerProperties(readPropertiesFile(file)))
     process.stdout.write(`${lines.join('\n')}\n`)
     if (!isSound) process.exitCode = FAILED
@@ -56,8 +56,8 @@ export async function runFeatureDependencies(features: readonly string[]): Promi
 /** `storage format`. */
 export async function runFormat(flags: FormatFlags): Promise<void> {
   await explained(async () => {
-    const { parseServerProperties } = await import('../../fixture/node/server-node.ts')
-    const { formatStorage } = await import('../../fixture/node/format-storage.ts')
+    const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
+    const { formatStorage } = await import('../../fixture/server/format-storage.ts')
     const { chosenFeatures, firstVoters } = await import('./first-voters.ts')
     const { scramCredential } = await import('./scram-argument.ts')
     const config = parseServerProperties(readPropertiesFile(flags.config))

@@ -8,7 +8,7 @@ import {
   scramKeysOf,
   type ScramMechanism,
 } from '../../src/base/scram.ts'
-import type { ScramCredential } from '../../fixture/node/format-storage.ts'
+import type { ScramCredential } from '../../fixture/server/format-storage.ts'
 
 const SALT_BYTES = 20
 const KNOWN: ReadonlySet<string> = new Set([

@@ -1,8 +1,8 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import { problemOfAny, type GivenValues } from '../../src/base/config-validation.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
-import type { Plugin } from '../api.ts'
-import { setting } from '../plugin-facts.ts'
+import type { Plugin } from '../api/plugin-types.ts'
+import { setting } from '../api/plugin-facts.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
 

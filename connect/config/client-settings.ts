@@ -1,7 +1,7 @@
 import { withPrefix } from '../../src/base/with-prefix.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from './connector-config.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
 import type { WorkerConfig } from './worker-config.ts'

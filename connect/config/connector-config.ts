@@ -2,10 +2,10 @@ import type { Config, ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
-import type { ConnectorPlugin, Properties } from '../api.ts'
-import type { ErrorSettings } from '../runtime/error-operator.ts'
+import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
+import type { ErrorSettings } from '../runtime/errors/error-operator.ts'
 import type { Plugins } from '../plugins/plugins.ts'
-import type { Voice } from '../worker-event.ts'
+import type { Voice } from '../common/worker-event.ts'
 import { connectorSettings } from './connector-settings.ts'
 
 const FREE_PREFIXES = [

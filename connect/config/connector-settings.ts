@@ -1,7 +1,7 @@
 import { ConfigDef, type ConfigKey, type SettingAbout } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
-import { setting } from '../plugin-facts.ts'
-import { regexProblem } from './regex-problem.ts'
+import { setting } from '../api/plugin-facts.ts'
+import { regexProblem } from '../api/regex-problem.ts'
 
 const COMMON = 'Common'
 const ERRORS = 'Error Handling'

@@ -1,6 +1,6 @@
 import type { CheckedSetting, GivenValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type { Properties, SourceConnector, SourceConnectorPlugin } from '../api.ts'
+import type { Properties, SourceConnector, SourceConnectorPlugin } from '../api/plugin-types.ts'
 import type { DistributedChecks } from './validation-context.ts'
 
 const GROUP_OVERRIDE = 'consumer.override.group.id'

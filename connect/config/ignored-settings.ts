@@ -1,4 +1,4 @@
-import type { Voice } from '../worker-event.ts'
+import type { Voice } from '../common/worker-event.ts'
 import type { ConnectorConfig } from './connector-config.ts'
 
 const CONVERTER_SETTING = /^((?:key|value|header)\.converter)\./

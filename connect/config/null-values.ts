@@ -1,8 +1,8 @@
 // Kafka's validation misses a null for a setting that the connector class defines. A distributed
 // worker stores the null, and the connector fails when it starts.
 import type { GivenValues } from '../../src/base/config-validation.ts'
-import type { Properties } from '../api.ts'
-import { ConnectError } from '../errors.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import { ConnectError } from '../api/errors.ts'
 
 export function withoutNulls(given: GivenValues): Properties {
   return Object.fromEntries(

@@ -2,7 +2,7 @@ import type { CheckedSetting, GivenValues } from '../../src/base/config-validati
 import { invalidValue, parseConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
-import type { ConnectorPlugin } from '../api.ts'
+import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import { gather, type CheckedPart } from './checked-part.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
 import type { ValidationContext } from './validation-context.ts'

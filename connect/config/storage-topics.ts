@@ -1,5 +1,5 @@
 import { withPrefix } from '../../src/base/with-prefix.ts'
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import type { WorkerConfig } from './worker-config.ts'
 
 /** The topics a worker group keeps its state in; what follows `config.storage.` and so on is for the topic. */

@@ -4,8 +4,8 @@ import {
   type CheckedSetting,
   type GivenValues,
 } from '../../src/base/config-validation.ts'
-import type { ConnectorPlugin } from '../api.ts'
-import { RequestError } from '../errors.ts'
+import type { ConnectorPlugin } from '../api/plugin-types.ts'
+import { RequestError } from '../api/errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { aliasSettings } from './alias-settings.ts'
 import { gather } from './checked-part.ts'

@@ -1,5 +1,5 @@
 import type { GivenValues } from '../../src/base/config-validation.ts'
-import type { ConnectorPlugin, Properties, SourceConnector } from '../api.ts'
+import type { ConnectorPlugin, Properties, SourceConnector } from '../api/plugin-types.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { WorkerConfig } from './worker-config.ts'
 

@@ -5,8 +5,8 @@ import {
   STRING_SCHEMA,
   structSchema,
   type Schema,
-} from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
+} from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
 
 /** What the values of one record are drawn from. */
 export interface Draw {

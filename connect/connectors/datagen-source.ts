@@ -6,9 +6,9 @@ import type {
   SourceRecord,
   SourceTask,
   SourceTaskContext,
-} from '../api.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
-import { sourceRecord } from '../source-record.ts'
+} from '../api/plugin-types.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { sourceRecord } from '../api/source-record.ts'
 import { QUICKSTARTS, type Draw, type Quickstart } from './datagen-records.ts'
 import { NumberedTasks } from './numbered-tasks.ts'
 

@@ -1,5 +1,5 @@
-import type { AlteredSourceOffset } from '../api.ts'
-import { ConnectError } from '../errors.ts'
+import type { AlteredSourceOffset } from '../api/plugin-types.ts'
+import { ConnectError } from '../api/errors.ts'
 
 /** Refuses offsets that FileStreamSource could not go on from, in Kafka's words. Throws `ConnectError`. */
 export function checkFileOffsets(file: string, offsets: readonly AlteredSourceOffset[]): void {

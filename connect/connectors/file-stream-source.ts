@@ -7,10 +7,10 @@ import type {
   SourceRecord,
   SourceTask,
   SourceTaskContext,
-} from '../api.ts'
-import { STRING_SCHEMA } from '../data/schema.ts'
-import { ConnectError } from '../errors.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
+} from '../api/plugin-types.ts'
+import { STRING_SCHEMA } from '../api/data/schema.ts'
+import { ConnectError } from '../api/errors.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { checkFileOffsets } from './file-stream-offsets.ts'
 import { LineCutter } from './line-cutter.ts'
 import { openOwned } from './owned-file.ts'

@@ -1,7 +1,7 @@
-import type { SinkRecord } from '../api.ts'
-import { formattingSchema } from '../data/float-hints.ts'
-import { javaText } from '../data/java-text.ts'
-import { DataError } from '../errors.ts'
+import type { SinkRecord } from '../api/plugin-types.ts'
+import { formattingSchema } from '../api/data/float-hints.ts'
+import { javaText } from '../api/data/java-text.ts'
+import { DataError } from '../api/errors.ts'
 
 const PLACEHOLDER = /\$\{(topic|key)\}/g
 /** Scheme and authority, path, query. A fragment is never sent. */

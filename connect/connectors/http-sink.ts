@@ -5,12 +5,12 @@ import type {
   SinkRecord,
   SinkTask,
   SinkTaskContext,
-} from '../api.ts'
+} from '../api/plugin-types.ts'
 import { JsonWriter } from '../converters/json-writer.ts'
-import { formattingSchema } from '../data/float-hints.ts'
-import { javaText } from '../data/java-text.ts'
-import { ConnectError, DataError } from '../errors.ts'
-import { CONNECT_VERSION } from '../plugin-facts.ts'
+import { formattingSchema } from '../api/data/float-hints.ts'
+import { javaText } from '../api/data/java-text.ts'
+import { ConnectError, DataError } from '../api/errors.ts'
+import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 import { HttpSinkClient, RejectedRequestError } from './http-sink-client.ts'
 import { HTTP_SINK_CONFIG } from './http-sink-config.ts'
 import { expandUrl } from './http-sink-url.ts'

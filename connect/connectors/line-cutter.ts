@@ -1,4 +1,4 @@
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 
 const LF = 0x0a
 const CR = 0x0d

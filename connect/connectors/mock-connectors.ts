@@ -6,8 +6,8 @@ import type {
   SinkConnector,
   SinkConnectorPlugin,
   SourceConnectorPlugin,
-} from '../api.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
+} from '../api/plugin-types.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const IDLE_MS = 100

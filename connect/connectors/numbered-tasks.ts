@@ -1,4 +1,4 @@
-import type { Properties, SinkConnector } from '../api.ts'
+import type { Properties, SinkConnector } from '../api/plugin-types.ts'
 
 /** Starts as many tasks as there may be, each with its number as the setting `id`. */
 export class NumberedTasks implements SinkConnector {

@@ -5,7 +5,7 @@ import type {
   SourceRecord,
   SourceTask,
   SourceTaskContext,
-} from '../api.ts'
+} from '../api/plugin-types.ts'
 import {
   BOOLEAN_SCHEMA,
   FLOAT32_SCHEMA,
@@ -15,10 +15,10 @@ import {
   Schema,
   STRING_SCHEMA,
   structSchema,
-} from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
-import { sourceRecord } from '../source-record.ts'
+} from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasks } from './numbered-tasks.ts'
 import { Throughput } from './throughput.ts'
 

@@ -11,13 +11,13 @@ import type {
   SourceTaskContext,
   StoredAt,
   TopicOffset,
-} from '../api.ts'
+} from '../api/plugin-types.ts'
 import { jsonText, type Json } from '../converters/json-text.ts'
-import { INT32_SCHEMA, INT64_SCHEMA, STRING_SCHEMA, structSchema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import type { Value } from '../data/value.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
-import { sourceRecord } from '../source-record.ts'
+import { INT32_SCHEMA, INT64_SCHEMA, STRING_SCHEMA, structSchema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import type { Value } from '../api/data/value.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasks } from './numbered-tasks.ts'
 import { Throughput } from './throughput.ts'
 

@@ -1,11 +1,11 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
-import type { Converter, ConverterPlugin, HeaderConverter } from '../api.ts'
-import { javaClassOf } from '../data/java-class.ts'
-import { plainInteger } from '../data/java-number.ts'
-import { optionalSchema, type Schema } from '../data/schema.ts'
-import type { SchemaAndValue, Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
-import { CONNECT_VERSION } from '../plugin-facts.ts'
+import type { Converter, ConverterPlugin, HeaderConverter } from '../api/plugin-types.ts'
+import { javaClassOf } from '../api/data/java-class.ts'
+import { plainInteger } from '../api/data/java-number.ts'
+import { optionalSchema, type Schema } from '../api/data/schema.ts'
+import type { SchemaAndValue, Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
+import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
 type Type = 'BYTES' | 'BOOLEAN' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT32' | 'FLOAT64'
 

@@ -1,10 +1,15 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
-import type { Converter, ConverterPlugin, HeaderConverter, Properties } from '../api.ts'
-import { DECIMAL_NAME } from '../data/logical.ts'
-import type { Schema } from '../data/schema.ts'
-import { NULL_VALUE, type SchemaAndValue, type Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
+import type {
+  Converter,
+  ConverterPlugin,
+  HeaderConverter,
+  Properties,
+} from '../api/plugin-types.ts'
+import { DECIMAL_NAME } from '../api/data/logical.ts'
+import type { Schema } from '../api/data/schema.ts'
+import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { schemaFromJson } from './json-schema-form.ts'
 import {
   checkLimits,

@@ -1,5 +1,5 @@
-import { DataError } from '../errors.ts'
-import { Schema, type Field, type SchemaType } from '../data/schema.ts'
+import { DataError } from '../api/errors.ts'
+import { Schema, type Field, type SchemaType } from '../api/data/schema.ts'
 import { isJsonArray, isJsonObject, type Json } from './json-text.ts'
 import { jsonToValue } from './json-value-form.ts'
 import { JSON_TYPES } from './json-writer.ts'

@@ -1,5 +1,5 @@
-import { DECIMAL_NAME } from '../data/logical.ts'
-import { DataError } from '../errors.ts'
+import { DECIMAL_NAME } from '../api/data/logical.ts'
+import { DataError } from '../api/errors.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 

@@ -1,9 +1,9 @@
-import { setFloatHint } from '../data/float-hints.ts'
-import { DECIMAL_NAME, Decimal, logicalTypeOf } from '../data/logical.ts'
-import { FLOAT64_SCHEMA, type Schema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import type { SchemaAndValue, Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
+import { setFloatHint } from '../api/data/float-hints.ts'
+import { DECIMAL_NAME, Decimal, logicalTypeOf } from '../api/data/logical.ts'
+import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import type { SchemaAndValue, Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
 import { ExactNumber, isJsonArray, isJsonObject, type Json } from './json-text.ts'
 
 const BITS: Readonly<Record<'INT8' | 'INT16' | 'INT32' | 'INT64', number>> = {

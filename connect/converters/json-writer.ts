@@ -1,11 +1,11 @@
-import { getFloatHint } from '../data/float-hints.ts'
-import { javaClassText, schemaText } from '../data/java-class.ts'
-import { decimalText, floatText, javaText } from '../data/java-text.ts'
-import { DECIMAL_NAME, Decimal, Instant, logicalTypeOf } from '../data/logical.ts'
-import type { Schema, SchemaType } from '../data/schema.ts'
-import { sameSchema, Struct } from '../data/struct.ts'
-import { isList, isMap, type Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
+import { getFloatHint } from '../api/data/float-hints.ts'
+import { javaClassText, schemaText } from '../api/data/java-class.ts'
+import { decimalText, floatText, javaText } from '../api/data/java-text.ts'
+import { DECIMAL_NAME, Decimal, Instant, logicalTypeOf } from '../api/data/logical.ts'
+import type { Schema, SchemaType } from '../api/data/schema.ts'
+import { sameSchema, Struct } from '../api/data/struct.ts'
+import { isList, isMap, type Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
 
 /** What JsonConverter may be told about writing. */
 export interface JsonWriterOptions {

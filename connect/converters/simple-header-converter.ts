@@ -1,13 +1,13 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
-import type { HeaderConverter, HeaderConverterPlugin } from '../api.ts'
-import { headerDateText } from '../data/calendar.ts'
-import { decimalText, javaText } from '../data/java-text.ts'
-import { Decimal, exactMsOf, Instant } from '../data/logical.ts'
-import type { Schema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../data/value.ts'
-import { parseHeaderText } from '../data/values.ts'
-import { CONNECT_VERSION } from '../plugin-facts.ts'
+import type { HeaderConverter, HeaderConverterPlugin } from '../api/plugin-types.ts'
+import { headerDateText } from '../api/data/calendar.ts'
+import { decimalText, javaText } from '../api/data/java-text.ts'
+import { Decimal, exactMsOf, Instant } from '../api/data/logical.ts'
+import type { Schema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
+import { parseHeaderText } from '../api/data/values.ts'
+import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
 /** SimpleHeaderConverter of Apache Kafka, the workers' default: text whose type is guessed when it is read. */
 export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {

@@ -1,10 +1,15 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { Converter, ConverterPlugin, HeaderConverter, Properties } from '../api.ts'
-import { javaText } from '../data/java-text.ts'
-import { optionalSchema, type Schema } from '../data/schema.ts'
-import type { SchemaAndValue, Value } from '../data/value.ts'
-import { CONNECT_VERSION, setting } from '../plugin-facts.ts'
+import type {
+  Converter,
+  ConverterPlugin,
+  HeaderConverter,
+  Properties,
+} from '../api/plugin-types.ts'
+import { javaText } from '../api/data/java-text.ts'
+import { optionalSchema, type Schema } from '../api/data/schema.ts'
+import type { SchemaAndValue, Value } from '../api/data/value.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 
 const SCHEMA = optionalSchema('STRING')
 /** Java's charset names that Node has too. */

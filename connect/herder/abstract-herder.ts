@@ -1,17 +1,17 @@
-import type { ConnectorPlugin } from '../api.ts'
+import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
 import { withNulls, withoutNulls } from '../config/null-values.ts'
 import { listPlugins, pluginDefinitions } from '../config/plugin-settings.ts'
 import { validateConnector } from '../config/validate-connector.ts'
 import type { DistributedChecks } from '../config/validation-context.ts'
-import { RequestError } from '../errors.ts'
-import { parseLogLevel, type LoggerLevel, type Loggers } from '../loggers.ts'
-import type { RunState } from '../run-state.ts'
+import { RequestError } from '../api/errors.ts'
+import { parseLogLevel, type LoggerLevel, type Loggers } from '../common/loggers.ts'
+import type { RunState } from '../common/run-state.ts'
 import type { Metric } from '../runtime/metrics/metric.ts'
 import { unstartedConnector } from '../runtime/plugin-isolation.ts'
 import { Worker, type WorkerOptions } from '../runtime/worker.ts'
-import { taskName, type TaskId } from '../task-id.ts'
-import type { ConfigStore, ConnectorState } from './config-store.ts'
+import { taskName, type TaskId } from '../common/task-id.ts'
+import type { ConfigStore, ConnectorState } from '../store/config-store.ts'
 import type {
   ConnectorInfo,
   ConnectorReport,
@@ -21,7 +21,7 @@ import type {
   TaskConfig,
   TaskReport,
 } from './herder.ts'
-import type { InstanceId, InstanceStatus, StatusStore } from './status-store.ts'
+import type { InstanceId, InstanceStatus, StatusStore } from '../store/status-store.ts'
 
 export interface HerderOptions extends WorkerOptions {
   readonly configs: ConfigStore

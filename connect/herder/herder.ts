@@ -1,9 +1,9 @@
-import type { Properties, SourceMap } from '../api.ts'
+import type { Properties, SourceMap } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
-import type { LoggerLevel } from '../loggers.ts'
-import type { RunState, TargetState } from '../run-state.ts'
-import type { TaskId } from '../task-id.ts'
-import type { RestartRequest } from './config-store.ts'
+import type { LoggerLevel } from '../common/loggers.ts'
+import type { RunState, TargetState } from '../common/run-state.ts'
+import type { TaskId } from '../common/task-id.ts'
+import type { RestartRequest } from '../store/config-store.ts'
 import type { Stage } from './stage.ts'
 
 /** What is known of a connector's class on this worker. */

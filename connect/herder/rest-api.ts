@@ -1,5 +1,5 @@
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { Tell } from '../worker-event.ts'
+import type { Tell } from '../common/worker-event.ts'
 import type { Herder } from './herder.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { ConnectorReport, InstanceReport } from './herder.ts'
-import type { RestartRequest } from './config-store.ts'
+import type { RestartRequest } from '../store/config-store.ts'
 
 /** What a restart request means for a connector as it is (KIP-745). */
 export interface RestartPlan {

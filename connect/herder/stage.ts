@@ -1,4 +1,4 @@
-import { calendarOf } from '../data/calendar.ts'
+import { calendarOf } from '../api/data/calendar.ts'
 
 /** Something that a worker does and that a request may have to wait for. */
 export interface Stage {

@@ -1,17 +1,17 @@
 import { messageOf } from '../../src/base/errors.ts'
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import { workerAdminSettings } from '../config/client-settings.ts'
 import { parseConnectorConfig } from '../config/connector-config.ts'
 import { describeNullValue, withoutNulls } from '../config/null-values.ts'
 import type { DistributedChecks } from '../config/validation-context.ts'
-import { ConnectError, RequestError } from '../errors.ts'
-import type { RunState, TargetState } from '../run-state.ts'
+import { ConnectError, RequestError } from '../api/errors.ts'
+import type { RunState, TargetState } from '../common/run-state.ts'
 import { checkConverters } from '../runtime/connector-parts.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
-import { taskName, type TaskId } from '../task-id.ts'
-import { voiceOf } from '../worker-event.ts'
+import { taskName, type TaskId } from '../common/task-id.ts'
+import { voiceOf } from '../common/worker-event.ts'
 import { AbstractHerder, refuseErrors, type HerderOptions } from './abstract-herder.ts'
-import type { ConfigListener, RestartRequest } from './config-store.ts'
+import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
 import type {
   ConnectorInfo,
   ConnectorOffset,
@@ -24,8 +24,8 @@ import type {
 import { restartPlan } from './restart-plan.ts'
 import { SerialWork } from './serial-work.ts'
 import type { Stage } from './stage.ts'
-import type { InstanceId } from './status-store.ts'
-import { needsNewTasks } from './task-configs.ts'
+import type { InstanceId } from '../store/status-store.ts'
+import { needsNewTasks } from '../store/task-configs.ts'
 
 /** A worker that does not come to itself for so long is not healthy (KIP-1017). */
 const HEALTH_TIMEOUT_MS = 10_000

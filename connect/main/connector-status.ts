@@ -1,7 +1,7 @@
-import type { ConfigStore } from '../herder/config-store.ts'
-import type { StatusStore } from '../herder/status-store.ts'
+import type { ConfigStore } from '../store/config-store.ts'
+import type { StatusStore } from '../store/status-store.ts'
 import type { Plugins } from '../plugins/plugins.ts'
-import type { RunState } from '../run-state.ts'
+import type { RunState } from '../common/run-state.ts'
 
 export interface TaskStatus {
   readonly task: number

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { present } from '../../src/base/assert.ts'
-import type { ConnectorContext } from '../api.ts'
+import type { ConnectorContext } from '../api/plugin-types.ts'
 import type { RunnableConnector } from '../runtime/plugin-isolation.ts'
 import type {
   ConnectorAnswer,

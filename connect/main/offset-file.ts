@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BUSY_RETRY_DELAYS_MS, isBusyError } from '../../src/base/busy-files.ts'
 import { messageOf } from '../../src/base/errors.ts'
-import type { SourceMap } from '../api.ts'
+import type { SourceMap } from '../api/plugin-types.ts'
 import {
   isJsonArray,
   isJsonObject,
@@ -11,8 +11,8 @@ import {
   parseJson,
   type Json,
 } from '../converters/json-text.ts'
-import { ConnectError } from '../errors.ts'
-import type { OffsetStore } from '../runtime/offset-store.ts'
+import { ConnectError } from '../api/errors.ts'
+import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
 const FORMAT = 'kafkette-connect-offsets'

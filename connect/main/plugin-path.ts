@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, extname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
-import type { Plugin, Properties } from '../api.ts'
+import type { Plugin, Properties } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
-import { voiceOf, type Tell } from '../worker-event.ts'
+import { voiceOf, type Tell } from '../common/worker-event.ts'
 
 const MODULES = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
 const NOT_LOADED = /\.(test|spec|config|d)\.[cm]?[jt]s$/

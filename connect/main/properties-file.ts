@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties-text.ts'
-import type { Properties } from '../api.ts'
-import type { TargetState } from '../run-state.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import type { TargetState } from '../common/run-state.ts'
 
 /** Kafka's words for `initial_state`. */
 const INITIAL_STATES: Readonly<Record<string, TargetState>> = {

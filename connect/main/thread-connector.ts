@@ -5,8 +5,8 @@ import type {
   ConnectorContext,
   Properties,
   SettingReport,
-} from '../api.ts'
-import { ConnectError } from '../errors.ts'
+} from '../api/plugin-types.ts'
+import { ConnectError } from '../api/errors.ts'
 import type { RunnableConnector } from '../runtime/plugin-isolation.ts'
 import { ANSWER_MS } from '../runtime/running-connector.ts'
 import { limited } from '../runtime/waiting.ts'

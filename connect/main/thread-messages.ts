@@ -1,10 +1,10 @@
-import type { Properties } from '../api.ts'
-import type { TargetState } from '../run-state.ts'
-import { javaClassOf } from '../runtime/failure-trace.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import type { TargetState } from '../common/run-state.ts'
+import { javaClassOf } from '../runtime/errors/failure-trace.ts'
 import type { Metric } from '../runtime/metrics/metric.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
-import type { TaskId } from '../task-id.ts'
-import type { WorkerEvent } from '../worker-event.ts'
+import type { TaskId } from '../common/task-id.ts'
+import type { WorkerEvent } from '../common/worker-event.ts'
 
 /** What the thread of a task begins with. */
 export interface ThreadData {

@@ -1,5 +1,5 @@
 import { ConfigError } from '../../src/base/errors.ts'
-import type { ConnectorPlugin, Plugin } from '../api.ts'
+import type { ConnectorPlugin, Plugin } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
 import { Plugins } from '../plugins/plugins.ts'
 
@@ -38,7 +38,7 @@ async function connectorAmong(
   const own = new Plugins(plugins).lookUp(['source', 'sink'], className)
   if (own !== null) return own
   // Only now: to load them is most of what it takes to start a thread.
-  const { builtinPlugins } = await import('../plugins/builtin-plugins.ts')
+  const { builtinPlugins } = await import('./builtin-plugins.ts')
   const builtin = new Plugins(builtinPlugins).lookUp(['source', 'sink'], className)
   if (builtin !== null) return builtin
   throw new ConfigError(

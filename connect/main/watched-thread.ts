@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 
 /** How often the worker looks whether a thread is alive; the thread says so as often. */
 export const PULSE_MS = 500

@@ -1,4 +1,4 @@
-import type { Plugin } from '../api.ts'
+import type { Plugin } from '../api/plugin-types.ts'
 
 const KINDS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
   source: ['create', 'createTask'],

@@ -1,6 +1,6 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import type { Plugin } from '../api.ts'
+import type { Plugin } from '../api/plugin-types.ts'
 
 type Kind = Plugin['kind']
 

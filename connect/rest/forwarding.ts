@@ -1,5 +1,5 @@
 import type { SecureContextOptions } from 'node:tls'
-import { RequestError, type ForwardError } from '../errors.ts'
+import { RequestError, type ForwardError } from '../api/errors.ts'
 import { connectorPath, type Method, type RestAnswer } from './rest-route.ts'
 import { sendToWorker } from './worker-request.ts'
 

@@ -1,4 +1,4 @@
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import type { InterWorkerClient } from '../herder/distributed/inter-worker-client.ts'
 import { signatureOf, type RequestSigner } from '../herder/distributed/request-signing.ts'
 import { clientTls } from '../../src/real/tls-settings.ts'

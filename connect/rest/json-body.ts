@@ -1,7 +1,7 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
-import type { SourceMap } from '../api.ts'
-import { RequestError } from '../errors.ts'
+import type { SourceMap } from '../api/plugin-types.ts'
+import { RequestError } from '../api/errors.ts'
 import type { ConnectorOffset, GivenProperties } from '../herder/herder.ts'
 
 const ENTITIES = 'org.apache.kafka.connect.runtime.rest.entities'

@@ -1,4 +1,4 @@
-import { RequestError } from '../errors.ts'
+import { RequestError } from '../api/errors.ts'
 
 /**
  * What Kafka Connect answers to a request that needs a body and has none. That it names a method of Java is an accident

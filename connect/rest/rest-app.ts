@@ -5,7 +5,7 @@ import { findRejectionReason, type RequestGuard } from '../../src/base/request-g
 import { createHttpServer } from '../../src/real/http-server.ts'
 import { clearTimeout, setTimeout, wallClockMs } from '../../src/real/system-timers.ts'
 import { parseHeaderRules, type HeaderRule } from '../config/listener-settings.ts'
-import { ForwardError, RequestError } from '../errors.ts'
+import { ForwardError, RequestError } from '../api/errors.ts'
 import type { Herder } from '../herder/herder.ts'
 import { stageText } from '../herder/stage.ts'
 import { accessLine } from './access-log.ts'

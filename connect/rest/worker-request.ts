@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestOptions } from 'node:http'
 import type { SecureContextOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
-import { RequestError } from '../errors.ts'
+import { RequestError } from '../api/errors.ts'
 
 /** As long as the request that waits for it. */
 const TIMEOUT_MS = 90_000

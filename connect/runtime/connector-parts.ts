@@ -8,7 +8,7 @@ import type {
   Predicate,
   Properties,
   Transform,
-} from '../api.ts'
+} from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'

@@ -6,14 +6,14 @@ import type {
   ConnectorPlugin,
   Properties,
   SourceConnector,
-} from '../api.ts'
+} from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { TaskId } from '../task-id.ts'
-import type { Tell } from '../worker-event.ts'
-import type { ExactlyOnceChecks } from './exactly-once.ts'
-import type { GroupOffsets } from './offset-place.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { TaskId } from '../common/task-id.ts'
+import type { Tell } from '../common/worker-event.ts'
+import type { ExactlyOnceChecks } from './source/exactly-once.ts'
+import type { GroupOffsets } from './offsets/offset-place.ts'
+import type { OffsetStore } from '../store/offset-store.ts'
 import type { TaskLife } from './task-life.ts'
 import type { TaskOptions } from './task-options.ts'
 import type { CreatedTask, TaskFactoryOptions } from './task-parts.ts'

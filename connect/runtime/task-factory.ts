@@ -1,7 +1,7 @@
-import { voiceOf } from '../worker-event.ts'
+import { voiceOf } from '../common/worker-event.ts'
 import { parts } from './connector-parts.ts'
-import { createSinkTask } from './sink-factory.ts'
-import { createSourceTask } from './source-factory.ts'
+import { createSinkTask } from './sink/sink-factory.ts'
+import { createSourceTask } from './source/source-factory.ts'
 import type { TaskOptions } from './task-options.ts'
 import type { CreatedTask, NewTask, TaskFactoryOptions } from './task-parts.ts'
 

@@ -1,4 +1,4 @@
-import type { TargetState } from '../run-state.ts'
+import type { TargetState } from '../common/run-state.ts'
 
 /** What a worker wants of one of its tasks: to run, to wait, to end, or to be given up. */
 export class TaskLife {

@@ -1,10 +1,10 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Random } from '../../src/ports/random.ts'
-import type { Converter, HeaderConverter, Properties, Transform } from '../api.ts'
-import type { TaskId } from '../task-id.ts'
-import type { Voice } from '../worker-event.ts'
-import type { DeadLetterQueue } from './dead-letter-queue.ts'
-import type { ErrorSettings } from './error-operator.ts'
+import type { Converter, HeaderConverter, Properties, Transform } from '../api/plugin-types.ts'
+import type { TaskId } from '../common/task-id.ts'
+import type { Voice } from '../common/worker-event.ts'
+import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
+import type { ErrorSettings } from './errors/error-operator.ts'
 import type { TaskLife } from './task-life.ts'
 
 /** A part of a plugin with its Java name, for messages. */

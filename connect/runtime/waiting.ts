@@ -1,5 +1,5 @@
 import type { Clock } from '../../src/ports/clock.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 
 /** Waits for `ms`, but ends at once when the signal is aborted. Never rejects. */
 export function sleep(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {

@@ -1,12 +1,7 @@
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import { isJsonObject, jsonText, parseJson, type Json } from '../converters/json-text.ts'
-import type {
-  ConfigState,
-  ConnectorState,
-  RestartRequest,
-  SessionKey,
-} from '../herder/config-store.ts'
-import type { TargetState } from '../run-state.ts'
+import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './config-store.ts'
+import type { TargetState } from '../common/run-state.ts'
 import { ConfigPrefix, SESSION_KEY } from './config-records.ts'
 
 /** Something that a listener is told, or what was wrong with a record. */

@@ -1,9 +1,9 @@
 import type { GivenValues } from '../../src/base/config-validation.ts'
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import { jsonText, type Json } from '../converters/json-text.ts'
-import type { RestartRequest, SessionKey } from '../herder/config-store.ts'
-import type { TargetState } from '../run-state.ts'
-import type { TaskId } from '../task-id.ts'
+import type { RestartRequest, SessionKey } from './config-store.ts'
+import type { TargetState } from '../common/run-state.ts'
+import type { TaskId } from '../common/task-id.ts'
 
 /** What the keys of the config topic begin with. */
 export const ConfigPrefix = {

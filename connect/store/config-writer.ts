@@ -1,6 +1,6 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { Producer, type ClientPorts, type Properties } from '../../src/client/index.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 import type { ConfigRecord } from './config-records.ts'
 
 const CLOSE_MS = 0

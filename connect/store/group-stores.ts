@@ -1,8 +1,8 @@
 import { Admin, type ClientPorts } from '../../src/client/index.ts'
 import { storageTopicConfigs, type StorageTopic } from '../config/storage-topics.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { GroupOffsets, OffsetTopic } from '../runtime/offset-place.ts'
-import type { Voice } from '../worker-event.ts'
+import type { GroupOffsets, OffsetTopic } from '../runtime/offsets/offset-place.ts'
+import type { Voice } from '../common/worker-event.ts'
 import { FencingWriter } from './config-writer.ts'
 import {
   internalClientSettings,

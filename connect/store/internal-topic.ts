@@ -7,7 +7,7 @@ import {
 } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 
 const RETRY_MS = 1000
 const CLEANUP = 'cleanup.policy'

@@ -1,16 +1,16 @@
 import type { GivenValues } from '../../src/base/config-validation.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import type { Properties } from '../api.ts'
-import { ConnectError } from '../errors.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import { ConnectError } from '../api/errors.ts'
 import type {
   ConfigListener,
   ConfigState,
   ConfigStore,
   RestartRequest,
   SessionKey,
-} from '../herder/config-store.ts'
-import type { TargetState } from '../run-state.ts'
+} from './config-store.ts'
+import type { TargetState } from '../common/run-state.ts'
 import { configStateOf, foldConfig, NOTHING_READ, type FoldedConfig } from './config-fold.ts'
 import { tellListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'

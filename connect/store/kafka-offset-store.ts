@@ -1,6 +1,6 @@
-import type { SourceMap } from '../api.ts'
+import type { SourceMap } from '../api/plugin-types.ts'
 import { jsonText } from '../converters/json-text.ts'
-import type { OffsetStore } from '../runtime/offset-store.ts'
+import type { OffsetStore } from './offset-store.ts'
 import {
   offsetRecord,
   readOffsetRecord,

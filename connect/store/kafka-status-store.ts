@@ -1,8 +1,8 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { isRetriableError } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from '../herder/status-store.ts'
-import type { TaskId } from '../task-id.ts'
+import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './status-store.ts'
+import type { TaskId } from '../common/task-id.ts'
 import {
   parseStatusRecord,
   statusKey,

@@ -1,14 +1,14 @@
 import { present } from '../../src/base/assert.ts'
 import type { GivenValues } from '../../src/base/config-validation.ts'
-import type { Properties } from '../api.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import type {
   ConfigListener,
   ConfigState,
   ConfigStore,
   RestartRequest,
   SessionKey,
-} from '../herder/config-store.ts'
-import type { TargetState } from '../run-state.ts'
+} from './config-store.ts'
+import type { TargetState } from '../common/run-state.ts'
 import { configStateOf, foldConfig, NOTHING_READ, type FoldedConfig } from './config-fold.ts'
 import { tellListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'

@@ -1,5 +1,5 @@
-import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from '../herder/status-store.ts'
-import type { TaskId } from '../task-id.ts'
+import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './status-store.ts'
+import type { TaskId } from '../common/task-id.ts'
 import { StatusTable } from './status-table.ts'
 
 /** What the connectors and tasks of a standalone worker are doing. */

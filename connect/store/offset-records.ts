@@ -1,5 +1,5 @@
 import { javaHash } from '../../src/base/java-hash.ts'
-import type { SourceMap } from '../api.ts'
+import type { SourceMap } from '../api/plugin-types.ts'
 import {
   isJsonArray,
   isJsonObject,

@@ -1,6 +1,6 @@
 import { isJsonObject, jsonText, parseJson, type Json } from '../converters/json-text.ts'
-import type { InstanceId, InstanceStatus, UsedTopic } from '../herder/status-store.ts'
-import type { RunState } from '../run-state.ts'
+import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
+import type { RunState } from '../common/run-state.ts'
 
 /** What a record of the status topic says; a null status or topic takes it away. */
 export type StatusEntry =

@@ -1,5 +1,5 @@
-import type { InstanceId, InstanceStatus, UsedTopic } from '../herder/status-store.ts'
-import type { TaskId } from '../task-id.ts'
+import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
+import type { TaskId } from '../common/task-id.ts'
 
 /** Statuses of connectors and tasks and the topics they use, as this worker knows them now. */
 export class StatusTable {

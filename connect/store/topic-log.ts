@@ -10,7 +10,7 @@ import {
   type Properties,
   type RecordMetadata,
 } from '../../src/client/index.ts'
-import { ConnectError } from '../errors.ts'
+import { ConnectError } from '../api/errors.ts'
 
 /** A poll that only passes control records returns nothing before this. */
 const CATCH_UP_POLL_MS = 50

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { ConsumerRecord, RebalanceListener } from '../../src/client/index.ts'
 import type { Timer } from '../../src/ports/clock.ts'
-import type { TopicOffset } from '../api.ts'
+import type { TopicOffset } from '../api/plugin-types.ts'
 import type { ConnectConsumer } from '../runtime/kafka-clients.ts'
 import type { MemoryKafka } from './memory-kafka.ts'
 import { partitionKey } from './partition-key.ts'

@@ -1,5 +1,5 @@
-import type { SourceMap } from '../api.ts'
-import type { OffsetStore } from '../runtime/offset-store.ts'
+import type { SourceMap } from '../api/plugin-types.ts'
+import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
 /** Source offsets in memory. */

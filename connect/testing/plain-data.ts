@@ -1,9 +1,9 @@
 import { types } from 'node:util'
-import type { Properties } from '../api.ts'
-import { decimalText, javaText } from '../data/java-text.ts'
-import { Decimal, Instant } from '../data/logical.ts'
-import { Struct } from '../data/struct.ts'
-import { isMap, type Value } from '../data/value.ts'
+import type { Properties } from '../api/plugin-types.ts'
+import { decimalText, javaText } from '../api/data/java-text.ts'
+import { Decimal, Instant } from '../api/data/logical.ts'
+import { Struct } from '../api/data/struct.ts'
+import { isMap, type Value } from '../api/data/value.ts'
 
 /** Data as a test writes it down: objects instead of maps and structs, texts instead of decimals. */
 export type Plain =

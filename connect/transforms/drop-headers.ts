@@ -1,5 +1,5 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
-import type { ConnectRecord, Transform } from '../api.ts'
+import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { transformPlugin } from './side.ts'
 import { nonEmpty, required } from './transform-settings.ts'
 

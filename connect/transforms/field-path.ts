@@ -1,8 +1,8 @@
 import { ConfigError } from '../../src/base/errors.ts'
-import type { Field, Schema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import type { Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
+import type { Field, Schema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import type { Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
 import { requireMap } from './requirements.ts'
 
 /**

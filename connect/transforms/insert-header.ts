@@ -1,6 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
-import type { ConnectRecord, Header, Transform } from '../api.ts'
-import { parseHeaderText } from '../data/values.ts'
+import type { ConnectRecord, Header, Transform } from '../api/plugin-types.ts'
+import { parseHeaderText } from '../api/data/values.ts'
 import { transformPlugin } from './side.ts'
 import { nonNull, required } from './transform-settings.ts'
 

@@ -1,6 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { cacheByName, JavaPattern } from '../../src/base/patterns/java-pattern.ts'
-import type { ConnectRecord, Transform } from '../api.ts'
+import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { transformPlugin } from './side.ts'
 import { regex, required } from './transform-settings.ts'
 

@@ -1,8 +1,8 @@
-import { javaClassOf } from '../data/java-class.ts'
-import type { Schema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import { isMap, type Value } from '../data/value.ts'
-import { DataError } from '../errors.ts'
+import { javaClassOf } from '../api/data/java-class.ts'
+import type { Schema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import { isMap, type Value } from '../api/data/value.ts'
+import { DataError } from '../api/errors.ts'
 
 /** The value as a struct; `purpose` is what for, in Kafka's words. Throws `DataError`, also for null. */
 export function requireStruct(value: Value, schema: Schema, purpose: string): Struct {

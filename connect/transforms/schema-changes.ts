@@ -1,5 +1,5 @@
-import { Schema, type Field } from '../data/schema.ts'
-import { DataError } from '../errors.ts'
+import { Schema, type Field } from '../api/data/schema.ts'
+import { DataError } from '../api/errors.ts'
 
 /**
  * A STRUCT with these fields and the name, version, doc and parameters of another schema, but neither optional nor with a

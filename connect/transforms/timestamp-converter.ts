@@ -1,11 +1,11 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
-import type { ConnectRecord, Transform } from '../api.ts'
-import { splitDays } from '../data/calendar.ts'
-import { DatePattern } from '../data/date-pattern.ts'
-import { isWholeNumber, javaClassText, schemaText } from '../data/java-class.ts'
-import { plainInteger } from '../data/java-number.ts'
+import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
+import { splitDays } from '../api/data/calendar.ts'
+import { DatePattern } from '../api/data/date-pattern.ts'
+import { isWholeNumber, javaClassText, schemaText } from '../api/data/java-class.ts'
+import { plainInteger } from '../api/data/java-number.ts'
 import {
   DATE_NAME,
   dateSchema,
@@ -16,12 +16,12 @@ import {
   timeSchema,
   TIMESTAMP_NAME,
   timestampSchema,
-} from '../data/logical.ts'
-import { optionalSchema, Schema } from '../data/schema.ts'
-import { Struct } from '../data/struct.ts'
-import type { Value } from '../data/value.ts'
-import { ConnectError, DataError } from '../errors.ts'
-import { setting } from '../plugin-facts.ts'
+} from '../api/data/logical.ts'
+import { optionalSchema, Schema } from '../api/data/schema.ts'
+import { Struct } from '../api/data/struct.ts'
+import type { Value } from '../api/data/value.ts'
+import { ConnectError, DataError } from '../api/errors.ts'
+import { setting } from '../api/plugin-facts.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
 import { rememberedSchema, structLike } from './schema-changes.ts'
 import { sidedPlugins, type Side } from './side.ts'

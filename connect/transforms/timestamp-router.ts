@@ -1,9 +1,9 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
-import type { ConnectRecord, Transform } from '../api.ts'
-import { DatePattern } from '../data/date-pattern.ts'
-import { exactInteger } from '../data/java-number.ts'
-import { DataError } from '../errors.ts'
-import { setting } from '../plugin-facts.ts'
+import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
+import { DatePattern } from '../api/data/date-pattern.ts'
+import { exactInteger } from '../api/data/java-number.ts'
+import { DataError } from '../api/errors.ts'
+import { setting } from '../api/plugin-facts.ts'
 import { transformPlugin } from './side.ts'
 
 /** `TimestampRouter`: puts the time of a record into the name of its topic. */

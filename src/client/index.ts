@@ -1,36 +1,40 @@
-import { Admin } from './admin.ts'
+import { Admin } from './admin/admin.ts'
 import { clientConfigDefs, type ClientKind, type Properties } from './client-config.ts'
 import type { ClientPorts } from './client-ports.ts'
-import { Consumer } from './consumer.ts'
-import { Producer } from './producer.ts'
-import { ShareConsumer } from './share-consumer.ts'
+import { Consumer } from './consumer/consumer.ts'
+import { Producer } from './producer/producer.ts'
+import { ShareConsumer } from './share/share-consumer.ts'
 
-export { Admin } from './admin.ts'
+export { Admin } from './admin/admin.ts'
 export type {
   ClusterDescription,
   CreatedTopic,
   NewTopic,
   RequestOptions,
   TopicListing,
-} from './admin.ts'
-export type { AdminAnswer, AdminTarget } from './admin-channel.ts'
-export type { EndpointDescription, EndpointsDescription } from './admin-cluster.ts'
+} from './admin/admin.ts'
+export type { AdminAnswer, AdminTarget } from './admin/admin-channel.ts'
+export type { EndpointDescription, EndpointsDescription } from './admin/admin-cluster.ts'
 export type {
   ConfigSynonym,
   DescribedConfig,
   ResourceAlteration,
-} from './admin-config-resources.ts'
-export { AlterOperation, ConfigResourceType } from './admin-configs.ts'
-export type { ConfigAlteration, ConfigEntry, ConfigResource } from './admin-configs.ts'
+} from './admin/admin-config-resources.ts'
+export { AlterOperation, ConfigResourceType } from './admin/admin-configs.ts'
+export type { ConfigAlteration, ConfigEntry, ConfigResource } from './admin/admin-configs.ts'
 export type {
   ConsumerGroupDescription,
   ConsumerMemberDescription,
   PartitionLag,
-} from './admin-consumer-groups.ts'
-export type { FeatureChange, FeaturesDescription } from './admin-features.ts'
-export type { GroupDescription, GroupListing, GroupMemberDescription } from './admin-groups.ts'
-export type { LogDirDescription, LogDirReplica, ReplicaPlacement } from './admin-log-dirs.ts'
-export type { QuorumDescription, QuorumEndpoint, QuorumReplica } from './admin-quorum.ts'
+} from './admin/admin-consumer-groups.ts'
+export type { FeatureChange, FeaturesDescription } from './admin/admin-features.ts'
+export type {
+  GroupDescription,
+  GroupListing,
+  GroupMemberDescription,
+} from './admin/admin-groups.ts'
+export type { LogDirDescription, LogDirReplica, ReplicaPlacement } from './admin/admin-log-dirs.ts'
+export type { QuorumDescription, QuorumEndpoint, QuorumReplica } from './admin/admin-quorum.ts'
 export type {
   QuotaDescription,
   QuotaEntity,
@@ -38,21 +42,25 @@ export type {
   QuotaFilter,
   ScramDescription,
   ScramUpsertion,
-} from './admin-quotas.ts'
-export type { ElectionType, Reassignment, WantedReplicas } from './admin-reassignments.ts'
-export type { OffsetFound, RecordsToDelete } from './admin-records.ts'
+} from './admin/admin-quotas.ts'
+export type { ElectionType, Reassignment, WantedReplicas } from './admin/admin-reassignments.ts'
+export type { OffsetFound, RecordsToDelete } from './admin/admin-records.ts'
 export type {
   ShareGroupDescription,
   ShareMemberDescription,
   SharePartitionOffset,
-} from './admin-share-groups.ts'
-export type { PartitionDescription, PartitionIncrease, TopicDescription } from './admin-topics.ts'
+} from './admin/admin-share-groups.ts'
+export type {
+  PartitionDescription,
+  PartitionIncrease,
+  TopicDescription,
+} from './admin/admin-topics.ts'
 export type {
   ProducerDescription,
   TransactionDescription,
   TransactionListing,
   TransactionToAbort,
-} from './admin-transactions.ts'
+} from './admin/admin-transactions.ts'
 export {
   clientConfigDefs,
   parseClientConfig,
@@ -60,12 +68,12 @@ export {
   type Properties,
 } from './client-config.ts'
 export type { ClientPorts } from './client-ports.ts'
-export { ClientConnection, type ClientConnectionOptions } from './connection.ts'
-export { Cluster } from './cluster.ts'
-export { Consumer, type RebalanceListener, type SubscribeTo } from './consumer.ts'
-export { ConsumerCore } from './consumer-core.ts'
-export type { ConsumerRecord } from './consumer-record.ts'
-export { Coordinator, CoordinatorType } from './coordinator.ts'
+export { ClientConnection, type ClientConnectionOptions } from './network/connection.ts'
+export { Cluster } from './network/cluster.ts'
+export { Consumer, type RebalanceListener, type SubscribeTo } from './consumer/consumer.ts'
+export { ConsumerCore } from './consumer/consumer-core.ts'
+export type { ConsumerRecord } from './consumer/consumer-record.ts'
+export { Coordinator, CoordinatorType } from './network/coordinator.ts'
 export {
   GroupMember,
   type AssignmentRound,
@@ -73,28 +81,28 @@ export {
   type GroupMemberOptions,
   type GroupProtocol,
   type JoinedRound,
-} from './group-member.ts'
-export type { OffsetAndMetadata } from './group-offsets.ts'
+} from './consumer/group-member.ts'
+export type { OffsetAndMetadata } from './consumer/group-offsets.ts'
 export { isRetriableError, KafkaError, UnsupportedVersionError } from './kafka-error.ts'
-export type { ClusterNode, PartitionMetadata, TopicMetadata } from './metadata.ts'
+export type { ClusterNode, PartitionMetadata, TopicMetadata } from './network/metadata.ts'
 export {
   OffsetSpec,
   type IsolationLevel,
   type OffsetAnswer,
   type OffsetQuery,
-} from './offset-lookup.ts'
-export { Producer } from './producer.ts'
-export type { AcknowledgeType } from './share-acknowledgements.ts'
-export { ShareConsumer } from './share-consumer.ts'
-export type { ShareRecord } from './share-records.ts'
-export type { AcknowledgementOutcome } from './share-session.ts'
-export type { ConsumerGroupMetadata } from './transaction-requests.ts'
+} from './consumer/offset-lookup.ts'
+export { Producer } from './producer/producer.ts'
+export type { AcknowledgeType } from './share/share-acknowledgements.ts'
+export { ShareConsumer } from './share/share-consumer.ts'
+export type { ShareRecord } from './share/share-records.ts'
+export type { AcknowledgementOutcome } from './share/share-session.ts'
+export type { ConsumerGroupMetadata } from './producer/transaction-requests.ts'
 export type {
   ProducerHeader,
   ProducerRecord,
   RecordBytes,
   RecordMetadata,
-} from './producer-record.ts'
+} from './producer/producer-record.ts'
 
 export interface ClientOptions {
   /** `host:port,host:port`. */

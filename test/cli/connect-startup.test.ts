@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { kafkette } from '../support/cli-process.ts'
-import { ServerFolder } from '../support/server-files.ts'
+import { kafkette } from '../support/process/cli-process.ts'
+import { ServerFolder } from '../support/process/server-files.ts'
 
 /** Writes the properties of a standalone or distributed worker whose broker is not running. */
 async function writeWorkerFile({ path }: ServerFolder): Promise<{ file: string; broker: string }> {

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
 import { startCluster } from '../../fixture/index.ts'
-import { kafkette } from '../support/cli-process.ts'
+import { kafkette } from '../support/process/cli-process.ts'
 
-const PLUGIN = fileURLToPath(new URL('../support/stray-plugin.ts', import.meta.url))
+const PLUGIN = fileURLToPath(new URL('../support/connect/stray-plugin.ts', import.meta.url))
 const root = mkdtempSync(join(tmpdir(), 'test-stray-'))
 afterAll(() => rmSync(root, { recursive: true }))
 

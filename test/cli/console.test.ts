@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../../src/client/index.ts'
-import { kafkette, type Ended } from '../support/cli-process.ts'
-import { clientOf, ServerFolder, startServer, type ServerFile } from '../support/server-files.ts'
+import { kafkette, type Ended } from '../support/process/cli-process.ts'
+import {
+  clientOf,
+  ServerFolder,
+  startServer,
+  type ServerFile,
+} from '../support/process/server-files.ts'
 
 const READY = /^ready/m
 

@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { CliProcess, MAIN } from '../support/cli-process.ts'
+import { CliProcess, MAIN } from '../support/process/cli-process.ts'
 import { eventually } from '../support/eventually.ts'
-import { CLUSTER_ID, ServerFolder } from '../support/server-files.ts'
+import { CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const freePort = (): Promise<number> => findFreePort('127.0.0.1')

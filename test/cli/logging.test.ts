@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { Kafka, logLevel, type Producer } from 'kafkajs'
 import { expect, it } from 'vitest'
 import { startCluster } from '../../fixture/index.ts'
-import { kafkette } from '../support/cli-process.ts'
-import { ServerFolder } from '../support/server-files.ts'
+import { kafkette } from '../support/process/cli-process.ts'
+import { ServerFolder } from '../support/process/server-files.ts'
 
 const sinkConfig = ({ path }: ServerFolder): object => ({
   name: 'sink',

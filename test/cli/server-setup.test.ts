@@ -4,9 +4,9 @@ import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { kafkette, kafketteWith, MAIN } from '../support/cli-process.ts'
+import { kafkette, kafketteWith, MAIN } from '../support/process/cli-process.ts'
 import { eventually } from '../support/eventually.ts'
-import { CLUSTER_ID, ServerFolder } from '../support/server-files.ts'
+import { CLUSTER_ID, ServerFolder } from '../support/process/server-files.ts'
 
 it('suggests --standalone for a dynamic quorum, and formats it when CLUSTER_ID is set', async () => {
   using folder = new ServerFolder()

@@ -5,10 +5,16 @@ import { describe, expect, it } from 'vitest'
 import { NEW_CLUSTER_FEATURES } from '../../broker/metadata/features.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
-import { kafkette, type CliProcess } from '../support/cli-process.ts'
-import { ask } from '../support/raw-client.ts'
-import { clientOf, CLUSTER_ID, format, ServerFolder, startServer } from '../support/server-files.ts'
-import type { ServerFile } from '../support/server-files.ts'
+import { kafkette, type CliProcess } from '../support/process/cli-process.ts'
+import { ask } from '../support/client/raw-client.ts'
+import {
+  clientOf,
+  CLUSTER_ID,
+  format,
+  ServerFolder,
+  startServer,
+} from '../support/process/server-files.ts'
+import type { ServerFile } from '../support/process/server-files.ts'
 
 const READY = /^ready {2}node (\d+) \(([\w, ]+)\) of cluster (\S+) in \d+ ms$/m
 

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { CliProcess } from '../support/cli-process.ts'
+import { CliProcess } from '../support/process/cli-process.ts'
 
 const MAIN = fileURLToPath(new URL('../../chaos/cli/main.ts', import.meta.url))
-const RUNNER = new URL('../support/fake-seed-runner.ts', import.meta.url).href
+const RUNNER = new URL('../support/chaos/fake-seed-runner.ts', import.meta.url).href
 let folder = ''
 
 beforeEach(() => {

@@ -1,7 +1,7 @@
 // How other programs come to a cluster: as a command that kafkette runs, or as a parent that reads one line of JSON.
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
-import { isAlive, kafkette } from '../support/cli-process.ts'
+import { isAlive, kafkette } from '../support/process/cli-process.ts'
 
 describe('kafkette start -- command', () => {
   it('runs it with the address in its environment and ends with its exit code', async () => {

@@ -7,7 +7,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterEach, describe, expect, it } from 'vitest'
 import { until } from '../../scenarios/lib/until.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { type CliProcess, isAlive, kafkette } from '../support/cli-process.ts'
+import { type CliProcess, isAlive, kafkette } from '../support/process/cli-process.ts'
 
 interface ReadyLine {
   readonly bootstrapServers: string

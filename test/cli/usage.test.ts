@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { kafkette } from '../support/cli-process.ts'
+import { kafkette } from '../support/process/cli-process.ts'
 
 const WRONG: readonly (readonly [string, string, RegExp])[] = [
   ['an unknown command', 'strat', /unknown command 'strat'\n\(Did you mean start\?\)/],

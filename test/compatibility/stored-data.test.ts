@@ -11,8 +11,8 @@ import { startCluster } from '../../fixture/index.ts'
 import { LmdbStore } from '../../src/real/lmdb-store.ts'
 import { describeConfigsApi } from '../../src/wire/messages/32-describe-configs.ts'
 import { listTransactionsApi } from '../../src/wire/messages/66-list-transactions.ts'
-import { kafkaOf } from '../support/kafkajs.ts'
-import { ask } from '../support/raw-client.ts'
+import { kafkaOf } from '../support/client/kafkajs.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 const SAMPLE = join(import.meta.dirname, '0.1.0')
 /** Retention is off, because the sample only gets older. */

@@ -17,7 +17,7 @@ import { gzipSync } from 'node:zlib'
 import type * as Offsets from '../../connect/main/offset-file.ts'
 import type * as Kafkette from '../../fixture/index.ts'
 import type * as Lmdb from '../../src/real/lmdb-store.ts'
-import { kafkaOf } from '../support/kafkajs.ts'
+import { kafkaOf } from '../support/client/kafkajs.ts'
 
 const [release, output] = process.argv.slice(2).map((path) => resolve(path))
 if (release === undefined || output === undefined) throw new Error('Expected two directories')

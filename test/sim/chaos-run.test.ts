@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { FAULT_KINDS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { runPlan, runPlanAsync } from '../../chaos/run/run-plan.ts'
-import { chaosPlan } from '../support/chaos-plan.ts'
+import { chaosPlan } from '../support/chaos/chaos-plan.ts'
 
 describe('a run', () => {
   it.each<[string, Plan]>([

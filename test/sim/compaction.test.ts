@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { runPlan } from '../../chaos/run/run-plan.ts'
-import { chaosPlan } from '../support/chaos-plan.ts'
+import { chaosPlan } from '../support/chaos/chaos-plan.ts'
 
 const EAGER = {
   'log.cleaner.backoff.ms': '150',

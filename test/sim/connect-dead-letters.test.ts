@@ -2,9 +2,9 @@
 // offset is committed before one of the two is safe. Method: a sink that refuses some records and cannot read others, in a
 // simulated world with faults.
 import { expect, it } from 'vitest'
-import type { SinkConnectorPlugin } from '../../connect/api.ts'
-import { ConnectFaults } from '../support/connect-faults.ts'
-import { scriptedSink } from '../support/connect-scripts.ts'
+import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
+import { ConnectFaults } from '../support/connect/connect-faults.ts'
+import { scriptedSink } from '../support/connect/connect-scripts.ts'
 
 const TOTAL = 600
 const SINK = {

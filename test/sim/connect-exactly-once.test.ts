@@ -1,9 +1,9 @@
 // Goal: an exactly-once source loses and doubles no record, whatever happens to its worker and to brokers (KIP-618).
 // Method: a source that counts, in a simulated world with faults. What readers of committed data see must be 1, 2, 3, ...
 import { expect, it } from 'vitest'
-import type { SourceConnectorPlugin, SourceRecord } from '../../connect/api.ts'
-import { ConnectFaults } from '../support/connect-faults.ts'
-import { scriptedSource, sourceRecord } from '../support/connect-scripts.ts'
+import type { SourceConnectorPlugin, SourceRecord } from '../../connect/api/plugin-types.ts'
+import { ConnectFaults } from '../support/connect/connect-faults.ts'
+import { scriptedSource, sourceRecord } from '../support/connect/connect-scripts.ts'
 
 const TOTAL = 800
 

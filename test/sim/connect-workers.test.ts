@@ -2,8 +2,12 @@
 // Method: three workers and a broker in a simulated world; one is killed, one stands still for longer than its session.
 import { describe, expect, it } from 'vitest'
 import type { SimNode } from '../../src/sim/sim-node.ts'
-import { ConnectWorkers, countingSource, type TestWorker } from '../support/connect-workers.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import {
+  ConnectWorkers,
+  countingSource,
+  type TestWorker,
+} from '../support/connect/connect-workers.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const PUT = { replaces: true, target: null }
 const NAMES = ['w1', 'w2', 'w3']

@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { withForbiddenGlobals } from '../../src/sim/forbidden-globals.ts'
-import { simFailover } from '../support/sim-failover.ts'
+import { simFailover } from '../support/sim/sim-failover.ts'
 
 describe('failover in simulation', () => {
   it('elects a leader out of the ISR and loses nothing that was acked', () => {
@@ -32,7 +32,7 @@ describe('failover in simulation', () => {
   })
 
   it('gives the same trace in fresh processes, in another time zone and locale, with a small heap', () => {
-    const script = new URL('../support/print-sim-trace.ts', import.meta.url).pathname
+    const script = new URL('../support/sim/print-sim-trace.ts', import.meta.url).pathname
     const hashOf = (env: Record<string, string>, flags: readonly string[]): string =>
       execFileSync(process.execPath, [...flags, script, '7'], {
         env: { ...process.env, ...env },

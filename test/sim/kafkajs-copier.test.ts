@@ -5,7 +5,7 @@ import { copier, transactional } from '../../scenarios/lib/transaction-builders.
 import { runAnyPlan } from '../../chaos/campaign/run-seed.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { validatePlan } from '../../checker/plan/validate-plan.ts'
-import { chaosPlan } from '../support/chaos-plan.ts'
+import { chaosPlan } from '../support/chaos/chaos-plan.ts'
 
 const COPIER = copier({ library: 'kafkajs', protocol: 1, everyMs: 100, abortPermille: 300 })
 const PLAN: Plan = {

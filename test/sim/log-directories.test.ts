@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { runPlan } from '../../chaos/run/run-plan.ts'
-import { chaosPlan } from '../support/chaos-plan.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { chaosPlan } from '../support/chaos/chaos-plan.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 function planOf(seed: number, faults: readonly Fault[]): Plan {
   const properties = { 'log.dirs': '/data-1,/data-2,/data-3' }

@@ -3,7 +3,7 @@
 // directories in simulation, a client that produces with acks=all, and one that moves replicas back and forth.
 import { describe, expect, it } from 'vitest'
 import { assert } from '../../src/base/assert.ts'
-import { ClientConnection } from '../../src/client/connection.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 import { alterReplicaLogDirsApi } from '../../src/wire/messages/34-alter-replica-log-dirs.ts'
 import {
@@ -11,8 +11,8 @@ import {
   type DescribeLogDirsResponse,
 } from '../../src/wire/messages/35-describe-log-dirs.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const TOPIC = 'orders'
 const RECORDS = 250

@@ -2,13 +2,13 @@
 // back, and loses nothing that was acked; who holds it no longer has no log of it. Method: four whole brokers in
 // simulation, a client that produces with acks=all, and one that reassigns.
 import { describe, expect, it } from 'vitest'
-import { ClientConnection } from '../../src/client/connection.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
 import { assert, present } from '../../src/base/assert.ts'
 import { alterPartitionReassignmentsApi } from '../../src/wire/messages/45-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsApi } from '../../src/wire/messages/46-list-partition-reassignments.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const TOPIC = 'orders'
 const RECORDS = 80

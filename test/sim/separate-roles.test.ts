@@ -3,7 +3,7 @@
 // controllers in a simulated world, a callback client that produces with acks=all, NodeView for what is inside.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroupLog, liveStateOf, rebuiltStateOf } from '../../broker/index.ts'
-import { ClientConnection } from '../../src/client/connection.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { metadataApi } from '../../src/wire/messages/03-metadata.ts'
@@ -12,8 +12,8 @@ import { findCoordinatorApi } from '../../src/wire/messages/10-find-coordinator.
 import { describeQuorumApi } from '../../src/wire/messages/55-describe-quorum.ts'
 import { describeClusterApi } from '../../src/wire/messages/60-describe-cluster.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const TOPIC = 'orders'
 const CONTROLLER_PORT = 9093

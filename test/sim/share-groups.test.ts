@@ -14,9 +14,9 @@ import {
   type ShareRecord,
 } from '../../src/client/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { settle, settleFor } from '../support/sim-promise.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { settle, settleFor } from '../support/sim/sim-promise.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const PARTITIONS = 2
 const DELIVERY_LIMIT = 5

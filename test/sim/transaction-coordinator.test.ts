@@ -4,9 +4,9 @@
 import { describe, expect, it } from 'vitest'
 import { dumpOfTransactionLog } from '../../broker/index.ts'
 import { Consumer, Producer } from '../../src/client/index.ts'
-import { settle, settleFor } from '../support/sim-promise.ts'
-import { SimClient } from '../support/sim-client.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { settle, settleFor } from '../support/sim/sim-promise.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const PROPERTIES = {
   'transaction.state.log.num.partitions': '2',

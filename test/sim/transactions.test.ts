@@ -4,8 +4,8 @@
 import { describe, expect, it } from 'vitest'
 import { createClient, type Client, type Consumer, type Producer } from '../../src/client/index.ts'
 import type { Random } from '../../src/ports/random.ts'
-import { settle, settleFor } from '../support/sim-promise.ts'
-import { SimCluster } from '../support/sim-cluster.ts'
+import { settle, settleFor } from '../support/sim/sim-promise.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
 
 const INPUTS = 120
 const PARTITIONS = 2

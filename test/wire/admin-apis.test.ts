@@ -28,7 +28,7 @@ import { describeTopicPartitionsApi } from '../../src/wire/messages/75-describe-
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { ask as askAt } from '../support/raw-client.ts'
+import { ask as askAt } from '../support/client/raw-client.ts'
 
 const [TOPIC, BROKER, LOGGER, CLIENT_METRICS, GROUP] = [2, 4, 8, 16, 32]
 const [SET, DELETE, APPEND] = [0, 1, 2]

@@ -15,7 +15,7 @@ import { listPartitionReassignmentsApi } from '../../src/wire/messages/46-list-p
 import { offsetDeleteApi } from '../../src/wire/messages/47-offset-delete.ts'
 import { updateFeaturesApi } from '../../src/wire/messages/57-update-features.ts'
 import { until } from '../../scenarios/lib/until.ts'
-import { ask } from '../support/raw-client.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 let cluster: Cluster
 let broker: Broker

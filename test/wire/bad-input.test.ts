@@ -11,7 +11,7 @@ import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import { decodeResponse, encodeRequest } from '../../src/wire/request.ts'
 import { until } from '../../scenarios/lib/until.ts'
-import { ask, sendBytes } from '../support/raw-client.ts'
+import { ask, sendBytes } from '../support/client/raw-client.ts'
 
 const MAX_FRAME = 1_000_000
 const events: NodeEvent[] = []

@@ -12,11 +12,16 @@ import { ThreadConnector } from '../../connect/main/thread-connector.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { createClient } from '../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { TravelClock } from '../../src/real/travel-clock.ts'
-import { rudeSinkPlugin } from '../support/isolated-plugins.ts'
-import { committed, createTopic, realPorts, RealWorker } from '../support/real-connect-worker.ts'
+import { TravelClock } from '../../fixture/faults/travel-clock.ts'
+import { rudeSinkPlugin } from '../support/connect/isolated-plugins.ts'
+import {
+  committed,
+  createTopic,
+  realPorts,
+  RealWorker,
+} from '../support/connect/real-connect-worker.ts'
 
-const MODULE = fileURLToPath(new URL('../support/isolated-plugins.ts', import.meta.url))
+const MODULE = fileURLToPath(new URL('../support/connect/isolated-plugins.ts', import.meta.url))
 const isolation = new PluginThreads([`file://${MODULE}`])
 /** A task's thread loads the runtime from its sources, some 300 files: a second of work, and many on a machine that is busy. */
 const START_MS = 60_000

@@ -2,17 +2,17 @@
 // by rules. Method: inline brokers; a worker whose ports die as a process does under SIGKILL.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import type { SourceRecord } from '../../connect/api.ts'
+import type { SourceRecord } from '../../connect/api/plugin-types.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { createClient } from '../../src/client/index.ts'
-import { scriptedSink, scriptedSource, sourceRecord } from '../support/connect-scripts.ts'
+import { scriptedSink, scriptedSource, sourceRecord } from '../support/connect/connect-scripts.ts'
 import {
   committed,
   createTopic,
   realPorts as ports,
   RealWorker,
-} from '../support/real-connect-worker.ts'
+} from '../support/connect/real-connect-worker.ts'
 
 describe('the runtime on a real cluster', () => {
   it('has every record of an exactly-once source once, whenever its worker dies', async () => {

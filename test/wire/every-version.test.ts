@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { API_HANDLERS } from '../../broker/api/index.ts'
 import { startCluster, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import type { Api, Field, Input } from '../../src/wire/schema.ts'
-import { ask } from '../support/raw-client.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 const events: NodeEvent[] = []
 let cluster: Cluster

@@ -14,7 +14,7 @@ import { until } from '../../scenarios/lib/until.ts'
 import { neverRead, openIdle, throwAt } from '../../tools/conformance/fuzz/bad-clients.ts'
 import { bombs } from '../../tools/conformance/fuzz/bombs.ts'
 import { brokenFrames, wholeFrames } from '../../tools/conformance/fuzz/broken-frames.ts'
-import { ask } from '../support/raw-client.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 const SEED = 5
 const ROUNDS = 20

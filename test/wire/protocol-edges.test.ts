@@ -22,7 +22,7 @@ import {
   writeBatch,
 } from '../../src/wire/record-batch.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { ask } from '../support/raw-client.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 const UNKNOWN_ID = 'AAAAAAAAAAAAAAAAAAAAZA'
 const LARGE = 1_700_000_000_000_000_001n

@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { sendBytes } from '../support/raw-client.ts'
+import { sendBytes } from '../support/client/raw-client.ts'
 
 async function start(options: Parameters<typeof startCluster>[0] = {}): Promise<Cluster> {
   const cluster = await startCluster(options)

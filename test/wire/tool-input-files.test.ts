@@ -8,8 +8,8 @@ import { deleteRecordsTool } from '../../cli/commands/delete-records.ts'
 import { leaderElectionTool } from '../../cli/commands/leader-election.ts'
 import { reassignPartitionsTool } from '../../cli/commands/reassign-partitions.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { ServerFolder } from '../support/server-files.ts'
-import { runLine, runPlainLine, type ToolOutcome } from '../support/tool-run.ts'
+import { ServerFolder } from '../support/process/server-files.ts'
+import { runLine, runPlainLine, type ToolOutcome } from '../support/process/tool-run.ts'
 
 const BOM = '\uFEFF'
 const folder = new ServerFolder()

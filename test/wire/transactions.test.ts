@@ -11,8 +11,8 @@ import { NodeRandom } from '../../src/real/node-random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
 import { describeProducersApi } from '../../src/wire/messages/61-describe-producers.ts'
-import { kafkaOf } from '../support/kafkajs.ts'
-import { ask } from '../support/raw-client.ts'
+import { kafkaOf } from '../support/client/kafkajs.ts'
+import { ask } from '../support/client/raw-client.ts'
 
 const LIMIT_MS = 20_000
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }

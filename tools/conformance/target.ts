@@ -1,5 +1,5 @@
 import { ConnectionError, TimeoutError, WireError } from '../../src/base/errors.ts'
-import { ClientConnection } from '../../src/client/connection.ts'
+import { ClientConnection } from '../../src/client/network/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'

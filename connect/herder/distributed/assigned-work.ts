@@ -1,11 +1,11 @@
 import { withNulls } from '../../config/null-values.ts'
-import { ConnectError } from '../../errors.ts'
-import type { ExactlyOnceChecks } from '../../runtime/exactly-once.ts'
-import { describeFailure } from '../../runtime/failure-trace.ts'
+import { ConnectError } from '../../api/errors.ts'
+import type { ExactlyOnceChecks } from '../../runtime/source/exactly-once.ts'
+import { describeFailure } from '../../runtime/errors/failure-trace.ts'
 import type { Worker } from '../../runtime/worker.ts'
-import { taskName, type TaskId } from '../../task-id.ts'
-import type { Voice } from '../../worker-event.ts'
-import type { ConfigState } from '../config-store.ts'
+import { taskName, type TaskId } from '../../common/task-id.ts'
+import type { Voice } from '../../common/worker-event.ts'
+import type { ConfigState } from '../../store/config-store.ts'
 import { commonWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
 export interface AssignedWorkOptions {

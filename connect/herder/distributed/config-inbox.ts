@@ -1,5 +1,10 @@
-import type { Properties } from '../../api.ts'
-import type { ConfigListener, ConfigState, RestartRequest, SessionKey } from '../config-store.ts'
+import type { Properties } from '../../api/plugin-types.ts'
+import type {
+  ConfigListener,
+  ConfigState,
+  RestartRequest,
+  SessionKey,
+} from '../../store/config-store.ts'
 
 /** What others have changed, for the herder to do something about in its turn. */
 export interface ConfigChanges {

@@ -1,4 +1,4 @@
-import type { ConfigState } from '../config-store.ts'
+import type { ConfigState } from '../../store/config-store.ts'
 import type { Work } from './work.ts'
 
 /** All that should run, by name and number. */

@@ -1,15 +1,15 @@
 import { messageOf } from '../../../src/base/errors.ts'
-import type { Properties } from '../../api.ts'
+import type { Properties } from '../../api/plugin-types.ts'
 import { withNulls } from '../../config/null-values.ts'
 import type { DistributedChecks } from '../../config/validation-context.ts'
-import { ConnectError, ForwardError, RequestError } from '../../errors.ts'
-import type { TargetState } from '../../run-state.ts'
+import { ConnectError, ForwardError, RequestError } from '../../api/errors.ts'
+import type { TargetState } from '../../common/run-state.ts'
 import type { Metric } from '../../runtime/metrics/metric.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
-import { taskName, type TaskId } from '../../task-id.ts'
+import { taskName, type TaskId } from '../../common/task-id.ts'
 import { AbstractHerder, refuseErrors } from '../abstract-herder.ts'
-import type { ConnectorState, RestartRequest } from '../config-store.ts'
+import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
 import type {
   ConnectorInfo,
   ConnectorOffset,

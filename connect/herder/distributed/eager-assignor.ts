@@ -1,4 +1,4 @@
-import type { ConfigState } from '../config-store.ts'
+import type { ConfigState } from '../../store/config-store.ts'
 import { configuredWork } from './configured-work.ts'
 import { NO_WORK, type Work } from './work.ts'
 

@@ -1,7 +1,7 @@
 import { WireError } from '../../../src/base/errors.ts'
 import { Reader } from '../../../src/wire/reader.ts'
 import { Writer } from '../../../src/wire/writer.ts'
-import type { TaskId } from '../../task-id.ts'
+import type { TaskId } from '../../common/task-id.ts'
 import { NO_WORK, type Work } from './work.ts'
 
 /** Stands for the connector itself among the numbers of its tasks. */

@@ -1,5 +1,5 @@
 import { present } from '../../../src/base/assert.ts'
-import type { TaskId } from '../../task-id.ts'
+import type { TaskId } from '../../common/task-id.ts'
 import { balanceRevocations, deal, type Load } from './work-balance.ts'
 import { commonWork, isNoWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
 

@@ -1,4 +1,4 @@
-import type { Properties } from '../../api.ts'
+import type { Properties } from '../../api/plugin-types.ts'
 import type { RequestSigner } from './request-signing.ts'
 
 /**

@@ -1,9 +1,9 @@
 import type { GivenValues } from '../../../src/base/config-validation.ts'
-import type { Properties } from '../../api.ts'
-import { ConnectError, ForwardError, RequestError } from '../../errors.ts'
-import type { TargetState } from '../../run-state.ts'
+import type { Properties } from '../../api/plugin-types.ts'
+import { ConnectError, ForwardError, RequestError } from '../../api/errors.ts'
+import type { TargetState } from '../../common/run-state.ts'
 import { LostClaimError } from '../../store/config-writer.ts'
-import type { ConfigStore, RestartRequest } from '../config-store.ts'
+import type { ConfigStore, RestartRequest } from '../../store/config-store.ts'
 import type { JoinedWork } from './group-membership.ts'
 import type { Stages } from './stages.ts'
 

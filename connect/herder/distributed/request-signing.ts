@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { RequestError } from '../../errors.ts'
-import type { SessionKey } from '../config-store.ts'
+import { RequestError } from '../../api/errors.ts'
+import type { SessionKey } from '../../store/config-store.ts'
 import type { RequestSignature } from '../herder.ts'
 
 /** What a worker signs its requests to another with (KIP-507). */

@@ -1,8 +1,8 @@
 import { messageOf } from '../../../src/base/errors.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
-import type { Properties } from '../../api.ts'
-import { RequestError, TooManyTasksError } from '../../errors.ts'
-import type { Voice } from '../../worker-event.ts'
+import type { Properties } from '../../api/plugin-types.ts'
+import { RequestError, TooManyTasksError } from '../../api/errors.ts'
+import type { Voice } from '../../common/worker-event.ts'
 
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 60_000

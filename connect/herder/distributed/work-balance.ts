@@ -1,4 +1,4 @@
-import type { TaskId } from '../../task-id.ts'
+import type { TaskId } from '../../common/task-id.ts'
 import { joinedWork, NO_WORK, type Work } from './work.ts'
 
 /** What a member has while work is shared out. */

@@ -1,4 +1,4 @@
-import { taskName, type TaskId } from '../../task-id.ts'
+import { taskName, type TaskId } from '../../common/task-id.ts'
 
 /** Connectors and tasks, by name and id: what a worker has, is given or gives up. */
 export interface Work {

@@ -1,4 +1,4 @@
-import { RequestError } from '../../errors.ts'
+import { RequestError } from '../../api/errors.ts'
 import { connectorOffsets } from '../json-body.ts'
 import { missingBody } from '../missing-body.ts'
 import { ok, param, type RestRoute } from '../rest-route.ts'

@@ -1,4 +1,4 @@
-import type { TargetState } from '../../run-state.ts'
+import type { TargetState } from '../../common/run-state.ts'
 import { reportJson } from '../entities.ts'
 import {
   ACCEPTED,

@@ -1,5 +1,5 @@
-import { RequestError } from '../../errors.ts'
-import type { TaskId } from '../../task-id.ts'
+import { RequestError } from '../../api/errors.ts'
+import type { TaskId } from '../../common/task-id.ts'
 import { taskReportJson } from '../entities.ts'
 import { NO_CONTENT, ok, param, type RestRequest, type RestRoute } from '../rest-route.ts'
 

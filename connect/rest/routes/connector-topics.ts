@@ -1,5 +1,5 @@
 import type { WorkerConfig } from '../../config/worker-config.ts'
-import { RequestError } from '../../errors.ts'
+import { RequestError } from '../../api/errors.ts'
 import { ACCEPTED, ok, param, type RestRoute } from '../rest-route.ts'
 
 /** The topics that a connector has used (KIP-558). */

@@ -1,6 +1,6 @@
-import { RequestError } from '../../errors.ts'
+import { RequestError } from '../../api/errors.ts'
 import type { GivenProperties, Herder } from '../../herder/herder.ts'
-import type { TargetState } from '../../run-state.ts'
+import type { TargetState } from '../../common/run-state.ts'
 import { infoJson, reportJson } from '../entities.ts'
 import { missingBody } from '../missing-body.ts'
 import { connectorPath, NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'

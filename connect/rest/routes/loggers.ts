@@ -1,5 +1,5 @@
-import { RequestError } from '../../errors.ts'
-import { parseLogLevel, type LoggerLevel } from '../../loggers.ts'
+import { RequestError } from '../../api/errors.ts'
+import { parseLogLevel, type LoggerLevel } from '../../common/loggers.ts'
 import { missingBody } from '../missing-body.ts'
 import { NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'
 

@@ -1,5 +1,5 @@
 import { ConfigError } from '../../../src/base/errors.ts'
-import { RequestError } from '../../errors.ts'
+import { RequestError } from '../../api/errors.ts'
 import { missingBody } from '../missing-body.ts'
 import { ok, param, type RestRoute } from '../rest-route.ts'
 

@@ -1,4 +1,4 @@
-import { CONNECT_VERSION } from '../../plugin-facts.ts'
+import { CONNECT_VERSION } from '../../api/plugin-facts.ts'
 import { ok, type RestRoute } from '../rest-route.ts'
 
 /** Of the release whose answers these are. */

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../src/ports/clock.ts'
-import type { RunState } from '../../run-state.ts'
-import type { TaskId } from '../../task-id.ts'
+import type { RunState } from '../../common/run-state.ts'
+import type { TaskId } from '../../common/task-id.ts'
 import { metricsOf, type Metric } from './metric.ts'
 import { SampledStat, type Sampling } from './sampled-stat.ts'
 

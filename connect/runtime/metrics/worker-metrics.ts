@@ -1,4 +1,4 @@
-import type { RunState } from '../../run-state.ts'
+import type { RunState } from '../../common/run-state.ts'
 import type { ManagedTask } from '../managed-task.ts'
 import type { RunningConnector } from '../running-connector.ts'
 import { metricsOf, type Metric } from './metric.ts'

@@ -2,7 +2,7 @@ import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import type { ToolOutcome } from '../../support/tool-run.ts'
+import type { ToolOutcome } from '../../support/process/tool-run.ts'
 import type { KafkaJars } from '../find-kafka.ts'
 
 const TOOLS = 'org.apache.kafka.tools'

@@ -1,4 +1,4 @@
-import type { ToolOutcome } from '../../support/tool-run.ts'
+import type { ToolOutcome } from '../../support/process/tool-run.ts'
 import type { ToolName } from './kafka-tools.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { errorName } from '../../../src/wire/error-codes.ts'
 import { metadataApi } from '../../../src/wire/messages/03-metadata.ts'
 import { apiVersionsApi } from '../../../src/wire/messages/18-api-versions.ts'
-import { CLOSED, SaslClient, scramProof } from '../../support/sasl-client.ts'
+import { CLOSED, SaslClient, scramProof } from '../../support/client/sasl-client.ts'
 
 /** Users of PLAIN; those of SCRAM are the same. */
 export const USERS = { alice: 'secret', bob: 'other' }

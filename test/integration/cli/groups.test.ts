@@ -13,9 +13,9 @@ import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { kafkette } from '../../support/cli-process.ts'
-import { leaveTransactionOpen } from '../../support/hanging-transaction.ts'
-import { runPlainLine, runWith, type ToolOutcome } from '../../support/tool-run.ts'
+import { kafkette } from '../../support/process/cli-process.ts'
+import { leaveTransactionOpen } from '../../support/client/hanging-transaction.ts'
+import { runPlainLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
 
 const RECORDS = 5
 const WAIT_MS = 20_000

@@ -23,8 +23,8 @@ import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import { until } from '../../../scenarios/lib/until.ts'
-import { kafkette } from '../../support/cli-process.ts'
-import { isServed, runLine, runWith, type ToolOutcome } from '../../support/tool-run.ts'
+import { kafkette } from '../../support/process/cli-process.ts'
+import { isServed, runLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
 
 const RECORDS = 3
 const WAIT_MS = 20_000

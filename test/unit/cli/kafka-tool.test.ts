@@ -6,7 +6,7 @@ import { deleteRecordsTool } from '../../../cli/commands/delete-records.ts'
 import { groupsTool } from '../../../cli/commands/groups.ts'
 import { topicsTool } from '../../../cli/commands/topics.ts'
 import { causeText, executionMessage, named, ToolError } from '../../../cli/tool-errors.ts'
-import { runLine } from '../../support/tool-run.ts'
+import { runLine } from '../../support/process/tool-run.ts'
 
 describe('runTool', () => {
   it('prints its help to standard error and ends with 1, asked or not, as Kafka does', async () => {

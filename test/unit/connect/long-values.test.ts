@@ -1,10 +1,10 @@
 // With a pattern that backtracks, each of these inputs blocks the event loop for minutes.
 import { expect, it } from 'vitest'
 import { VersionRange } from '../../../connect/config/version-range.ts'
-import { stacksOf } from '../../../connect/runtime/failure-trace.ts'
+import { stacksOf } from '../../../connect/runtime/errors/failure-trace.ts'
 import { castPlugins } from '../../../connect/transforms/cast.ts'
 import { replaceFieldPlugins } from '../../../connect/transforms/replace-field.ts'
-import { voiceOf, type WorkerEvent } from '../../../connect/worker-event.ts'
+import { voiceOf, type WorkerEvent } from '../../../connect/common/worker-event.ts'
 import { parseConfigValue } from '../../../src/base/config-value.ts'
 
 const longRun = (character: string): string => `a${character.repeat(500_000)}b`

@@ -2,12 +2,12 @@
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { jsonConverterPlugin } from '../../../connect/converters/json-converter.ts'
-import { narrowed, parseFloating } from '../../../connect/data/java-number.ts'
-import { Decimal, decimalSchema } from '../../../connect/data/logical.ts'
-import type { Value } from '../../../connect/data/value.ts'
-import { parseHeaderText } from '../../../connect/data/values.ts'
-import { ConnectError, DataError, RetriableConnectError } from '../../../connect/errors.ts'
-import { causesOf } from '../../../connect/runtime/failure-trace.ts'
+import { narrowed, parseFloating } from '../../../connect/api/data/java-number.ts'
+import { Decimal, decimalSchema } from '../../../connect/api/data/logical.ts'
+import type { Value } from '../../../connect/api/data/value.ts'
+import { parseHeaderText } from '../../../connect/api/data/values.ts'
+import { ConnectError, DataError, RetriableConnectError } from '../../../connect/api/errors.ts'
+import { causesOf } from '../../../connect/runtime/errors/failure-trace.ts'
 
 const json = jsonConverterPlugin.create({ 'schemas.enable': 'false' }, 'value')
 const write = (value: Value): string => String(json.fromConnectData('t', null, value))

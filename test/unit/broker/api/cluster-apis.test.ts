@@ -6,7 +6,7 @@ import { apiVersionsHandler } from '../../../../broker/api/18-api-versions.ts'
 import { initProducerIdHandler } from '../../../../broker/api/22-init-producer-id.ts'
 import { describeClusterHandler } from '../../../../broker/api/60-describe-cluster.ts'
 import { ErrorCode, errorMessage } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld, CLUSTER } from '../../../support/api-world.ts'
+import { ApiWorld, CLUSTER } from '../../../support/broker/api-world.ts'
 
 const SOFTWARE = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.3.1' }
 

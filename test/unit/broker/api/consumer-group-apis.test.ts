@@ -3,7 +3,7 @@ import { consumerGroupDescribeHandler } from '../../../../broker/api/69-consumer
 import { consumerGroupHeartbeatHandler } from '../../../../broker/api/68-consumer-group-heartbeat.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 const ANSWERED = { errorCode: 0, memberId: 'asked' }
 

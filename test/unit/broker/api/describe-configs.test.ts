@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { describeConfigsHandler } from '../../../../broker/api/32-describe-configs.ts'
 import { ErrorCode, errorMessage } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 const TOPIC = 2
 const BROKER = 4

@@ -3,7 +3,7 @@ import { describeTopicPartitionsHandler } from '../../../../broker/api/75-descri
 import { listConfigResourcesHandler } from '../../../../broker/api/74-list-config-resources.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 interface Asked {
   readonly topics?: readonly string[]

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { createTopicsApi } from '../../../../src/wire/messages/19-create-topics.ts'
 import type { EnvelopeResponse } from '../../../../src/wire/messages/58-envelope.ts'
 import { decodeResponse, encodeRequest, encodeResponse } from '../../../../src/wire/request.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 const withoutSize = (chunks: readonly Buffer[]): Buffer => Buffer.concat(chunks).subarray(4)
 const REQUEST = withoutSize(encodeRequest(createTopicsApi, 7, 3, 'c', { topics: [{ name: 't' }] }))

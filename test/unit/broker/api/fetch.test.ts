@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { fetchHandler } from '../../../../broker/api/01-fetch.ts'
-import type { FetchPartitionResult } from '../../../../broker/replica/fetch-result.ts'
+import type { FetchPartitionResult } from '../../../../broker/replica/fetch/fetch-result.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld, TOPIC_ID } from '../../../support/api-world.ts'
+import { ApiWorld, TOPIC_ID } from '../../../support/broker/api-world.ts'
 
 function worldOf(error: ErrorCode): ApiWorld {
   const result: FetchPartitionResult = {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { offsetCommitHandler } from '../../../../broker/api/08-offset-commit.ts'
 import { describeGroupsHandler } from '../../../../broker/api/15-describe-groups.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld, TOPIC_ID } from '../../../support/api-world.ts'
+import { ApiWorld, TOPIC_ID } from '../../../support/broker/api-world.ts'
 
 type Commit = Parameters<typeof offsetCommitHandler.handle>[1]
 

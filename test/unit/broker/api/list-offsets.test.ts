@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { listOffsetsHandler } from '../../../../broker/api/02-list-offsets.ts'
 import type { ListOffsetsInput } from '../../../../broker/replica/offset-lookup.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 it('refuses a partition that is listed twice once, after the others', () => {
   const replicas = {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { metadataHandler } from '../../../../broker/api/03-metadata.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld, CLUSTER, TOPIC_ID } from '../../../support/api-world.ts'
+import { ApiWorld, CLUSTER, TOPIC_ID } from '../../../support/broker/api-world.ts'
 
 const ALL_VERSIONS = Array.from({ length: 14 }, (_, version) => version)
 const NOT_ASKED = -2_147_483_648

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { addRaftVoterHandler } from '../../../../broker/api/80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from '../../../../broker/api/81-remove-raft-voter.ts'
 import { updateRaftVoterHandler } from '../../../../broker/api/82-update-raft-voter.ts'
-import type { NodeServices } from '../../../../broker/server/request-context.ts'
+import type { NodeServices } from '../../../../broker/api/request-context.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld, CLUSTER } from '../../../support/api-world.ts'
+import { ApiWorld, CLUSTER } from '../../../support/broker/api-world.ts'
 
 const VOTER = { clusterId: CLUSTER, voterId: 7, voterDirectoryId: 'conformancevoter7xxxxA' }
 const LISTENERS = [{ name: 'CONTROLLER', host: 'localhost', port: 9093 }]

@@ -11,7 +11,7 @@ import { renewDelegationTokenHandler } from '../../../../broker/api/39-renew-del
 import { expireDelegationTokenHandler } from '../../../../broker/api/40-expire-delegation-token.ts'
 import { describeDelegationTokenHandler } from '../../../../broker/api/41-describe-delegation-token.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
 
 const CODES = { resourceType: 2, resourcePatternType: 3, operation: 3, permissionType: 3 }
 const ACL = { ...CODES, resourceName: 't', principal: 'User:a', host: '*' }

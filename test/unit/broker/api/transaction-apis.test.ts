@@ -9,8 +9,8 @@ import { endTxnHandler } from '../../../../broker/api/26-end-txn.ts'
 import { describeTransactionsHandler } from '../../../../broker/api/65-describe-transactions.ts'
 import { listTransactionsHandler } from '../../../../broker/api/66-list-transactions.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
-import { identity, TransactionWorld } from '../../../support/transaction-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
+import { identity, TransactionWorld } from '../../../support/broker/transaction-world.ts'
 
 const { INVALID_PRODUCER_EPOCH, PRODUCER_FENCED, NONE } = ErrorCode
 

@@ -6,8 +6,8 @@ import type { GroupCoordinator } from '../../../../broker/group/group-coordinato
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
-import { ReplicaCluster } from '../../../support/replica-cluster.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
+import { ReplicaCluster } from '../../../support/broker/replica-cluster.ts'
 
 const OFFSETS = '__consumer_offsets'
 

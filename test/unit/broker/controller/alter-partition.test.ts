@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Uuid } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
-import { ControlWorld, directoryOf, uuidOf } from '../../../support/control-world.ts'
+import { ControlWorld, directoryOf, uuidOf } from '../../../support/broker/control-world.ts'
 
 interface Asked {
   readonly sender?: number

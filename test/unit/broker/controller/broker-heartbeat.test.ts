@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ControlWorld, uuidOf } from '../../../support/control-world.ts'
+import { ControlWorld, uuidOf } from '../../../support/broker/control-world.ts'
 
 describe('BrokerHeartbeat', () => {
   it('unfences a broker once it has replayed its own registration', () => {

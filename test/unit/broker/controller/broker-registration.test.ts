@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { UnregisterBrokerResponse } from '../../../../src/wire/messages/64-unregister-broker.ts'
-import { answerOf, ControlWorld, directoryOf, uuidOf } from '../../../support/control-world.ts'
+import {
+  answerOf,
+  ControlWorld,
+  directoryOf,
+  uuidOf,
+} from '../../../support/broker/control-world.ts'
 
 const OTHER_INCARNATION = uuidOf(0x1c, 999)
 

@@ -8,7 +8,7 @@ import {
   alterConfigsApi,
   type AlterConfigsResponse,
 } from '../../../../src/wire/messages/33-alter-configs.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 type Operation = readonly [name: string, operation: number, value: string | null]
 

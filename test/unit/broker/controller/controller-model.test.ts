@@ -5,7 +5,7 @@ import { isActiveBroker } from '../../../../broker/metadata/cluster-image.ts'
 import type { PartitionState } from '../../../../broker/metadata/image.ts'
 import { assert } from '../../../../src/base/assert.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { contentOf, ControlWorld, uuidOf } from '../../../support/control-world.ts'
+import { contentOf, ControlWorld, uuidOf } from '../../../support/broker/control-world.ts'
 
 /**
  * Goal: whatever brokers, leaders and clients ask in whatever order, the metadata keeps R6, R8, R16 and Q14 of our

@@ -8,7 +8,7 @@ import { deleteTopicsApi } from '../../../../src/wire/messages/20-delete-topics.
 import { createPartitionsApi } from '../../../../src/wire/messages/37-create-partitions.ts'
 import { incrementalAlterConfigsApi } from '../../../../src/wire/messages/44-incremental-alter-configs.ts'
 import { MetadataImage } from '../../../../broker/metadata/image.ts'
-import { contentOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { contentOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const topicRequest = fullRequest(createTopicsApi, 7, {
   topics: [{ name: 't', numPartitions: 1, replicationFactor: 1 }],

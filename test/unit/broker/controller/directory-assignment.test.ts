@@ -7,7 +7,12 @@ import {
   type AssignReplicasToDirsResponse,
 } from '../../../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest, uuidOf } from '../../../support/control-world.ts'
+import {
+  answerOf,
+  ControlWorld,
+  fullRequest,
+  uuidOf,
+} from '../../../support/broker/control-world.ts'
 
 const A = uuidOf(0xaa, 1)
 const B = uuidOf(0xbb, 1)

@@ -6,7 +6,7 @@ import {
   type UpdateFeaturesResponse,
 } from '../../../../src/wire/messages/57-update-features.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const UPGRADE = 1
 const SAFE = 2

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/wire/messages/43-elect-leaders.ts'
 import { incrementalAlterConfigsApi } from '../../../../src/wire/messages/44-incremental-alter-configs.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1

@@ -6,7 +6,7 @@ import {
   type CreatePartitionsResponse,
 } from '../../../../src/wire/messages/37-create-partitions.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 function createPartitions(world: ControlWorld, given: Input<CreatePartitionsRequest>) {
   const request = fullRequest(createPartitionsApi, 3, given)

@@ -12,7 +12,7 @@ import {
 } from '../../../../broker/metadata/partition-state.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import type { PartitionChangeRecord } from '../../../../src/wire/records/metadata.ts'
-import { directoryOf, uuidOf } from '../../../support/control-world.ts'
+import { directoryOf, uuidOf } from '../../../support/broker/control-world.ts'
 
 const { RECOVERED, RECOVERING } = LeaderRecoveryState
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
-import { ControlWorld } from '../../../support/control-world.ts'
+import { ControlWorld } from '../../../support/broker/control-world.ts'
 
 describe('AllocateProducerIds', () => {
   it('gives every asker the next block of 1000, also after a change of controllers', () => {

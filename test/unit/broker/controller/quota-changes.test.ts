@@ -5,8 +5,8 @@ import {
   alterClientQuotasApi,
   type AlterClientQuotasResponse,
 } from '../../../../src/wire/messages/49-alter-client-quotas.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 type Entity = Readonly<Record<string, string | null>>
 type Values = readonly (readonly [string, number | null])[]

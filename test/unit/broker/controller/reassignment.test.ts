@@ -8,7 +8,12 @@ import {
   listPartitionReassignmentsApi,
   type ListPartitionReassignmentsResponse,
 } from '../../../../src/wire/messages/46-list-partition-reassignments.ts'
-import { answerOf, ControlWorld, directoryOf, fullRequest } from '../../../support/control-world.ts'
+import {
+  answerOf,
+  ControlWorld,
+  directoryOf,
+  fullRequest,
+} from '../../../support/broker/control-world.ts'
 
 /** Reassigns t-0, or the topic and partition given. */
 function move(

@@ -6,8 +6,8 @@ import {
   alterUserScramCredentialsApi,
   type AlterUserScramCredentialsResponse,
 } from '../../../../src/wire/messages/51-alter-user-scram-credentials.ts'
-import { ApiWorld } from '../../../support/api-world.ts'
-import { answerOf, ControlWorld, fullRequest } from '../../../support/control-world.ts'
+import { ApiWorld } from '../../../support/broker/api-world.ts'
+import { answerOf, ControlWorld, fullRequest } from '../../../support/broker/control-world.ts'
 
 const SHA_256 = 1
 const SHA_512 = 2

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { isUuid } from '../../../../src/base/uuid.ts'
-import { ControlWorld, directoryOf } from '../../../support/control-world.ts'
+import { ControlWorld, directoryOf } from '../../../support/broker/control-world.ts'
 
 interface Asked {
   readonly name?: string

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ControlWorld, uuidOf } from '../../../support/control-world.ts'
+import { ControlWorld, uuidOf } from '../../../support/broker/control-world.ts'
 
 function running(properties: Record<string, string> = {}): ControlWorld {
   const world = new ControlWorld({ properties })

@@ -17,7 +17,7 @@ import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { endTxnMarkerRecord } from '../../../../src/wire/control-record.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
-import { MemoryCoordinatorLog } from '../../../support/memory-coordinator-log.ts'
+import { MemoryCoordinatorLog } from '../../../support/broker/memory-coordinator-log.ts'
 
 class MemoShard implements CoordinatorShard {
   readonly ports: ShardPorts

@@ -14,7 +14,7 @@ import {
   offsetTombstone,
 } from '../../../../broker/group/records.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { compact, NOW_MS, openLog } from '../../../support/log-world.ts'
+import { compact, NOW_MS, openLog } from '../../../support/broker/log-world.ts'
 
 const TIMES = { leaderEpoch: 0, nowMs: NOW_MS, origin: 'coordinator' } as const
 

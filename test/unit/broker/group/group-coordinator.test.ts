@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseBrokerConfig } from '../../../../broker/config.ts'
+import { parseBrokerConfig } from '../../../../broker/config/config.ts'
 import { DEFAULT_GROUP_CONFIG, groupConfigFrom } from '../../../../broker/group/group-config.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { describeGroupsApi } from '../../../../src/wire/messages/15-describe-groups.ts'
@@ -9,7 +9,7 @@ import {
 } from '../../../../src/wire/messages/16-list-groups.ts'
 import { deleteGroupsApi } from '../../../../src/wire/messages/42-delete-groups.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { GroupWorld, subscription } from '../../../support/group-world.ts'
+import { GroupWorld, subscription } from '../../../support/broker/group-world.ts'
 
 function describeGroups(world: GroupWorld, version: number, groups: readonly string[]) {
   return world.call(describeGroupsApi, version, { groups }, (coordinator, decoded, respond) =>

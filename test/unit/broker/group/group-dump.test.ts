@@ -3,7 +3,7 @@
 // The model test of groups compares both after every step of its random runs.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../broker/group/group-dump.ts'
-import { GroupWorld } from '../../../support/group-world.ts'
+import { GroupWorld } from '../../../support/broker/group-world.ts'
 
 function stableWorld(): GroupWorld {
   const world = new GroupWorld()

@@ -4,8 +4,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { GroupModel } from '../../../support/group-model.ts'
-import { GroupWorld } from '../../../support/group-world.ts'
+import { GroupModel } from '../../../support/broker/group-model.ts'
+import { GroupWorld } from '../../../support/broker/group-world.ts'
 
 const ACTIONS = {
   step: 12,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { GroupWorld, subscription } from '../../../support/group-world.ts'
+import { GroupWorld, subscription } from '../../../support/broker/group-world.ts'
 
 const MEMBER_ID = /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/
 

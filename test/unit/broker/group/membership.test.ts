@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { GroupWorld } from '../../../support/group-world.ts'
+import { GroupWorld } from '../../../support/broker/group-world.ts'
 
 const protocol = { protocolType: 'consumer', protocolName: 'range' }
 

@@ -13,7 +13,7 @@ import { endTxnMarkerRecord } from '../../../../src/wire/control-record.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
 import { decodeGroupRecord, offsetCommitRecord } from '../../../../broker/group/records.ts'
-import { BAR_ID, FOO_ID, GroupWorld } from '../../../support/group-world.ts'
+import { BAR_ID, FOO_ID, GroupWorld } from '../../../support/broker/group-world.ts'
 
 const DAY_MS = 86_400_000
 

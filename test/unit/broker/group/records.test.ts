@@ -21,7 +21,7 @@ import {
 } from '../../../../src/wire/records/group-coordinator.ts'
 import { WireError } from '../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
-import { FOO_ID } from '../../../support/group-world.ts'
+import { FOO_ID } from '../../../support/broker/group-world.ts'
 
 const KEY = { group: 'g', topic: 'foo', partition: 3 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { GroupWorld, subscription } from '../../../support/group-world.ts'
+import { GroupWorld, subscription } from '../../../support/broker/group-world.ts'
 
 /** A stable group of the static members `a` (the leader) and `b`. */
 function staticGroup(world: GroupWorld): { readonly a: string; readonly b: string } {

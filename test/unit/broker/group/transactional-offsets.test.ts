@@ -14,8 +14,8 @@ import { deleteGroupsApi } from '../../../../src/wire/messages/42-delete-groups.
 import { offsetDeleteApi } from '../../../../src/wire/messages/47-offset-delete.ts'
 import { readBatchHeader } from '../../../../src/wire/record-batch.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { heartbeat } from '../../../support/consumer-members.ts'
-import { FOO_ID, GroupWorld } from '../../../support/group-world.ts'
+import { heartbeat } from '../../../support/broker/consumer-members.ts'
+import { FOO_ID, GroupWorld } from '../../../support/broker/group-world.ts'
 
 interface Sketch {
   readonly version?: number

@@ -10,7 +10,7 @@ import {
   flushed,
   marker,
   openLog,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 /** Appends transactional records and returns their base offset. */
 function write(log: PartitionLog, producerId: number, baseSequence = 0): number {

@@ -2,7 +2,7 @@
 // and what is read then is compared with their bytes and with what Kafka's own kafka-dump-log.sh printed of them.
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { appendOk, batch, diskWith, openLog, readAll } from '../../../support/log-world.ts'
+import { appendOk, batch, diskWith, openLog, readAll } from '../../../support/broker/log-world.ts'
 
 interface Vectors {
   readonly files: Readonly<Record<string, string>>

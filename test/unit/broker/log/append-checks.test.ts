@@ -13,7 +13,7 @@ import {
 } from '../../../../src/wire/record-batch.ts'
 import type { LogConfig } from '../../../../broker/log/log-config.ts'
 import type { AppendResult, PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { append, batch, NOW_MS, openLog, readAll } from '../../../support/log-world.ts'
+import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker/log-world.ts'
 
 const HOUR_MS = 3_600_000
 

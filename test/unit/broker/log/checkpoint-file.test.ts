@@ -8,7 +8,7 @@ import {
   replaceFile,
   writeCheckpoint,
 } from '../../../../broker/log/checkpoint-file.ts'
-import { overwrite, readWhole } from '../../../support/log-world.ts'
+import { overwrite, readWhole } from '../../../support/broker/log-world.ts'
 
 describe('a checkpoint', () => {
   it('has a version, a count and a line for each entry', () => {

@@ -9,7 +9,14 @@ import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import type { LogCompaction } from '../../../../broker/log/log-compaction.ts'
 import type { LogConfig } from '../../../../broker/log/log-config.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { append, batch, DIRECTORY, NOW_MS, openLog, readAll } from '../../../support/log-world.ts'
+import {
+  append,
+  batch,
+  DIRECTORY,
+  NOW_MS,
+  openLog,
+  readAll,
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG: Partial<LogConfig> = {
   cleanupPolicy: ['compact'],

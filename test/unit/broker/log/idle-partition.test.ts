@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { appendOk, batch, DIRECTORY, openLog } from '../../../support/log-world.ts'
+import { appendOk, batch, DIRECTORY, openLog } from '../../../support/broker/log-world.ts'
 
 let root = ''
 

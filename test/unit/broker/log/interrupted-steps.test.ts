@@ -7,7 +7,7 @@ import type { Disk, DiskFile } from '../../../../src/ports/disk.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { append, batch, NOW_MS, openLog, readAll } from '../../../support/log-world.ts'
+import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker/log-world.ts'
 
 const SIZE = batch({ valueBytes: 40 }).length
 const CONFIG = { segmentBytes: 3 * SIZE, indexIntervalBytes: SIZE, retentionMs: -1 }

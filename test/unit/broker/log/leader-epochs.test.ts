@@ -8,7 +8,7 @@ import {
   openLog,
   overwrite,
   readWhole,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 function epochs(...entries: readonly (readonly [number, number])[]): LeaderEpochs {
   const disk = new MemoryDisk()

@@ -23,7 +23,7 @@ import {
   openLog,
   readAll,
   type BatchSketch,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG: Partial<LogConfig> = {
   cleanupPolicy: ['compact'],

@@ -13,7 +13,7 @@ import {
   marker,
   NOW_MS,
   openLog,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG = { segmentBytes: 500, indexIntervalBytes: 100, cleanupPolicy: [] }
 

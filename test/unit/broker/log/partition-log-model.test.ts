@@ -9,7 +9,14 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { Disk } from '../../../../src/ports/disk.ts'
 import { liveStateOf, rebuiltStateOf } from '../../../../broker/log/log-state.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { append, batch, headersOf, NOW_MS, openLog, readAll } from '../../../support/log-world.ts'
+import {
+  append,
+  batch,
+  headersOf,
+  NOW_MS,
+  openLog,
+  readAll,
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG = { segmentBytes: 600, indexIntervalBytes: 130, cleanupPolicy: [] }
 

@@ -19,7 +19,7 @@ import {
   openLog,
   readAll,
   TOPIC_ID,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const SMALL = { segmentBytes: 1000, indexIntervalBytes: 100 }
 const WHOLE = { maxBytes: 1_000_000, minOneBatch: true, endOffset: Infinity }

@@ -7,7 +7,7 @@ import {
   ProducerSnapshots,
   type ProducerSnapshot,
 } from '../../../../broker/log/producer-snapshot.ts'
-import { DIRECTORY, overwrite } from '../../../support/log-world.ts'
+import { DIRECTORY, overwrite } from '../../../support/broker/log-world.ts'
 
 const ENTRY: ProducerSnapshot = {
   producerId: 5,

@@ -14,7 +14,7 @@ import {
   marker,
   NOW_MS,
   openLog,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const PRODUCER = 7
 const SEQUENCE_MAX = 0x7fff_ffff

@@ -20,7 +20,7 @@ import {
   NOW_MS,
   openLog,
   readAll,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG: Partial<LogConfig> = { segmentBytes: 1000, indexIntervalBytes: 150 }
 const WHOLE = { maxBytes: 1_000_000, minOneBatch: true, endOffset: Infinity }

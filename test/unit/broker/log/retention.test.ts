@@ -12,7 +12,7 @@ import {
   NOW_MS,
   openLog,
   readAll,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const SIZE = batch().length
 /** Two batches to a segment. */

@@ -7,7 +7,7 @@ import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import type { LogConfig } from '../../../../broker/log/log-config.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
-import { appendOk, batch, NOW_MS, openLog } from '../../../support/log-world.ts'
+import { appendOk, batch, NOW_MS, openLog } from '../../../support/broker/log-world.ts'
 
 function addAt(log: PartitionLog, afterMs: number): void {
   appendOk(log, batch({ timestampMs: NOW_MS + afterMs }))

@@ -13,7 +13,7 @@ import {
   NOW_MS,
   openLog,
   readAll,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const NAME = '00000000000000000000'
 

@@ -12,7 +12,7 @@ import {
   flushed,
   NOW_MS,
   openLog,
-} from '../../../support/log-world.ts'
+} from '../../../support/broker/log-world.ts'
 
 const CONFIG = { segmentBytes: 600, indexIntervalBytes: 120 }
 

@@ -3,13 +3,13 @@
 // interleavings on the log and on an array; the reader is our own consumer's.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { FetchedData } from '../../../../src/client/fetched-data.ts'
+import { FetchedData } from '../../../../src/client/consumer/fetched-data.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { offsetAfter } from '../../../../broker/replica/batches.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { liveStateOf, rebuiltStateOf } from '../../../../broker/log/log-state.ts'
-import { batch, marker, NOW_MS, openLog } from '../../../support/log-world.ts'
+import { batch, marker, NOW_MS, openLog } from '../../../support/broker/log-world.ts'
 
 const CONFIG = {
   segmentBytes: 700,

@@ -5,7 +5,7 @@ import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { AppendResult, PartitionLog } from '../../../../broker/log/partition-log.ts'
 import type { VerificationGuard } from '../../../../broker/log/verification-states.ts'
-import { batch, marker, NOW_MS, openLog } from '../../../support/log-world.ts'
+import { batch, marker, NOW_MS, openLog } from '../../../support/broker/log-world.ts'
 
 const ID = 7
 

@@ -5,7 +5,7 @@ import { MetadataImage } from '../../../../broker/metadata/image.ts'
 import { MetadataPublisher } from '../../../../broker/metadata/publisher.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../../../src/wire/records/metadata.ts'
-import { contentOf, uuidOf } from '../../../support/control-world.ts'
+import { contentOf, uuidOf } from '../../../support/broker/control-world.ts'
 
 const HOST = { name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 0 }
 const FEATURE = { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }

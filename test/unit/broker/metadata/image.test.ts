@@ -3,7 +3,7 @@ import { MetadataImage } from '../../../../broker/metadata/image.ts'
 import { CorruptionError } from '../../../../src/base/errors.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../../../src/wire/records/metadata.ts'
-import { contentOf, uuidOf } from '../../../support/control-world.ts'
+import { contentOf, uuidOf } from '../../../support/broker/control-world.ts'
 
 const TOPIC_ID = uuidOf(0x70, 1)
 

@@ -12,7 +12,7 @@ import type {
   PartitionChangeRecord,
   PartitionRecord,
 } from '../../../../src/wire/records/metadata.ts'
-import { uuidOf } from '../../../support/control-world.ts'
+import { uuidOf } from '../../../support/broker/control-world.ts'
 
 const topicId = uuidOf(0x70, 1)
 

@@ -4,7 +4,7 @@ import { MetadataPublisher } from '../../../../broker/metadata/publisher.ts'
 import { AssertionError } from '../../../../src/base/assert.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../../../src/wire/records/metadata.ts'
-import { uuidOf } from '../../../support/control-world.ts'
+import { uuidOf } from '../../../support/broker/control-world.ts'
 
 class Fixture {
   readonly publisher = new MetadataPublisher()

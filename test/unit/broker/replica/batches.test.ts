@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { wholeBatches } from '../../../../broker/replica/batches.ts'
-import { batchOf } from '../../../support/replica-cluster.ts'
+import { batchOf } from '../../../support/broker/replica-cluster.ts'
 
 describe('wholeBatches', () => {
   const batches = ['a', 'bb', 'ccc'].map(batchOf)

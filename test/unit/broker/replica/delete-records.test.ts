@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import type { DeleteRecordsResult } from '../../../../broker/replica/delayed-delete-records.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ReplicaCluster } from '../../../support/replica-cluster.ts'
+import { ReplicaCluster } from '../../../support/broker/replica-cluster.ts'
 
 const T = 't'
 const FILE = 'log-start-offset-checkpoint'

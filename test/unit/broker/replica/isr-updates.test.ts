@@ -6,7 +6,7 @@ import type {
   AlterPartitionResponse,
 } from '../../../../src/wire/messages/56-alter-partition.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
-import { PartitionBench } from '../../../support/replica-partition.ts'
+import { PartitionBench } from '../../../support/broker/replica-partition.ts'
 
 type Done = (error: Error | null, response: AlterPartitionResponse | null) => void
 

@@ -3,7 +3,7 @@ import { lookUpEpoch } from '../../../../broker/replica/epoch-lookup.ts'
 import { lookUpOffset, type ListOffsetsInput } from '../../../../broker/replica/offset-lookup.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeBatch } from '../../../../src/wire/record-batch.ts'
-import { PartitionBench, TOPIC } from '../../../support/replica-partition.ts'
+import { PartitionBench, TOPIC } from '../../../support/broker/replica-partition.ts'
 
 const BASE_MS = 1_700_000_000_000
 

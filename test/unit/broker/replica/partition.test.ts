@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { batchOf } from '../../../support/replica-cluster.ts'
-import { PartitionBench } from '../../../support/replica-partition.ts'
+import { batchOf } from '../../../support/broker/replica-cluster.ts'
+import { PartitionBench } from '../../../support/broker/replica-partition.ts'
 
 /** A record as a leader of this epoch sends it to its followers. */
 function fromLeader(value: string, offset: number, epoch: number): Buffer {

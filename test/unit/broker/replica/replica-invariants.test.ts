@@ -2,8 +2,8 @@
 // lost AlterPartition answers. Method: a seeded cluster of three brokers with two partitions; every seed is
 // one test case's worth of chaos, then all is healed and must become equal.
 import { describe, expect, it } from 'vitest'
-import { ReplicaChecks, type Evaluations } from '../../../support/replica-checks.ts'
-import { ReplicaCluster, type Send } from '../../../support/replica-cluster.ts'
+import { ReplicaChecks, type Evaluations } from '../../../support/broker/replica-checks.ts'
+import { ReplicaCluster, type Send } from '../../../support/broker/replica-cluster.ts'
 import type { Random } from '../../../../src/ports/random.ts'
 
 const SEEDS = 120

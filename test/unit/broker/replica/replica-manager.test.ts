@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest'
 import { lookUpOffset } from '../../../../broker/replica/offset-lookup.ts'
 import { partitionLogAccess } from '../../../../broker/replica/partition-log-access.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { ReplicaChecks, logBytes, valuesOf } from '../../../support/replica-checks.ts'
+import { ReplicaChecks, logBytes, valuesOf } from '../../../support/broker/replica-checks.ts'
 import {
   batchOf,
   fetchEntryOf,
   fetchInputOf,
   ReplicaCluster,
   type ReplicaClusterOptions,
-} from '../../../support/replica-cluster.ts'
+} from '../../../support/broker/replica-cluster.ts'
 
 const T = 't'
 

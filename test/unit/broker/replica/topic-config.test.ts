@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseBrokerConfig } from '../../../../broker/config.ts'
+import { parseBrokerConfig } from '../../../../broker/config/config.ts'
 import { topicConfigOf } from '../../../../broker/replica/topic-config.ts'
 
 const REQUIRED = {

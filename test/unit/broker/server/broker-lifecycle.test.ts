@@ -6,7 +6,7 @@ import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { brokerRegistrationApi } from '../../../../src/wire/messages/62-broker-registration.ts'
 import { brokerHeartbeatApi } from '../../../../src/wire/messages/63-broker-heartbeat.ts'
-import { ScriptedBroker } from '../../../support/scripted-broker.ts'
+import { ScriptedBroker } from '../../../support/client/scripted-broker.ts'
 
 const ADDRESS = { host: 'controller', port: 9093 }
 const INTERVAL_MS = 2000

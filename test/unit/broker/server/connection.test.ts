@@ -2,7 +2,7 @@
 // sends or leaves undone costs more than its own connection.
 import { describe, expect, it } from 'vitest'
 import { connectionLimitOf } from '../../../../broker/server/connection-limit.ts'
-import { heartbeatFrame, ServerWorld } from '../../../support/server-world.ts'
+import { heartbeatFrame, ServerWorld } from '../../../support/broker/server-world.ts'
 
 const heldGroups = (server: ServerWorld): string[] => server.held.map(({ groupId }) => groupId)
 

@@ -11,7 +11,7 @@ import {
   brokerHeartbeatApi,
   type BrokerHeartbeatResponse,
 } from '../../../../src/wire/messages/63-broker-heartbeat.ts'
-import { ScriptedBroker } from '../../../support/scripted-broker.ts'
+import { ScriptedBroker } from '../../../support/client/scripted-broker.ts'
 
 const A = { host: 'a', port: 9093 }
 const B = { host: 'b', port: 9093 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ProducerIds } from '../../../../broker/server/producer-ids.ts'
-import type { ControllerSender } from '../../../../broker/server/request-context.ts'
+import type { ControllerSender } from '../../../../broker/api/request-context.ts'
 import { TimeoutError } from '../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 

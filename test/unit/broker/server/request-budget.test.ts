@@ -2,7 +2,11 @@
 // no honest client is locked out by that. Method: an acceptor in a simulated network, frames sent in pieces as TCP does.
 import { describe, expect, it } from 'vitest'
 import { FREE_BYTES } from '../../../../broker/server/request-budget.ts'
-import { heartbeatFrame, ServerWorld, type RawSimClient } from '../../../support/server-world.ts'
+import {
+  heartbeatFrame,
+  ServerWorld,
+  type RawSimClient,
+} from '../../../support/broker/server-world.ts'
 
 const MIB = 1024 * 1024
 const PIECE_BYTES = 64 * 1024

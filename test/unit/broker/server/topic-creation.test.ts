@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { parseBrokerConfig } from '../../../../broker/config.ts'
-import type { ControllerSender } from '../../../../broker/server/request-context.ts'
+import { parseBrokerConfig } from '../../../../broker/config/config.ts'
+import type { ControllerSender } from '../../../../broker/api/request-context.ts'
 import { AutoTopicCreation } from '../../../../broker/server/topic-creation.ts'
 import { TimeoutError } from '../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'

@@ -7,7 +7,7 @@ import {
   batchesOf,
   ShareCoordinatorWorld,
   TOPIC_ID,
-} from '../../../support/share-coordinator-world.ts'
+} from '../../../support/broker/share-coordinator-world.ts'
 
 /** The records in the log, `snapshot 1` by its epoch, `update`, or `tombstone`. */
 function written(world: ShareCoordinatorWorld): readonly string[] {

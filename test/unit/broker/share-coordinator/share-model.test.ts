@@ -2,7 +2,7 @@
 // left of the log. Method: random lists of actions over a log in memory.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { ShareCoordinatorWorld } from '../../../support/share-coordinator-world.ts'
+import { ShareCoordinatorWorld } from '../../../support/broker/share-coordinator-world.ts'
 
 const ACTIONS: Readonly<Record<string, (world: ShareCoordinatorWorld, choice: number) => void>> = {
   initialize: (world, n) => void world.initialize((n % 5) + 1, (n % 4) - 1, n % 3),

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { combineBatches } from '../../../../broker/share-coordinator/state-batches.ts'
 import type { StateBatch } from '../../../../src/wire/share-state.ts'
-import { batchesOf, textOf } from '../../../support/share-coordinator-world.ts'
+import { batchesOf, textOf } from '../../../support/broker/share-coordinator-world.ts'
 
 describe('combineBatches', () => {
   it.each([

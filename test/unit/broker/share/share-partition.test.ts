@@ -2,7 +2,7 @@
 // share partition; the test says what was read from the log, and when the share coordinator answers.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { fetchedOf, SharePartitionWorld } from '../../../support/share-partition-world.ts'
+import { fetchedOf, SharePartitionWorld } from '../../../support/broker/share-partition-world.ts'
 
 const ACCEPT = 1
 const RELEASE = 2

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeTxnMarkersApi } from '../../../../src/wire/messages/27-write-txn-markers.ts'
-import { TransactionWorld } from '../../../support/transaction-world.ts'
+import { TransactionWorld } from '../../../support/broker/transaction-world.ts'
 
 /** A transaction over three partitions whose commit has just been decided. */
 function decided(

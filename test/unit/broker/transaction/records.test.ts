@@ -7,7 +7,7 @@ import {
   transactionTombstone,
 } from '../../../../broker/transaction/records.ts'
 import { newTransaction, type Transaction } from '../../../../broker/transaction/transaction.ts'
-import { foo } from '../../../support/transaction-world.ts'
+import { foo } from '../../../support/broker/transaction-world.ts'
 
 const ONGOING: Transaction = {
   ...newTransaction('t', 7, 60_000, 1000),

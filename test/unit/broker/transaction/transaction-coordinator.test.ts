@@ -2,7 +2,7 @@
 // the test holds back where it matters, and leaders that answer by script.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { foo, identity, TransactionWorld } from '../../../support/transaction-world.ts'
+import { foo, identity, TransactionWorld } from '../../../support/broker/transaction-world.ts'
 
 describe('InitProducerId', () => {
   it('gives a new id epoch 0 and bumps the epoch of a known one', () => {

@@ -4,7 +4,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import { TransactionWorld, type Told } from '../../../support/transaction-world.ts'
+import { TransactionWorld, type Told } from '../../../support/broker/transaction-world.ts'
 
 /** What protocols 0 and 1 answer to an end that is decided. */
 const NO_IDENTITY = '-1/-1'

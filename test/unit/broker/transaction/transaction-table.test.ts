@@ -22,7 +22,7 @@ import {
   type TransactionState,
 } from '../../../../broker/transaction/transaction-state.ts'
 import { ErrorCode, errorName } from '../../../../src/wire/error-codes.ts'
-import { foo, identity } from '../../../support/transaction-world.ts'
+import { foo, identity } from '../../../support/broker/transaction-world.ts'
 
 const NOW_MS = 5000
 const STARTED_MS = 2000

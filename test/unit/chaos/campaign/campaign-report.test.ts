@@ -4,7 +4,7 @@ import { reportLines, reportOf, SEEDS_FOR_X2 } from '../../../../chaos/campaign/
 import { expectedInvariants } from '../../../../chaos/campaign/coverage.ts'
 import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
 import type { Probe } from '../../../../chaos/probes/probe.ts'
-import { outcome } from '../../../support/fake-seed-runner.ts'
+import { outcome } from '../../../support/chaos/fake-seed-runner.ts'
 
 const PROBES: readonly Probe[] = ['data', 'groups'].map((profile) => ({
   name: `${profile}.seen`,

@@ -7,9 +7,9 @@ import {
 } from '../../../../chaos/kafkajs/kafkajs-actor.ts'
 import { History } from '../../../../checker/history/history.ts'
 import type { KafkajsPlan } from '../../../../checker/plan/workload-plan.ts'
-import { SimClient } from '../../../support/sim-client.ts'
-import { SimCluster } from '../../../support/sim-cluster.ts'
-import { settleFor } from '../../../support/sim-promise.ts'
+import { SimClient } from '../../../support/sim/sim-client.ts'
+import { SimCluster } from '../../../support/sim/sim-cluster.ts'
+import { settleFor } from '../../../support/sim/sim-promise.ts'
 
 const PLAN: KafkajsPlan = {
   kind: 'kafkajs',

@@ -6,7 +6,7 @@ import { History } from '../../../../checker/history/history.ts'
 import { KafkajsLife, type KafkajsExports } from '../../../../chaos/kafkajs/kafkajs-life.ts'
 import type { KafkajsPlan } from '../../../../checker/plan/workload-plan.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { settleFor } from '../../../support/sim-promise.ts'
+import { settleFor } from '../../../support/sim/sim-promise.ts'
 
 const DEBUG = 5
 const PLAN: KafkajsPlan = {

@@ -4,7 +4,7 @@ import { resolveTarget } from '../../../../chaos/real/fault-targets.ts'
 import { outOfReach } from '../../../../chaos/real/process-fault-kinds.ts'
 import { hostOf, nodeNameOf } from '../../../../chaos/real/stage-layout.ts'
 import type { StageNode } from '../../../../chaos/real/stage-node.ts'
-import { failover } from '../../../../scenarios/failover.ts'
+import { failover } from '../../../../scenarios/replication/failover.ts'
 import { at } from '../../../../scenarios/lib/plan-builders.ts'
 
 const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isVoter: id < 3 }) as StageNode)

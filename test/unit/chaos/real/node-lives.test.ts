@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { NodeLives } from '../../../../chaos/real/node-lives.ts'
-import { StageNodeStub } from '../../../support/stage-node-stub.ts'
+import { StageNodeStub } from '../../../support/chaos/stage-node-stub.ts'
 
 let failures: string[]
 let lives: NodeLives

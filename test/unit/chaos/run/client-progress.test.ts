@@ -5,7 +5,7 @@ import type {
   SendOperation,
 } from '../../../../checker/history/operation.ts'
 import { ClientProgress } from '../../../../chaos/run/client-progress.ts'
-import { chaosPlan } from '../../../support/chaos-plan.ts'
+import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
 const ENDS = new Map([
   ['t-0', { topic: 't', end: 5 }],

@@ -6,7 +6,7 @@ import type { Plan } from '../../../../checker/plan/plan.ts'
 import { drive, runPlan, runPlanAsync } from '../../../../chaos/run/run-plan.ts'
 import type { RunResult } from '../../../../chaos/run/run-result.ts'
 import { SimRun } from '../../../../chaos/run/sim-run.ts'
-import { chaosPlan } from '../../../support/chaos-plan.ts'
+import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
 const TROUBLE_AT_US = 4_000_000
 const short = chaosPlan({ chaosMs: 3000 })

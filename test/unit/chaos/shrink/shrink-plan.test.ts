@@ -6,7 +6,7 @@ import type { Plan } from '../../../../checker/plan/plan.ts'
 import type { RunResult } from '../../../../chaos/run/run-result.ts'
 import { shrinkPlan } from '../../../../chaos/shrink/shrink-plan.ts'
 import { smallerLists } from '../../../../chaos/shrink/subsets.ts'
-import { chaosPlan, producerPlan, runResult } from '../../../support/made-up-run.ts'
+import { chaosPlan, producerPlan, runResult } from '../../../support/chaos/made-up-run.ts'
 
 const NOISE: Fault[] = Array.from({ length: 20 }, (_, index) => ({
   atMs: 137 + index * 333,

@@ -5,7 +5,7 @@ import { History } from '../../../../checker/history/history.ts'
 import type { Fault } from '../../../../checker/plan/fault.ts'
 import { SimStage } from '../../../../chaos/sim/sim-stage.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { chaosPlan } from '../../../support/chaos-plan.ts'
+import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
 class StageWorld {
   readonly world = new SimWorld({ seed: 3 })

@@ -11,7 +11,7 @@ import {
   producedBatch,
   StateBench,
   TOPIC,
-} from '../../../support/state-bench.ts'
+} from '../../../support/chaos/state-bench.ts'
 
 const SEND: SendOperation = {
   op: 'send',

@@ -8,7 +8,7 @@ import {
   partitionChanged,
   registered,
   StateBench,
-} from '../../../support/state-bench.ts'
+} from '../../../support/chaos/state-bench.ts'
 
 const NO_OP = metadataRecord('NoOpRecord', {})
 const INCARNATION = 'BbcdefghijklmnopqrstuQ'

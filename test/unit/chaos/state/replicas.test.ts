@@ -11,7 +11,7 @@ import {
   StateBench,
   stateOf,
   TOPIC,
-} from '../../../support/state-bench.ts'
+} from '../../../support/chaos/state-bench.ts'
 
 /** A batch on all replicas, committed. */
 function committed(bench: StateBench, values = ['a', 'b']) {

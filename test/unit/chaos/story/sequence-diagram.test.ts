@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { HistoryEntry } from '../../../../checker/history/history.ts'
 import type { SendOperation } from '../../../../checker/history/operation.ts'
 import { sequenceDiagram, type TimedEvent } from '../../../../chaos/story/sequence-diagram.ts'
-import { chaosPlan, runResult } from '../../../support/made-up-run.ts'
+import { chaosPlan, runResult } from '../../../support/chaos/made-up-run.ts'
 
 const leads = (atMs: number, node: string, leaderEpoch: number): TimedEvent => ({
   atMs,

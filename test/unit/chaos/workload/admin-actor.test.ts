@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { KafkajsPlan, WorkloadPlan } from '../../../../checker/plan/workload-plan.ts'
 import { createAdminActor } from '../../../../chaos/workload/admin-actor.ts'
 import { createActors } from '../../../../chaos/workload/create-actors.ts'
-import { ChaosWorld, historyProblems } from '../../../support/chaos-world.ts'
+import { ChaosWorld, historyProblems } from '../../../support/chaos/chaos-world.ts'
 
 describe('admin actor', () => {
   it('creates and deletes, and ends what it began', () => {

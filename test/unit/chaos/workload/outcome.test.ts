@@ -9,7 +9,7 @@ import {
   outcomeOf,
   type OutcomeTable,
 } from '../../../../chaos/workload/outcome.ts'
-import { SentBatch } from '../../../../chaos/workload/sent-batch.ts'
+import { SentBatch } from '../../../../chaos/workload/producer/sent-batch.ts'
 import { KafkaError } from '../../../../src/client/kafka-error.ts'
 
 describe('outcomes', () => {

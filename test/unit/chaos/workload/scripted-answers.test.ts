@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest'
 import { History } from '../../../../checker/history/history.ts'
 import type { SendOperation } from '../../../../checker/history/operation.ts'
 import type { ProducerPlan } from '../../../../checker/plan/workload-plan.ts'
-import { createProducerActor } from '../../../../chaos/workload/producer-actor.ts'
-import { createReaderActor } from '../../../../chaos/workload/reader-actor.ts'
+import { createProducerActor } from '../../../../chaos/workload/producer/producer-actor.ts'
+import { createReaderActor } from '../../../../chaos/workload/consumer/reader-actor.ts'
 import type { WorkloadContext } from '../../../../chaos/workload/workload-actor.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import {
@@ -14,9 +14,9 @@ import {
   type ProduceResponse,
 } from '../../../../src/wire/messages/00-produce.ts'
 import { readBatchHeader } from '../../../../src/wire/record-batch.ts'
-import { historyProblems } from '../../../support/chaos-world.ts'
-import type { Handler } from '../../../support/scripted-broker.ts'
-import { ScriptedCluster } from '../../../support/scripted-cluster.ts'
+import { historyProblems } from '../../../support/chaos/chaos-world.ts'
+import type { Handler } from '../../../support/client/scripted-broker.ts'
+import { ScriptedCluster } from '../../../support/client/scripted-cluster.ts'
 
 const PLAN: ProducerPlan = {
   kind: 'producer',

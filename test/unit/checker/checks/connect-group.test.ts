@@ -4,7 +4,7 @@ import type { Operation } from '../../../../checker/history/operation.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
 import { DEAD_LETTERS } from '../../../../checker/plan/poison.ts'
 import type { ConnectGroupPlan } from '../../../../checker/plan/workload-plan.ts'
-import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/chaos-history.ts'
+import { HistoryScript, planOf, TOPIC, verdict } from '../../../support/chaos/chaos-history.ts'
 
 const GROUP: ConnectGroupPlan = {
   kind: 'connect-group',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../../checker/plan/fault.ts'
 import type { GroupPlan } from '../../../../checker/plan/workload-plan.ts'
-import { GROUP, HistoryScript, planOf, verdict } from '../../../support/chaos-history.ts'
+import { GROUP, HistoryScript, planOf, verdict } from '../../../support/chaos/chaos-history.ts'
 
 const script = (): HistoryScript => new HistoryScript()
 const planWith = (group: Partial<GroupPlan>, faults: readonly Fault[] = []) =>

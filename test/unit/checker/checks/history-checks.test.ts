@@ -14,7 +14,7 @@ import {
   READER,
   TOPIC,
   verdict,
-} from '../../../support/chaos-history.ts'
+} from '../../../support/chaos/chaos-history.ts'
 
 const crash = { atMs: 1, kind: 'crash', target: 'b1' } as const
 const pause = { atMs: 1, kind: 'pause', target: 'b1' } as const

@@ -10,8 +10,8 @@ import type {
   SendOperation,
 } from '../../../../checker/history/operation.ts'
 import type { InvariantId } from '../../../../checker/invariants.ts'
-import { evidenceOf } from '../../../support/chaos-history.ts'
-import { ModelRun, MODEL_PLAN } from '../../../support/chaos-model.ts'
+import { evidenceOf } from '../../../support/chaos/chaos-history.ts'
+import { ModelRun, MODEL_PLAN } from '../../../support/chaos/chaos-model.ts'
 
 type Entries = readonly HistoryEntry[]
 

@@ -8,7 +8,7 @@ import {
   TOPIC,
   verdict,
   type Row,
-} from '../../../support/chaos-history.ts'
+} from '../../../support/chaos/chaos-history.ts'
 
 type Kind = 'ok' | 'fail' | 'info'
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { History, type HistoryEntry } from '../../../../checker/history/history.ts'
 import type { Operation } from '../../../../checker/history/operation.ts'
-import { historyProblems } from '../../../support/chaos-world.ts'
+import { historyProblems } from '../../../support/chaos/chaos-world.ts'
 
 const operation: Operation = { op: 'create-topic', topic: 't' }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { budgetOf } from '../../../../checker/plan/fault-budget.ts'
 import type { Fault } from '../../../../checker/plan/fault.ts'
-import { chaosPlan } from '../../../support/chaos-plan.ts'
+import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
 const powerCut: Fault = { atMs: 1000, kind: 'power-cut', target: 'leader(t-0)', untilMs: 2000 }
 const crash: Fault = { atMs: 3000, kind: 'crash', target: 'follower(t-0,0)', untilMs: 4000 }

@@ -7,7 +7,7 @@ import { ruleOf } from '../../../../checker/plan/fault-rules.ts'
 import { parseSchedule, printSchedule } from '../../../../checker/plan/plan-file.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
 import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
-import { chaosPlan } from '../../../support/chaos-plan.ts'
+import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
 const EXPECT = { verdict: 'fail', invariant: 'R14' }
 const REQUIRED = {

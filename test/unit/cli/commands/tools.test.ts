@@ -8,7 +8,7 @@ import {
 import { logDirsJson } from '../../../../cli/commands/log-dirs.ts'
 import { runMetadataQuorum } from '../../../../cli/commands/metadata-quorum.ts'
 import { KafkaError } from '../../../../src/client/index.ts'
-import { runLine, runWith } from '../../../support/tool-run.ts'
+import { runLine, runWith } from '../../../support/process/tool-run.ts'
 
 describe('delete-records', () => {
   it('reads its file', () => {

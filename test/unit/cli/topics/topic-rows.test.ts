@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { topicConfigDef } from '../../../../broker/config.ts'
+import { topicConfigDef } from '../../../../broker/config/config.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { partitionRow, replicationFactor, topicRow } from '../../../../cli/topics/topic-rows.ts'
 import type { DescribedConfig, PartitionDescription } from '../../../../src/client/index.ts'

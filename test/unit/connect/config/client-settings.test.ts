@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Properties } from '../../../../connect/api.ts'
+import type { Properties } from '../../../../connect/api/plugin-types.ts'
 import {
   adminSettings,
   checkOverrides,
@@ -15,9 +15,9 @@ import {
   parseStandaloneConfig,
   type WorkerConfig,
 } from '../../../../connect/config/worker-config.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { voiceOf } from '../../../../connect/worker-event.ts'
+import { voiceOf } from '../../../../connect/common/worker-event.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 const WORKER = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Properties, TransformPlugin } from '../../../../connect/api.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import type { Properties, TransformPlugin } from '../../../../connect/api/plugin-types.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import {
   parseConnectorConfig,
   type ConnectorConfig,
@@ -11,7 +11,7 @@ import {
   parseStandaloneConfig,
   type WorkerConfig,
 } from '../../../../connect/config/worker-config.ts'
-import { voiceOf } from '../../../../connect/worker-event.ts'
+import { voiceOf } from '../../../../connect/common/worker-event.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 

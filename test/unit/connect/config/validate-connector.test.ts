@@ -1,14 +1,17 @@
 // Goal: what only some workers refuse in a connector's settings. What every worker refuses is compared with Kafka Connect's
 // own answers in test/wire/connect-rest.test.ts.
 import { describe, expect, it } from 'vitest'
-import type { SourceConnector, SourceConnectorPlugin } from '../../../../connect/api.ts'
+import type {
+  SourceConnector,
+  SourceConnectorPlugin,
+} from '../../../../connect/api/plugin-types.ts'
 import { validateConnector } from '../../../../connect/config/validate-connector.ts'
 import type { DistributedChecks } from '../../../../connect/config/validation-context.ts'
 import { VersionRange } from '../../../../connect/config/version-range.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { voiceOf } from '../../../../connect/worker-event.ts'
+import { voiceOf } from '../../../../connect/common/worker-event.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 
 const SINK = { name: 'k', 'connector.class': 'FileStreamSink', topics: 't' }

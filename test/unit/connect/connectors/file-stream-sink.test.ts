@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { SinkRecord, SinkTask, SinkTaskContext } from '../../../../connect/api.ts'
+import type { SinkRecord, SinkTask, SinkTaskContext } from '../../../../connect/api/plugin-types.ts'
 import { fileStreamSinkPlugin } from '../../../../connect/connectors/file-stream-sink.ts'
-import { INT32_SCHEMA, structSchema } from '../../../../connect/data/schema.ts'
-import { Struct } from '../../../../connect/data/struct.ts'
-import type { Value } from '../../../../connect/data/value.ts'
+import { INT32_SCHEMA, structSchema } from '../../../../connect/api/data/schema.ts'
+import { Struct } from '../../../../connect/api/data/struct.ts'
+import type { Value } from '../../../../connect/api/data/value.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-file-sink-'))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { SourceMap, SourceRecord, SourceTask } from '../../../../connect/api.ts'
+import type { SourceMap, SourceRecord, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { fileStreamSourcePlugin } from '../../../../connect/connectors/file-stream-source.ts'
 import { LineCutter } from '../../../../connect/connectors/line-cutter.ts'
 

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Converter, HeaderConverter } from '../../../../connect/api.ts'
+import type { Converter, HeaderConverter } from '../../../../connect/api/plugin-types.ts'
 import { jsonConverterPlugin } from '../../../../connect/converters/json-converter.ts'
-import { Decimal, decimalSchema } from '../../../../connect/data/logical.ts'
-import { INT32_SCHEMA, Schema, STRING_SCHEMA } from '../../../../connect/data/schema.ts'
-import { structSchema, optionalSchema } from '../../../../connect/data/schema.ts'
-import { sameSchema, sameValue, Struct } from '../../../../connect/data/struct.ts'
-import type { Value } from '../../../../connect/data/value.ts'
-import { DataError } from '../../../../connect/errors.ts'
-import { connectData } from '../../../support/connect-arbitraries.ts'
+import { Decimal, decimalSchema } from '../../../../connect/api/data/logical.ts'
+import { INT32_SCHEMA, Schema, STRING_SCHEMA } from '../../../../connect/api/data/schema.ts'
+import { structSchema, optionalSchema } from '../../../../connect/api/data/schema.ts'
+import { sameSchema, sameValue, Struct } from '../../../../connect/api/data/struct.ts'
+import type { Value } from '../../../../connect/api/data/value.ts'
+import { DataError } from '../../../../connect/api/errors.ts'
+import { connectData } from '../../../support/connect/connect-arbitraries.ts'
 
 function converter(settings: Record<string, string> = {}): Converter & HeaderConverter {
   return jsonConverterPlugin.create(settings, 'value')

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Converter } from '../../../../connect/api.ts'
+import type { Converter } from '../../../../connect/api/plugin-types.ts'
 import { binaryConverterPlugins } from '../../../../connect/converters/binary-converters.ts'
-import { parseHeaderText } from '../../../../connect/data/values.ts'
+import { parseHeaderText } from '../../../../connect/api/data/values.ts'
 import { simpleHeaderConverterPlugin } from '../../../../connect/converters/simple-header-converter.ts'
 import { stringConverterPlugin } from '../../../../connect/converters/string-converter.ts'
-import { Instant } from '../../../../connect/data/logical.ts'
-import { DataError } from '../../../../connect/errors.ts'
-import { INT32_SCHEMA, STRING_SCHEMA, type Schema } from '../../../../connect/data/schema.ts'
-import type { Value } from '../../../../connect/data/value.ts'
+import { Instant } from '../../../../connect/api/data/logical.ts'
+import { DataError } from '../../../../connect/api/errors.ts'
+import { INT32_SCHEMA, STRING_SCHEMA, type Schema } from '../../../../connect/api/data/schema.ts'
+import type { Value } from '../../../../connect/api/data/value.ts'
 
 function binary(name: string): Converter {
   return binaryConverterPlugins

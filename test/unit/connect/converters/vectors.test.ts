@@ -1,8 +1,8 @@
 // Goal: every converter writes the same bytes as Apache Kafka's and reads the same data from them. Method: the vectors
 // hold what Kafka's own converters did (tools/connect-vectors).
 import { describe, expect, it } from 'vitest'
-import type { HeaderConverter } from '../../../../connect/api.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import type { HeaderConverter } from '../../../../connect/api/plugin-types.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import {
   dataText,
   expectedError,
@@ -12,7 +12,7 @@ import {
   VectorReader,
   type Encoded,
   type VectorError,
-} from '../../../support/connect-vectors.ts'
+} from '../../../support/connect/connect-vectors.ts'
 
 type Written = null | string | { readonly bytes: string } | VectorError
 type Read = readonly [number | null, Encoded] | VectorError

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import {
   ConfigResolver,
   resolveWorkerProperties,
-} from '../../../../connect/providers/config-resolver.ts'
+} from '../../../../connect/plugins/config-resolver.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-providers-'))
 const file = join(directory, 'secrets.properties')

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { OffsetFile } from '../../../../connect/main/offset-file.ts'
-import { ConnectError } from '../../../../connect/errors.ts'
+import { ConnectError } from '../../../../connect/api/errors.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-offsets-'))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -2,8 +2,8 @@
 // Java worker tells of their settings (tools/connect-vectors), but for the documentation.
 import { describe, expect, it } from 'vitest'
 import { definitionOf, ownSettings } from '../../../../connect/config/plugin-settings.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
-import { readVectors } from '../../../support/connect-vectors.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
+import { readVectors } from '../../../support/connect/connect-vectors.ts'
 
 const vectors = readVectors<Readonly<Record<string, readonly unknown[]>>>('definitions')
 

@@ -4,7 +4,7 @@
 import type { AddressInfo } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
-import { ForwardError, RequestError } from '../../../../connect/errors.ts'
+import { ForwardError, RequestError } from '../../../../connect/api/errors.ts'
 import type { Herder } from '../../../../connect/herder/herder.ts'
 import { BasicAuth } from '../../../../connect/rest/basic-auth.ts'
 import {
@@ -16,8 +16,8 @@ import { connectorStateRoutes } from '../../../../connect/rest/routes/connector-
 import { connectorRoutes } from '../../../../connect/rest/routes/connectors.ts'
 import { internalRoutes } from '../../../../connect/rest/routes/internal.ts'
 import { rootRoutes } from '../../../../connect/rest/routes/root.ts'
-import { scriptedHerder } from '../../../support/scripted-herder.ts'
-import { TEST_CERTIFICATE, TEST_KEY } from '../../../support/test-certificate.ts'
+import { scriptedHerder } from '../../../support/connect/scripted-herder.ts'
+import { TEST_CERTIFICATE, TEST_KEY } from '../../../support/ports/test-certificate.ts'
 
 const INFO = { name: 'c', properties: {}, tasks: [], type: 'source' } as const
 const apps: RestApp[] = []

@@ -1,15 +1,15 @@
 // Goal: a worker does what its herder says and no plugin holds it up. Method: scripted plugins over a Kafka in memory
 // and simulated time.
 import { describe, expect, it } from 'vitest'
-import type { ConfigProviderPlugin, SourceTask } from '../../../../connect/api.ts'
+import type { ConfigProviderPlugin, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 import {
   batches,
   scriptedSink,
   scriptedSource,
   sourceRecord,
-} from '../../../support/connect-scripts.ts'
-import { WorkerFixture } from '../../../support/connect-worker.ts'
+} from '../../../support/connect/connect-scripts.ts'
+import { WorkerFixture } from '../../../support/connect/connect-worker.ts'
 
 const SOURCE = { 'connector.class': 'Scripted' }
 const SINK = { 'connector.class': 'Scripted', topics: 't' }

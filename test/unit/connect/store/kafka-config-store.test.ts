@@ -1,7 +1,7 @@
 // Goal: what the leader writes is in force at all workers, and only one leader can write. Method: stores over a topic in
 // memory; the fencing writer on a broker in this process.
 import { describe, expect, it } from 'vitest'
-import type { ConfigListener } from '../../../../connect/herder/config-store.ts'
+import type { ConfigListener } from '../../../../connect/store/config-store.ts'
 import { FencingWriter, LostClaimError } from '../../../../connect/store/config-writer.ts'
 import { internalProducerSettings } from '../../../../connect/store/internal-clients.ts'
 import { KafkaConfigStore } from '../../../../connect/store/kafka-config-store.ts'
@@ -11,8 +11,8 @@ import { NodeClock } from '../../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { MemoryTopic } from '../../../support/memory-topic-log.ts'
-import { settle } from '../../../support/sim-promise.ts'
+import { MemoryTopic } from '../../../support/connect/memory-topic-log.ts'
+import { settle } from '../../../support/sim/sim-promise.ts'
 
 function recorder(): ConfigListener & { readonly told: string[] } {
   const told: string[] = []

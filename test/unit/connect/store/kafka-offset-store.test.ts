@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import { KafkaOffsetStore } from '../../../../connect/store/kafka-offset-store.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { MemoryTopic } from '../../../support/memory-topic-log.ts'
-import { settle } from '../../../support/sim-promise.ts'
+import { MemoryTopic } from '../../../support/connect/memory-topic-log.ts'
+import { settle } from '../../../support/sim/sim-promise.ts'
 
 async function fixture() {
   const world = new SimWorld({ seed: 1 })

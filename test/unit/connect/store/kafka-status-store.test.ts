@@ -1,11 +1,11 @@
 // Goal: all workers see the newest word on every connector and task, whatever the order in which words come.
 import { describe, expect, it } from 'vitest'
-import type { InstanceStatus } from '../../../../connect/herder/status-store.ts'
+import type { InstanceStatus } from '../../../../connect/store/status-store.ts'
 import { KafkaStatusStore } from '../../../../connect/store/kafka-status-store.ts'
 import { TimeoutError } from '../../../../src/base/errors.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { MemoryTopic } from '../../../support/memory-topic-log.ts'
-import { settle, settleFor } from '../../../support/sim-promise.ts'
+import { MemoryTopic } from '../../../support/connect/memory-topic-log.ts'
+import { settle, settleFor } from '../../../support/sim/sim-promise.ts'
 
 const TASK = { connector: 'c', task: 0 }
 

@@ -7,7 +7,7 @@ import type {
   SinkRecord,
   SourceConnectorPlugin,
   SourceRecord,
-} from '../../../../connect/api.ts'
+} from '../../../../connect/api/plugin-types.ts'
 import { startConnector } from '../../../../connect/testing/index.ts'
 
 /** One record a second, the next number each. */

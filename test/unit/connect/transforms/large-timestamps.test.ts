@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { ConnectRecord } from '../../../../connect/api.ts'
-import { javaText } from '../../../../connect/data/java-text.ts'
-import { structSchema } from '../../../../connect/data/schema.ts'
-import { Struct } from '../../../../connect/data/struct.ts'
+import type { ConnectRecord } from '../../../../connect/api/plugin-types.ts'
+import { javaText } from '../../../../connect/api/data/java-text.ts'
+import { structSchema } from '../../../../connect/api/data/schema.ts'
+import { Struct } from '../../../../connect/api/data/struct.ts'
 import { insertFieldPlugins } from '../../../../connect/transforms/insert-field.ts'
 import { timestampRouterPlugin } from '../../../../connect/transforms/timestamp-router.ts'
 

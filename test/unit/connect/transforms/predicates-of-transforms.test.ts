@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Properties } from '../../../../connect/api.ts'
+import type { Properties } from '../../../../connect/api/plugin-types.ts'
 import { parseConnectorConfig } from '../../../../connect/config/connector-config.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
-import { builtinPlugins } from '../../../../connect/plugins/builtin-plugins.ts'
+import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import { parts } from '../../../../connect/runtime/connector-parts.ts'
 

@@ -1,7 +1,7 @@
 // Goal: every transform and predicate does what Apache Kafka's does. Method: the vectors hold what Kafka made of the
 // same records with the same settings (tools/connect-vectors); each line is one configuration.
 import { describe, expect, it } from 'vitest'
-import type { Plugin, SinkRecord } from '../../../../connect/api.ts'
+import type { Plugin, SinkRecord } from '../../../../connect/api/plugin-types.ts'
 import { transformPlugins } from '../../../../connect/transforms/builtin-transforms.ts'
 import {
   expectedError,
@@ -11,7 +11,7 @@ import {
   VectorReader,
   type EncodedRecord,
   type VectorError,
-} from '../../../support/connect-vectors.ts'
+} from '../../../support/connect/connect-vectors.ts'
 
 type Result = null | boolean | EncodedRecord | VectorError
 

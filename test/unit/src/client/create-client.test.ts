@@ -8,7 +8,7 @@ import { NodeRandom } from '../../../../src/real/node-random.ts'
 import { metadataApi } from '../../../../src/wire/messages/03-metadata.ts'
 import { produceApi } from '../../../../src/wire/messages/00-produce.ts'
 import { initProducerIdApi } from '../../../../src/wire/messages/22-init-producer-id.ts'
-import { ScriptedBroker } from '../../../support/scripted-broker.ts'
+import { ScriptedBroker } from '../../../support/client/scripted-broker.ts'
 
 const ADDRESS = { host: 'loopback', port: 9092 }
 const clients: Client[] = []

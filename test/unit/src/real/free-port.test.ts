@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { findFreePort } from '../../../../src/real/free-port.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
-import { listenOn } from '../../../support/network-contract.ts'
-import { untilInEventLoop as until } from '../../../support/port-contracts.ts'
+import { listenOn } from '../../../support/ports/network-contract.ts'
+import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
 
-const PORT_TAKER = fileURLToPath(new URL('../../../support/port-taker.ts', import.meta.url))
+const PORT_TAKER = fileURLToPath(new URL('../../../support/ports/port-taker.ts', import.meta.url))
 
 describe('a free port', () => {
   it('lies below the ports of outgoing connections, can be bound and is given once', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { MemoryStore } from '../../../../src/real/memory-store.ts'
-import { codeOf } from '../../../support/port-contracts.ts'
+import { codeOf } from '../../../support/ports/port-contracts.ts'
 
 describe('a disk in memory', () => {
   it('says ENOSPC beyond its capacity, keeps what it has and recovers with room', () => {

@@ -13,7 +13,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { DiskErrorCode } from '../../../../src/base/errors.ts'
 import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import type { WriteCalls } from '../../../../src/real/node-file.ts'
-import { codeOf, untilInEventLoop } from '../../../support/port-contracts.ts'
+import { codeOf, untilInEventLoop } from '../../../support/ports/port-contracts.ts'
 
 let root = ''
 

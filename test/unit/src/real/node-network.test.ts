@@ -2,8 +2,8 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
-import { connectTo, listenOn } from '../../../support/network-contract.ts'
-import { untilInEventLoop as until } from '../../../support/port-contracts.ts'
+import { connectTo, listenOn } from '../../../support/ports/network-contract.ts'
+import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
 
 const tcp = new NodeNetwork({ unref: true })
 const harness = { server: tcp, client: tcp, host: '127.0.0.1', until, dispose: () => {} }

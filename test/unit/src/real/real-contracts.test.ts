@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { LmdbStore } from '../../../../src/real/lmdb-store.ts'
-import { CutNetwork } from '../../../../src/real/cut-network.ts'
+import { CutNetwork } from '../../../../fixture/faults/cut-network.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { MemoryStore } from '../../../../src/real/memory-store.ts'
@@ -12,14 +12,14 @@ import { NodeDisk } from '../../../../src/real/node-disk.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'
 import { ScopedPorts } from '../../../../src/real/scoped-ports.ts'
-import { describeNetwork } from '../../../support/network-contract.ts'
+import { describeNetwork } from '../../../support/ports/network-contract.ts'
 import {
   describeClock,
   describeDisk,
   describeRandom,
   describeStore,
   untilInEventLoop,
-} from '../../../support/port-contracts.ts'
+} from '../../../support/ports/port-contracts.ts'
 
 const until = untilInEventLoop
 const nothing = (): void => {}

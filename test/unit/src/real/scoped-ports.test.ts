@@ -7,8 +7,8 @@ import { MemoryStore } from '../../../../src/real/memory-store.ts'
 import { NodeClock } from '../../../../src/real/node-clock.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'
 import { ScopedPorts } from '../../../../src/real/scoped-ports.ts'
-import { connected, connectTo, listenOn } from '../../../support/network-contract.ts'
-import { untilInEventLoop as until } from '../../../support/port-contracts.ts'
+import { connected, connectTo, listenOn } from '../../../support/ports/network-contract.ts'
+import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
 
 interface Cluster {
   readonly ports: NodePorts

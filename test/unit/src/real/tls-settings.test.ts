@@ -4,13 +4,13 @@ import { request } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { Properties } from '../../../../connect/api.ts'
+import type { Properties } from '../../../../connect/api/plugin-types.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { RestServer } from '../../../../connect/rest/index.ts'
 import { serverTls } from '../../../../src/real/tls-settings.ts'
-import { voiceOf } from '../../../../connect/worker-event.ts'
-import { scriptedHerder } from '../../../support/scripted-herder.ts'
-import { TEST_CERTIFICATE, TEST_KEY, TEST_STORE } from '../../../support/test-certificate.ts'
+import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { scriptedHerder } from '../../../support/connect/scripted-herder.ts'
+import { TEST_CERTIFICATE, TEST_KEY, TEST_STORE } from '../../../support/ports/test-certificate.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-tls-'))
 afterAll(() => rmSync(directory, { recursive: true }))

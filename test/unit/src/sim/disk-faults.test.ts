@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { DiskErrorCode } from '../../../../src/base/errors.ts'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { codeOf } from '../../../support/port-contracts.ts'
+import { codeOf } from '../../../support/ports/port-contracts.ts'
 
 const SEEDS = Array.from({ length: 80 }, (_, index) => index)
 

@@ -2,7 +2,7 @@
 // a client and a server that note what they hear; faults are set by hand.
 import { describe, expect, it } from 'vitest'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { connectTo, RecordingEnd } from '../../../support/network-contract.ts'
+import { connectTo, RecordingEnd } from '../../../support/ports/network-contract.ts'
 
 const ADDRESS = { host: 'server', port: 9092 }
 const SEEDS = Array.from({ length: 40 }, (_, index) => index)

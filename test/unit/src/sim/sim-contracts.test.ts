@@ -2,14 +2,14 @@
 import { FolderDisk } from '../../../../src/sim/folder-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { describeNetwork } from '../../../support/network-contract.ts'
+import { describeNetwork } from '../../../support/ports/network-contract.ts'
 import {
   describeClock,
   describeDisk,
   describeRandom,
   describeStore,
   type PortHarness,
-} from '../../../support/port-contracts.ts'
+} from '../../../support/ports/port-contracts.ts'
 
 const LIMIT_MS = 60_000
 

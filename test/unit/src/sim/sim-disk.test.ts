@@ -3,7 +3,7 @@ import type { DiskErrorCode } from '../../../../src/base/errors.ts'
 import type { DiskFile } from '../../../../src/ports/disk.ts'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { codeOf } from '../../../support/port-contracts.ts'
+import { codeOf } from '../../../support/ports/port-contracts.ts'
 
 const SEEDS = Array.from({ length: 60 }, (_, index) => index)
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { connectTo, RecordingEnd } from '../../../support/network-contract.ts'
+import { connectTo, RecordingEnd } from '../../../support/ports/network-contract.ts'
 
 const LIMIT_MS = 10_000
 

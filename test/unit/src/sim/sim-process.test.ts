@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
-import { connectTo, RecordingEnd } from '../../../support/network-contract.ts'
+import { connectTo, RecordingEnd } from '../../../support/ports/network-contract.ts'
 
 function listen(world: SimWorld, node: SimNode): RecordingEnd[] {
   const accepted: RecordingEnd[] = []

@@ -17,7 +17,7 @@ import {
   type Api,
   type Input,
 } from '../../../../src/wire/schema.ts'
-import { arbitraryMessage, versionsOf } from '../../../support/wire-arbitraries.ts'
+import { arbitraryMessage, versionsOf } from '../../../support/client/wire-arbitraries.ts'
 
 /** What the client reads that asked this. */
 function refused<Req, Res>(

@@ -1,4 +1,4 @@
-import type { AnySchema } from '../../../support/wire-arbitraries.ts'
+import type { AnySchema } from '../../../support/client/wire-arbitraries.ts'
 import { deepStrictEqual } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
@@ -12,7 +12,7 @@ import {
   arbitraryMessage,
   valueOrWireError,
   versionsOf,
-} from '../../../support/wire-arbitraries.ts'
+} from '../../../support/client/wire-arbitraries.ts'
 
 const RUNS = 12
 const FUZZ_RUNS = 6

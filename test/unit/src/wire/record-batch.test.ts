@@ -19,7 +19,7 @@ import {
   setLogAppendTime,
   writeBatch,
 } from '../../../../src/wire/record-batch.ts'
-import { valueOrWireError } from '../../../support/wire-arbitraries.ts'
+import { valueOrWireError } from '../../../support/client/wire-arbitraries.ts'
 
 const NOW_MS = 1_700_000_000_000
 

@@ -34,7 +34,7 @@ import {
   arbitraryMessage,
   valueOrWireError,
   versionsOf,
-} from '../../../support/wire-arbitraries.ts'
+} from '../../../support/client/wire-arbitraries.ts'
 
 describe('a metadata record', () => {
   it('is filled with defaults and has the newest version', () => {

@@ -9,7 +9,7 @@ import { AssertionError } from '../../../../../src/base/assert.ts'
 import { CorruptionError } from '../../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
-import { FAST_CONFIG } from '../../../../support/raft-cluster.ts'
+import { FAST_CONFIG } from '../../../../support/broker/raft-cluster.ts'
 
 const KEY = { directoryId: ZERO_UUID }
 

@@ -1,11 +1,11 @@
 // Goal: the invariants Q1 to Q8, Q10 and Q11 hold under faults, and the quorum comes back when they end.
 // Method: seeded schedules of crashes, power cuts, one-way cuts and stops over the simulated world; the
-// checker of test/support/raft-checker.ts looks at every answer, commit and log. A failure names its seed.
+// checker of test/support/broker/raft-checker.ts looks at every answer, commit and log. A failure names its seed.
 import { describe, expect, it } from 'vitest'
 import { messageOf } from '../../../../../src/base/errors.ts'
 import type { Latency } from '../../../../../src/sim/latency.ts'
-import { RaftCluster } from '../../../../support/raft-cluster.ts'
-import { harass } from '../../../../support/raft-nemesis.ts'
+import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
+import { harass } from '../../../../support/broker/raft-nemesis.ts'
 
 const SEEDS_PER_TEST = 20
 const VOTER_COUNTS = [3, 5, 3, 1, 3, 2, 5, 3]

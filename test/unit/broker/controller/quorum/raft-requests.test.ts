@@ -29,8 +29,8 @@ import {
   type Input,
   type MessageSchema,
 } from '../../../../../src/wire/schema.ts'
-import { RaftCluster } from '../../../../support/raft-cluster.ts'
-import { CLUSTER_ID, type RaftNode } from '../../../../support/raft-node.ts'
+import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
+import { CLUSTER_ID, type RaftNode } from '../../../../support/broker/raft-node.ts'
 
 const TOPIC = '__cluster_metadata'
 

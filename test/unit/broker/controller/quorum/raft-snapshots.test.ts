@@ -1,8 +1,8 @@
 // Goal: a replica that has fallen behind the start of the others' logs takes a snapshot in its place, whatever happens
 // meanwhile. Method: raft nodes on simulated machines, under the checker of the quorum's invariants (Q6, Q9 among them).
 import { describe, expect, it } from 'vitest'
-import { RaftCluster } from '../../../../support/raft-cluster.ts'
-import type { RaftNode } from '../../../../support/raft-node.ts'
+import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
+import type { RaftNode } from '../../../../support/broker/raft-node.ts'
 
 function started(seed: number, options: { readonly observers?: number } = {}) {
   const cluster = new RaftCluster({ seed, voters: 3, ...options })

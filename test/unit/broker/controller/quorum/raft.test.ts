@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { MAX_BATCH_BYTES } from '../../../../../broker/controller/quorum/raft.ts'
 import { KafketteError } from '../../../../../src/base/errors.ts'
 import { metadataRecord } from '../../../../../src/wire/metadata-record.ts'
-import { RaftCluster, nameOf } from '../../../../support/raft-cluster.ts'
-import type { RaftNode } from '../../../../support/raft-node.ts'
+import { RaftCluster, nameOf } from '../../../../support/broker/raft-cluster.ts'
+import type { RaftNode } from '../../../../support/broker/raft-node.ts'
 
 /** Kafka's defaults. */
 const KAFKA_CONFIG = {

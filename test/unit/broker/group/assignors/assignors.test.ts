@@ -5,7 +5,7 @@ import { uniformAssignor } from '../../../../../broker/group/assignors/uniform-a
 import type { Assignment } from '../../../../../broker/group/modern/assignment.ts'
 import type { Assignor } from '../../../../../broker/group/modern/assignor.ts'
 import { computeTarget } from '../../../../../broker/group/modern/target-assignment.ts'
-import { directoryOf, knownTopic } from '../../../../support/group-world.ts'
+import { directoryOf, knownTopic } from '../../../../support/broker/group-world.ts'
 
 type Subscriptions = readonly (readonly string[])[]
 type Target = ReadonlyMap<string, Assignment>

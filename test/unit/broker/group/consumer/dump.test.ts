@@ -3,8 +3,8 @@ import { expect, it } from 'vitest'
 import type { ConsumerGroup } from '../../../../../broker/group/consumer/consumer-group.ts'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { present } from '../../../../../src/base/assert.ts'
-import { ConsumerClient } from '../../../../support/consumer-members.ts'
-import { FOO_ID, GroupWorld } from '../../../../support/group-world.ts'
+import { ConsumerClient } from '../../../../support/broker/consumer-members.ts'
+import { FOO_ID, GroupWorld } from '../../../../support/broker/group-world.ts'
 
 it.each<readonly [string, (group: ConsumerGroup) => unknown]>([
   ['the group epoch', (group) => (group.groupEpoch += 1)],

@@ -6,14 +6,14 @@ import {
   describeConsumers,
   heartbeat,
   settle,
-} from '../../../../support/consumer-members.ts'
+} from '../../../../support/broker/consumer-members.ts'
 import {
   BAR_ID,
   directoryOf,
   FOO_ID,
   GroupWorld,
   knownTopic,
-} from '../../../../support/group-world.ts'
+} from '../../../../support/broker/group-world.ts'
 
 /** Assigns at once: what follows an interval has a test of its own. */
 function newWorld(options: ConstructorParameters<typeof GroupWorld>[0] = {}): GroupWorld {

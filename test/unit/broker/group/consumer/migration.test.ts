@@ -1,15 +1,15 @@
 // Groups that change between the protocols while they have members, and members of both in one group.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
-import { encodeSubscription } from '../../../../../src/client/consumer-protocol.ts'
+import { encodeSubscription } from '../../../../../src/client/consumer/consumer-protocol.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
-import { ClassicConsumer } from '../../../../support/classic-consumer.ts'
+import { ClassicConsumer } from '../../../../support/broker/classic-consumer.ts'
 import {
   ConsumerClient,
   describeConsumers,
   heartbeat,
-} from '../../../../support/consumer-members.ts'
-import { GroupWorld } from '../../../../support/group-world.ts'
+} from '../../../../support/broker/consumer-members.ts'
+import { GroupWorld } from '../../../../support/broker/group-world.ts'
 
 const ALL = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
 

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { offsetCommitApi } from '../../../../../src/wire/messages/08-offset-commit.ts'
 import { offsetFetchApi } from '../../../../../src/wire/messages/09-offset-fetch.ts'
-import { ConsumerClient, settle } from '../../../../support/consumer-members.ts'
-import { GroupWorld } from '../../../../support/group-world.ts'
+import { ConsumerClient, settle } from '../../../../support/broker/consumer-members.ts'
+import { GroupWorld } from '../../../../support/broker/group-world.ts'
 
 interface From {
   readonly memberId?: string

@@ -6,15 +6,15 @@ import { describe, expect, it } from 'vitest'
 import { ConsumerGroup } from '../../../../../broker/group/consumer/consumer-group.ts'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
-import { ClassicConsumer } from '../../../../support/classic-consumer.ts'
-import { ConsumerClient } from '../../../../support/consumer-members.ts'
+import { ClassicConsumer } from '../../../../support/broker/classic-consumer.ts'
+import { ConsumerClient } from '../../../../support/broker/consumer-members.ts'
 import {
   BAR_ID,
   directoryOf,
   FOO_ID,
   GroupWorld,
   knownTopic,
-} from '../../../../support/group-world.ts'
+} from '../../../../support/broker/group-world.ts'
 
 type Client = ConsumerClient | ClassicConsumer
 

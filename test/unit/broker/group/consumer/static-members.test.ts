@@ -5,8 +5,8 @@ import {
   describeConsumers,
   heartbeat,
   settle,
-} from '../../../../support/consumer-members.ts'
-import { GroupWorld } from '../../../../support/group-world.ts'
+} from '../../../../support/broker/consumer-members.ts'
+import { GroupWorld } from '../../../../support/broker/group-world.ts'
 
 const STATIC = { subscribedTopicNames: ['foo'], instanceId: 'i' }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { TopicHashes } from '../../../../../broker/group/modern/topic-hash.ts'
 import type { KnownTopic } from '../../../../../broker/group/topic-directory.ts'
-import { BAR_ID, directoryOf, FOO_ID, knownTopic } from '../../../../support/group-world.ts'
+import { BAR_ID, directoryOf, FOO_ID, knownTopic } from '../../../../support/broker/group-world.ts'
 
 const FOO = knownTopic('foo', FOO_ID, 10)
 const BAR: KnownTopic = { ...knownTopic('bar', BAR_ID, 3), racksOf: () => ['rück', 'a'] }

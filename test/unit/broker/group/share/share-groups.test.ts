@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { ErrorCode, errorName } from '../../../../../src/wire/error-codes.ts'
 import type { ShareGroupHeartbeatRequest } from '../../../../../src/wire/messages/76-share-group-heartbeat.ts'
-import { FOO_ID, GroupWorld } from '../../../../support/group-world.ts'
+import { FOO_ID, GroupWorld } from '../../../../support/broker/group-world.ts'
 
 const PROPERTIES = { 'group.share.assignment.interval.ms': '0' }
 

@@ -1,6 +1,6 @@
 // Goal: workers share connectors and tasks, and agree. Method: several of them in this process with one broker.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ForwardError, RequestError } from '../../../../../connect/errors.ts'
+import { ForwardError, RequestError } from '../../../../../connect/api/errors.ts'
 import { createClient } from '../../../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../../../fixture/index.ts'
 import { NodeClock } from '../../../../../src/real/node-clock.ts'
@@ -11,7 +11,7 @@ import {
   ConnectWorkers,
   countingSource,
   type TestWorker,
-} from '../../../../support/connect-workers.ts'
+} from '../../../../support/connect/connect-workers.ts'
 
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 const PUT = { replaces: true, target: null }

@@ -7,7 +7,7 @@ import { NodeClock } from '../../../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../../../src/real/node-random.ts'
 import { until } from '../../../../../scenarios/lib/until.ts'
-import { ConnectWorkers, countingSource } from '../../../../support/connect-workers.ts'
+import { ConnectWorkers, countingSource } from '../../../../support/connect/connect-workers.ts'
 
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 const PUT = { replaces: true, target: null }

@@ -1,10 +1,10 @@
 // Goal: only workers of the group are listened to, and keys are renewed in time (KIP-507).
 import { describe, expect, it } from 'vitest'
 import { parseDistributedConfig } from '../../../../../connect/config/worker-config.ts'
-import type { RequestError } from '../../../../../connect/errors.ts'
+import type { RequestError } from '../../../../../connect/api/errors.ts'
 import { signatureOf } from '../../../../../connect/herder/distributed/request-signing.ts'
 import { SessionKeys } from '../../../../../connect/herder/distributed/session-keys.ts'
-import { voiceOf } from '../../../../../connect/worker-event.ts'
+import { voiceOf } from '../../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 
 function fixture(more: Record<string, string> = {}) {

@@ -1,0 +1,102 @@
+import type { Uuid } from '../../../src/base/uuid.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { gather } from '../../coordinator/gather.ts'
+import type { Acknowledgement, ShareProblem } from '../../share/acknowledgement.ts'
+import type { RequestContext } from '../request-context.ts'
+
+const RENEW = 4
+const RENEW_VERSION = 2
+const MAX_MEMBER_ID_LENGTH = 36
+
+/** The part that ShareFetch and ShareAcknowledge have in common. */
+export interface AcknowledgingRequest {
+  readonly isRenewAck: boolean
+  readonly topics: readonly {
+    readonly topicId: Uuid
+    readonly partitions: readonly {
+      readonly partitionIndex: number
+      readonly acknowledgementBatches: readonly Acknowledgement[]
+    }[]
+  }[]
+}
+
+export interface AcknowledgedPartition {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly problem: ShareProblem | null
+}
+
+/** Clients make their member ids themselves: a uuid's length, and not empty, which means nobody. */
+export function isMemberId(memberId: string | null): memberId is string {
+  return memberId !== null && memberId !== '' && memberId.length <= MAX_MEMBER_ID_LENGTH
+}
+
+/** Passes on what a member says of its records; `done` is called once, with a result for each partition. */
+export function acknowledgeAll(
+  { services, apiVersion }: RequestContext,
+  member: { readonly groupId: string; readonly memberId: string },
+  request: AcknowledgingRequest,
+  done: (results: readonly AcknowledgedPartition[]) => void,
+): void {
+  const image = services.image()
+  const asked = askedPartitions(request)
+  const isRenewAllowed = apiVersion >= RENEW_VERSION && request.isRenewAck
+  let isAnyPassedOn = false
+  const put = gather<AcknowledgedPartition>(asked.length, (results) => {
+    // Where nothing was said of any record, Kafka tells errors only.
+    done(isAnyPassedOn ? results : results.filter(({ problem }) => problem !== null))
+  })
+  for (const [index, { topicId, partition, batches }] of asked.entries()) {
+    const answer = (problem: ShareProblem | null): void =>
+      put(index, { topicId, partition, problem })
+    const topic = image.topicsById.get(topicId)
+    if (topic === undefined) answer(refusal(ErrorCode.UNKNOWN_TOPIC_ID))
+    else if (!areValid(batches, isRenewAllowed)) answer(refusal(ErrorCode.INVALID_REQUEST))
+    else if (!topic.partitions.has(partition)) {
+      answer(refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+    } else if (batches.length === 0) answer(null)
+    else {
+      isAnyPassedOn = true
+      const id = { groupId: member.groupId, topicId, partition }
+      services.shareLeader.partitions.acknowledge(id, member.memberId, batches, answer)
+    }
+  }
+}
+
+interface AskedPartition {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly batches: readonly Acknowledgement[]
+}
+
+/** Of a partition that is named twice the last word counts. */
+function askedPartitions({ topics }: AcknowledgingRequest): readonly AskedPartition[] {
+  const asked = new Map<string, AskedPartition>()
+  for (const { topicId, partitions } of topics) {
+    for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
+      asked.set(`${topicId}-${partition}`, { topicId, partition, batches })
+    }
+  }
+  return [...asked.values()]
+}
+
+/** Kafka says no more of what it refuses before it looks at the records. */
+function refusal(error: ErrorCode): ShareProblem {
+  return { error, text: null }
+}
+
+/** In order, with one type for all records of a batch or one for each. */
+function areValid(batches: readonly Acknowledgement[], isRenewAllowed: boolean): boolean {
+  const highestType = isRenewAllowed ? RENEW : RENEW - 1
+  let previousEnd = -1
+  return batches.every(({ firstOffset, lastOffset, acknowledgeTypes }) => {
+    const count = acknowledgeTypes.length
+    const isOrdered = firstOffset <= lastOffset && firstOffset >= previousEnd
+    previousEnd = lastOffset
+    return (
+      isOrdered &&
+      (count === 1 || count === lastOffset - firstOffset + 1) &&
+      acknowledgeTypes.every((type) => type >= 0 && type <= highestType)
+    )
+  })
+}

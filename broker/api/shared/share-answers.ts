@@ -1,0 +1,55 @@
+import type { Uuid } from '../../../src/base/uuid.ts'
+import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
+import { SHARE_VERSION } from '../../metadata/features.ts'
+import type { RequestContext } from '../request-context.ts'
+import { leaderEndpoints, type NodeEndpoint } from './topic-lookup.ts'
+
+/** Share groups need share.version 1. */
+export function areSharesEnabled({ services }: RequestContext): boolean {
+  return (services.image().features.get(SHARE_VERSION) ?? 0) >= 1
+}
+
+/** Partitions under their topics, in the order of their first mention. */
+export function byTopic<Partition>(
+  answers: readonly { readonly topicId: Uuid; readonly partition: Partition }[],
+): { readonly topicId: Uuid; readonly partitions: Partition[] }[] {
+  const topics = new Map<Uuid, Partition[]>()
+  for (const { topicId, partition } of answers) {
+    const partitions = topics.get(topicId)
+    if (partitions === undefined) topics.set(topicId, [partition])
+    else partitions.push(partition)
+  }
+  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
+}
+
+interface Moved {
+  /** To be added to the answer for a partition; remembers the leader for `nodeEndpoints`. */
+  readonly currentLeaderOf: (
+    asked: { readonly topicId: Uuid; readonly partition: number },
+    error: ErrorCode,
+  ) => { readonly currentLeader?: { readonly leaderId: number; readonly leaderEpoch: number } }
+  readonly nodeEndpoints: () => readonly NodeEndpoint[]
+}
+
+/** Tells members that asked the wrong broker who leads, and where that is (KIP-951). */
+export function movedLeaders(context: RequestContext): Moved {
+  const leaders = new Set<number>()
+  return {
+    currentLeaderOf: ({ topicId, partition }, error) => {
+      const isMoved =
+        error === ErrorCode.NOT_LEADER_OR_FOLLOWER || error === ErrorCode.FENCED_LEADER_EPOCH
+      const state = context.services.image().topicsById.get(topicId)?.partitions.get(partition)
+      if (!isMoved || state === undefined) return {}
+      const { leader: leaderId, leaderEpoch } = state
+      if (leaderId !== -1) leaders.add(leaderId)
+      return { currentLeader: { leaderId, leaderEpoch } }
+    },
+    nodeEndpoints: () => leaderEndpoints(context, leaders),
+  }
+}
+
+/** The refusal of requests about share groups where `areSharesEnabled` says no. */
+export const SHARES_DISABLED = {
+  errorCode: ErrorCode.UNSUPPORTED_VERSION,
+  errorMessage: errorMessage(ErrorCode.UNSUPPORTED_VERSION),
+}

@@ -1,0 +1,41 @@
+import type { NodePorts } from '../../src/ports/ports.ts'
+import type { Config } from '../../src/base/config-def.ts'
+import type { ListenAddress } from '../../src/ports/network.ts'
+import type { NamedListener } from './listener-config.ts'
+import type { ScramImage } from '../metadata/scram-image.ts'
+import { listenerSettings } from '../security/listener-settings.ts'
+import { SaslMechanisms } from '../security/sasl-mechanisms.ts'
+import type { FrameRoute } from '../server/frame-route.ts'
+import { SaslGate } from '../server/sasl-gate.ts'
+
+export interface ListenerSecurityOptions {
+  readonly listener: NamedListener
+  readonly config: Config
+  readonly ports: Pick<NodePorts, 'clock' | 'random' | 'events'>
+  readonly scram: () => ScramImage
+}
+
+/** What the protocol of a listener makes of its address and of the way that requests take. */
+export interface ListenerSecurity {
+  readonly address: ListenAddress
+  /** For one connection. */
+  readonly guard: (inside: FrameRoute) => FrameRoute
+}
+
+/** Throws `ConfigError` for SASL settings that cannot be used; those of TLS are looked at when the listener opens. */
+export function listenerSecurity(options: ListenerSecurityOptions): ListenerSecurity {
+  const { listener, config, ports, scram } = options
+  const { name, host, port, protocol } = listener
+  const isEncrypted = protocol === 'SSL' || protocol === 'SASL_SSL'
+  const hasSasl = protocol === 'SASL_PLAINTEXT' || protocol === 'SASL_SSL'
+  const settings = listenerSettings(config.originals, name)
+  const address = isEncrypted ? { host, port, tls: settings } : { host, port }
+  if (!hasSasl) return { address, guard: (inside) => inside }
+  const { clock, events, random } = ports
+  const mechanisms = new SaslMechanisms({ settings, scram, random: random.fork(`sasl ${name}`) })
+  const failureDelayMs = config.int('connection.failed.authentication.delay.ms')
+  return {
+    address,
+    guard: (inside) => new SaslGate({ inside, mechanisms, clock, events, failureDelayMs }),
+  }
+}

@@ -1,0 +1,108 @@
+import { present } from '../../src/base/assert.ts'
+import type { Disk } from '../../src/ports/disk.ts'
+import type { NodePorts } from '../../src/ports/ports.ts'
+import type { Store } from '../../src/ports/store.ts'
+import { encodeMetadataRecord } from '../../src/wire/metadata-record.ts'
+import { writeBatch } from '../../src/wire/record-batch.ts'
+import { parseBrokerConfig } from '../config/config.ts'
+import { electionOf, NO_NODE, toStored } from '../controller/quorum/election.ts'
+import { METADATA_DIRECTORY, openMetadataLog } from '../controller/quorum/metadata-log.ts'
+import { QUORUM_STATE_KEY } from '../controller/quorum/quorum-state.ts'
+import { advertisedEndpoints, listenerPlan } from '../config/listener-config.ts'
+import type { BrokerRegistration } from '../metadata/cluster-image.ts'
+import { registerBrokerRecord } from '../metadata/image-records.ts'
+import { leaveCleanShutdownMark, readMeta } from '../storage/node-identity.ts'
+
+const BROKER_EPOCH_KEY = 'resumed-broker-epoch'
+
+/** The data of one node as it was right after its `checkpoint`, or as it ended. */
+export interface NodeCopy {
+  /** Those of the copy: its listeners are others. */
+  readonly properties: Readonly<Record<string, string>>
+  /** The log directories, the one with the metadata log first. */
+  readonly disks: readonly Disk[]
+  readonly store: Store
+  /** Whether it ran when it was copied. */
+  readonly isRunning: boolean
+}
+
+/** The quorum at that moment, as one of its nodes had it. */
+export interface QuorumCopy {
+  /** No other has a longer metadata log. */
+  readonly nodeId: number
+  /** No other has seen a higher one. */
+  readonly epoch: number
+  readonly brokers: Iterable<BrokerRegistration>
+}
+
+/**
+ * Makes copies of all nodes of a cluster, taken in one step, go on as a cluster of their own: as if nothing but their addresses had
+ * changed. They keep their leaders and replicas in sync, and nobody waits for a session or a leader that is elsewhere.
+ *
+ * All begin with the metadata log of one node, and in it, behind everything else, are registrations with the new
+ * addresses: a broker serves nobody before it has read its own, and so never speaks to the nodes that were copied. All have just voted
+ * for that one node, as nodes may have at any time: it asks for their votes again, and leads.
+ */
+export function resumeCopies(
+  copies: ReadonlyMap<number, NodeCopy>,
+  quorum: QuorumCopy,
+  ports: Pick<NodePorts, 'clock' | 'events'>,
+): void {
+  const { disks } = present(copies.get(quorum.nodeId), 'the copy with the longest log')
+  const disk = present(disks[0], 'its disk')
+  const directoryId = present(readMeta(disk)?.get('directory.id'), 'its directory.id')
+  const vote = electionOf(quorum.epoch + 1, NO_NODE, { id: quorum.nodeId, directoryId })
+  const epochs = appendRegistrations(copies, quorum, { ...ports, disk })
+  for (const [id, copy] of copies) {
+    copy.store.put(QUORUM_STATE_KEY, toStored(vote))
+    const [other] = copy.disks
+    if (other !== undefined && other !== disk) replaceDirectory(METADATA_DIRECTORY, disk, other)
+    const brokerEpoch = epochs.get(id)
+    if (brokerEpoch === undefined) continue
+    for (const each of copy.disks) leaveCleanShutdownMark(each, brokerEpoch)
+    copy.store.put(BROKER_EPOCH_KEY, brokerEpoch)
+  }
+}
+
+/** The epoch under which this copy of a broker is registered already; null for all others. Only its first life has it. */
+export function takeResumedEpoch(store: Store): number | null {
+  const epoch = store.get(BROKER_EPOCH_KEY)
+  if (typeof epoch !== 'number') return null
+  store.delete(BROKER_EPOCH_KEY)
+  return epoch
+}
+
+/** One atomic batch. Returns the new epochs of the brokers that go on; the others will register as after any end. */
+function appendRegistrations(
+  copies: ReadonlyMap<number, NodeCopy>,
+  { brokers }: QuorumCopy,
+  ports: Pick<NodePorts, 'clock' | 'events' | 'disk'>,
+): ReadonlyMap<number, number> {
+  const { log } = openMetadataLog({ ports, isCleanStart: true })
+  const epochs = new Map<number, number>()
+  const records = [...brokers].map((broker, index) => {
+    const copy = present(copies.get(broker.id), `the copy of broker ${broker.id}`)
+    const listeners = advertisedEndpoints(listenerPlan(parseBrokerConfig(copy.properties)))
+    const epoch = copy.isRunning ? log.logEndOffset + index : broker.epoch
+    if (copy.isRunning) epochs.set(broker.id, epoch)
+    const record = registerBrokerRecord({ ...broker, epoch, listeners })
+    return { key: null, value: encodeMetadataRecord(record) }
+  })
+  const nowMs = Math.floor(ports.clock.wallMs())
+  const leaderEpoch = Math.max(0, log.latestEpoch)
+  const batch = writeBatch({ records, timestampMs: nowMs, partitionLeaderEpoch: leaderEpoch })
+  log.appendAsLeader(batch, { leaderEpoch, nowMs, origin: 'raft' })
+  log.close()
+  return epochs
+}
+
+function replaceDirectory(directory: string, from: Disk, to: Disk): void {
+  to.remove(directory)
+  for (const name of from.list(directory)) {
+    const path = `${directory}/${name}`
+    const [source, target] = [from.open(path), to.open(path)]
+    target.append([source.read(0, source.size())])
+    source.close()
+    target.close()
+  }
+}

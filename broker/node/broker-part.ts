@@ -1,0 +1,323 @@
+import type { Config } from '../../src/base/config-def.ts'
+import { present } from '../../src/base/assert.ts'
+import type { DiskError } from '../../src/base/errors.ts'
+import { randomUuid } from '../../src/base/uuid.ts'
+import type { NodePorts } from '../../src/ports/ports.ts'
+import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
+import { groupConfigFrom } from '../group/group-config.ts'
+import { GroupCoordinator } from '../group/group-coordinator.ts'
+import { groupSettings } from '../group/group-settings.ts'
+import type { TopicChanges } from '../group/group-shard.ts'
+import { topicsOf } from '../group/topic-directory.ts'
+import { advertisedEndpoints, type ListenerPlan } from '../config/listener-config.ts'
+import { ResourceType } from '../metadata/configs-image.ts'
+import type { MetadataDelta } from '../metadata/delta.ts'
+import { SUPPORTED_FEATURES, TRANSACTION_VERSION } from '../metadata/features.ts'
+import {
+  OFFSETS_TOPIC,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from '../metadata/topic-name.ts'
+import { logPathsOf, type NodeDirectories } from '../storage/node-directories.ts'
+import { takeResumedEpoch } from '../inspect/node-copies.ts'
+import type { QuorumPart } from './quorum-part.ts'
+import { partitionLogAccess } from '../replica/partition-log-access.ts'
+import { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
+import { LogDirectories, type LogDirectory } from '../replica/log-manager/log-directories.ts'
+import { ReplicaManager } from '../replica/replica-manager.ts'
+import { BrokerLifecycle } from '../server/broker-lifecycle.ts'
+import { ControllerChannel } from '../server/controller-channel.ts'
+import { DirectoryAssignments } from '../server/directory-assignments.ts'
+import { ProducerIds } from '../server/producer-ids.ts'
+import { AutoTopicCreation } from '../server/topic-creation.ts'
+import { SharePart } from './share-part.ts'
+import { MarkerSender } from '../transaction/marker-sender.ts'
+import { transactionConfigFrom } from '../transaction/transaction-config.ts'
+import { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
+
+export interface BrokerPartOptions {
+  readonly nodeId: number
+  readonly clusterId: string
+  readonly directories: NodeDirectories
+  readonly config: Config
+  readonly plan: ListenerPlan
+  readonly ports: NodePorts
+  readonly quorum: QuorumPart
+  /** It has caught up with the metadata and may answer clients. Called once. */
+  readonly onServing: () => void
+  /** Registered, unfenced, serving. Called after every time it was fenced. */
+  readonly onUnfenced: () => void
+  readonly onFatal: (error: Error) => void
+}
+
+const ALTER_PARTITION_VERSION = 3
+const CHANNEL_RETRY_MS = 20
+
+/**
+ * What `process.roles=broker` adds to a node: its life as the controller knows it, replicas, groups, transactions, and
+ * the way to the active controller.
+ */
+export class BrokerPart {
+  readonly channel: ControllerChannel
+  readonly lifecycle: BrokerLifecycle
+  readonly directories: LogDirectories
+  readonly replicas: ReplicaManager
+  readonly fetchSessions: FetchSessions
+  readonly groups: GroupCoordinator
+  readonly producerIds: ProducerIds
+  readonly transactions: TransactionCoordinator
+  readonly shares: SharePart
+  readonly topicCreation: AutoTopicCreation
+  readonly #options: BrokerPartOptions
+  readonly #assignments: DirectoryAssignments
+  #isServing = false
+  #onShutdownAllowed: () => void = () => undefined
+
+  constructor(options: BrokerPartOptions) {
+    this.#options = options
+    const { config, ports, quorum } = options
+    this.channel = this.#createChannel()
+    this.directories = new LogDirectories(options.directories.logs, ports.events)
+    this.directories.cordon(config.list('cordoned.log.dirs'))
+    this.lifecycle = this.#createLifecycle()
+    this.#assignments = new DirectoryAssignments({
+      brokerId: options.nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      channel: this.channel,
+      clock: ports.clock.steady,
+      timeoutMs: config.int('request.timeout.ms'),
+    })
+    this.replicas = this.#createReplicas()
+    this.fetchSessions = new FetchSessions({
+      clock: ports.clock.steady,
+      random: ports.random.fork('fetch-sessions'),
+      maxSessions: () => config.int('max.incremental.fetch.session.cache.slots'),
+    })
+    this.groups = this.#createGroups()
+    this.producerIds = new ProducerIds({
+      brokerId: options.nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      channel: this.channel,
+      timeoutMs: config.int('request.timeout.ms'),
+    })
+    this.transactions = this.#createTransactions()
+    this.topicCreation = new AutoTopicCreation({
+      config,
+      channel: this.channel,
+      events: ports.events,
+      liveBrokers: () =>
+        [...quorum.publisher.image.brokers.values()].filter(({ isFenced }) => !isFenced).length,
+    })
+    const { replicas, topicCreation } = this
+    this.shares = new SharePart({ ...options, replicas, topicCreation })
+    this.#serveLed(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
+  }
+
+  start(): void {
+    this.lifecycle.start()
+  }
+
+  onLeaderChange(): void {
+    this.channel.leaderChanged()
+  }
+
+  onPublished(): void {
+    this.#serveWhenCaughtUp()
+  }
+
+  /** The broker's own settings have changed: topics without their own go by them. */
+  onConfigsChanged(): void {
+    const isCordoned = this.directories.cordon(this.#options.config.list('cordoned.log.dirs'))
+    if (isCordoned) this.lifecycle.directoriesCordoned()
+    this.replicas.onConfigsChanged()
+  }
+
+  /** Moves all leaderships away; `done` when that is allowed, which the caller need not wait for. */
+  beginControlledShutdown(done: () => void): void {
+    this.#onShutdownAllowed = done
+    this.lifecycle.beginControlledShutdown()
+  }
+
+  /** One of the directories, by its path in `log.dirs`, has refused a sync before it was used. */
+  failDirectory(path: string, error: DiskError): void {
+    const directory = this.directories.byPath(path)
+    if (directory !== null) this.replicas.failDirectory(directory, error)
+  }
+
+  /** Leaves the cluster; its logs are flushed and closed when `done` is called, unless with an error. */
+  close(done: (error: Error | null) => void): void {
+    this.channel.close()
+    this.#assignments.close()
+    this.groups.close()
+    this.transactions.close()
+    this.shares.close()
+    this.replicas.close(done)
+  }
+
+  #createChannel(): ControllerChannel {
+    const { nodeId, ports, quorum } = this.#options
+    return new ControllerChannel({
+      network: ports.network,
+      clock: ports.clock.steady,
+      clientId: `broker-${nodeId}-to-controller`,
+      controllerAddress: () => quorum.leaderAddress(),
+      retryBackoffMs: CHANNEL_RETRY_MS,
+    })
+  }
+
+  #createLifecycle(): BrokerLifecycle {
+    const { nodeId, clusterId, directories, config, plan, ports, quorum } = this.#options
+    const { clock, events, random, store } = ports
+    return new BrokerLifecycle({
+      brokerId: nodeId,
+      incarnationId: randomUuid((count) => random.bytes(count)),
+      resumedEpoch: takeResumedEpoch(store),
+      channel: this.channel,
+      clock: clock.steady,
+      events,
+      registration: {
+        clusterId,
+        previousBrokerEpoch: directories.previousBrokerEpoch ?? -1,
+        rack: config.nullableString('broker.rack'),
+        logDirs: this.directories.online.flatMap(({ id }) => id ?? []),
+        features: [...SUPPORTED_FEATURES],
+        listeners: advertisedEndpoints(plan),
+      },
+      heartbeatIntervalMs: config.int('broker.heartbeat.interval.ms'),
+      sessionTimeoutMs: config.int('broker.session.timeout.ms'),
+      directoryTimeoutMs: config.long('log.dir.failure.timeout.ms'),
+      metadataOffset: () => quorum.publisher.image.lastOffset,
+      cordonedDirectories: () =>
+        this.directories.all.flatMap(({ id, isCordoned }) => (isCordoned ? (id ?? []) : [])),
+      onRegistered: () => this.#serveWhenCaughtUp(),
+      onUnfenced: () => {
+        events.emit('broker.unfenced', { broker: nodeId })
+        this.#options.onUnfenced()
+      },
+      onShutdownAllowed: () => this.#onShutdownAllowed(),
+      onFatal: this.#options.onFatal,
+    })
+  }
+
+  #createReplicas(): ReplicaManager {
+    const { nodeId, config, plan, ports, quorum } = this.#options
+    const { clock, network, store, events, random } = ports
+    const timeoutMs = config.int('request.timeout.ms')
+    return new ReplicaManager({
+      brokerId: nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      config,
+      clock,
+      network,
+      directories: this.directories,
+      store,
+      events,
+      random: random.fork('replicas'),
+      image: () => quorum.publisher.image,
+      alterPartition: (request, done) => {
+        this.channel.send(alterPartitionApi, ALTER_PARTITION_VERSION, request, timeoutMs, done)
+      },
+      interBrokerListenerName: present(plan.interBrokerName, 'the listener between brokers'),
+      onDirectoryFailure: (directory, error) => this.#onDirectoryFailure(directory, error),
+      assignDirectory: ({ topicId, partition }, directoryId) => {
+        this.#assignments.assign(topicId, partition, directoryId)
+      },
+    })
+  }
+
+  /** Kafka halts a broker whose last log directory fails, or the one with its metadata log. */
+  #onDirectoryFailure({ path, id }: LogDirectory, error: Error): void {
+    const { config, onFatal } = this.#options
+    const isLast = this.directories.online.length === 0
+    if (isLast || path === logPathsOf(config).metadata || id === null) onFatal(error)
+    else this.lifecycle.directoryFailed(id)
+  }
+
+  #createGroups(): GroupCoordinator {
+    const { config, ports, quorum } = this.#options
+    const { clock, random, events } = ports
+    const { image } = quorum.publisher
+    const groups = new GroupCoordinator({
+      log: partitionLogAccess(this.replicas, OFFSETS_TOPIC, config.int('message.max.bytes')),
+      clock,
+      random: random.fork('groups'),
+      events,
+      config: groupConfigFrom(config),
+      settingOf: groupSettings(config, (groupId) => image.configs.of(ResourceType.GROUP, groupId)),
+      partitionCount: () => image.topicsByName.get(OFFSETS_TOPIC)?.partitions.size ?? 0,
+      verifyTransaction: (partition, producer, done) => {
+        this.replicas.verifyTransaction(OFFSETS_TOPIC, partition, producer, done)
+      },
+      topics: topicsOf(image),
+      shareStates: {
+        ask: (...question) => this.shares.stateClient.ask(...question),
+        endOffset: (...question) => this.shares.endOffsets.ask(...question),
+      },
+    })
+    this.#serveLed(OFFSETS_TOPIC, groups)
+    return groups
+  }
+
+  #createTransactions(): TransactionCoordinator {
+    const { nodeId, config, plan, ports, quorum } = this.#options
+    const { clock, network, random, events } = ports
+    const { image } = quorum.publisher
+    const topic = TRANSACTION_STATE_TOPIC
+    const transactions = new TransactionCoordinator({
+      log: partitionLogAccess(this.replicas, topic, config.int('message.max.bytes')),
+      clock,
+      random: random.fork('transactions'),
+      events,
+      config: transactionConfigFrom(config),
+      markers: new MarkerSender({
+        network,
+        clock: clock.steady,
+        events,
+        clientId: `broker-${nodeId}-txn-marker-sender`,
+        requestTimeoutMs: config.int('request.timeout.ms'),
+        interBrokerListenerName: present(plan.interBrokerName, 'the listener between brokers'),
+        image: () => quorum.publisher.image,
+      }),
+      producerIds: this.producerIds,
+      level: () => image.features.get(TRANSACTION_VERSION) ?? 0,
+      partitionCount: () => image.topicsByName.get(topic)?.partitions.size ?? 0,
+    })
+    this.#serveLed(topic, transactions)
+    return transactions
+  }
+
+  /** A coordinator serves the partitions of its topic that this broker leads. */
+  #serveLed(topic: string, coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>): void {
+    this.replicas.onLeadership((partition, kind, leaderEpoch) => {
+      if (partition.topic !== topic) return
+      if (kind === 'leader') coordinator.onElected(partition.partition, leaderEpoch)
+      else coordinator.onResigned(partition.partition)
+    })
+  }
+
+  /** Partitions are taken up once the metadata holds this incarnation's registration; older states are stale. */
+  #serveWhenCaughtUp(): void {
+    const epoch = this.lifecycle.brokerEpoch
+    if (this.#isServing || epoch === -1) return
+    const { nodeId, quorum } = this.#options
+    const { publisher } = quorum
+    if (publisher.image.brokers.get(nodeId)?.epoch !== epoch) return
+    this.#isServing = true
+    publisher.subscribe((delta, image) => {
+      this.replicas.applyDelta(delta, image)
+      this.groups.onTopicsChanged(topicChanges(delta))
+      this.transactions.onMetadataChanged()
+      this.shares.onMetadataChanged(delta)
+    })
+    this.replicas.start(publisher.image)
+    this.#options.onServing()
+    this.lifecycle.ready()
+  }
+}
+
+function topicChanges(delta: MetadataDelta): TopicChanges {
+  const { changedPartitions, addedTopics, removedTopics } = delta
+  const names = new Set(changedPartitions.map(({ topic }) => topic))
+  for (const { name } of removedTopics) names.add(name)
+  return { names, hasNew: addedTopics.size > 0, deleted: removedTopics }
+}

@@ -1,0 +1,56 @@
+import type { Config } from '../../src/base/config-def.ts'
+import type { Clock } from '../../src/ports/clock.ts'
+import type { CommittedBatch, Raft } from '../controller/quorum/raft.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import { recordsOfImage } from '../metadata/image-records.ts'
+
+export interface MetadataSnapshotsOptions {
+  readonly config: Config
+  readonly clock: Clock
+  readonly raft: () => Pick<Raft, 'takeSnapshot'>
+}
+
+/**
+ * Says when a node takes a snapshot of its metadata: after so many bytes of records, or after so long when there was any
+ * (Kafka's SnapshotGenerator). Every node takes its own, whoever leads.
+ */
+export class MetadataSnapshots {
+  readonly #options: MetadataSnapshotsOptions
+  #bytes = 0
+  #takenAtMs: number
+  #isTaking = false
+
+  constructor(options: MetadataSnapshotsOptions) {
+    this.#options = options
+    this.#takenAtMs = options.clock.monoMs()
+  }
+
+  /** The image holds everything up to the end of the batch. */
+  onPublished(batch: CommittedBatch, image: MetadataImage): void {
+    this.#bytes += batch.sizeBytes
+    if (this.#isTaking || image.isInTransaction || !this.#isDue()) return
+    this.#isTaking = true
+    this.#bytes = 0
+    this.#takenAtMs = this.#options.clock.monoMs()
+    const { epoch, lastOffset, timestampMs: lastContainedTimestampMs } = batch
+    const id = { endOffset: lastOffset + 1, epoch }
+    const { config, raft } = this.#options
+    const retention = {
+      bytes: config.long('metadata.max.retention.bytes'),
+      ms: config.long('metadata.max.retention.ms'),
+    }
+    const contents = { lastContainedTimestampMs, retention, records: recordsOfImage(image) }
+    raft().takeSnapshot(id, contents, () => {
+      this.#isTaking = false
+    })
+  }
+
+  #isDue(): boolean {
+    const { config, clock } = this.#options
+    const intervalMs = config.long('metadata.log.max.snapshot.interval.ms')
+    const isLongAgo = intervalMs > 0 && clock.monoMs() - this.#takenAtMs >= intervalMs
+    return (
+      isLongAgo || this.#bytes >= config.long('metadata.log.max.record.bytes.between.snapshots')
+    )
+  }
+}

@@ -1,0 +1,228 @@
+import { startDistributed, type DistributedWorker, type Herder } from '../../../connect/index.ts'
+import { ConfigError, messageOf } from '../../../src/base/errors.ts'
+import { clientNamesOf } from '../../../checker/plan/client-names.ts'
+import type { ConnectGroupPlan, WorkerRestart } from '../../../checker/plan/workload-plan.ts'
+import type { Actor } from '../../run/stage.ts'
+import { connectGroupSettings } from './connect-group-settings.ts'
+import { ConnectOperator, connectorNamesOf, reportOf } from './connect-operator.ts'
+import { ConnectScript } from './connect-script.ts'
+import { ConnectWire } from './connect-wire.ts'
+import { groupConnectors } from './group-connectors.ts'
+import { GroupLines } from '../group/group-lines.ts'
+import {
+  WorkloadActor,
+  type Life,
+  type LifeContext,
+  type WorkloadContext,
+} from '../workload-actor.ts'
+
+const RETRY_MS = 300
+/** Between two looks at what it waits for. */
+const TICK_MS = 50
+
+/** What the workers of a group have in common for who looks at them from outside. */
+interface Group {
+  readonly script: ConnectScript
+  readonly lines: GroupLines
+}
+
+/**
+ * Distributed Connect workers, the real ones, each on a machine of its own. Told to stop, sources give no more lines, the
+ * sink gets what is on its way, and then the workers leave one by one.
+ */
+export function createConnectGroupActors(
+  plan: ConnectGroupPlan,
+  context: WorkloadContext,
+): readonly Actor[] {
+  const group: Group = { script: new ConnectScript(plan), lines: new GroupLines() }
+  return clientNamesOf(plan).map(
+    (name, index) =>
+      new WorkloadActor(name, context, (life) => new WorkerLife(group, index + 1, life)),
+  )
+}
+
+class WorkerLife implements Life {
+  readonly #group: Group
+  /** Which worker of the group, from 1. */
+  readonly #number: number
+  readonly #context: LifeContext
+  readonly #operator: ConnectOperator
+  /** Tasks on this worker, with when they began. */
+  readonly #running = new Map<string, number>()
+  #worker: DistributedWorker | null = null
+  #isCalm = false
+  #isStopped = false
+  #isOver = false
+  #isAbandoned = false
+  /** What it waits for, as far as it is known. */
+  #problem: string | null = null
+
+  constructor(group: Group, number: number, context: LifeContext) {
+    this.#number = number
+    this.#group = group
+    this.#context = context
+    const { ports, process, history } = context
+    group.script.begin(ports.clock.wallMs())
+    this.#operator = new ConnectOperator({
+      script: group.script,
+      process,
+      history,
+      clock: ports.clock,
+      isAbandoned: () => this.#isAbandoned,
+      hasCopied: () => group.lines.hasCopied,
+    })
+    void this.#run()
+  }
+
+  calm(): void {
+    this.#isCalm = true
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#group.lines.isClosed = true
+  }
+
+  pending(): string | null {
+    if (!this.#isStopped || this.#isOver) return null
+    const why = this.#problem === null ? '' : `: ${this.#problem}`
+    return `connect worker ${this.#context.process} is stopping${why}`
+  }
+
+  abandon(): void {
+    this.#isAbandoned = true
+    this.#isOver = true
+    this.#group.lines.abandon(this.#context.process)
+    this.#group.script.abandon(this.#context.process)
+  }
+
+  /** What the sink has not got yet; also that it cannot, because something does not run. */
+  lagBehind(): string | null {
+    // One that has left in order has seen the end.
+    if (this.#isOver) return null
+    const worker = this.#worker
+    if (worker === null) {
+      const why = this.#problem === null ? '' : `: ${this.#problem}`
+      return `connect worker ${this.#context.process} is no member${why}`
+    }
+    const { script, lines } = this.#group
+    return idlePartOf(worker.herder, script.plan) ?? lines.underWay()
+  }
+
+  /** Of a life that was abandoned no clock ticks any more, so that this stays where it is. */
+  async #run(): Promise<void> {
+    let worker = await this.#startWorker()
+    this.#worker = worker
+    for (;;) {
+      await this.#operator.care(worker.herder, this.#isCalm || this.#isStopped)
+      this.#problem = this.#unsettledPart() ?? this.lagBehind()
+      if (this.#isStopped && this.#problem === null) break
+      await this.#wait(TICK_MS)
+      const restart = this.#dueRestart()
+      if (restart !== null) worker = await this.#restart(worker, restart)
+    }
+    this.#noteStatuses(worker)
+    this.#problem = 'its worker does not end'
+    await worker.stop()
+    this.#worker = null
+    this.#isOver = true
+  }
+
+  #dueRestart(): WorkerRestart | null {
+    if (this.#isCalm || this.#isStopped) return null
+    return this.#group.script.takeRestart(this.#context.ports.clock.wallMs(), this.#number)
+  }
+
+  async #restart(worker: DistributedWorker, { downMs }: WorkerRestart): Promise<DistributedWorker> {
+    this.#problem = 'its worker does not end for a restart'
+    await worker.stop()
+    this.#worker = null
+    this.#problem = null
+    this.#context.ports.events.emit('workload.worker-left', {})
+    await this.#wait(downMs)
+    this.#worker = await this.#startWorker()
+    return this.#worker
+  }
+
+  /** What the script has under way; null: nothing. */
+  #unsettledPart(): string | null {
+    const { script } = this.#group
+    if (script.hasSteps) return 'the plan has more steps'
+    const isSettled = script.isSettled(this.#context.ports.clock.wallMs())
+    return isSettled ? null : 'settings have just changed'
+  }
+
+  async #startWorker(): Promise<DistributedWorker> {
+    const { ports, process, history, bootstrap } = this.#context
+    const { script, lines } = this.#group
+    for (;;) {
+      const wire = new ConnectWire(ports)
+      try {
+        return await startDistributed({
+          workerProperties: connectGroupSettings(script.plan, process, bootstrap),
+          ports,
+          rest: wire,
+          client: wire,
+          plugins: groupConnectors({
+            process,
+            history,
+            lines,
+            script,
+            generation: () => this.#worker?.herder.groupGeneration ?? -1,
+            isAbandoned: () => this.#isAbandoned,
+            onRun: (task, isRunning) => {
+              if (isRunning) this.#running.set(task, ports.clock.monoMs())
+              else this.#running.delete(task)
+            },
+          }),
+        })
+      } catch (error) {
+        this.#problem = messageOf(error)
+        if (error instanceof ConfigError) {
+          ports.events.emit('workload.worker-refused', { reason: error.message })
+        }
+      }
+      await this.#wait(RETRY_MS)
+    }
+  }
+
+  #noteStatuses({ herder, url }: DistributedWorker): void {
+    const { history, process, ports } = this.#context
+    for (const connector of connectorNamesOf(this.#group.script.plan)) {
+      for (const { task: number, state, workerId } of reportOf(herder, connector)?.tasks ?? []) {
+        const task = `${connector}-${number}`
+        const sinceMs = this.#running.get(task)
+        if (sinceMs === undefined) continue
+        const forMs = ports.clock.monoMs() - sinceMs
+        const isHere = url.includes(workerId)
+        history.note(process, { op: 'task-status', task, state, isHere, forMs })
+      }
+    }
+  }
+
+  #wait(delayMs: number): Promise<void> {
+    const { clock } = this.#context.ports
+    return new Promise((resolve) => {
+      clock.after(delayMs, 'chaos.connect-group', resolve)
+    })
+  }
+}
+
+/** A connector or task that does not run; null when all do. */
+function idlePartOf(herder: Herder, plan: ConnectGroupPlan): string | null {
+  for (const connector of connectorNamesOf(plan)) {
+    const report = reportOf(herder, connector)
+    if (report === null) return `connector ${connector} has no status`
+    if (report.connector.state !== 'RUNNING') {
+      return `connector ${connector} is ${report.connector.state}`
+    }
+    if (report.tasks.length !== plan.tasks) {
+      return `connector ${connector} has ${report.tasks.length} of ${plan.tasks} tasks`
+    }
+    const idle = report.tasks.find(({ state }) => state !== 'RUNNING')
+    if (idle !== undefined) {
+      return `task ${connector}-${idle.task} is ${idle.state}: ${idle.trace ?? ''}`
+    }
+  }
+  return null
+}

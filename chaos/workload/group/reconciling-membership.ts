@@ -1,0 +1,123 @@
+import type { CommitIdentity } from '../../../src/client/consumer/group-offsets.ts'
+import { ReconcilingMember } from '../../../src/client/consumer/reconciling-member.ts'
+import type { MembershipOptions } from './classic-membership.ts'
+import type { GroupPartitions } from './group-partitions.ts'
+import type { Membership } from './membership.ts'
+
+const RETRY_MS = 100
+/** One new epoch in so many is followed by a commit of the one before. */
+const PROBE_ONE_IN = 3
+
+/** A member under the consumer protocol (KIP-848): the coordinator shares out, and partitions move one by one. */
+export class ReconcilingMembership implements Membership {
+  readonly #options: MembershipOptions
+  readonly #partitions: GroupPartitions
+  readonly #member: ReconcilingMember
+  #isReconciling = false
+  #isAway = false
+
+  constructor(options: MembershipOptions) {
+    this.#options = options
+    const { plan, link, coordinator, partitions, instanceId } = options
+    this.#partitions = partitions
+    this.#member = new ReconcilingMember({
+      cluster: link.cluster,
+      updater: link.updater,
+      coordinator,
+      groupInstanceId: instanceId,
+      rackId: null,
+      rebalanceTimeoutMs: plan.sessionTimeoutMs,
+      serverAssignor: plan.assignor === 'range' ? 'range' : 'uniform',
+      handler: {
+        subscription: () => ({ topics: [plan.topic], regex: null }),
+        onTarget: () => this.#reconcile(),
+        onLost: () => this.#onOut(),
+        onFailed: () => this.#onOut(),
+      },
+    })
+  }
+
+  get committer(): CommitIdentity | null {
+    const { identity } = this.#member
+    return identity.generation > 0 ? identity : null
+  }
+
+  get isSettled(): boolean {
+    return this.#member.state === 'member' && !this.#isReconciling && !this.#isAway
+  }
+
+  begin(): void {
+    if (this.#options.link.isClosed || this.#member.state !== 'unjoined') return
+    this.#isAway = false
+    this.#member.join()
+  }
+
+  onCommitError(error: Error): void {
+    this.#member.onCommitError(error)
+  }
+
+  churn(): void {
+    this.end(() => this.#beginLater())
+  }
+
+  end(done: () => void): void {
+    this.#isAway = true
+    this.#partitions.giveUp(this.#partitions.owned, true, () => {
+      if (this.#options.link.isClosed) return
+      this.#member.leave(() => {
+        this.#partitions.forgetGeneration()
+        if (!this.#options.link.isClosed) done()
+      })
+    })
+  }
+
+  close(): void {
+    this.#member.close()
+  }
+
+  /** Gives up what is to go, then takes over what is new, then says so. */
+  #reconcile(): void {
+    const { target, membership } = this.#member
+    if (target === null || this.#isReconciling || this.#isAway) return
+    this.#isReconciling = true
+    const partitions = this.#partitions
+    const wanted = target.map(({ partition }) => partition).sort((a, b) => a - b)
+    const revoked = partitions.owned.filter((partition) => !wanted.includes(partition))
+    const goOn = (): void => {
+      this.#isReconciling = false
+      if (membership !== this.#member.membership || this.#isAway) return
+      const before = partitions.generation
+      partitions.take(wanted, this.#member.epoch)
+      this.#probeOldEpoch(before, [...wanted, ...revoked])
+      this.#member.acknowledge(target)
+      // A target that came meanwhile.
+      this.#reconcile()
+    }
+    if (revoked.length === 0) goOn()
+    else partitions.giveUp(revoked, false, goOn)
+  }
+
+  #onOut(): void {
+    const partitions = this.#partitions
+    partitions.release('lost', partitions.owned, partitions.generation)
+    partitions.forgetGeneration()
+    if (!this.#isAway) this.#beginLater()
+  }
+
+  /** An epoch that is over is good for no partition but those that the member has had since then. */
+  #probeOldEpoch(epoch: number, ownOnes: readonly number[]): void {
+    const { context, link, plan } = this.#options
+    const { identity } = this.#member
+    const count = link.partitionCount(plan.topic)
+    const foreign = Array.from({ length: count }, (_, partition) => partition).find(
+      (partition) => !ownOnes.includes(partition),
+    )
+    const isOlder = epoch > 0 && epoch < identity.generation
+    if (!isOlder || foreign === undefined || context.random.below(PROBE_ONE_IN) > 0) return
+    this.#partitions.probe({ ...identity, generation: epoch }, foreign)
+  }
+
+  #beginLater(): void {
+    this.#options.link.after(RETRY_MS, 'group.come-back', () => this.begin())
+  }
+}

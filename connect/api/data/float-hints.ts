@@ -1,0 +1,55 @@
+// Java tells a schemaless Double 1.0 from a Long 1, and sinks print them differently. Plugins
+// receive plain numbers, so the type is recorded beside the map, array or record that holds one.
+import type { ConnectRecord } from '../plugin-types.ts'
+import type { Schema } from './schema.ts'
+import { isMap, type Value } from './value.ts'
+
+interface Hint {
+  /** A hint no longer applies once a plugin has put another value into the slot. */
+  readonly value: unknown
+  /** FLOAT32 or FLOAT64. Null marks an integer, so that the slot inherits no hint. */
+  readonly schema: Schema | null
+}
+
+/** A slot is a map key, an array index or a property name. */
+const hints = new WeakMap<object, Map<Value, Hint>>()
+
+/** The float schema of the schemaless number in a slot, or null if it is not known as a float. */
+export function getFloatHint(holder: object, slot: Value): Schema | null {
+  const hint = hints.get(holder)?.get(slot)
+  return hint !== undefined && hint.value === readSlot(holder, slot) ? hint.schema : null
+}
+
+/** Records the type of the number that is now in a slot. */
+export function setFloatHint(holder: object, slot: Value, schema: Schema | null): void {
+  const value = readSlot(holder, slot)
+  if (typeof value !== 'number') return
+  hints.set(holder, (hints.get(holder) ?? new Map<Value, Hint>()).set(slot, { value, schema }))
+}
+
+/** Call after moving a value from one slot to another. */
+export function copyFloatHint(from: object, fromSlot: Value, to: object, toSlot: Value): void {
+  if (hints.has(from)) setFloatHint(to, toSlot, getFloatHint(from, fromSlot))
+}
+
+/** Keeps the hints of numbers that stayed in place when a transform copied a record or map. */
+export function inheritFloatHints(before: ConnectRecord, after: ConnectRecord): void {
+  inherit(before, after)
+  if (isMap(before.key) && isMap(after.key)) inherit(before.key, after.key)
+  if (isMap(before.value) && isMap(after.value)) inherit(before.value, after.value)
+}
+
+/** The schema with which to format a record's key or value. */
+export function formattingSchema(record: ConnectRecord, part: 'key' | 'value'): Schema | null {
+  return (part === 'key' ? record.keySchema : record.valueSchema) ?? getFloatHint(record, part)
+}
+
+function inherit(from: object, to: object): void {
+  const inherited = from === to ? undefined : hints.get(from)
+  if (inherited !== undefined) hints.set(to, new Map([...inherited, ...(hints.get(to) ?? [])]))
+}
+
+function readSlot(holder: object, slot: Value): unknown {
+  const value = holder as Value
+  return isMap(value) ? value.get(slot) : Reflect.get(holder, slot as PropertyKey)
+}

@@ -1,0 +1,59 @@
+import { toBigInt64 } from '../../../src/base/int64.ts'
+import { Decimal } from './logical.ts'
+
+const INT32_LIMIT = 2 ** 31
+const INT64_LIMIT = 1n << 63n
+const FLOAT_TEXT = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/
+
+/**
+ * A number as a Java integer of so many bits. Whole numbers lose their upper bits; floats lose their fraction and
+ * stop at the ends of int or long first (`isFloat`).
+ */
+export function narrowed(
+  value: number | bigint | Decimal,
+  isFloat: boolean,
+  bits: 8 | 16 | 32 | 64,
+): number | bigint {
+  if (value instanceof Decimal) return plainInteger(BigInt.asIntN(bits, wholePart(value)))
+  if (typeof value === 'bigint') return plainInteger(BigInt.asIntN(bits, value))
+  if (!isFloat) return plainInteger(BigInt.asIntN(bits, BigInt(value)))
+  if (Number.isNaN(value)) return 0
+  const whole = Math.trunc(value)
+  if (bits === 64) {
+    if (whole >= Number(INT64_LIMIT)) return INT64_LIMIT - 1n
+    return whole <= -Number(INT64_LIMIT) ? -INT64_LIMIT : plainInteger(BigInt(whole))
+  }
+  const int = Math.min(Math.max(whole, -INT32_LIMIT), INT32_LIMIT - 1)
+  return Number(BigInt.asIntN(bits, BigInt(int)))
+}
+
+/** As Byte.parseByte and its like; null when the text is no such number. */
+export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | bigint | null {
+  if (!/^[+-]?0*\d{1,19}$/.test(text)) return null
+  const exact = BigInt(text.replace(/^\+/, ''))
+  return BigInt.asIntN(bits, exact) === exact ? plainInteger(exact) : null
+}
+
+/** As Double.parseDouble; null when the text is no number. Hexadecimal floats are not read. */
+export function parseFloating(text: string): number | null {
+  const trimmed = text.trim()
+  return FLOAT_TEXT.test(trimmed) ? Number(trimmed.replace(/[fFdD]$/, '')) : null
+}
+
+/** A `number` when it holds the value exactly: the form of INT64 in `Value`. */
+export function plainInteger(value: bigint): number | bigint {
+  const number = Number(value)
+  return Number.isSafeInteger(number) ? number : value
+}
+
+/** An int64 from the wire as Connect data: a bigint beyond 2^53, where a number means a float. */
+export function exactInteger(int64: number): number | bigint {
+  return Math.abs(int64) > Number.MAX_SAFE_INTEGER ? toBigInt64(int64) : int64
+}
+
+/** Exact in the low 64 bits. The scale comes from the record, so the power must be bounded. */
+function wholePart({ unscaled, scale }: Decimal): bigint {
+  if (scale <= 0) return unscaled * 10n ** BigInt(Math.min(-scale, 64))
+  const maxDigits = 2 * unscaled.toString(16).length
+  return scale > maxDigits ? 0n : unscaled / 10n ** BigInt(scale)
+}

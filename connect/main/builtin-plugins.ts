@@ -1,0 +1,34 @@
+import type { Plugin } from '../api/plugin-types.ts'
+import { configProviderPlugins } from './config-providers.ts'
+import { datagenSourcePlugin } from '../connectors/datagen-source.ts'
+import { httpSinkPlugin } from '../connectors/http-sink.ts'
+import { mockSinkPlugin, mockSourcePlugin } from '../connectors/mock-connectors.ts'
+import { schemaSourcePlugin } from '../connectors/schema-source.ts'
+import { verifiableSink, verifiableSource } from '../connectors/verifiable-connectors.ts'
+import { printLine } from '../connectors/print-line.ts'
+import { fileStreamSinkPlugin } from '../connectors/file-stream-sink.ts'
+import { fileStreamSourcePlugin } from '../connectors/file-stream-source.ts'
+import { binaryConverterPlugins } from '../converters/binary-converters.ts'
+import { jsonConverterPlugin } from '../converters/json-converter.ts'
+import { simpleHeaderConverterPlugin } from '../converters/simple-header-converter.ts'
+import { stringConverterPlugin } from '../converters/string-converter.ts'
+import { transformPlugins } from '../transforms/builtin-transforms.ts'
+
+/** Everything that comes with the worker. */
+export const builtinPlugins: readonly Plugin[] = [
+  fileStreamSourcePlugin,
+  fileStreamSinkPlugin,
+  mockSourcePlugin,
+  mockSinkPlugin,
+  verifiableSource(printLine),
+  verifiableSink(printLine),
+  schemaSourcePlugin,
+  datagenSourcePlugin,
+  httpSinkPlugin,
+  jsonConverterPlugin,
+  stringConverterPlugin,
+  ...binaryConverterPlugins,
+  simpleHeaderConverterPlugin,
+  ...configProviderPlugins,
+  ...transformPlugins,
+]

@@ -1,0 +1,133 @@
+import type { Clock } from '../../../src/ports/clock.ts'
+import type { ConsumerRecord } from '../../../src/client/index.ts'
+import type { Random } from '../../../src/ports/random.ts'
+import { ConnectError, RetriableConnectError } from '../../api/errors.ts'
+import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
+import type { TaskMetrics } from '../metrics/task-metrics.ts'
+import { runStages, StageFailure, type Stage } from '../stages.ts'
+import { sleep } from '../waiting.ts'
+
+const FIRST_DELAY_MS = 300
+const MAX_DOUBLINGS = 20
+
+/** The `errors.*` settings of a connector. */
+export interface ErrorSettings {
+  /** Default 0: no second try. `Infinity`: for ever. */
+  readonly retryTimeoutMs: number
+  readonly retryDelayMaxMs: number
+  readonly tolerance: 'none' | 'all'
+  readonly isLogged: boolean
+  /** Whether the record is told too. */
+  readonly logsMessages: boolean
+}
+
+export interface ErrorOperatorOptions {
+  readonly settings: ErrorSettings
+  readonly clock: Clock
+  readonly random: Random
+  readonly signal: AbortSignal
+  readonly reporters: readonly ErrorReporter[]
+  readonly metrics: TaskMetrics
+}
+
+/** How reports name the record that is worked on. */
+export interface Subject<Work> {
+  describe(work: Work): string
+  raw(work: Work): ConsumerRecord | null
+}
+
+/**
+ * Runs the steps of a record with `errors.*`: tries retriable failures again, reports, then skips the record
+ * (tolerance all) or fails the task (none). KIP-298.
+ */
+export class ErrorOperator {
+  readonly #options: ErrorOperatorOptions
+  /** Reports that are on their way. */
+  readonly #pending = new Set<Promise<void>>()
+
+  constructor(options: ErrorOperatorOptions) {
+    this.#options = options
+  }
+
+  get toleratesAll(): boolean {
+    return this.#options.settings.tolerance === 'all'
+  }
+
+  /** False: the record was dropped or skipped. A promise only when something failed; it rejects with `ConnectError`. */
+  run<Work>(
+    stages: readonly Stage<Work>[],
+    work: Work,
+    subject: Subject<Work>,
+  ): boolean | Promise<boolean> {
+    const outcome = runStages(stages, work)
+    return outcome instanceof StageFailure ? this.#recover(outcome, work, subject) : outcome
+  }
+
+  /** Tells all reporters. Null when all are done; else it resolves when they are. */
+  report(failure: RecordFailure): Promise<void> | null {
+    const { reporters, metrics } = this.#options
+    metrics.count('total-record-errors')
+    const pending = reporters.flatMap((reporter) => reporter.report(failure) ?? [])
+    if (pending.length === 0) return null
+    const reported = Promise.all(pending).then(() => undefined)
+    const end = (): void => void this.#pending.delete(reported)
+    this.#pending.add(reported)
+    reported.then(end, end)
+    return reported
+  }
+
+  /** Resolves when no report is on its way: until then offsets must not pass the records. */
+  async settled(): Promise<void> {
+    while (this.#pending.size > 0) await Promise.allSettled(this.#pending)
+  }
+
+  async #recover<Work>(first: StageFailure, work: Work, subject: Subject<Work>): Promise<boolean> {
+    const { settings, clock, metrics } = this.#options
+    let failure = first
+    let attempt = 1
+    let deadlineMs = clock.monoMs() + settings.retryTimeoutMs
+    metrics.count('total-record-failures')
+    while (await this.#waitsForRetry(failure.error, attempt, deadlineMs)) {
+      metrics.count('total-retries')
+      const outcome = failure.retry()
+      if (!(outcome instanceof StageFailure)) return outcome
+      metrics.count('total-record-failures')
+      attempt += 1
+      if (outcome.stage !== failure.stage) {
+        attempt = 1
+        deadlineMs = clock.monoMs() + settings.retryTimeoutMs
+      }
+      failure = outcome
+    }
+    const { stage, error } = failure
+    const { name, className } = stage
+    const raw = subject.raw(work)
+    const describe = (): string => subject.describe(work)
+    // A report that is lost is told by the reporter itself.
+    this.report({ stage: name, className, error, raw, describe })?.catch(() => undefined)
+    if (this.toleratesAll) {
+      metrics.count('total-records-skipped')
+      return false
+    }
+    throw new ConnectError(
+      `Tolerance exceeded in error handler: stage ${name} of class ${className}: ${error.message}`,
+      { cause: error },
+    )
+  }
+
+  /** False: it is not retriable, the time is over, or the task is to stop. */
+  async #waitsForRetry(error: Error, attempt: number, deadlineMs: number): Promise<boolean> {
+    const { clock, signal } = this.#options
+    const leftMs = deadlineMs - clock.monoMs()
+    if (!(error instanceof RetriableConnectError) || leftMs <= 0) return false
+    await sleep(clock, Math.min(leftMs, this.#delayMs(attempt)), signal)
+    return !signal.aborted
+  }
+
+  #delayMs(attempt: number): number {
+    const { settings, random } = this.#options
+    const delayMs = FIRST_DELAY_MS * 2 ** Math.min(attempt - 1, MAX_DOUBLINGS)
+    if (delayMs <= settings.retryDelayMaxMs) return delayMs
+    return settings.retryDelayMaxMs === 0 ? 0 : random.below(Math.ceil(settings.retryDelayMaxMs))
+  }
+}

@@ -1,0 +1,71 @@
+import {
+  ConfigError,
+  isError,
+  KafketteError,
+  messageOf,
+  TimeoutError,
+} from '../../../src/base/errors.ts'
+import { KafkaError } from '../../../src/client/kafka-error.ts'
+import { ConnectError, DataError, RetriableConnectError } from '../../api/errors.ts'
+
+const MAX_CAUSES = 10
+
+/** Makes the `trace` of a failed connector or task. */
+export type TraceOf = (error: unknown) => string
+
+/** The error and its causes, a line each: the same text on every machine, so that simulated runs stay equal. */
+export function causesOf(error: unknown): string {
+  return chainOf(error).map(lineOf).join('\nCaused by: ')
+}
+
+/** The error's message, followed by each cause that it does not already quote. */
+export function describeFailure(error: unknown): string {
+  return chainOf(error)
+    .map(messageOf)
+    .reduce((text, cause) =>
+      text.includes(cause) ? text : `${text.replace(/[:.] ?$/, '')}: ${cause}`,
+    )
+}
+
+/** With the places in the code, for people. */
+export function stacksOf(error: unknown): string {
+  return chainOf(error).map(stackOf).join('\nCaused by: ')
+}
+
+/** The class that such an error has in Kafka Connect, which scripts look for; the error's own name when it has none there. */
+export function javaClassOf(error: unknown): string {
+  if (error instanceof KafkaError) {
+    const words = error.code.toLowerCase().split('_')
+    const name = words.map((word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`).join('')
+    return `org.apache.kafka.common.errors.${name}Exception`
+  }
+  if (error instanceof DataError) return 'org.apache.kafka.connect.errors.DataException'
+  if (error instanceof RetriableConnectError) {
+    return 'org.apache.kafka.connect.errors.RetriableException'
+  }
+  if (error instanceof ConnectError) return 'org.apache.kafka.connect.errors.ConnectException'
+  if (error instanceof ConfigError) return 'org.apache.kafka.common.config.ConfigException'
+  if (error instanceof TimeoutError) return 'org.apache.kafka.common.errors.TimeoutException'
+  if (error instanceof KafketteError) return 'org.apache.kafka.common.KafkaException'
+  return isError(error) ? error.name : typeof error
+}
+
+function chainOf(error: unknown): readonly unknown[] {
+  const chain = [error]
+  let cause = isError(error) ? error.cause : undefined
+  while (cause !== undefined && chain.length < MAX_CAUSES) {
+    chain.push(cause)
+    cause = isError(cause) ? cause.cause : undefined
+  }
+  return chain
+}
+
+function lineOf(error: unknown): string {
+  return `${javaClassOf(error)}: ${messageOf(error)}`
+}
+
+/** Java's form: the class and the message, then a tab before each place. */
+function stackOf(error: unknown): string {
+  const places = isError(error) ? (error.stack ?? '').split(/\n[ \t]+(?=at )/).slice(1) : []
+  return [lineOf(error), ...places].join('\n\t')
+}

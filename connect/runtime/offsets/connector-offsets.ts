@@ -1,0 +1,79 @@
+import { messageOf } from '../../../src/base/errors.ts'
+import type { SourceMap } from '../../api/plugin-types.ts'
+import {
+  offsetRecord,
+  sourceKey,
+  type OffsetRecord,
+  type SourceOffset,
+} from '../../store/offset-records.ts'
+import type { Voice } from '../../common/worker-event.ts'
+import type { OffsetStore } from '../../store/offset-store.ts'
+
+export interface ConnectorOffsetsOptions {
+  /** Of the connector alone (`offsets.storage.topic`); null: it has none. Opened and closed here. */
+  readonly own: OffsetStore | null
+  /** The worker's, which others use too. */
+  readonly shared: OffsetStore
+  readonly voice: Voice
+}
+
+/**
+ * The source offsets of one connector: its own ones before the worker's, which keep a copy (Java's
+ * ConnectorOffsetBackingStore).
+ */
+export class ConnectorOffsets implements OffsetStore {
+  readonly #options: ConnectorOffsetsOptions
+  #opened: Promise<void> | null = null
+
+  constructor(options: ConnectorOffsetsOptions) {
+    this.#options = options
+  }
+
+  open(): Promise<void> {
+    this.#opened ??= this.#options.own?.open() ?? Promise.resolve()
+    return this.#opened
+  }
+
+  async refresh(): Promise<void> {
+    const { own, shared } = this.#options
+    const isOpen = this.#opened !== null
+    await this.open()
+    if (isOpen) await own?.refresh()
+    await shared.refresh()
+  }
+
+  read(connector: string, partition: SourceMap): SourceMap | null {
+    const { own, shared } = this.#options
+    return own?.read(connector, partition) ?? shared.read(connector, partition)
+  }
+
+  partitions(connector: string): readonly SourceMap[] {
+    const { own, shared } = this.#options
+    const all = [...(own?.partitions(connector) ?? []), ...shared.partitions(connector)]
+    return [...new Map(all.map((each) => [sourceKey(connector, each), each])).values()]
+  }
+
+  /** What is forgotten must be gone from the worker's store first, or it would come back from there. */
+  async write(offsets: readonly SourceOffset[]): Promise<void> {
+    const { own, shared, voice } = this.#options
+    if (own === null) return await shared.write(offsets)
+    const forgotten = offsets.filter(({ offset }) => offset === null)
+    if (forgotten.length > 0) await shared.write(forgotten)
+    await own.write(offsets)
+    const kept = offsets.filter(({ offset }) => offset !== null)
+    if (kept.length === 0) return
+    shared.write(kept).catch((error: unknown) => {
+      const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
+      voice.tell('warning', 'warn', text)
+    })
+  }
+
+  records(offsets: readonly SourceOffset[]): readonly OffsetRecord[] {
+    const { own, shared } = this.#options
+    return (own ?? shared).records?.(offsets) ?? offsets.map(offsetRecord)
+  }
+
+  async close(): Promise<void> {
+    if (this.#opened !== null) await this.#options.own?.close()
+  }
+}

@@ -1,0 +1,298 @@
+import { KafkaError } from '../../../src/client/index.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type {
+  SinkConnectorPlugin,
+  SourceConnectorPlugin,
+  SourceMap,
+} from '../../api/plugin-types.ts'
+import {
+  adminSettings,
+  consumerSettings,
+  sourceProducerSettings,
+} from '../../config/client-settings.ts'
+import type { ConnectorConfig } from '../../config/connector-config.ts'
+import { ConnectError, DataError } from '../../api/errors.ts'
+import type { ConnectorOffset } from '../../herder/herder.ts'
+import type { SourceOffset } from '../../store/offset-records.ts'
+import { voiceOf } from '../../common/worker-event.ts'
+import type { ConnectAdmin } from '../kafka-clients.ts'
+import { unstartedConnector } from '../plugin-isolation.ts'
+import { ANSWER_MS } from '../running-connector.ts'
+import { parseSinkOffsets, sinkOffset, type WantedOffset } from '../sink/sink-offset-form.ts'
+import { transactionalIdOf } from '../source/source-factory.ts'
+import type { TaskFactoryOptions } from '../task-parts.ts'
+import { limited, settlesWithin } from '../waiting.ts'
+import { offsetPlace, type OffsetPlace } from './offset-place.ts'
+
+const CLOSE_MS = 5000
+
+/** The offsets endpoints of the REST API (KIP-875), and the fencing of producers (KIP-618). */
+export class OffsetRequests {
+  readonly #options: TaskFactoryOptions
+
+  constructor(options: TaskFactoryOptions) {
+    this.#options = options
+  }
+
+  /** Rejects with `ConnectError`. */
+  async read(config: ConnectorConfig): Promise<readonly ConnectorOffset[]> {
+    const { name, plugin } = config
+    if (plugin.kind === 'sink') {
+      const what = `Failed to retrieve consumer group offsets for sink connector ${name}`
+      return await this.#withAdmin(config, what, async (admin) => {
+        const offsets = await admin.groups.offsets(this.#groupOf(config))
+        return [...offsets.values()].map(sinkOffset)
+      })
+    }
+    return await this.#withPlace(config, false, ({ offsets }) => {
+      const read = offsets.partitions(name).map((partition) => ({
+        partition,
+        offset: offsets.read(name, partition),
+      }))
+      return Promise.resolve(read.filter(({ offset }) => offset !== null))
+    })
+  }
+
+  /** Rejects with `RequestError` or `ConnectError`. */
+  async alter(
+    config: ConnectorConfig,
+    offsets: readonly ConnectorOffset[] | null,
+  ): Promise<string> {
+    const { plugin, name } = config
+    const done = offsets === null ? 'reset' : 'altered'
+    const isKnown =
+      plugin.kind === 'sink'
+        ? await this.#alterSink(config, plugin, offsets && parseSinkOffsets(offsets), name)
+        : await this.#alterSource(config, plugin, offsets)
+    return isKnown
+      ? `The offsets for this connector have been ${done} successfully`
+      : `The Connect framework-managed offsets for this connector have been ${done} successfully. However, if this connector manages offsets externally, they will need to be manually ${done} in the system that the connector uses.`
+  }
+
+  /** Takes the place of the producers of tasks 0 to `taskCount` - 1. Rejects with `ConnectError`. */
+  async fence(config: ConnectorConfig, taskCount: number): Promise<void> {
+    const { group = null } = this.#options
+    const what = `Failed to fence producers of connector ${config.name}`
+    await this.#withAdmin(config, what, async (admin) => {
+      const ids = Array.from({ length: taskCount }, (_each, task) =>
+        transactionalIdOf(group, config.name, task),
+      )
+      await Promise.all(ids.map((id) => admin.transactions.forceTerminate(id)))
+    })
+  }
+
+  /** Of a sink's group, in whose offsets nobody else has a say while it is a member. Never rejects. */
+  async removeMember(config: ConnectorConfig, member: string): Promise<void> {
+    const what = `Failed to remove the consumer of an ended task from the group of ${config.name}`
+    const remove = this.#withAdmin(config, what, (admin) =>
+      admin.groups.removeMember(this.#groupOf(config), member, 'its thread was ended'),
+    )
+    // Without it the group waits for the end of the session.
+    await settlesWithin(this.#options.clock, CLOSE_MS, remove)
+  }
+
+  async #alterSource(
+    config: ConnectorConfig,
+    plugin: SourceConnectorPlugin,
+    given: readonly ConnectorOffset[] | null,
+  ): Promise<boolean> {
+    const { name: connector, properties } = config
+    const isExactlyOnce = this.#options.group?.isExactlyOnce ?? false
+    return await this.#withPlace(config, !isExactlyOnce, async (place) => {
+      const all = place.offsets.partitions(connector)
+      const wanted = given ?? all.map((partition) => ({ partition, offset: null }))
+      for (const { partition, offset } of wanted) {
+        checkFlat(partition)
+        checkFlat(offset)
+      }
+      const asked = unstartedConnector(this.#options, plugin, properties)
+      const altered = asked.alterOffsets?.(properties, wanted) ?? false
+      const isKnown = await this.#answered(altered, 'source', connector)
+      const offsets = wanted
+        // Users may name no part at all, which Kafka Connect lets them forget.
+        .filter(({ partition }) => (partition as SourceMap | null) !== null)
+        .map(({ partition, offset }) => ({ connector, partition, offset }))
+      if (offsets.length === 0) return isKnown
+      if (isExactlyOnce) await this.#commit(config, place, offsets)
+      else await place.offsets.write(offsets)
+      return isKnown
+    })
+  }
+
+  /** As the first task would: a task that is still there is fenced, and does not overwrite what is set here. */
+  async #commit(
+    config: ConnectorConfig,
+    { topic, isOwn, offsets: store }: OffsetPlace,
+    offsets: readonly SourceOffset[],
+  ): Promise<void> {
+    const { worker, clients, group = null, offsets: shared } = this.#options
+    if (topic === null) throw new ConnectError('a worker that is alone has no offsets topic')
+    if (isOwn) await shared.write(offsets.filter(({ offset }) => offset === null))
+    const id = transactionalIdOf(group, config.name, 0)
+    const producer = clients.producer(sourceProducerSettings(worker, config, 0, id))
+    try {
+      await producer.initTransactions()
+      producer.beginTransaction()
+      const sent = store.records(offsets).map(
+        (record) =>
+          new Promise<void>((resolve, reject) => {
+            producer.produce({ topic, ...record }, (error) => {
+              if (error === null) resolve()
+              else reject(error)
+            })
+          }),
+      )
+      await Promise.all([...sent, producer.commitTransaction()])
+    } finally {
+      await producer.close({ timeoutMs: CLOSE_MS })
+    }
+  }
+
+  async #alterSink(
+    config: ConnectorConfig,
+    plugin: SinkConnectorPlugin,
+    given: readonly WantedOffset[] | null,
+    name: string,
+  ): Promise<boolean> {
+    const group = this.#groupOf(config)
+    const what = `Failed to modify offsets for sink connector ${name}`
+    if (given?.some(({ offset }) => offset !== null && offset < 0)) {
+      voiceOf(this.#options.tell, name).tell('warning', 'error', `${what}: Invalid negative offset`)
+      throw new ConnectError(what)
+    }
+    return await this.#withAdmin(config, what, async (admin) => {
+      const wanted = given ?? (await committedIn(admin, group, name))
+      const asked = unstartedConnector(this.#options, plugin, config.properties)
+      const altered = asked.alterOffsets?.(config.properties, wanted) ?? false
+      const isKnown = await this.#answered(altered, 'sink', name)
+      await (given === null ? reset(admin, group, name) : alter(admin, group, name, given))
+      return isKnown
+    })
+  }
+
+  #answered(answer: boolean | Promise<boolean>, kind: string, name: string): Promise<boolean> {
+    const what = `the 'alterOffsets' method for ${kind} connector ${name}`
+    return limited(this.#options.clock, ANSWER_MS, Promise.resolve(answer), what)
+  }
+
+  #groupOf(config: ConnectorConfig): string {
+    return consumerSettings(this.#options.worker, config, null)['group.id'] ?? ''
+  }
+
+  async #withAdmin<T>(
+    config: ConnectorConfig,
+    what: string,
+    ask: (admin: ConnectAdmin) => Promise<T>,
+  ): Promise<T> {
+    const { clients, worker, clock } = this.#options
+    const clientId = `connector-worker-adminclient-${config.name}`
+    const admin = clients.admin(adminSettings(worker, config, clientId))
+    try {
+      return await limited(clock, ANSWER_MS, ask(admin), what)
+    } catch (error) {
+      throw wrapped(error, what)
+    } finally {
+      await admin.close()
+    }
+  }
+
+  async #withPlace<T>(
+    config: ConnectorConfig,
+    isWritten: boolean,
+    use: (place: OffsetPlace) => Promise<T>,
+  ): Promise<T> {
+    const { worker, group = null, offsets: shared, tell, clock } = this.#options
+    const { name } = config
+    const place = offsetPlace({ worker, group, shared }, config, voiceOf(tell, name), isWritten)
+    const what = `the offsets of source connector ${name}`
+    const run = async (): Promise<T> => {
+      await place.offsets.refresh()
+      return await use(place)
+    }
+    try {
+      return await limited(clock, ANSWER_MS, run(), what)
+    } catch (error) {
+      const verb = isWritten ? 'modify' : 'retrieve'
+      throw wrapped(error, `Failed to ${verb} offsets for source connector ${name}`)
+    } finally {
+      await place.offsets.close()
+    }
+  }
+}
+
+async function committedIn(
+  admin: ConnectAdmin,
+  group: string,
+  name: string,
+): Promise<readonly WantedOffset[]> {
+  try {
+    const offsets = await admin.groups.offsets(group)
+    return [...offsets.values()].map(({ topic, partition }) => ({ topic, partition, offset: null }))
+  } catch (error) {
+    const text = `Failed to list offsets prior to resetting offsets for sink connector ${name}`
+    throw new ConnectError(text, { cause: error })
+  }
+}
+
+async function alter(
+  admin: ConnectAdmin,
+  group: string,
+  name: string,
+  wanted: readonly WantedOffset[],
+): Promise<void> {
+  const kept = wanted.flatMap(({ topic, partition, offset }) =>
+    offset === null ? [] : [{ topic, partition, offset }],
+  )
+  const forgotten = wanted.filter(({ offset }) => offset === null)
+  try {
+    if (kept.length > 0) await admin.groups.alterOffsets(group, kept)
+    if (forgotten.length > 0) await admin.groups.deleteOffsets(group, forgotten)
+  } catch (error) {
+    const isBusy = isCode(error, ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC)
+    const text = `Failed to alter consumer group offsets for connector ${name}`
+    throw new ConnectError(isBusy ? stillRunning(text, 'alter') : text, { cause: error })
+  }
+}
+
+async function reset(admin: ConnectAdmin, group: string, name: string): Promise<void> {
+  try {
+    await admin.groups.delete(group)
+  } catch (error) {
+    if (isCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) return
+    const isBusy = isCode(error, ErrorCode.NON_EMPTY_GROUP)
+    const text = isBusy
+      ? stillRunning(`Failed to reset consumer group offsets for connector ${name}`, 'reset')
+      : `Failed to reset consumer group offsets for sink connector ${name}`
+    throw new ConnectError(text, { cause: error })
+  }
+}
+
+/** Kafka's words, which scripts look for. */
+function stillRunning(text: string, verb: string): string {
+  return `${text} either because its tasks haven't stopped completely yet or the connector was resumed before the request to ${verb} its offsets could be successfully completed. If the connector is in a stopped state, this operation can be safely retried. If it doesn't eventually succeed, the Connect cluster may need to be restarted to get rid of the zombie sink tasks.`
+}
+
+function isCode(error: unknown, ...codes: readonly number[]): boolean {
+  return error instanceof KafkaError && codes.includes(error.errorCode)
+}
+
+/** Users may send what no offset can hold. */
+function checkFlat(map: SourceMap | null): void {
+  for (const [name, value] of Object.entries(map ?? {}) as readonly [string, unknown][]) {
+    if (typeof value !== 'object' || value === null) continue
+    const type = Array.isArray(value) ? 'ARRAY' : 'MAP'
+    throw new DataError(
+      `Offsets may only contain primitive types as values, but field ${name} contains ${type}`,
+    )
+  }
+}
+
+function wrapped(error: unknown, text: string): Error {
+  const isOurs =
+    error instanceof Error && ['CONNECT', 'CONNECT_DATA', 'CONNECT_REQUEST'].includes(codeOf(error))
+  return isOurs ? error : new ConnectError(text, { cause: error })
+}
+
+function codeOf(error: Error): string {
+  return 'code' in error ? String(error.code) : ''
+}

@@ -1,0 +1,137 @@
+import { messageOf } from '../../../src/base/errors.ts'
+import type { TopicPartition } from '../../../src/base/topic-partition.ts'
+import type { Clock } from '../../../src/ports/clock.ts'
+import type { SinkTask, TopicOffset } from '../../api/plugin-types.ts'
+import type { ErrantRecords } from '../errors/errant-records.ts'
+import type { ErrorOperator } from '../errors/error-operator.ts'
+import type { ConnectConsumer } from '../kafka-clients.ts'
+import type { SinkTaskMetrics } from '../metrics/task-metrics.ts'
+import type { SinkOffsets } from './sink-offsets.ts'
+import { settlesWithin } from '../waiting.ts'
+import type { Voice } from '../../common/worker-event.ts'
+
+export interface SinkCommitterOptions {
+  readonly task: SinkTask
+  readonly consumer: Pick<ConnectConsumer, 'commitAsync' | 'commitSync' | 'seek'>
+  readonly offsets: SinkOffsets
+  /** A commit waits for the reports of records that could not be used. */
+  readonly operator: Pick<ErrorOperator, 'settled'>
+  readonly errant: Pick<ErrantRecords, 'failure'> | null
+  readonly metrics: SinkTaskMetrics
+  readonly clock: Clock
+  readonly voice: Voice
+  /** `offset.flush.timeout.ms` */
+  readonly timeoutMs: number
+}
+
+/** Commits a sink task's offsets: in the background while it works, and for good before partitions go. */
+export class SinkCommitter {
+  readonly #options: SinkCommitterOptions
+  /** Number of the newest commit; the outcome of an older one counts for nothing. */
+  #sequence = 0
+  /** When the commit that runs was begun; null: none runs. */
+  #sinceMs: number | null = null
+
+  constructor(options: SinkCommitterOptions) {
+    this.#options = options
+  }
+
+  get isRunning(): boolean {
+    return this.#sinceMs !== null
+  }
+
+  /** A commit that takes longer than `offset.flush.timeout.ms` is not waited for; the next one may begin. */
+  giveUpLate(): void {
+    const { clock, timeoutMs, voice, metrics } = this.#options
+    if (this.#sinceMs === null || clock.monoMs() < this.#sinceMs + timeoutMs) return
+    voice.tell('warning', 'warn', `an offset commit took longer than ${timeoutMs} ms`)
+    metrics.commit(false, this.#sinceMs)
+    this.#sequence += 1
+    this.#sinceMs = null
+  }
+
+  /**
+   * Begins a commit. When the task cannot make its records durable, everything since the last one is read again.
+   * Rejects when a record that the task reported is lost.
+   */
+  async commit(): Promise<void> {
+    const { task, offsets, voice, consumer, clock, metrics } = this.#options
+    const begunMs = clock.monoMs()
+    let wanted: readonly TopicOffset[]
+    if (!(await this.#isReported())) return metrics.commit(false, begunMs)
+    try {
+      wanted = await preCommit(task, offsets.currentOf(offsets.partitions))
+    } catch (error) {
+      voice.tell(
+        'warning',
+        'error',
+        `offsets not committed, records are read again: ${messageOf(error)}`,
+      )
+      metrics.commit(false, begunMs)
+      for (const each of offsets.rewind()) consumer.seek(each, each.offset)
+      return
+    }
+    const changed = offsets.committable(wanted)
+    if (changed.length === 0) return
+    this.#sequence += 1
+    const sequence = this.#sequence
+    this.#sinceMs = clock.monoMs()
+    metrics.committing(sequence)
+    consumer.commitAsync(changed, (error) => {
+      const isLate = sequence !== this.#sequence
+      if (error === null || isLate) metrics.committed(isLate)
+      if (isLate) return
+      metrics.commit(error === null, begunMs)
+      this.#sinceMs = null
+      if (error === null) offsets.markCommitted(changed)
+      else
+        voice.tell('warning', 'warn', `offsets not committed, tried again later: ${error.message}`)
+    })
+  }
+
+  /** The last commit of these partitions, waited for. Never rejects. */
+  async commitLast(partitions: readonly TopicPartition[]): Promise<void> {
+    const { task, offsets, voice, consumer, clock, timeoutMs } = this.#options
+    this.#sequence += 1
+    this.#sinceMs = null
+    let problem: string | null = null
+    try {
+      if (!(await this.#isReported())) return
+      const changed = offsets.committable(await preCommit(task, offsets.currentOf(partitions)))
+      if (changed.length === 0) return
+      const committed = consumer.commitSync(changed).catch((error: unknown) => {
+        problem = messageOf(error)
+      })
+      if (!(await settlesWithin(clock, timeoutMs, committed))) {
+        problem = `not done within offset.flush.timeout.ms ${timeoutMs}`
+      }
+      if (problem === null) offsets.markCommitted(changed)
+    } catch (error) {
+      problem = messageOf(error)
+    }
+    if (problem !== null) {
+      voice.tell('warning', 'warn', `the last offsets were not committed: ${problem}`)
+    }
+  }
+
+  /** False: a report takes too long, which was told. Rejects when one is lost. */
+  async #isReported(): Promise<boolean> {
+    const { operator, errant, clock, timeoutMs, voice } = this.#options
+    if (!(await settlesWithin(clock, timeoutMs, operator.settled()))) {
+      const text = `offsets are not committed: records were not in the dead letter queue within ${timeoutMs} ms`
+      voice.tell('warning', 'warn', text)
+      return false
+    }
+    if (errant?.failure) throw errant.failure
+    return true
+  }
+}
+
+async function preCommit(
+  task: SinkTask,
+  current: readonly TopicOffset[],
+): Promise<readonly TopicOffset[]> {
+  if (task.preCommit !== undefined) return await task.preCommit(current)
+  await task.flush?.(current)
+  return current
+}

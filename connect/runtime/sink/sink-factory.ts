@@ -1,0 +1,69 @@
+import type { SinkConnectorPlugin } from '../../api/plugin-types.ts'
+import {
+  adminSettings,
+  consumerSettings,
+  deadLetterProducerSettings,
+} from '../../config/client-settings.ts'
+import { DeadLetterQueue } from '../errors/dead-letter-queue.ts'
+import { SinkTaskMetrics } from '../metrics/task-metrics.ts'
+import { RunningSinkTask } from './sink-task.ts'
+import {
+  operatorOf,
+  samplingOf,
+  warnOfNames,
+  type CreatedTask,
+  type NewTask,
+  type TaskFactoryOptions,
+} from '../task-parts.ts'
+import type { TaskOptions } from '../task-options.ts'
+
+/** The client id of Kafka's worker, which leaves the task out here. */
+const DLQ_ADMIN_ID = 'connector-dlq-adminclient-'
+
+export function createSinkTask(
+  shared: TaskFactoryOptions,
+  { config, id }: NewTask,
+  plugin: SinkConnectorPlugin,
+  options: Omit<TaskOptions, 'deadLetters'>,
+): CreatedTask {
+  const { worker, clients, clock } = shared
+  const metrics = new SinkTaskMetrics({ id, clock, sampling: samplingOf(worker) })
+  const deadLetters = deadLettersOf(shared, { config, id }, options, metrics)
+  const consumer = clients.consumer(consumerSettings(worker, config, id.task))
+  warnOfNames(options.voice, 'consumer', consumer.unknownProperties)
+  const running = new RunningSinkTask({
+    ...options,
+    deadLetters,
+    task: plugin.createTask(),
+    consumer,
+    subscription: config.topicsPattern ?? config.topics,
+    closeTimeoutMs: worker.config.long('task.shutdown.graceful.timeout.ms'),
+    operator: operatorOf(options, metrics, deadLetters === null ? [] : [deadLetters]),
+    metrics,
+  })
+  return { running, metrics }
+}
+
+function deadLettersOf(
+  { worker, clients, traceOf }: TaskFactoryOptions,
+  { config, id }: Pick<NewTask, 'config' | 'id'>,
+  { voice }: Pick<TaskOptions, 'voice'>,
+  metrics: SinkTaskMetrics,
+): DeadLetterQueue | null {
+  const prefix = 'errors.deadletterqueue.'
+  const topic = config.config.string(`${prefix}topic.name`)
+  if (topic === '') return null
+  return new DeadLetterQueue({
+    settings: {
+      topic,
+      replicationFactor: config.config.int(`${prefix}topic.replication.factor`),
+      hasContextHeaders: config.config.boolean(`${prefix}context.headers.enable`),
+    },
+    id,
+    producer: clients.producer(deadLetterProducerSettings(worker, config, id.task)),
+    admin: () => clients.admin(adminSettings(worker, config, DLQ_ADMIN_ID)),
+    traceOf,
+    voice,
+    metrics,
+  })
+}

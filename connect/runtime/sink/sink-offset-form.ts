@@ -1,0 +1,69 @@
+import type { TopicPartition } from '../../../src/base/topic-partition.ts'
+import type { SourceMap, TopicOffset } from '../../api/plugin-types.ts'
+import { parseInteger } from '../../api/data/java-number.ts'
+import { RequestError } from '../../api/errors.ts'
+import type { ConnectorOffset } from '../../herder/herder.ts'
+
+const TOPIC = 'kafka_topic'
+const PARTITION = 'kafka_partition'
+const OFFSET = 'kafka_offset'
+
+/** An offset that a sink's group is to have; null: none. */
+export interface WantedOffset extends TopicPartition {
+  readonly offset: number | null
+}
+
+/** A committed offset as the REST API shows it. */
+export function sinkOffset({ topic, partition, offset }: TopicOffset): ConnectorOffset {
+  return { partition: { [PARTITION]: partition, [TOPIC]: topic }, offset: { [OFFSET]: offset } }
+}
+
+/** Throws `RequestError` in Kafka's words. Numbers may be given as text. */
+export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly WantedOffset[] {
+  return offsets.map(({ partition: given, offset }) => {
+    // What the REST API hands on may lack anything.
+    const partition = given as SourceMap | null | undefined
+    if (partition === null || partition === undefined) {
+      throw bad('The partition for a sink connector offset cannot be null or missing')
+    }
+    if (!(TOPIC in partition) || !(PARTITION in partition)) {
+      throw bad(
+        `The partition for a sink connector offset must contain the keys '${TOPIC}' and '${PARTITION}'`,
+      )
+    }
+    if (partition[TOPIC] === null) {
+      throw bad('Kafka topic names must be valid strings and may not be null')
+    }
+    if (partition[PARTITION] === null) {
+      throw bad('Kafka partitions must be valid numbers and may not be null')
+    }
+    const number = parseInteger(String(partition[PARTITION]), 32)
+    if (typeof number !== 'number') {
+      throw bad(
+        `Failed to parse the following Kafka partition value in the provided offsets: '${partition[PARTITION]}'. Partition values for sink connectors need to be integers.`,
+      )
+    }
+    const topic = String(partition[TOPIC])
+    return { topic, partition: number, offset: offset === null ? null : offsetOf(offset) }
+  })
+}
+
+function offsetOf(map: SourceMap): number {
+  if (!(OFFSET in map)) {
+    throw bad(
+      `The offset for a sink connector should either be null or contain the key '${OFFSET}'`,
+    )
+  }
+  const offset = parseInteger(String(map[OFFSET]), 64)
+  if (offset !== null && offset > Number.MAX_SAFE_INTEGER) {
+    throw bad(`Offset ${offset} exceeds the largest supported offset, ${Number.MAX_SAFE_INTEGER}`)
+  }
+  if (offset !== null) return Number(offset)
+  throw bad(
+    `Failed to parse the following Kafka offset value in the provided offsets: '${map[OFFSET]}'. Offset values for sink connectors need to be integers.`,
+  )
+}
+
+function bad(message: string): RequestError {
+  return new RequestError(400, message)
+}

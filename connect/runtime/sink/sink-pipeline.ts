@@ -1,0 +1,115 @@
+import type { ConsumerRecord } from '../../../src/client/index.ts'
+import type { SinkRecord } from '../../api/plugin-types.ts'
+import { copyFloatHint, inheritFloatHints } from '../../api/data/float-hints.ts'
+import { NULL_VALUE, type SchemaAndValue } from '../../api/data/value.ts'
+import type { Subject } from '../errors/error-operator.ts'
+import type { Stage } from '../stages.ts'
+import type { TaskOptions } from '../task-options.ts'
+
+/** A consumed record on its way to a sink. */
+export interface SinkWork {
+  readonly raw: ConsumerRecord
+  key: SchemaAndValue
+  value: SchemaAndValue
+  headers: SinkRecord['headers']
+  /** Set once the bytes were read; null again when a transform drops it. */
+  record: SinkRecord | null
+  /** The converters could read it. */
+  isRead: boolean
+}
+
+const NO_HEADERS: SinkRecord['headers'] = []
+
+export function sinkWork(raw: ConsumerRecord): SinkWork {
+  return {
+    raw,
+    key: NULL_VALUE,
+    value: NULL_VALUE,
+    headers: NO_HEADERS,
+    record: null,
+    isRead: false,
+  }
+}
+
+/** The words of Kafka Connect's log. */
+export function describeRaw(raw: ConsumerRecord): string {
+  const { topic, partition, offset, timestampMs, timestampType } = raw
+  return `consumed record is {topic='${topic}', partition=${partition}, offset=${offset}, timestamp=${timestampMs}, timestampType=${timestampType}}`
+}
+
+export const sinkSubject: Subject<SinkWork> = {
+  describe: ({ raw }) => describeRaw(raw),
+  raw: ({ raw }) => raw,
+}
+
+/** Key, value and headers from bytes, then the transforms in their order: Kafka's order. */
+export function sinkStages(
+  options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
+): readonly Stage<SinkWork>[] {
+  const { keyConverter, valueConverter, headerConverter } = options
+  const transforms = options.transforms.map(({ className, it }): Stage<SinkWork> => ({
+    name: 'TRANSFORMATION',
+    className,
+    apply: (work) => {
+      const before = work.record ?? assemble(work)
+      work.record = it.apply(before)
+      if (work.record !== null) inheritFloatHints(before, work.record)
+      return work.record !== null
+    },
+  }))
+  return [
+    {
+      name: 'KEY_CONVERTER',
+      className: keyConverter.className,
+      apply: (work) => {
+        work.key = keyConverter.it.toConnectData(work.raw.topic, work.raw.key)
+        return true
+      },
+    },
+    {
+      name: 'VALUE_CONVERTER',
+      className: valueConverter.className,
+      apply: (work) => {
+        work.value = valueConverter.it.toConnectData(work.raw.topic, work.raw.value)
+        return true
+      },
+    },
+    {
+      name: 'HEADER_CONVERTER',
+      className: headerConverter.className,
+      apply: (work) => {
+        const { topic, headers } = work.raw
+        if (headers.length > 0) {
+          work.headers = headers.map(({ key, value }) => ({
+            key,
+            ...headerConverter.it.toConnectHeader(topic, key, value),
+          }))
+        }
+        work.record = assemble(work)
+        work.isRead = true
+        return true
+      },
+    },
+    ...transforms,
+  ]
+}
+
+function assemble({ raw, key, value, headers }: SinkWork): SinkRecord {
+  const record: SinkRecord = {
+    topic: raw.topic,
+    kafkaPartition: raw.partition,
+    keySchema: key.schema,
+    key: key.value,
+    valueSchema: value.schema,
+    value: value.value,
+    timestampMs: raw.timestampMs < 0 ? null : raw.timestampMs,
+    timestampType: raw.timestampType,
+    headers,
+    originalTopic: raw.topic,
+    originalPartition: raw.partition,
+    offset: raw.offset,
+  }
+  copyFloatHint(key, 'value', record, 'key')
+  copyFloatHint(value, 'value', record, 'value')
+  return record
+}

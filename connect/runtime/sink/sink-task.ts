@@ -1,0 +1,294 @@
+import { messageOf } from '../../../src/base/errors.ts'
+import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
+import { isRetriableError, type ConsumerRecord } from '../../../src/client/index.ts'
+import type { SinkRecord, SinkTask, SinkTaskContext, TopicOffset } from '../../api/plugin-types.ts'
+import { RetriableConnectError } from '../../api/errors.ts'
+import { ErrantRecords } from '../errors/errant-records.ts'
+import type { ErrorOperator } from '../errors/error-operator.ts'
+import type { ConnectConsumer } from '../kafka-clients.ts'
+import type { SinkTaskMetrics } from '../metrics/task-metrics.ts'
+import { SinkCommitter } from './sink-committer.ts'
+import { SinkOffsets } from './sink-offsets.ts'
+import { sinkStages, sinkSubject, sinkWork } from './sink-pipeline.ts'
+import type { RunningTask, TaskOptions } from '../task-options.ts'
+import { sleep } from '../waiting.ts'
+
+/** Between two polls when the cluster cannot be reached. */
+const POLL_BACKOFF_MS = 100
+/** How long a poll may last while a commit is due that the one before it still holds up. */
+const COMMIT_WAIT_MS = 100
+
+export interface SinkTaskOptions extends TaskOptions {
+  readonly task: SinkTask
+  readonly consumer: ConnectConsumer
+  /** Topics by name or by pattern. */
+  readonly subscription: readonly string[] | Pick<RegExp, 'test'>
+  /** Time that the last commit and leaving the group may take. */
+  readonly closeTimeoutMs: number
+  readonly operator: ErrorOperator
+  readonly metrics: SinkTaskMetrics
+}
+
+/**
+ * Runs one sink task: read as a member of the connector's group, convert, transform, put; commit what was put.
+ * At least once (reference: Kafka's WorkerSinkTask).
+ */
+export class RunningSinkTask implements RunningTask {
+  readonly #options: SinkTaskOptions
+  readonly #stages: ReturnType<typeof sinkStages>
+  readonly #offsets = new SinkOffsets()
+  readonly #committer: SinkCommitter
+  readonly #errant: ErrantRecords | null
+  /** All partitions wait, as the connector is paused. */
+  #isPaused = false
+  #isStarted = false
+  readonly #pausedByTask = new Set<string>()
+  #batch: readonly SinkRecord[] = []
+  /** All partitions wait until the batch, which the task could not take, is put. */
+  #isRedelivering = false
+  #isCommitRequested = false
+  #nextCommitMs: number
+  /** The task's wish for the next wait; null: none. */
+  #timeoutMs: number | null = null
+  #rewinds: readonly TopicOffset[] = []
+
+  constructor(options: SinkTaskOptions) {
+    this.#options = options
+    const { errors, clock, voice, task, consumer, operator, metrics, life } = options
+    const isReporting = options.deadLetters !== null || errors.isLogged
+    this.#errant = isReporting ? new ErrantRecords(operator, options) : null
+    this.#stages = sinkStages(options)
+    this.#nextCommitMs = clock.monoMs() + options.commitIntervalMs
+    this.#committer = new SinkCommitter({
+      task,
+      consumer,
+      clock,
+      voice,
+      metrics,
+      offsets: this.#offsets,
+      operator,
+      errant: this.#errant,
+      timeoutMs: options.commitTimeoutMs,
+    })
+    life.onChange(() => consumer.wakeup())
+    life.cancelSignal.addEventListener('abort', () => {
+      // Its partitions go to those who still work.
+      void consumer.close({ timeoutMs: 0 })
+      void options.deadLetters?.close(true)
+    })
+  }
+
+  async run(): Promise<void> {
+    const { life, onState } = this.#options
+    try {
+      if (life.isPaused) onState('PAUSED')
+      if (await life.whenWanted()) await this.#start()
+      while (!life.isStopping) await this.#iterate()
+    } finally {
+      await this.#end()
+    }
+  }
+
+  async #start(): Promise<void> {
+    const { task, consumer, properties, subscription, onState, deadLetters, life } = this.#options
+    await deadLetters?.open()
+    if (life.isStopping) return
+    consumer.subscribe(subscription, {
+      onAssigned: (partitions) => this.#onAssigned(partitions),
+      onRevoked: (partitions) => this.#giveUp(partitions, true),
+      onLost: (partitions) => this.#giveUp(partitions, false),
+    })
+    this.#isStarted = true
+    await task.start(properties, this.#context())
+    onState('RUNNING')
+  }
+
+  async #iterate(): Promise<void> {
+    const { clock, commitIntervalMs, life } = this.#options
+    if (life.isPaused !== this.#isPaused) this.#turn()
+    const nowMs = clock.monoMs()
+    this.#committer.giveUpLate()
+    const isDue = this.#isCommitRequested || nowMs >= this.#nextCommitMs
+    if (isDue && !this.#committer.isRunning) {
+      this.#nextCommitMs = nowMs + commitIntervalMs
+      this.#isCommitRequested = false
+      await this.#committer.commit()
+    }
+    const records = await this.#poll()
+    if (!this.#isRedelivering) this.#batch = await this.#convert(records)
+    await this.#put()
+  }
+
+  /** Paused, it stays in its group, and the task's put is called without records; as in Java. */
+  #turn(): void {
+    const { consumer, onState } = this.#options
+    this.#isPaused = !this.#isPaused
+    if (this.#isPaused) {
+      consumer.pause(this.#offsets.partitions)
+      this.#isCommitRequested = true
+    } else if (!this.#isRedelivering) this.#resumeAll()
+    onState(this.#isPaused ? 'PAUSED' : 'RUNNING')
+  }
+
+  async #poll(): Promise<readonly ConsumerRecord[]> {
+    const { clock, consumer, life } = this.#options
+    this.#rewind()
+    const leastMs = this.#committer.isRunning ? COMMIT_WAIT_MS : 0
+    const untilCommitMs = Math.max(leastMs, this.#nextCommitMs - clock.monoMs())
+    const waitMs = Math.min(untilCommitMs, this.#timeoutMs ?? Infinity)
+    this.#timeoutMs = null
+    try {
+      return await consumer.poll(waitMs)
+    } catch (error) {
+      if (!(error instanceof Error) || !isRetriableError(error)) throw error
+      await sleep(clock, POLL_BACKOFF_MS, life.signal)
+      return []
+    }
+  }
+
+  async #convert(records: readonly ConsumerRecord[]): Promise<readonly SinkRecord[]> {
+    const { operator, onTopicUsed, metrics } = this.#options
+    const batch: SinkRecord[] = []
+    const topics = new Set<string>()
+    let lastTopic: string | null = null
+    for (const raw of records) {
+      const work = sinkWork(raw)
+      const outcome = operator.run(this.#stages, work, sinkSubject)
+      const isKept = typeof outcome === 'boolean' ? outcome : await outcome
+      if (work.isRead && raw.topic !== lastTopic) {
+        lastTopic = raw.topic
+        topics.add(lastTopic)
+      }
+      if (isKept && work.record !== null) {
+        batch.push(work.record)
+        this.#errant?.note(work.record, raw)
+      }
+      this.#offsets.note(raw.topic, raw.partition, raw.offset + 1)
+    }
+    for (const topic of topics) onTopicUsed(topic)
+    if (records.length > 0) metrics.consumed(records.length, batch.length)
+    return batch
+  }
+
+  async #put(): Promise<void> {
+    const { task, consumer, voice, clock, metrics } = this.#options
+    const sinceMs = clock.monoMs()
+    try {
+      await task.put([...this.#batch])
+    } catch (error) {
+      if (!(error instanceof RetriableConnectError)) throw error
+      voice.tell('warning', 'warn', `put failed, the records come again: ${error.message}`)
+      this.#isRedelivering = true
+      consumer.pause(this.#offsets.partitions)
+      return
+    }
+    if (this.#errant?.failure) throw this.#errant.failure
+    if (this.#batch.length > 0) metrics.put(sinceMs)
+    this.#batch = []
+    this.#offsets.settle()
+    if (this.#isRedelivering) this.#resumeAll()
+  }
+
+  #resumeAll(): void {
+    this.#isRedelivering = false
+    if (this.#isPaused) return
+    const isFree = ({ topic, partition }: TopicPartition): boolean =>
+      !this.#pausedByTask.has(topicPartitionKey(topic, partition))
+    this.#options.consumer.resume(this.#offsets.partitions.filter(isFree))
+  }
+
+  async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
+    const { consumer, task, metrics } = this.#options
+    for (const { topic, partition } of partitions) {
+      const offset = await consumer.position({ topic, partition })
+      this.#offsets.place({ topic, partition, offset })
+    }
+    if (this.#isRedelivering) {
+      if (this.#batch.length === 0) this.#resumeAll()
+      else consumer.pause(partitions)
+    }
+    if (this.#isPaused) consumer.pause(partitions)
+    metrics.assigned(this.#offsets.partitions.length)
+    if (partitions.length > 0) await task.open?.(partitions)
+    this.#rewind()
+  }
+
+  /** Before the partitions go to another member, or because they have gone. */
+  async #giveUp(partitions: readonly TopicPartition[], commits: boolean): Promise<void> {
+    const { task, voice, life, metrics } = this.#options
+    const mine = partitions.filter((each) => this.#offsets.has(each))
+    // A task that was given up is still inside one of its methods.
+    if (mine.length === 0 || life.isCancelled) return
+    if (commits) await this.#committer.commitLast(mine)
+    try {
+      await task.close?.(mine)
+    } catch (error) {
+      voice.tell('warning', 'warn', `closing partitions failed: ${messageOf(error)}`)
+    }
+    for (const each of mine) {
+      this.#offsets.drop(each)
+      this.#pausedByTask.delete(topicPartitionKey(each.topic, each.partition))
+    }
+    metrics.assigned(this.#offsets.partitions.length)
+    this.#batch = this.#batch.filter((record) =>
+      this.#offsets.has({ topic: record.originalTopic, partition: record.originalPartition }),
+    )
+  }
+
+  async #end(): Promise<void> {
+    const { task, consumer, voice, transforms, closeTimeoutMs, life, deadLetters } = this.#options
+    life.stop()
+    await this.#giveUp(this.#offsets.partitions, true)
+    try {
+      if (this.#isStarted) await task.stop()
+    } catch (error) {
+      voice.tell('warning', 'warn', `stopping the task failed: ${messageOf(error)}`)
+    }
+    for (const { it } of transforms) it.close?.()
+    await consumer.close({ timeoutMs: closeTimeoutMs })
+    await deadLetters?.close(life.isCancelled)
+  }
+
+  #rewind(): void {
+    const rewinds = this.#rewinds.filter((each) => this.#offsets.has(each))
+    this.#rewinds = []
+    for (const each of rewinds) {
+      this.#options.consumer.seek(each, each.offset)
+      this.#offsets.place(each)
+    }
+  }
+
+  #context(): SinkTaskContext {
+    const { id, clock, voice, consumer, life } = this.#options
+    const { signal } = life
+    const keys = (partitions: readonly TopicPartition[]): readonly string[] =>
+      partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition))
+    return {
+      connector: id.connector,
+      task: id.task,
+      signal,
+      nowMs: () => clock.wallMs(),
+      sleep: (ms) => sleep(clock, ms, signal),
+      warn: (message) => voice.tell('warning', 'warn', message),
+      assignment: () => this.#offsets.partitions,
+      rewind: (offsets) => {
+        this.#rewinds = [...this.#rewinds, ...offsets]
+      },
+      timeout: (ms) => {
+        this.#timeoutMs = ms
+      },
+      pause: (partitions) => {
+        for (const key of keys(partitions)) this.#pausedByTask.add(key)
+        consumer.pause(partitions)
+      },
+      resume: (partitions) => {
+        for (const key of keys(partitions)) this.#pausedByTask.delete(key)
+        if (!this.#isRedelivering && !this.#isPaused) consumer.resume(partitions)
+      },
+      requestCommit: () => {
+        this.#isCommitRequested = true
+      },
+      errantRecords: this.#errant,
+    }
+  }
+}

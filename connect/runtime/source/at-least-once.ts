@@ -1,0 +1,144 @@
+import { messageOf } from '../../../src/base/errors.ts'
+import type { Clock, Timer } from '../../../src/ports/clock.ts'
+import type { SourceRecord, SourceTask, StoredAt } from '../../api/plugin-types.ts'
+import { ConnectError } from '../../api/errors.ts'
+import type { Voice } from '../../common/worker-event.ts'
+import type { ErrorOperator } from '../errors/error-operator.ts'
+import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
+import { OffsetCommitter } from '../offsets/offset-committer.ts'
+import type { OffsetStore } from '../../store/offset-store.ts'
+import type { SourceDelivery } from './source-delivery.ts'
+import type { SourceOutput } from './source-output.ts'
+import { sourceSubject, type SourceWork } from './source-pipeline.ts'
+import { SubmittedOffsets } from './submitted-offsets.ts'
+import { settlesWithin } from '../waiting.ts'
+
+export interface AtLeastOnceOptions {
+  readonly connector: string
+  readonly className: string
+  readonly task: SourceTask
+  readonly output: SourceOutput
+  readonly offsets: OffsetStore
+  readonly operator: ErrorOperator
+  readonly metrics: SourceTaskMetrics
+  readonly clock: Clock
+  readonly voice: Voice
+  /** `offset.flush.interval.ms` */
+  readonly commitIntervalMs: number
+  /** `offset.flush.timeout.ms` */
+  readonly commitTimeoutMs: number
+}
+
+/** Stores an offset only after the records before it were acknowledged, so that none is lost (Java's WorkerSourceTask). */
+export class AtLeastOnce implements SourceDelivery {
+  readonly transactions = null
+  readonly #options: AtLeastOnceOptions
+  readonly #submitted: SubmittedOffsets
+  readonly #committer: OffsetCommitter
+  #failure: Error | null = null
+  #isStarted = false
+  #isOver = false
+  #timer: Timer | null = null
+
+  constructor(options: AtLeastOnceOptions) {
+    const { connector, clock, voice, offsets, task, commitTimeoutMs, metrics } = options
+    this.#options = options
+    this.#submitted = new SubmittedOffsets(connector)
+    this.#committer = new OffsetCommitter({
+      clock,
+      voice,
+      metrics,
+      store: offsets,
+      submitted: this.#submitted,
+      timeoutMs: commitTimeoutMs,
+      afterCommit: () => task.commit?.(),
+    })
+  }
+
+  get failure(): Error | null {
+    return this.#failure
+  }
+
+  prepare(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  enter(): void {
+    if (this.#isStarted) return
+    this.#isStarted = true
+    this.#armCommit()
+  }
+
+  send(original: SourceRecord, work: SourceWork): null {
+    const { sourcePartition, sourceOffset } = original
+    const submitted = this.#submitted.add(sourcePartition, sourceOffset)
+    this.#options.output.produce(work, (error, stored) => {
+      if (error !== null && !this.#tolerates(work, error)) return
+      submitted.isAcked = true
+      this.#tellTask(original, stored)
+    })
+    return null
+  }
+
+  drop(original: SourceRecord): null {
+    this.#tellTask(original, null)
+    return null
+  }
+
+  endBatch(): null {
+    return null
+  }
+
+  pause(): Promise<void> {
+    return Promise.resolve()
+  }
+
+  /** What is on its way may still arrive; then the last offsets are stored, also after a failure. */
+  async end(): Promise<void> {
+    const { clock, commitTimeoutMs, output } = this.#options
+    if (this.#timer !== null) clock.cancel(this.#timer)
+    await settlesWithin(clock, commitTimeoutMs, output.whenEmpty())
+    if (this.#isStarted && !this.#isOver) await this.#committer.commit()
+    this.#isOver = true
+  }
+
+  cancel(): void {
+    this.#isOver = true
+    if (this.#timer !== null) this.#options.clock.cancel(this.#timer)
+  }
+
+  offset(): undefined {
+    return undefined
+  }
+
+  /** False: the task fails for it, unless it is over. */
+  #tolerates(work: SourceWork, error: Error): boolean {
+    if (this.#isOver) return false
+    const { operator, className, output } = this.#options
+    const describe = (): string => sourceSubject.describe(work)
+    void operator.report({ stage: 'KAFKA_PRODUCE', className, error, raw: null, describe })
+    if (operator.toleratesAll) return true
+    const text = `a record could not be sent to topic "${work.record.topic}": ${error.message}`
+    this.#failure ??= new ConnectError(text, { cause: error })
+    output.wake()
+    return false
+  }
+
+  #tellTask(record: SourceRecord, stored: StoredAt | null): void {
+    const { task, voice, metrics } = this.#options
+    metrics.ended(stored !== null)
+    try {
+      task.commitRecord?.(record, stored)
+    } catch (error) {
+      voice.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+    }
+  }
+
+  #armCommit(): void {
+    const { clock, commitIntervalMs } = this.#options
+    this.#timer = clock.after(commitIntervalMs, 'connect.commit', () => {
+      void this.#committer.commit()
+      this.#armCommit()
+    })
+  }
+}

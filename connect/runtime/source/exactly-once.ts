@@ -1,0 +1,245 @@
+import { messageOf } from '../../../src/base/errors.ts'
+import { KafkaError } from '../../../src/client/index.ts'
+import type { Clock } from '../../../src/ports/clock.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type {
+  SourceMap,
+  SourceRecord,
+  SourceTask,
+  StoredAt,
+  TransactionContext,
+} from '../../api/plugin-types.ts'
+import { ConnectError } from '../../api/errors.ts'
+import { sourceKey, type OffsetRecord, type SourceOffset } from '../../store/offset-records.ts'
+import { taskName, type TaskId } from '../../common/task-id.ts'
+import type { Voice } from '../../common/worker-event.ts'
+import type { ConnectProducer } from '../kafka-clients.ts'
+import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
+import type { OffsetStore } from '../../store/offset-store.ts'
+import type { SourceDelivery } from './source-delivery.ts'
+import type { SourceOutput } from './source-output.ts'
+import type { SourceWork } from './source-pipeline.ts'
+import type { TaskLife } from '../task-life.ts'
+import type { TransactionBoundary, Verdict } from './transaction-boundary.ts'
+import { aborted, settlesWithin } from '../waiting.ts'
+
+/** What the herder makes sure of around the moment in which a task takes over its transactional id (KIP-618). */
+export interface ExactlyOnceChecks {
+  /** The producers of earlier tasks are fenced. Rejects when that cannot be. */
+  beforeProducer(): Promise<void>
+  /** The task is still to run here, with these settings. Rejects when it is not. */
+  afterProducer(): Promise<void>
+}
+
+export interface ExactlyOnceOptions {
+  readonly id: TaskId
+  readonly task: SourceTask
+  readonly producer: ConnectProducer
+  readonly output: SourceOutput
+  /** Where the offsets go, in the same transactions as the records. */
+  readonly offsetsTopic: string
+  readonly records: (offsets: readonly SourceOffset[]) => readonly OffsetRecord[]
+  /** Gets a copy of what was committed, as good as that is possible; null: none is kept. */
+  readonly copy: OffsetStore | null
+  readonly boundary: TransactionBoundary
+  readonly transactions: TransactionContext | null
+  readonly checks: ExactlyOnceChecks | null
+  readonly life: TaskLife
+  readonly metrics: SourceTaskMetrics
+  readonly clock: Clock
+  readonly voice: Voice
+  /** How long ending a transaction may hold up the end of a task that has failed. */
+  readonly abortTimeoutMs: number
+}
+
+/** Writes records and their offsets in the same transactions (KIP-618; Java's ExactlyOnceWorkerSourceTask). */
+export class ExactlyOnce implements SourceDelivery {
+  readonly transactions: TransactionContext | null
+  readonly #options: ExactlyOnceOptions
+  #isOpen = false
+  /** Offsets of the open transaction by part of the source. */
+  #offsets = new Map<string, SourceOffset>()
+  readonly #committed = new Map<string, SourceMap | null>()
+  /** Records whose outcome the task is told after the commit. */
+  #ended: (readonly [SourceRecord, StoredAt | null])[] = []
+  #size = 0
+  #failure: Error | null = null
+  /** What is refused now is meant to be. */
+  #isAborting = false
+
+  constructor(options: ExactlyOnceOptions) {
+    this.#options = options
+    this.transactions = options.transactions
+  }
+
+  get failure(): Error | null {
+    return this.#failure
+  }
+
+  async prepare(): Promise<void> {
+    const { checks, producer, life } = this.#options
+    // Both ask a herder, which may be in the very rebalance that waits for this task to stop.
+    const stopped = aborted(life.signal)
+    await Promise.race([checks?.beforeProducer(), stopped])
+    // A task that is over already could fence its successor.
+    if (life.isStopping) return
+    await producer.initTransactions()
+    await Promise.race([checks?.afterProducer(), stopped])
+  }
+
+  enter(): void {
+    this.#options.boundary.enter()
+  }
+
+  send(original: SourceRecord, work: SourceWork): Promise<void> | null {
+    const { output, offsetsTopic, boundary, id } = this.#options
+    if (work.record.topic === offsetsTopic) {
+      // The next look at the offsets would wait for this very transaction.
+      throw new ConnectError(
+        'Source tasks may not produce to their own offsets topics when exactly-once support is enabled',
+      )
+    }
+    this.#begin()
+    this.#size += 1
+    output.produce(work, (error, stored) => {
+      if (error === null || this.#isAborting) this.#ended.push([original, stored])
+      else this.#fail(error)
+    })
+    const { sourcePartition: partition, sourceOffset: offset } = original
+    const { connector } = id
+    this.#offsets.set(sourceKey(connector, partition), { connector, partition, offset })
+    return this.#obey(boundary.afterRecord(original))
+  }
+
+  drop(original: SourceRecord): Promise<void> | null {
+    this.#ended.push([original, null])
+    return this.#obey(this.#options.boundary.afterRecord(original))
+  }
+
+  endBatch(): Promise<void> | null {
+    return this.#obey(this.#options.boundary.afterBatch())
+  }
+
+  async pause(): Promise<void> {
+    await this.#obey(this.#options.boundary.atEnd())
+  }
+
+  async end(hasFailed: boolean): Promise<void> {
+    const { boundary, clock, abortTimeoutMs, life } = this.#options
+    if (life.isCancelled) return
+    try {
+      if (!hasFailed) await this.#obey(boundary.atEnd())
+    } finally {
+      // Readers of committed data wait for whatever is left open.
+      if (this.#isOpen) await settlesWithin(clock, abortTimeoutMs, this.#abortOpen())
+    }
+  }
+
+  cancel(): void {
+    // The producer is closed, and its open transaction is ended by the one that takes its place.
+  }
+
+  offset(partition: SourceMap): SourceMap | null | undefined {
+    return this.#committed.get(sourceKey(this.#options.id.connector, partition))
+  }
+
+  #begin(): void {
+    if (this.#isOpen) return
+    this.#options.producer.beginTransaction()
+    this.#isOpen = true
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= this.#explained(error)
+    this.#options.output.wake()
+  }
+
+  #obey(verdict: Verdict): Promise<void> | null {
+    if (verdict === null) return null
+    if (verdict === 'abort') return this.#abort()
+    return this.#isOpen || this.#offsets.size > 0 ? this.#commit() : null
+  }
+
+  /** The records are dropped, but not read again: their offsets go into a transaction of their own. */
+  async #abort(): Promise<void> {
+    const { voice } = this.#options
+    voice.tell('transaction.aborted', 'info', 'a transaction was aborted, as the connector wanted')
+    if (this.#isOpen) await this.#abortOpen()
+    if (this.#offsets.size > 0) await this.#commit()
+  }
+
+  async #abortOpen(): Promise<void> {
+    this.#isAborting = true
+    await this.#options.producer.abortTransaction()
+    this.#isAborting = false
+    this.#isOpen = false
+    this.#size = 0
+  }
+
+  async #commit(): Promise<void> {
+    const { output, producer, offsetsTopic, records, metrics, clock } = this.#options
+    const sinceMs = clock.monoMs()
+    const offsets = [...this.#offsets.values()]
+    this.#begin()
+    try {
+      for (const record of records(offsets)) {
+        output.send({ topic: offsetsTopic, ...record }, (error) => {
+          if (error !== null) this.#fail(error)
+        })
+      }
+      // A record that was refused must not be missing from a committed transaction.
+      await output.whenEmpty()
+      if (this.#failure !== null) throw this.#failure
+      await producer.commitTransaction()
+    } catch (error) {
+      metrics.commit(false, sinceMs)
+      throw this.#explained(error)
+    }
+    this.#isOpen = false
+    metrics.commit(true, sinceMs)
+    metrics.transaction(this.#size)
+    this.#size = 0
+    this.#offsets.clear()
+    for (const { connector, partition, offset } of offsets) {
+      this.#committed.set(sourceKey(connector, partition), offset)
+    }
+    this.#writeCopy(offsets)
+    await this.#tellTask()
+  }
+
+  #writeCopy(offsets: readonly SourceOffset[]): void {
+    const { copy, voice } = this.#options
+    copy?.write(offsets).catch((error: unknown) => {
+      const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
+      voice.tell('warning', 'warn', text)
+    })
+  }
+
+  async #tellTask(): Promise<void> {
+    const { task, voice, metrics } = this.#options
+    for (const [record, stored] of this.#ended.splice(0)) {
+      metrics.ended(stored !== null)
+      try {
+        task.commitRecord?.(record, stored)
+      } catch (error) {
+        voice.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+      }
+    }
+    try {
+      await task.commit?.()
+    } catch (error) {
+      voice.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
+    }
+  }
+
+  #explained(error: unknown): Error {
+    if (error instanceof ConnectError) return error
+    const name = taskName(this.#options.id)
+    const isExpired =
+      error instanceof KafkaError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH
+    const text = isExpired
+      ? `The task ${name} was unable to finish writing records to Kafka before its producer transaction expired. Shorter transactions (transaction.boundary, transaction.boundary.interval.ms) or a longer producer.override.transaction.timeout.ms may help.`
+      : `Failed to flush offsets and/or records for task ${name}: ${messageOf(error)}`
+    return new ConnectError(text, { cause: error })
+  }
+}

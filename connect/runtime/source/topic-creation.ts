@@ -1,0 +1,153 @@
+import { withPrefix } from '../../../src/base/with-prefix.ts'
+import { ConfigError } from '../../../src/base/errors.ts'
+import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
+import { catchPatternError } from '../../../src/base/patterns/pattern-error.ts'
+import { isRetriableError, KafkaError, type NewTopic } from '../../../src/client/index.ts'
+import type { Clock } from '../../../src/ports/clock.ts'
+import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type { Properties } from '../../api/plugin-types.ts'
+import { ConnectError } from '../../api/errors.ts'
+import type { Voice } from '../../common/worker-event.ts'
+import type { ConnectAdmin } from '../kafka-clients.ts'
+import type { TaskLife } from '../task-life.ts'
+import { sleep } from '../waiting.ts'
+
+const PREFIX = 'topic.creation.'
+const DEFAULT_GROUP = 'default'
+const RETRY_MS = 100
+/** The broker does not let this task create topics. */
+const REFUSED: ReadonlySet<number> = new Set([
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+  ErrorCode.UNSUPPORTED_VERSION,
+])
+
+/** How topics are made whose names match. */
+interface CreationGroup {
+  readonly include: JavaPattern
+  readonly exclude: JavaPattern | null
+  readonly partitions: number
+  readonly replicationFactor: number
+  readonly configs: Readonly<Record<string, string>>
+}
+
+/** The rules of `topic.creation.*`, the default one last (KIP-158); null when the connector has none. Throws `ConfigError`. */
+export function creationGroups(connector: Properties): readonly CreationGroup[] | null {
+  const given = withPrefix(connector, PREFIX)
+  if (Object.keys(given).length === 0) return null
+  const names = (given.groups ?? '').split(',').map((name) => name.trim())
+  const groups = names.filter((name) => name !== '' && name !== DEFAULT_GROUP)
+  const fallback = withPrefix(given, `${DEFAULT_GROUP}.`)
+  return [
+    ...groups.map((name) => groupOf(name, withPrefix(given, `${name}.`), fallback)),
+    groupOf(DEFAULT_GROUP, { ...fallback, include: '.*', exclude: '' }, fallback),
+  ]
+}
+
+function groupOf(name: string, own: Properties, fallback: Properties): CreationGroup {
+  const {
+    include = '',
+    exclude = '',
+    partitions = fallback.partitions,
+    'replication.factor': factor = fallback['replication.factor'],
+    ...configs
+  } = own
+  return {
+    include: patternOf(name, 'include', include),
+    exclude: exclude.trim() === '' ? null : patternOf(name, 'exclude', exclude),
+    partitions: numberOf(name, 'partitions', partitions),
+    replicationFactor: numberOf(name, 'replication.factor', factor),
+    configs,
+  }
+}
+
+function patternOf(group: string, name: string, list: string): JavaPattern {
+  const patterns = list.split(',').map((each) => each.trim())
+  const pattern = catchPatternError(() => new JavaPattern(patterns.join('|')))
+  if (pattern instanceof JavaPattern) return pattern
+  throw new ConfigError(
+    `${PREFIX}${group}.${name} is "${list}", which is not a valid pattern: ${pattern.message}`,
+  )
+}
+
+function numberOf(group: string, name: string, text: string | undefined): number {
+  const number = Number(text?.trim() === '' ? Number.NaN : text)
+  if (Number.isInteger(number) && (number >= 1 || number === -1)) return number
+  const given = text === undefined ? 'missing' : `"${text}"`
+  throw new ConfigError(`${PREFIX}${group}.${name} is ${given}, expected -1 or a number above 0`)
+}
+
+export interface TopicCreatorOptions {
+  readonly groups: readonly CreationGroup[]
+  readonly admin: ConnectAdmin
+  readonly clock: Clock
+  readonly voice: Voice
+  readonly life: TaskLife
+}
+
+/** Makes the topics that a source task is about to write to, when they are missing. */
+export class TopicCreator {
+  readonly #options: TopicCreatorOptions
+  readonly #known = new Set<string>()
+
+  constructor(options: TopicCreatorOptions) {
+    this.#options = options
+  }
+
+  /** Null: it is there. Else resolves when it is; false when the task is to end before. Rejects with `ConnectError`. */
+  ensure(topic: string): Promise<boolean> | null {
+    return this.#known.has(topic) ? null : this.#ensure(topic)
+  }
+
+  close(): Promise<void> {
+    return this.#options.admin.close()
+  }
+
+  async #ensure(topic: string): Promise<boolean> {
+    const { clock, voice, life } = this.#options
+    while (!life.isStopping) {
+      try {
+        if (!(await this.#exists(topic))) await this.#create(topic)
+        this.#known.add(topic)
+        return true
+      } catch (error) {
+        if (!(error instanceof Error) || !isRetriableError(error)) throw error
+        voice.tell('warning', 'warn', `topic "${topic}" is tried again: ${error.message}`)
+        await sleep(clock, RETRY_MS, life.signal)
+      }
+    }
+    return false
+  }
+
+  async #exists(topic: string): Promise<boolean> {
+    try {
+      await this.#options.admin.describeTopics([topic])
+      return true
+    } catch (error) {
+      if (isCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false
+      throw error
+    }
+  }
+
+  async #create(name: string): Promise<void> {
+    const { admin, groups } = this.#options
+    const group = groups.find(({ include, exclude }) => include.test(name) && !exclude?.test(name))
+    if (group === undefined) return
+    const { partitions, replicationFactor, configs } = group
+    const topic: NewTopic = { name, partitions, replicationFactor, configs }
+    try {
+      await admin.createTopics([topic])
+    } catch (error) {
+      if (isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return
+      if (!(error instanceof KafkaError) || error.isRetriable) throw error
+      const text = REFUSED.has(error.errorCode)
+        ? `Task failed to create new topic ${name}. Ensure that the task is authorized to create topics or that the topic exists and restart the task`
+        : `Unable to create topic(s) '${name}': ${error.message}`
+      throw new ConnectError(text, { cause: error })
+    }
+  }
+}
+
+function isCode(error: unknown, errorCode: number): boolean {
+  return error instanceof KafkaError && error.errorCode === errorCode
+}

@@ -1,0 +1,101 @@
+import type { Clock } from '../../../src/ports/clock.ts'
+import type { SourceRecord, TransactionContext } from '../../api/plugin-types.ts'
+import { ConnectError } from '../../api/errors.ts'
+
+/** What is to be done with the open transaction; null: it goes on. */
+export type Verdict = 'commit' | 'abort' | null
+
+/** Where the transactions of an exactly-once source end (`transaction.boundary`). */
+export interface TransactionBoundary {
+  /** The task runs now, or again after a pause. */
+  enter(): void
+  afterRecord(record: SourceRecord): Verdict
+  afterBatch(): Verdict
+  /** Before a pause and at the end of a task that has not failed. */
+  atEnd(): Verdict
+}
+
+/** After every batch of records. */
+export const pollBoundary: TransactionBoundary = {
+  enter: () => undefined,
+  afterRecord: () => null,
+  afterBatch: () => 'commit',
+  atEnd: () => 'commit',
+}
+
+/** After the first batch that ends when the interval is over. */
+export class IntervalBoundary implements TransactionBoundary {
+  readonly #clock: Clock
+  readonly #intervalMs: number
+  #lastMs: number
+
+  constructor(clock: Clock, intervalMs: number) {
+    this.#clock = clock
+    this.#intervalMs = intervalMs
+    this.#lastMs = clock.monoMs()
+  }
+
+  enter(): void {
+    this.#lastMs = this.#clock.monoMs()
+  }
+
+  afterRecord(): null {
+    return null
+  }
+
+  afterBatch(): Verdict {
+    const nowMs = this.#clock.monoMs()
+    if (nowMs < this.#lastMs + this.#intervalMs) return null
+    this.#lastMs = nowMs
+    return 'commit'
+  }
+
+  atEnd(): Verdict {
+    return 'commit'
+  }
+}
+
+/** Where the task says so (Java's WorkerTransactionContext). */
+export class ConnectorBoundary implements TransactionBoundary, TransactionContext {
+  readonly #commits = new Set<SourceRecord>()
+  readonly #aborts = new Set<SourceRecord>()
+  #commitsBatch = false
+  #abortsBatch = false
+
+  commit(record?: SourceRecord): void {
+    if (record === undefined) this.#commitsBatch = true
+    else this.#commits.add(record)
+  }
+
+  abort(record?: SourceRecord): void {
+    if (record === undefined) this.#abortsBatch = true
+    else this.#aborts.add(record)
+  }
+
+  enter(): void {
+    // Only the task knows when a transaction is whole.
+  }
+
+  afterRecord(record: SourceRecord): Verdict {
+    if (this.#commits.size === 0 && this.#aborts.size === 0) return null
+    return verdictOf(this.#commits.delete(record), this.#aborts.delete(record), 'record')
+  }
+
+  afterBatch(): Verdict {
+    const verdict = verdictOf(this.#commitsBatch, this.#abortsBatch, 'batch')
+    this.#commitsBatch = this.#abortsBatch = false
+    return verdict
+  }
+
+  atEnd(): Verdict {
+    return this.afterBatch()
+  }
+}
+
+function verdictOf(isCommitted: boolean, isAborted: boolean, what: string): Verdict {
+  if (isCommitted && isAborted) {
+    throw new ConnectError(`Connector requested both commit and abort of same ${what}`)
+  }
+  if (isAborted) return 'abort'
+  return isCommitted ? 'commit' : null
+}

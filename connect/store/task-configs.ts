@@ -1,0 +1,51 @@
+import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
+import type { ConnectorState } from './config-store.ts'
+
+/** A value that refers to a config provider, such as `${file:/run/secrets:password}`. */
+const REFERENCE = /\$\{[^}:]+:[^}]*\}/
+
+/**
+ * What a connector made of its settings, as it is stored and shown: with the class of its tasks, a sink's topics, and
+ * references to config providers put back where the connector copied a value (Java's reverseTransform).
+ */
+export function storedTaskConfigs(
+  plugin: ConnectorPlugin,
+  properties: Properties,
+  made: readonly Properties[],
+): readonly Properties[] {
+  const common: Record<string, string> = { 'task.class': taskClassOf(plugin) }
+  const topics = plugin.kind === 'sink' ? ['topics', 'topics.regex'] : []
+  for (const name of topics) {
+    const value = properties[name]
+    if (value !== undefined) common[name] = value
+  }
+  const references = Object.entries(properties).filter(([, value]) => REFERENCE.test(value))
+  return made.map((config) => {
+    const stored: Record<string, string> = { ...config, ...common }
+    for (const [name, value] of references) if (name in stored) stored[name] = value
+    return stored
+  })
+}
+
+/** Whether new task configs have to be written, and the tasks started anew (Java's taskConfigsChanged). */
+export function needsNewTasks(state: ConnectorState, configs: readonly Properties[]): boolean {
+  const { taskConfigs, appliedProperties, properties } = state
+  return (
+    taskConfigs.length !== configs.length ||
+    configs.some((config, task) => !areEqual(config, taskConfigs[task] ?? {})) ||
+    appliedProperties === null ||
+    !areEqual(appliedProperties, properties)
+  )
+}
+
+export function taskClassOf(plugin: ConnectorPlugin): string {
+  return plugin.taskClassName ?? plugin.className.replace(/Connector$/, 'Task')
+}
+
+function areEqual(a: Properties, b: Properties): boolean {
+  const names = Object.keys(a)
+  return (
+    names.length === Object.keys(b).length &&
+    names.every((name) => Object.hasOwn(b, name) && a[name] === b[name])
+  )
+}

@@ -1,0 +1,24 @@
+import { ConfigDef } from '../../../src/base/config-def.ts'
+import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
+import { regex, required } from '../transform-settings.ts'
+import { predicatePlugin } from './predicate-plugin.ts'
+
+/** `TopicNameMatches`: true for records of topics whose whole name matches. */
+export const topicNameMatchesPlugin = predicatePlugin(
+  'TopicNameMatches',
+  new ConfigDef([
+    regex(
+      required(
+        'pattern',
+        'string',
+        'medium',
+        'A regular expression of Java that the whole name of the topic has to match.',
+        'non-empty string',
+      ),
+    ),
+  ]),
+  (config) => {
+    const pattern = new JavaPattern(config.string('pattern'))
+    return { test: ({ topic }) => pattern.test(topic) }
+  },
+)

@@ -1,0 +1,32 @@
+import { changesOf, copiesLines } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 61 of the catalogue. */
+export const connectConfigRace = scenario('connect-config-race', {
+  section: 'F',
+  number: 61,
+  summary: 'connectors get new settings every second, while workers die between settings and tasks',
+  lesson:
+    'A set of task configs counts when its commit record is there: nobody runs half of a change.',
+  modes: ['sim', 'real'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers({ changeEveryMs: 1000, delayMs: 500 })],
+  faults: [
+    at('3s', 'client-crash', 'worker-1', { until: '5s' }),
+    at('8s', 'client-crash', 'worker-2', { until: '10s' }),
+    at('12s', 'client-crash', 'worker-3', { until: '12500ms' }),
+  ],
+  chaos: '15s',
+  profile: 'connect',
+  expect: [
+    copiesLines(50),
+    shows('settings change under way', (evidence) => {
+      const count = changesOf(evidence).length
+      return { isMet: count >= 8, detail: `${count} times` }
+    }),
+  ],
+  invariants: ['C6', 'C9', 'C1', 'C4'],
+})

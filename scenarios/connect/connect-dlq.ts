@@ -1,0 +1,29 @@
+import { copiesLines, sunkLines } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 59 of the catalogue. */
+export const connectDlq = scenario('connect-dlq', {
+  section: 'F',
+  number: 59,
+  summary:
+    'every seventh record is poison for a sink: it ends in the dead letter queue, all others arrive',
+  lesson:
+    'With errors.tolerance=all nothing disappears as long as somebody reads the dead letter queue.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t'), topic('dead-letters', { partitions: 1 })],
+  workload: [connectWorkers({ poisonEvery: 7 })],
+  chaos: '8s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('a seventh of the lines is refused', (evidence) => {
+      const refused = sunkLines(evidence, 'line-refused')
+      const share = refused / Math.max(1, refused + sunkLines(evidence))
+      return { isMet: share > 0.1 && share < 0.18, detail: `${refused} lines` }
+    }),
+  ],
+  invariants: ['C8', 'C4'],
+})

@@ -1,0 +1,31 @@
+import { changesOf, copiesLines } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 62 of the catalogue: whoever leads is among those that die. */
+export const connectLeaderLoss = scenario('connect-leader-loss', {
+  section: 'F',
+  number: 62,
+  summary: 'two of three Connect workers die while connectors are changed, the leader with them',
+  lesson:
+    'The leader of a Connect group has nothing that is not in the config topic: the next one goes on.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers({ changeEveryMs: 2500, delayMs: 500 })],
+  faults: [
+    at('2500ms', 'client-crash', 'worker-1', { until: '9s' }),
+    at('2600ms', 'client-crash', 'worker-2', { until: '10s' }),
+  ],
+  chaos: '14s',
+  profile: 'connect',
+  expect: [
+    copiesLines(50),
+    shows('settings are changed by more than one leader', (evidence) => {
+      const count = changesOf(evidence).length
+      return { isMet: count >= 3, detail: `${count} changes` }
+    }),
+  ],
+  invariants: ['C5', 'C6', 'L5'],
+})

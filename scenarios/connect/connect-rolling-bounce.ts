@@ -1,0 +1,41 @@
+import { copiesLines, leavesInOrder, taskRunsOf } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** After the kills, a round in order: without a pause, and with short ones. */
+const RESTARTS = [0, 200, 400].map((downMs, index) => ({
+  worker: index + 1,
+  afterMs: 14_000 + index * 1000,
+  downMs,
+}))
+
+/** Scenario 54 of the catalogue. */
+export const connectRollingBounce = scenario('connect-rolling-bounce', {
+  section: 'F',
+  number: 54,
+  summary: 'Connect workers are restarted one after the other, hard and clean: every line arrives',
+  lesson:
+    'A worker that is back within the delay gets its own tasks, which go on at the last stored offset.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers({ delayMs: 3000, restarts: RESTARTS })],
+  faults: [
+    at('2s', 'client-crash', 'worker-1', { until: '3s' }),
+    at('6s', 'client-crash', 'worker-2', { until: '7s' }),
+    at('10s', 'client-crash', 'worker-3', { until: '10200ms' }),
+  ],
+  chaos: '18s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    leavesInOrder(3),
+    shows('tasks begin again after each kill', (evidence) => {
+      const lives = new Set(taskRunsOf(evidence).map(({ process }) => process))
+      const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) => lives.has(each))
+      return { isMet, detail: [...lives].join(', ') }
+    }),
+  ],
+  invariants: ['C1', 'C2', 'C4', 'C5', 'L5'],
+})

@@ -1,0 +1,35 @@
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 58 of the catalogue. */
+export const connectTaskHangs = scenario('connect-task-hangs', {
+  section: 'F',
+  number: 58,
+  summary:
+    'a source task never returns from its poll: the others run, and its worker lets go of it in time',
+  lesson:
+    'After task.shutdown.graceful.timeout.ms a task is given up: whatever it still does has no effect.',
+  modes: ['sim', 'real'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    connectWorkers({ tasks: 6, misfortune: { line: 40, how: 'hang' }, changeEveryMs: 5000 }),
+  ],
+  chaos: '14s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('the task that hung goes on after the next change of its settings', ({ history }) => {
+      const beyond = history.some(
+        ({ operation }) =>
+          operation.op === 'line-sunk' &&
+          operation.task === 'worker-source-0' &&
+          operation.sequence > 60,
+      )
+      return { isMet: beyond, detail: beyond ? 'it does' : 'it does not' }
+    }),
+  ],
+  invariants: ['C1', 'C4', 'C6', 'C10'],
+})

@@ -1,0 +1,29 @@
+import { copiesLines, failuresOf } from '../lib/connect-evidence.ts'
+import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 57 of the catalogue. */
+export const connectTaskThrows = scenario('connect-task-throws', {
+  section: 'F',
+  number: 57,
+  summary:
+    'one of six source tasks ends with an error: it is FAILED with the reason, the others go on',
+  lesson:
+    'Kafka Connect never starts a failed task again by itself: somebody has to see its status, and restart it.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers({ tasks: 6, misfortune: { line: 40, how: 'throw' } })],
+  chaos: '8s',
+  profile: 'connect',
+  expect: [copiesLines(100), failuresOf(1)],
+  invariants: ['C1', 'C4', 'C7', 'C10'],
+  twins: [
+    {
+      name: 'no isolation',
+      says: 'a planted bug lets the other tasks of the worker stand still for a while',
+      plant: 'failure-holds-up-the-others',
+      mustFail: ['C10'],
+    },
+  ],
+})

@@ -1,0 +1,41 @@
+import { copiesLines, movesOf, taskRunsOf } from '../lib/connect-evidence.ts'
+import { chaosBeginMs } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 53 of the catalogue: scheduled.rebalance.max.delay.ms is 2 s here, 5 minutes by default. */
+export const connectWorkerLoss = scenario('connect-worker-loss', {
+  section: 'F',
+  number: 53,
+  summary:
+    'one of three Connect workers dies for good, another for a moment: tasks move late, or not at all',
+  lesson:
+    'A lost worker’s tasks wait for scheduled.rebalance.max.delay.ms, in case it comes back; then others take them.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers()],
+  faults: [at('3s', 'client-crash', 'worker-3')],
+  chaos: '14s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('the tasks of the dead worker go on elsewhere', (evidence) => {
+      const lostMs = chaosBeginMs(evidence) + 3000
+      const moves = movesOf(evidence).filter(({ atMs }) => atMs >= lostMs)
+      const waits = moves.map(({ atMs }) => Math.round(atMs - lostMs))
+      const isMet = moves.length > 0 && Math.min(...waits) >= 2000
+      return { isMet, detail: `${moves.length} of them, after ${waits.join(', ')} ms` }
+    }),
+    shows('all others run on', (evidence) => {
+      const fromMs = chaosBeginMs(evidence) + 3000
+      const stops = taskRunsOf(evidence).filter(
+        ({ atMs, operation }) =>
+          operation.op === 'task-stopped' && atMs >= fromMs && atMs < fromMs + 5000,
+      )
+      return { isMet: stops.length === 0, detail: `${stops.length} were stopped` }
+    }),
+  ],
+  invariants: ['C1', 'C4', 'C5'],
+})

@@ -1,0 +1,47 @@
+import { copiesLines } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+const POLICY = { topic: 'worker-offset', name: 'cleanup.policy' } as const
+const REFUSAL = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=delete'/
+
+/**
+ * Scenario 64 of the catalogue. After the leaders, the topic of the offsets loses its cleanup policy for a while: a worker
+ * that starts then refuses it, and joins when it is mended.
+ */
+export const internalTopicTrouble = scenario('internal-topic-trouble', {
+  section: 'F',
+  number: 64,
+  summary: 'the topics that Connect keeps its offsets and settings in lose leaders, and compaction',
+  lesson:
+    'Offsets that cannot be stored are stored later: until then a crash costs repetitions, never lines.',
+  modes: ['sim', 'real'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers()],
+  faults: [
+    at('3s', 'crash', leaderOf('worker-offset', 0), { until: '8s' }),
+    at('9s', 'crash', leaderOf('worker-config', 0), { until: '12s' }),
+    at('13s', 'alter-topic', 'cluster', { params: { ...POLICY, value: 'delete' } }),
+    at('14s', 'client-crash', 'worker-3', { until: '15s' }),
+    at('17500ms', 'alter-topic', 'cluster', { params: { ...POLICY, value: 'compact' } }),
+  ],
+  chaos: '19s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('both leaders were found', ({ fired }) => {
+      const count = fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle).length
+      return { isMet: count === 2, detail: `${count}` }
+    }),
+    shows('a worker refuses the wrong policy, and names the right one', ({ events }) => {
+      const { length } = events.filter(
+        ({ event: { kind, fields } }) =>
+          kind === 'workload.worker-refused' && REFUSAL.test(String(fields['reason'])),
+      )
+      return { isMet: length > 0, detail: `${length} times` }
+    }),
+  ],
+  invariants: ['C1', 'C2', 'C4', 'L5'],
+})

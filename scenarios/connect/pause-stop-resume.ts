@@ -1,0 +1,49 @@
+import { copiesLines, stepsOf } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 63 of the catalogue: KIP-875. */
+export const pauseStopResume = scenario('pause-stop-resume', {
+  section: 'F',
+  number: 63,
+  summary:
+    'a source is paused, stopped, set back to its beginning and resumed, while a worker dies',
+  lesson:
+    'Offsets of a connector can be changed once it is stopped, not before; its state outlives its workers.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    connectWorkers({
+      delayMs: 500,
+      steps: [
+        { afterMs: 3000, connector: 'source', ask: 'reset-offsets' },
+        { afterMs: 4000, connector: 'source', ask: 'pause' },
+        { afterMs: 7000, connector: 'source', ask: 'stop' },
+        { afterMs: 9000, connector: 'source', ask: 'reset-offsets' },
+        { afterMs: 10_000, connector: 'source', ask: 'resume' },
+      ],
+    }),
+  ],
+  faults: [at('5s', 'client-crash', 'worker-3', { until: '6s' })],
+  chaos: '15s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('offsets are changed when the source is stopped, and not while it runs', (evidence) => {
+      const asked = stepsOf(evidence).filter(({ ask }) => ask === 'reset-offsets')
+      const isMet =
+        asked.length === 2 && asked[0]?.error !== undefined && asked[1]?.error === undefined
+      return { isMet, detail: asked.map(({ error }) => error ?? 'done').join('; ') }
+    }),
+    shows('the source begins anew', ({ history }) => {
+      const firsts = history.filter(
+        ({ operation }) => operation.op === 'line-sunk' && operation.sequence === 0,
+      )
+      const isMet = firsts.length > 3
+      return { isMet, detail: `first lines came ${firsts.length} times` }
+    }),
+  ],
+  invariants: ['C7', 'C4'],
+})

@@ -1,0 +1,27 @@
+import { copiesLines, sunkBetween } from '../lib/connect-evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 60 of the catalogue. */
+export const sinkOutage = scenario('sink-outage', {
+  section: 'F',
+  number: 60,
+  summary: 'the system behind a sink is down for six seconds: the sink waits, and skips nothing',
+  lesson:
+    'A task that throws RetriableException gets the same records again, for as long as it takes.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [connectWorkers({ sinkOutage: { afterMs: 4000, forMs: 6000 } })],
+  chaos: '14s',
+  profile: 'connect',
+  expect: [
+    copiesLines(100),
+    shows('nothing arrives for more than five seconds, then everything', (evidence) => {
+      const gapMs = sunkBetween(evidence)
+      return { isMet: gapMs > 5000, detail: `the longest gap is ${Math.round(gapMs)} ms` }
+    }),
+  ],
+  invariants: ['C4', 'L5'],
+})

@@ -1,0 +1,74 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { neverProcessed, processedTwice } from '../lib/group-evidence.ts'
+import { listOf } from '../lib/outcome.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario, type Figure } from '../lib/scenario.ts'
+
+/** Both take their time with every fetch, so that a crash finds them at it. */
+const SLOW = { members: 2, processMs: 80, sessionTimeoutMs: 1500, commitEveryMs: 400 } as const
+
+/** Scenario 51 of the catalogue: the same crashes for two groups, one of which commits before it processes. */
+export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
+  section: 'E',
+  number: 51,
+  summary:
+    'consumers crash between processing and commit: duplicates or losses, as the order has it',
+  lesson:
+    'Commit after the work and a crash repeats some of it; commit before, and a crash loses some.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2, { everyMs: 30 }),
+    group({ ...SLOW, name: 'least', groupId: 'least' }),
+    group({ ...SLOW, name: 'most', groupId: 'most', commit: 'before-processing' }),
+  ],
+  faults: ['least', 'most'].flatMap((name) =>
+    [1, 2, 3, 4].map((round) =>
+      at(2200 * round, 'client-crash', `${name}-${1 + (round % 2)}`, { until: 2200 * round + 900 }),
+    ),
+  ),
+  chaos: '12s',
+  profile: 'groups',
+  expect: [
+    shows('committed after processing: some records come twice, none is lost', (evidence) => {
+      const twice = processedTwice(evidence, 'least').length
+      const lost = neverProcessed(evidence, 'least')
+      return {
+        isMet: twice > 0 && lost.length === 0,
+        detail: `${twice} twice, lost ${listOf(lost)}`,
+      }
+    }),
+    shows('committed before processing: some records are lost, none comes twice', (evidence) => {
+      const twice = processedTwice(evidence, 'most')
+      const lost = neverProcessed(evidence, 'most').length
+      return {
+        isMet: twice.length === 0 && lost > 0,
+        detail: `${lost} lost, twice ${listOf(twice)}`,
+      }
+    }),
+  ],
+  invariants: ['G6', 'G4', 'G1'],
+  figures: [
+    figure('at least once: processed twice', (evidence) => processedTwice(evidence, 'least')),
+    figure('at most once: never processed', (evidence) => neverProcessed(evidence, 'most')),
+  ],
+  twins: [
+    {
+      name: 'both commit first',
+      says: 'who commits before it processes cannot promise that nothing is lost',
+      change: (plan) => ({
+        ...plan,
+        workload: plan.workload.map((part) =>
+          part.kind === 'group' ? { ...part, commit: 'before-processing' as const } : part,
+        ),
+      }),
+      mustFail: ['committed after processing: some records come twice, none is lost'],
+    },
+  ],
+})
+
+function figure(name: string, values: (evidence: Evidence) => readonly string[]): Figure {
+  return { name, value: (evidence) => values(evidence).length }
+}

@@ -1,0 +1,80 @@
+import type { CommittedOperation } from '../../checker/history/operation.ts'
+import type { Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** What a member that sleeps for five seconds leaves unread, at the least. */
+const PILE = 50
+
+/**
+ * Scenario 48 of the catalogue: one member of a group sleeps while producers go on, then it catches up. A client asks for
+ * the lag all the while, as `kafkette consumer-groups --describe` does.
+ */
+export const consumerLag = scenario('consumer-lag', {
+  section: 'E',
+  number: 48,
+  summary: 'a slow consumer: its lag grows, is told exactly, and is gone when it has caught up',
+  lesson: 'Lag is the end of the log minus what is committed: it says how late you are, not why.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2),
+    // Asleep for less than its session: nobody takes over its partition.
+    group({ sessionTimeoutMs: 12_000, commitEveryMs: 200 }),
+    {
+      kind: 'lag-watcher',
+      name: 'lag',
+      groupId: 'g',
+      topic: 't',
+      partitions: [0, 1, 2],
+      everyMs: 100,
+    },
+  ],
+  faults: [at('2s', 'client-pause', 'member-1', { until: '7s' })],
+  chaos: '12s',
+  expect: [
+    shows('every lag is the end of the log minus what is committed', (evidence) => {
+      const wrong = lags(evidence).filter(
+        ({ end = 0, offset = 0, lag }) => lag !== end - offset || lag < 0,
+      )
+      return { isMet: wrong.length === 0, detail: `${lags(evidence).length} answers` }
+    }),
+    shows(`the lag of the sleeper grows beyond ${PILE}`, (evidence) => {
+      const most = mostLag(evidence)
+      return { isMet: most > PILE, detail: `up to ${most}` }
+    }),
+    shows('in the end nothing is left to read', (evidence) => {
+      const last = new Map(lags(evidence).map(({ partition, lag }) => [partition, lag]))
+      const left = [...last.values()].reduce((sum, lag) => sum + lag, 0)
+      return { isMet: last.size === 3 && left === 0, detail: `${left} records` }
+    }),
+  ],
+  invariants: ['G4', 'L4'],
+  figures: [{ name: 'greatest lag of a partition', value: mostLag }],
+  twins: [
+    {
+      name: 'nobody sleeps',
+      says: 'the group keeps up: there is no lag to speak of',
+      change: (plan) => ({ ...plan, faults: [] }),
+      mustFail: [`the lag of the sleeper grows beyond ${PILE}`],
+    },
+  ],
+})
+
+type Lag = CommittedOperation & { readonly lag: number }
+
+/** Answers that told a lag, in their order. */
+function lags({ history }: Evidence): readonly Lag[] {
+  const found: Lag[] = []
+  for (const { kind, operation } of history) {
+    if (kind !== 'ok' || operation.op !== 'committed' || operation.lag === undefined) continue
+    found.push({ ...operation, lag: operation.lag })
+  }
+  return found
+}
+
+function mostLag(evidence: Evidence): number {
+  return Math.max(0, ...lags(evidence).map(({ lag }) => lag))
+}

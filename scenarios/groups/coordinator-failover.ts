@@ -1,0 +1,72 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
+import { kafkajs } from '../lib/kafkajs-clients.ts'
+import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario, STUCK } from '../lib/scenario.ts'
+
+/** Scenario 49 of the catalogue: the coordinator dies while members join, and again while they commit. */
+export const coordinatorFailover = scenario('coordinator-failover', {
+  section: 'E',
+  number: 49,
+  summary:
+    'the group coordinator dies in the middle of a rebalance, and its successor between commits',
+  lesson:
+    'A coordinator remembers nothing that is not in its log; whoever reads the log is the coordinator.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2),
+    group({ commitEveryMs: 100, sessionTimeoutMs: 4000, churnEveryMs: 3000 }),
+    group({ name: 'modern', groupId: 'm', groupProtocol: 'consumer', commitEveryMs: 100 }),
+    kafkajs({ name: 'kjs', groupId: 'k', members: 2 }),
+  ],
+  faults: [
+    at('2s', 'crash', coordinatorOf('g'), {
+      until: '5s',
+      atProbe: { name: 'group.rebalance-started', hit: 1 },
+    }),
+    at('8s', 'crash', coordinatorOf('g'), { until: '11s' }),
+    at('9s', 'pause', coordinatorOf('m'), { until: '12s' }),
+  ],
+  chaos: '14s',
+  profile: 'groups',
+  expect: [
+    sometimes('coordinator.loaded-much'),
+    shows('the group goes on in later generations', (evidence) => {
+      const generations = generationsOf(evidence, 'g')
+      const isGrowing = generations.every((each, index) => each > (generations[index - 1] ?? -1))
+      return { isMet: generations.length > 1 && isGrowing, detail: generations.join(', ') }
+    }),
+    shows('commits go on after every crash', (evidence) => {
+      const crashes = evidence.fired.filter(({ row, isIdle }) => row.kind === 'crash' && !isIdle)
+      const resumed = crashes.filter(({ atMs }) => hasCommitAfter(evidence, atMs))
+      return {
+        isMet: crashes.length > 0 && resumed.length === crashes.length,
+        detail: `after ${resumed.length} of ${crashes.length}`,
+      }
+    }),
+    processesAll('member'),
+    processesAll('modern'),
+    getsWhatWasAcked('kjs'),
+  ],
+  invariants: ['G4', 'G5', 'G2', 'G3', 'G6', 'L4'],
+  twins: [
+    {
+      name: 'the tail is not read',
+      says: 'a new coordinator passes over what lies above the high watermark that it knows',
+      plant: 'uncommitted-not-loaded',
+      seeds: 5,
+      mustFail: ['G5', 'G4', 'G2', 'G6', ...STUCK, 'CRASH'],
+    },
+  ],
+})
+
+/** The group had an offset committed after this time, by whoever is in charge then. */
+function hasCommitAfter({ history }: Evidence, fromMs: number): boolean {
+  return history.some(
+    ({ atMs, kind, operation }) =>
+      operation.op === 'commit' && operation.group === 'g' && kind === 'ok' && atMs > fromMs,
+  )
+}

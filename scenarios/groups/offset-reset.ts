@@ -1,0 +1,105 @@
+import type { HistoryEntry } from '../../checker/history/history.ts'
+import type { CommitOperation } from '../../checker/history/operation.ts'
+import { endedSends, type Evidence, type Mode } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Records carry the time at which they were handed to the producer, which is a little before they are sent. */
+const SLACK_MS: Readonly<Record<Mode, number>> = { sim: 100, real: 500, kafka: 500 }
+
+/**
+ * Scenario 52 of the catalogue: offsets of a group without members are reset to the start, a time, an offset and the end,
+ * again and again, also while its coordinator changes; those of a group with members are not to be touched.
+ */
+export const offsetReset = scenario('offset-reset', {
+  section: 'E',
+  number: 52,
+  summary: 'offsets are reset: exactly for a group that is asleep, not at all for one at work',
+  lesson: 'Offsets belong to the members while there are any: stop the group before you rewind it.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2),
+    group(),
+    {
+      kind: 'offset-reset',
+      name: 'resetter',
+      groupId: 'asleep',
+      activeGroupId: 'g',
+      topic: 't',
+      partitions: [0, 1, 2],
+      everyMs: 200,
+    },
+  ],
+  faults: [at('5s', 'shutdown', coordinatorOf('asleep'), { until: '7s' })],
+  chaos: '10s',
+  expect: [
+    ...(['earliest', 'time', 'offset', 'latest'] as const).map((target) =>
+      shows(`offsets are reset to ${target}`, (evidence) => {
+        const { length } = resets(evidence).filter(({ operation }) => operation.resetTo === target)
+        return { isMet: length > 0, detail: `${length} partitions` }
+      }),
+    ),
+    shows('a time means the first record from then on', (evidence) => {
+      const wrong = wrongTimes(evidence)
+      return { isMet: wrong.length === 0, detail: wrong[0] ?? 'no record on the wrong side' }
+    }),
+    shows('a group at work refuses', (evidence) => {
+      const { refused, accepted } = probes(evidence)
+      const isMet = refused > 0 && accepted === 0
+      return { isMet, detail: `${refused} refused, ${accepted} accepted` }
+    }),
+  ],
+  invariants: ['G3', 'G4'],
+})
+
+type Reset = HistoryEntry & { readonly operation: CommitOperation }
+
+function resets({ history }: Evidence): readonly Reset[] {
+  return history.filter(
+    (entry): entry is Reset =>
+      entry.kind === 'ok' &&
+      entry.operation.op === 'commit' &&
+      entry.operation.resetTo !== undefined,
+  )
+}
+
+/** Records that are on the wrong side of an offset that was found by a time. */
+function wrongTimes(evidence: Evidence): readonly string[] {
+  const slackMs = SLACK_MS[evidence.mode]
+  const invokedMs = new Map<string, number>()
+  for (const { kind, atMs, operation } of evidence.history) {
+    if (kind === 'invoke' && operation.op === 'send') invokedMs.set(operation.value, atMs)
+  }
+  const sends = endedSends(evidence).filter(({ kind }) => kind === 'ok')
+  return resets(evidence).flatMap(({ operation, of }) => {
+    const { resetTo, partition, offset, sinceMs = 0 } = operation
+    if (resetTo !== 'time') return []
+    const askedMs = evidence.history[of]?.atMs ?? 0
+    const timeMs = askedMs - sinceMs
+    return sends
+      .filter((send) => send.operation.partition === partition)
+      .filter((send) => {
+        const found = send.operation.offset ?? -1
+        const isBefore = send.atMs < timeMs - slackMs
+        const isAfter = (invokedMs.get(send.operation.value) ?? 0) > timeMs + slackMs
+        return (isBefore && found >= offset) || (isAfter && found < offset)
+      })
+      .map(({ operation: { value } }) => `${value} and offset ${offset} of partition ${partition}`)
+  })
+}
+
+function probes({ history }: Evidence): { readonly refused: number; readonly accepted: number } {
+  const ends = history.filter(
+    ({ operation, process }) =>
+      process.startsWith('resetter') &&
+      operation.op === 'commit' &&
+      operation.expects === 'refused',
+  )
+  return {
+    refused: ends.filter(({ kind }) => kind === 'fail').length,
+    accepted: ends.filter(({ kind }) => kind === 'ok').length,
+  }
+}

@@ -1,0 +1,68 @@
+import { DEAD_LETTERS, isPoison } from '../../checker/plan/poison.ts'
+import { finalValues, type Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { neverProcessed, processedBy } from '../lib/group-evidence.ts'
+import { listOf } from '../lib/outcome.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Scenario 50 of the catalogue: every hundredth record cannot be read, and three groups deal with that in three ways. */
+export const poisonPill = scenario('poison-pill', {
+  section: 'E',
+  number: 50,
+  summary: 'a record that no consumer can read: stop at it, skip it, or put it aside',
+  lesson:
+    'A record that cannot be processed stops its partition for ever, unless somebody decided beforehand where it goes.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t'), topic(DEAD_LETTERS, { partitions: 1 })],
+  workload: [
+    producers(2),
+    group({ name: 'stubborn', groupId: 'stubborn', poison: 'block' }),
+    group({ name: 'careless', groupId: 'careless', poison: 'skip' }),
+    group({ name: 'careful', groupId: 'careful', poison: 'dead-letter' }),
+  ],
+  faults: [at('5s', 'client-crash', 'careful-1', { until: '6s' })],
+  chaos: '10s',
+  profile: 'groups',
+  expect: [
+    shows('who tries again and again stands still', (evidence) => {
+      const left = neverProcessed(evidence, 'stubborn').length
+      const read = processedBy(evidence, 'stubborn').size
+      return { isMet: read > 0 && left > read, detail: `${read} processed, ${left} are left` }
+    }),
+    shows('who skips goes on, and some records are gone without a trace', (evidence) => {
+      const missing = neverProcessed(evidence, 'careless')
+      const skipped = poisonOf(evidence).length
+      const isMet = missing.length === 0 && skipped > 0
+      return { isMet, detail: `${skipped} skipped, left over ${listOf(missing)}` }
+    }),
+    shows('who puts aside goes on, and every record is accounted for', (evidence) => {
+      const aside = new Set(finalValues(evidence, DEAD_LETTERS).map((value) => value.split('#')[2]))
+      const missing = [
+        ...neverProcessed(evidence, 'careful'),
+        ...poisonOf(evidence).filter((value) => !aside.has(value)),
+      ]
+      const isMet = aside.size > 0 && missing.length === 0
+      return { isMet, detail: `${aside.size} put aside, missing ${listOf(missing)}` }
+    }),
+  ],
+  invariants: ['G6', 'G4', 'D1', 'D2'],
+  twins: [
+    {
+      name: 'nobody decided',
+      says: 'every group tries again and again, and all of them stand still',
+      change: (plan) => ({
+        ...plan,
+        workload: plan.workload.map((part) =>
+          part.kind === 'group' ? { ...part, poison: 'block' as const } : part,
+        ),
+      }),
+      mustFail: ['who puts aside goes on, and every record is accounted for'],
+    },
+  ],
+})
+
+function poisonOf(evidence: Evidence): readonly string[] {
+  return finalValues(evidence, 't').filter(isPoison)
+}

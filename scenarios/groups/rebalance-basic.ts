@@ -1,0 +1,62 @@
+import { shows, sometimes } from '../lib/expectation.ts'
+import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
+import { kafkajs } from '../lib/kafkajs-clients.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario, STUCK } from '../lib/scenario.ts'
+
+const KAFKAJS = {
+  groupId: 'k',
+  partitions: [0, 1, 2, 3, 4, 5],
+  sessionTimeoutMs: 1500,
+  everyMs: 80,
+}
+
+/** Scenario 43 of the catalogue: members come, leave and crash; in each generation every partition has one owner. */
+export const rebalanceBasic = scenario('rebalance-basic', {
+  section: 'E',
+  number: 43,
+  summary: 'members join, leave and crash; each generation shares the partitions out anew',
+  lesson:
+    'A partition has one owner in each generation, and the generation number says whose word counts.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t', { partitions: 6 })],
+  workload: [
+    producers(2, { partitions: [0, 1, 2, 3, 4, 5] }),
+    group({
+      members: 4,
+      sessionTimeoutMs: 1000,
+      late: { members: 1, afterMs: 3000 },
+      churnEveryMs: 5000,
+    }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-a', members: 2 }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-b', members: 1 }),
+  ],
+  faults: [
+    at('3s', 'client-crash', 'kjs-b', { until: '7s' }),
+    at('4s', 'client-crash', 'member-2', { until: '9s' }),
+    at('7s', 'client-crash', 'member-1', { until: '8s' }),
+  ],
+  chaos: '12s',
+  profile: 'groups',
+  expect: [
+    sometimes('group.rebalance-for-join'),
+    sometimes('group.rebalance-for-leave'),
+    sometimes('group.member-expired'),
+    shows('several generations', (evidence) => {
+      const count = generationsOf(evidence, 'g').length
+      return { isMet: count >= 4, detail: `${count}` }
+    }),
+    processesAll('member'),
+    getsWhatWasAcked('kjs'),
+  ],
+  invariants: ['G1', 'G2', 'G3', 'G6', 'G9', 'L4'],
+  twins: [
+    {
+      name: 'one assignment for all',
+      says: 'every member is given the first assignment that the leader sent',
+      plant: 'assignments-by-place',
+      mustFail: ['G1', 'G6', ...STUCK],
+    },
+  ],
+})

@@ -1,0 +1,81 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { generationsOf, processedBy, processesAll, revocationsOf } from '../lib/group-evidence.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario, type Figure } from '../lib/scenario.ts'
+import { chaosSpan } from '../lib/span.ts'
+
+const KINDS = ['eager', 'cooperative', 'kip848'] as const
+const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
+/** Seven members each, one of which goes or comes every 300 ms. */
+const STORM = {
+  members: 7,
+  churnEveryMs: 2100,
+  churnForMs: 13_000,
+  processMs: 40,
+  sessionTimeoutMs: 1000,
+} as const
+
+/**
+ * Scenario 44 of the catalogue: some twenty members come and go all the time, with applications that are slow. Three groups
+ * read the same topic, each by another protocol, so that the figures stand side by side.
+ */
+export const rebalanceStorm = scenario('rebalance-storm', {
+  section: 'E',
+  number: 44,
+  summary: 'members come and go every 300 ms: eager, cooperative and KIP-848 groups side by side',
+  lesson:
+    'An eager group stops for every change; a cooperative one moves what must move; with KIP-848 nobody waits for the others.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3({ 'group.consumer.session.timeout.ms': '1000' }),
+  topics: [topic('t', { partitions: PARTITIONS.length })],
+  workload: [
+    producers(2, { partitions: PARTITIONS, everyMs: 60 }),
+    group({ ...STORM, name: 'eager', groupId: 'eager' }),
+    group({
+      ...STORM,
+      name: 'cooperative',
+      groupId: 'cooperative',
+      assignor: 'cooperative-sticky',
+    }),
+    group({ ...STORM, name: 'kip848', groupId: 'kip848', groupProtocol: 'consumer' }),
+  ],
+  faults: [at('5s', 'client-crash', 'eager-1', { until: '6s' })],
+  chaos: '18s',
+  profile: 'groups',
+  expect: [
+    ...KINDS.map((name) =>
+      shows(`${name} makes progress in the storm`, (evidence) => {
+        const count = processedInStorm(evidence, name)
+        return { isMet: count > 0, detail: `${count} records` }
+      }),
+    ),
+    shows('many generations', (evidence) => {
+      const count = generationsOf(evidence, 'eager').length
+      return { isMet: count >= 5, detail: `${count} of the eager group` }
+    }),
+    ...KINDS.map(processesAll),
+  ],
+  invariants: ['G1', 'G3', 'G6', 'G9', 'L4', 'L8'],
+  figures: KINDS.flatMap(figuresOf),
+})
+
+function figuresOf(name: string): readonly Figure[] {
+  return [
+    {
+      name: `${name}: records processed in the storm`,
+      value: (evidence) => processedInStorm(evidence, name),
+    },
+    {
+      name: `${name}: partitions taken from a member that stayed`,
+      value: (evidence) => revocationsOf(evidence, name),
+    },
+  ]
+}
+
+function processedInStorm(evidence: Evidence, name: string): number {
+  const { fromMs } = chaosSpan(evidence)
+  const untilMs = fromMs + STORM.churnForMs
+  const history = evidence.history.filter(({ atMs }) => atMs >= fromMs && atMs < untilMs)
+  return processedBy({ ...evidence, history }, name).size
+}

@@ -1,0 +1,94 @@
+import { chaosBeginMs, type Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import { generationsOf, ownershipsOf, processesAll } from '../lib/group-evidence.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+const SESSION_MS = 3000
+const SOON_MS = 2500
+const LATE_MS = 7000
+
+/**
+ * Scenario 46 of the catalogue: a static member is back within its session, then another stays away for longer; and in a
+ * second group somebody comes under a name that is taken.
+ */
+export const staticMembership = scenario('static-membership', {
+  section: 'E',
+  number: 46,
+  summary:
+    'a static member restarts within its session, another after it, a third finds its name taken',
+  lesson:
+    'A name of its own lets a member come back to what it had; two under one name are one too many.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2),
+    group({ isStatic: true, sessionTimeoutMs: SESSION_MS }),
+    group({
+      name: 'twin',
+      groupId: 'twins',
+      isStatic: true,
+      members: 2,
+      late: { members: 1, afterMs: 8000, takesOver: true },
+    }),
+  ],
+  faults: [
+    at(SOON_MS, 'client-crash', 'member-1', { until: SOON_MS + 400 }),
+    at(LATE_MS, 'client-crash', 'member-2', { until: LATE_MS + 2 * SESSION_MS }),
+  ],
+  chaos: '15s',
+  profile: 'groups',
+  expect: [
+    sometimes('group.static-member-replaced'),
+    sometimes('group.static-member-fenced'),
+    shows('no rebalance for who is back in time', (evidence) => {
+      const count = generationsBetween(evidence, SOON_MS, LATE_MS)
+      return { isMet: count === 0, detail: `${count} new generations` }
+    }),
+    shows('one generation without the member that stays away, one with it', (evidence) => {
+      const count = generationsBetween(evidence, LATE_MS, Infinity)
+      return { isMet: count === 2, detail: `${count} new generations` }
+    }),
+    shows('the older of the two is fenced', (evidence) => {
+      const first = ownershipsOf(evidence, 'twins').find(({ operation }) => operation.op === 'lost')
+      return { isMet: first?.process === 'twin-1', detail: first?.process ?? 'nobody was' }
+    }),
+    processesAll('member'),
+  ],
+  invariants: ['G8', 'G1', 'G6', 'L4'],
+  twins: [
+    {
+      name: 'dynamic members',
+      says: 'without a group.instance.id every restart is a new member and a rebalance',
+      change: (plan) => ({
+        ...plan,
+        workload: plan.workload
+          .filter(({ name }) => name !== 'twin')
+          .map((part) => (part.kind === 'group' ? { ...part, isStatic: false } : part)),
+      }),
+      mustFail: ['no rebalance for who is back in time'],
+    },
+    {
+      name: 'a restart is a rebalance',
+      says: 'the coordinator asks everybody to join again when a static member comes back',
+      plant: 'static-return-rebalances',
+      mustFail: ['G8', 'no rebalance for who is back in time'],
+    },
+  ],
+})
+
+/** Generations of the first group that began between these times of the chaos phase. */
+function generationsBetween(evidence: Evidence, fromMs: number, untilMs: number): number {
+  const beganMs = chaosBeginMs(evidence)
+  const before = new Set(
+    ownershipsOf(evidence, 'g')
+      .filter(({ atMs }) => atMs < beganMs + fromMs)
+      .map(({ operation }) => operation.generation),
+  )
+  const upTo = {
+    ...evidence,
+    history: evidence.history.filter(({ atMs }) => atMs < beganMs + untilMs),
+  }
+  return generationsOf(upTo, 'g', beganMs + fromMs).filter((each) => !before.has(each)).length
+}

@@ -1,0 +1,99 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import {
+  getsWhatWasAcked,
+  ownershipsOf,
+  processedTwice,
+  processesAll,
+} from '../lib/group-evidence.ts'
+import { kafkajs } from '../lib/kafkajs-clients.ts'
+import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { togetherOn } from '../lib/span.ts'
+
+/** Two programs in one group, so that one can sleep. */
+const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300 } as const
+
+/** Scenario 47 of the catalogue: a member sleeps through its session, and wakes up with work that it has not committed. */
+export const zombieConsumer = scenario('zombie-consumer', {
+  section: 'E',
+  number: 47,
+  summary: 'a consumer sleeps past its session time-out and wakes up with a commit on its lips',
+  lesson:
+    'Who was away for too long is no member any more: its commit is refused, and its records are processed again.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    producers(2),
+    group({ sessionTimeoutMs: 1500, commitEveryMs: 700 }),
+    group({ name: 'modern', groupId: 'm', groupProtocol: 'consumer', commitEveryMs: 700 }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-a' }),
+    kafkajs({ ...KAFKAJS, name: 'kjs-b' }),
+  ],
+  faults: [
+    at('3s', 'client-pause', 'member-1', { until: '7s' }),
+    at('3s', 'client-pause', 'kjs-a', { until: '7s' }),
+    at('4s', 'client-pause', 'modern-1', { until: '8s' }),
+  ],
+  chaos: '12s',
+  profile: 'groups',
+  expect: [
+    sometimes('group.member-expired'),
+    shows('the sleeper learns that it is out', (evidence) => {
+      const count = losses(evidence, 'g', 'member-1') + losses(evidence, 'm', 'modern-1')
+      return { isMet: count === 2, detail: `${count} of 2` }
+    }),
+    shows('what it asks to commit then is refused', (evidence) => {
+      const kinds = staleCommits(evidence)
+      const isMet = kinds.length > 0 && !kinds.includes('ok')
+      return { isMet, detail: `${kinds.length} commits: ${[...new Set(kinds)].join(', ')}` }
+    }),
+    shows('records are processed twice', (evidence) => {
+      const count = processedTwice(evidence, 'member').length
+      return { isMet: count > 0, detail: `${count}` }
+    }),
+    processesAll('member'),
+    processesAll('modern'),
+    getsWhatWasAcked('kjs'),
+    shows('kafkajs takes over from its sleeper', (evidence) => {
+      const count = partitionsReadBy(evidence, 'kjs-b-1')
+      return { isMet: count === 3, detail: `the other reads ${count} of 3 partitions` }
+    }),
+  ],
+  invariants: ['G3', 'G4', 'G6', 'G1', 'L4'],
+  twins: [
+    {
+      name: 'any generation may commit',
+      says: 'the commit of the sleeper takes the group back, or past what its successor has not processed',
+      plant: 'stale-generation-accepted',
+      seeds: 5,
+      mustFail: ['G3', 'G4', 'G6', 'what it asks to commit then is refused'],
+    },
+  ],
+})
+
+function losses(evidence: Evidence, groupId: string, member: string): number {
+  return ownershipsOf(evidence, groupId).filter(
+    ({ process, operation }) => process === member && operation.op === 'lost',
+  ).length
+}
+
+/** While the sleeper of kafkajs sleeps. */
+function partitionsReadBy(evidence: Evidence, member: string): number {
+  const sleep = togetherOn(evidence, ({ row }) => row.target === 'kjs-a')
+  const partitions = new Set<number>()
+  for (const { atMs, process, operation } of evidence.history) {
+    if (sleep === null || atMs < sleep.fromMs || atMs > sleep.untilMs) continue
+    if (process === member && operation.op === 'poll') partitions.add(operation.partition)
+  }
+  return partitions.size
+}
+
+/** How commits ended that came from a membership that was over. */
+function staleCommits({ history }: Evidence): readonly string[] {
+  return history.flatMap(({ kind, operation }) => {
+    const isStale = operation.op === 'commit' && operation.expects === 'refused'
+    return isStale && kind !== 'invoke' ? [kind] : []
+  })
+}

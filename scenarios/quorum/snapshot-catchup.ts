@@ -1,0 +1,56 @@
+import { shows, sometimes } from '../lib/expectation.ts'
+import type { Evidence } from '../lib/evidence.ts'
+import { LOSES_NOTHING } from '../lib/outcome.ts'
+import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+const VOTER = 'c1'
+const OBSERVER = 'b4'
+
+/**
+ * Scenario 32 of the catalogue: a controller and a broker are away while the others take snapshots of the metadata and let
+ * go the records before them. They come back behind the start of the log, and the controller dies once more while it
+ * fetches the snapshot.
+ */
+export const snapshotCatchup = scenario('snapshot-catchup', {
+  section: 'C',
+  number: 32,
+  summary:
+    'nodes that missed more than the log still has begin with a snapshot, a crash on the way included',
+  lesson: 'A log that is cut needs a snapshot of what it said; whoever is late reads that first.',
+  modes: ['sim', 'real'],
+  cluster: cluster({
+    brokers: 4,
+    controllers: 3,
+    properties: {
+      'metadata.log.max.record.bytes.between.snapshots': '4000',
+      'metadata.max.retention.bytes': '4000',
+    },
+  }),
+  topics: [topic('t')],
+  workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 60 }],
+  faults: [
+    at('1s', 'crash', VOTER, { until: '10s' }),
+    at('1s', 'crash', OBSERVER, { until: '12s' }),
+    at('10s', 'crash', VOTER, {
+      until: '11s',
+      atProbe: { name: 'quorum.snapshot-fetching', hit: 1 },
+    }),
+  ],
+  chaos: '18s',
+  expect: [
+    sometimes('quorum.snapshot-taken'),
+    shows('the controller and the broker install a snapshot', (evidence) => {
+      const nodes = installedOn(evidence)
+      return { isMet: nodes.size >= 2, detail: `on ${[...nodes].join(' and ') || 'none'}` }
+    }),
+    LOSES_NOTHING,
+  ],
+  invariants: ['Q4', 'Q5', 'Q6', 'Q8', 'L1', 'D1'],
+})
+
+function installedOn({ events }: Evidence): ReadonlySet<string> {
+  return new Set(
+    events.flatMap(({ event }) => (event.kind === 'quorum.snapshot-installed' ? [event.node] : [])),
+  )
+}

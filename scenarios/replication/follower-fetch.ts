@@ -1,0 +1,60 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { chaosSpan } from '../lib/span.ts'
+
+const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+const CRASH_MS = 4000
+const BACK_MS = 8000
+
+/** Scenario 15 of the catalogue: consumers read from the replica in their rack, until it dies. */
+export const followerFetch = scenario('follower-fetch', {
+  section: 'A',
+  number: 15,
+  summary:
+    'consumers read from a follower in their own rack; it dies, and they go on at the leader',
+  lesson:
+    'A follower serves what is committed and no more, so readers can change sides at any offset.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: { ...c3({ 'replica.selector.class': SELECTOR }), racks: 3 },
+  topics: [topic('t')],
+  workload: [producers(2), readers(2, { name: 'near', rack: 'r2' }), readers(1, { name: 'plain' })],
+  faults: [at(CRASH_MS, 'crash', 'b2', { until: BACK_MS })],
+  chaos: '12s',
+  expect: [
+    shows('they read from the follower in their rack', (evidence) => {
+      const count = readsOf(evidence, 0, CRASH_MS).filter((follower) => follower === 2).length
+      return { isMet: count > 0, detail: `${count} fetches before it dies` }
+    }),
+    shows('they go on at leaders while it is down', (evidence) => {
+      const count = readsOf(evidence, CRASH_MS + 2000, BACK_MS).filter(
+        (each) => each === null,
+      ).length
+      return { isMet: count > 0, detail: `${count} fetches` }
+    }),
+    shows('and come back to it', (evidence) => {
+      const count = readsOf(evidence, BACK_MS, Infinity).filter((follower) => follower === 2).length
+      return { isMet: count > 0, detail: `${count} fetches` }
+    }),
+  ],
+  invariants: ['D3', 'D5', 'D1', 'L4'],
+  twins: [
+    {
+      name: 'no selector',
+      says: 'without replica.selector.class every fetch crosses to the leader',
+      change: (plan) => ({ ...plan, cluster: { ...plan.cluster, properties: {} } }),
+      mustFail: ['they read from the follower in their rack'],
+    },
+  ],
+})
+
+/** Where the readers of the rack had their records from in a part of the chaos phase; null: from a leader. */
+function readsOf(evidence: Evidence, fromMs: number, untilMs: number): readonly (number | null)[] {
+  const { fromMs: beganMs } = chaosSpan(evidence)
+  return evidence.history.flatMap(({ atMs, kind, process, operation }) => {
+    const isMeant = kind === 'ok' && operation.op === 'poll' && process.startsWith('near-')
+    const isThen = atMs >= beganMs + fromMs && atMs < beganMs + untilMs
+    return isMeant && isThen ? [operation.follower ?? null] : []
+  })
+}

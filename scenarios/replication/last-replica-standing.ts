@@ -1,0 +1,45 @@
+import { leaderChange, sometimes, within } from '../lib/expectation.ts'
+import { LOSES_NOTHING } from '../lib/outcome.ts'
+import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** Only the other brokers are out of reach: for the controllers a follower lives. */
+const AWAY = { until: '9s', params: { peers: 'brokers' } } as const
+
+/**
+ * Scenario 6 of the catalogue: the ISR shrinks to its leader, and the leader loses its power. Of the followers that it had
+ * dropped one has every committed record, since nothing is committed by fewer than min.insync.replicas; the controller
+ * has kept it in mind as an eligible leader (KIP-966). The twin commits with one replica, and nobody is eligible.
+ */
+export const lastReplicaStanding = scenario('last-replica-standing', {
+  section: 'A',
+  number: 6,
+  summary:
+    'the last in-sync replica loses its tail, and a complete one from outside of the ISR leads',
+  lesson: 'In sync is one way to be complete: KIP-966 remembers the other, and nothing is lost.',
+  modes: ['sim', 'real'],
+  cluster: c3({ 'replica.lag.time.max.ms': '1500' }),
+  topics: [topic('t', { partitions: 1 })],
+  workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],
+  faults: [
+    at('2s', 'cut', followerOf('t', 0, 0), AWAY),
+    at('2100ms', 'cut', followerOf('t', 0, 1), AWAY),
+    at('7s', 'power-cut', leaderOf('t', 0), { until: '12s' }),
+  ],
+  chaos: '15s',
+  expect: [
+    sometimes('isr.alone'),
+    sometimes('node.lost-power'),
+    within('4s', leaderChange('t', 0), { after: '7s' }),
+    LOSES_NOTHING,
+  ],
+  invariants: ['R15', 'R16', 'D9', 'L2'],
+  twins: [
+    {
+      name: 'min.insync.replicas=1',
+      says: 'the leader goes on alone, and takes with it what it alone had',
+      change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
+      mustFail: ['no acked record is lost'],
+    },
+  ],
+})

@@ -1,0 +1,59 @@
+import type { Condition } from '../lib/expectation.ts'
+import { shows, within } from '../lib/expectation.ts'
+import { momentsOf, smallestIsr } from '../lib/partition-events.ts'
+import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { chaosSpan } from '../lib/span.ts'
+
+/** Scenario 13 of the catalogue: a topic moves to other brokers, and one of those that take it over dies on the way. */
+export const reassignUnderFire = scenario('reassign-under-fire', {
+  section: 'A',
+  number: 13,
+  summary: 'a topic moves from brokers 1 2 3 to 3 4 5 under load, and broker 4 dies in the middle',
+  lesson:
+    'Replicas are added before others are removed: a move that is cut short waits, and nothing is at stake meanwhile.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: cluster({ brokers: 5, controllers: 3 }),
+  topics: [topic('t')],
+  workload: [producers(2, { valueBytes: 400 }), readers(1)],
+  faults: [
+    at('1s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '1 2 3' } }),
+    // The move that it is about: whatever the controller had placed where is over by now.
+    at('5s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '3 4 5' } }),
+    // Dead, and not fenced yet: the controller adds it all the same, and waits.
+    at('4950ms', 'crash', 'b4', { until: '8s' }),
+  ],
+  chaos: '13s',
+  expect: [
+    within('5s', movedTo('t', [3, 4, 5]), { after: '5s', slack: '20s' }),
+    shows('nothing is taken away before the dead one is back', (evidence) => {
+      const { fromMs } = chaosSpan(evidence)
+      const firstMs = movedTo('t', [3, 4, 5]).firstMs(evidence, fromMs + 5000) ?? 0
+      const waitedMs = Math.round(firstMs - fromMs - 5000)
+      return { isMet: waitedMs > 2500, detail: `the move took ${waitedMs} ms` }
+    }),
+    shows('the in-sync set never falls below min.insync.replicas', (evidence) => {
+      const size = smallestIsr(evidence, 't', chaosSpan(evidence))
+      return { isMet: size >= 2, detail: `the smallest had ${size}` }
+    }),
+  ],
+  invariants: ['R8', 'D1', 'R7', 'L2', 'L3'],
+})
+
+/** Every partition of the topic has these replicas in sync, and no others. */
+function movedTo(name: string, brokers: readonly number[]): Condition {
+  return {
+    says: `${name} is on brokers ${brokers.join(' ')}`,
+    firstMs: (evidence, fromMs) => {
+      const moved = new Set<string>()
+      for (const moment of momentsOf(evidence, name)) {
+        if (moment.atMs < fromMs || moment.isr.length === 0) continue
+        const isThere = moment.isr.toSorted((a, b) => a - b).join() === brokers.join()
+        if (isThere) moved.add(moment.name)
+        else moved.delete(moment.name)
+        if (moved.size === 3) return moment.atMs
+      }
+      return null
+    },
+  }
+}

@@ -1,0 +1,69 @@
+import { COMPACTED, EAGER_CLEANER } from './compaction.ts'
+import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import { c3, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional } from '../lib/transaction-builders.ts'
+
+/** So many that some are written for the last time by a transaction that is aborted. */
+const KEYS = { partitions: [0], keys: 60, valueBytes: 100 }
+const OPEN_MS = 1500
+
+/**
+ * Scenario 24 of the catalogue: three producers write the same few keys. One commits, one aborts, and one keeps its
+ * transactions open while the cleaner comes by and aborts every other one.
+ */
+export const compactionWithTransactions = scenario('compaction-with-transactions', {
+  section: 'B',
+  number: 24,
+  summary:
+    'a compacted topic with aborted and open transactions: what was committed last is what stays',
+  lesson: 'An aborted value replaces nothing, and the cleaner waits for what is not decided.',
+  modes: ['sim', 'kafka'],
+  profile: 'transactions',
+  cluster: c3(EAGER_CLEANER),
+  topics: [topic('t', { partitions: 1, configs: COMPACTED })],
+  workload: [
+    transactional('commits', { ...KEYS, everyMs: 60 }),
+    transactional('aborts', { ...KEYS, everyMs: 100, abortPermille: 1000 }),
+    transactional('waits', { ...KEYS, everyMs: 700, openMs: OPEN_MS, abortPermille: 500 }),
+    readers(1, { partitions: [0], isolation: 'read_committed' }),
+  ],
+  chaos: '12s',
+  expect: [
+    sometimes('log.segment-compacted'),
+    shows('aborted values leave the log', (evidence) => {
+      const [left, sent] = [finalOf(evidence, 'aborts'), ackedOf(evidence, 'aborts')]
+      return { isMet: left * 2 < sent, detail: `${left} of ${sent} are left` }
+    }),
+    shows('and so do most of the committed', (evidence) => {
+      const [left, sent] = [finalOf(evidence, 'commits'), ackedOf(evidence, 'commits')]
+      // One a key has to stay, however few there are: a slow machine sends hardly more.
+      const isMet = left < sent && left <= Math.max(KEYS.keys, sent / 2)
+      return { isMet, detail: `${left} of ${sent} are left` }
+    }),
+  ],
+  invariants: ['R12', 'T2', 'T7'],
+  twins: [
+    {
+      name: 'a cleaner that does not wait',
+      says: 'an open transaction takes the place of what was committed, and is aborted then',
+      plant: 'compaction-of-the-undecided',
+      seeds: 5,
+      mustFail: ['R12', 'D1'],
+    },
+  ],
+  figures: [
+    { name: 'values of aborted transactions left', value: (all) => finalOf(all, 'aborts') },
+    { name: 'values of committed ones left', value: (all) => finalOf(all, 'commits') },
+  ],
+})
+
+function finalOf(evidence: Evidence, producer: string): number {
+  return finalValues(evidence).filter((value) => value.startsWith(producer)).length
+}
+
+function ackedOf(evidence: Evidence, producer: string): number {
+  const sends = endedSends(evidence).filter(({ kind }) => kind === 'ok')
+  return sends.filter(({ operation }) => operation.value.startsWith(producer)).length
+}

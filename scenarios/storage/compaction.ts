@@ -1,0 +1,81 @@
+import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+
+/** The cleaner comes several times a second, and finds segments that are closed. */
+export const EAGER_CLEANER = {
+  'log.cleaner.backoff.ms': '200',
+  'log.cleaner.min.cleanable.ratio': '0.01',
+  'log.initial.task.delay.ms': '500',
+  'log.retention.check.interval.ms': '500',
+}
+export const COMPACTED = { 'cleanup.policy': 'compact', 'internal.segment.bytes': '3000' }
+
+/**
+ * Scenario 23 of the catalogue: values of a few keys are written over and over while the log is compacted, a reader sleeps, and
+ * the leader dies in the middle of it.
+ */
+export const compaction = scenario('compaction', {
+  section: 'B',
+  number: 23,
+  summary: 'few keys, many values: old ones go, the newest of each key stays where it was',
+  lesson:
+    'Compaction removes records, never offsets: a reader that was away skips, and never goes back.',
+  modes: ['sim', 'real', 'kafka'],
+  cluster: c3(EAGER_CLEANER),
+  topics: [topic('t', { partitions: 1, configs: COMPACTED })],
+  workload: [
+    producers(2, { partitions: [0], keys: 5, valueBytes: 100 }),
+    // Nobody writes its keys again, so all of them have to stay.
+    producers(1, { name: 'once', partitions: [0], keys: 1_000_000, everyMs: 300, batchRecords: 1 }),
+    readers(1, { name: 'awake', partitions: [0] }),
+    readers(1, { name: 'sleeper', partitions: [0] }),
+  ],
+  faults: [
+    at('1s', 'client-pause', 'sleeper', { until: '9s' }),
+    at('4s', 'crash', leaderOf('t', 0), { until: '6s' }),
+  ],
+  chaos: '12s',
+  expect: [
+    sometimes('log.segment-compacted'),
+    shows('most old values are gone', (evidence) => {
+      const [kept, acked] = [finalValues(evidence).length, ackedCount(evidence)]
+      return { isMet: kept * 2 < acked, detail: `${kept} of ${acked} are left` }
+    }),
+    shows('the sleeper skips what was compacted', (evidence) => {
+      const [own, all] = [readBy(evidence, 'sleeper'), readBy(evidence, 'awake')]
+      return { isMet: own > 0 && own < all, detail: `${own} records, the other ${all}` }
+    }),
+  ],
+  invariants: ['R12', 'D1', 'D5', 'D2'],
+  figures: [
+    { name: 'values written', value: ackedCount },
+    { name: 'values left', value: (evidence) => finalValues(evidence).length },
+  ],
+  twins: [
+    {
+      name: 'a topic that keeps everything',
+      says: 'with cleanup.policy=delete every value is still there',
+      change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1 })] }),
+      mustFail: ['most old values are gone'],
+    },
+    {
+      name: 'a cleaner that takes too much',
+      says: 'the newest record of a key goes with the older ones',
+      plant: 'compaction-takes-the-newest',
+      mustFail: ['R12', 'D1'],
+    },
+  ],
+})
+
+function ackedCount(evidence: Evidence): number {
+  return endedSends(evidence).filter(({ kind }) => kind === 'ok').length
+}
+
+function readBy({ history }: Evidence, reader: string): number {
+  return history.reduce((sum, { process, kind, operation }) => {
+    const isOwn = process.startsWith(reader) && kind === 'ok' && operation.op === 'poll'
+    return isOwn ? sum + (operation.records?.length ?? 0) : sum
+  }, 0)
+}

@@ -1,0 +1,68 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows, sometimes } from '../lib/expectation.ts'
+import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
+import { commitsAtLeast, committedValues } from '../lib/transaction-outcome.ts'
+
+const BANK = { transfers: true, partitions: [0, 1, 2, 3], abortPermille: 150, openMs: 10 } as const
+
+const MONEY = shows('no money is made or lost', (evidence) => {
+  const amounts = amountsOf(evidence)
+  const sum = amounts.reduce((total, amount) => total + amount, 0)
+  return { isMet: amounts.length > 0 && sum === 0, detail: `${amounts.length} entries make ${sum}` }
+})
+
+/**
+ * Scenario 37 of the catalogue: accounts are partitions, and each transfer takes from one what it gives to another. The
+ * amounts of all committed entries make nothing, whoever dies between the two.
+ */
+export const bank = scenario('bank', {
+  section: 'D',
+  number: 37,
+  summary: 'transfers between accounts on different brokers while these die: the sum stays 0',
+  lesson: 'A transaction over two partitions is there on both or on none.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3(),
+  topics: [topic('t', { partitions: 4 })],
+  workload: [
+    transactional('teller-1', BANK),
+    transactional('teller-2', BANK),
+    transactional('teller-3', BANK),
+    readers(1, { partitions: [0, 1, 2, 3], isolation: 'read_committed' }),
+  ],
+  faults: [
+    at('1s', 'crash', txnCoordinatorOf('teller-1'), { until: '3s' }),
+    at('4500ms', 'crash', leaderOf('t', 1), { until: '7s' }),
+    at('8s', 'client-crash', 'teller-2', { until: '8500ms' }),
+    at('9s', 'lose-responses', txnCoordinatorOf('teller-3')),
+  ],
+  chaos: '11s',
+  expect: [MONEY, commitsAtLeast(50), sometimes('transaction.aborted')],
+  invariants: ['T1', 'T2', 'T3', 'T9', 'L6'],
+  twins: [
+    {
+      name: 'a partition forgotten',
+      says: 'who is added to a transaction takes the place of those before, and one account is never told',
+      plant: 'new-partitions-replace-the-old',
+      seeds: 3,
+      mustFail: ['T1', 'T9', 'L6', 'L3', MONEY.name],
+    },
+    {
+      name: 'aborts that commit',
+      says: 'the markers of an aborted transfer say commit, and half of one that was cut short stays',
+      plant: 'every-marker-commits',
+      seeds: 3,
+      mustFail: ['T1', 'T2', 'T9', MONEY.name],
+    },
+  ],
+})
+
+/** The amounts of all entries that readers of committed records see. */
+function amountsOf(evidence: Evidence): readonly number[] {
+  return committedValues(evidence, 't').flatMap((value) => {
+    const at = value.indexOf('=')
+    return at === -1 ? [] : [Number(value.slice(at + 1))]
+  })
+}

@@ -1,0 +1,64 @@
+import { sometimes } from '../lib/expectation.ts'
+import { kafkajs } from '../lib/kafkajs-clients.ts'
+import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
+import { commitsAtLeast } from '../lib/transaction-outcome.ts'
+
+const STARTED = { name: 'transaction.markers-started', hit: 1 } as const
+
+/**
+ * Scenario 41 of the catalogue: the coordinator dies when an end is decided and no marker is written, and again when one
+ * partition cannot be reached and the others have theirs.
+ */
+export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', {
+  section: 'D',
+  number: 41,
+  summary: 'the coordinator dies between decision and markers, and between two markers',
+  lesson:
+    'What is decided is in the log before anybody is told; whoever takes over only has to finish.',
+  modes: ['sim', 'real'],
+  profile: 'transactions',
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    transactional('payer', { openMs: 5, abortPermille: 200 }),
+    // No consumers of kafkajs: 2.2.4 hands out aborted records where transactions of two producers overlap.
+    kafkajs({ name: 'box', members: 0, transactionalId: 'box', everyMs: 100 }),
+    readers(1, { isolation: 'read_committed' }),
+  ],
+  faults: [
+    at('1s', 'crash', txnCoordinatorOf('payer'), { until: '3s', atProbe: STARTED }),
+    at('5s', 'cut', leaderOf('t', 1), {
+      until: '6s',
+      params: { peers: txnCoordinatorOf('payer') },
+    }),
+    at('5300ms', 'crash', txnCoordinatorOf('payer'), { until: '7s' }),
+    at('9s', 'crash', txnCoordinatorOf('payer'), { until: '11s', atProbe: STARTED }),
+  ],
+  chaos: '13s',
+  expect: [
+    sometimes('transaction.markers-started'),
+    sometimes('coordinator.loaded-much'),
+    sometimes('transaction.committed'),
+    commitsAtLeast(20),
+    commitsAtLeast(10, 'box'),
+  ],
+  invariants: ['T1', 'T9', 'T2', 'T6', 'L6'],
+  twins: [
+    {
+      name: 'nobody finishes',
+      says: 'the next coordinator leaves what the one before had decided as it is',
+      plant: 'decided-ends-not-taken-up',
+      seeds: 3,
+      mustFail: ['L6', 'L3'],
+    },
+    {
+      name: 'markers first',
+      says: 'markers leave before the decision is replicated, and the next coordinator decides otherwise',
+      plant: 'markers-before-the-decision',
+      seeds: 3,
+      mustFail: ['T9', 'T1'],
+    },
+  ],
+})

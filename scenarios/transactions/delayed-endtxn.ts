@@ -1,0 +1,71 @@
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { Plan } from '../../checker/plan/plan.ts'
+import { shows } from '../lib/expectation.ts'
+import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional, txnCoordinatorOf } from '../lib/transaction-builders.ts'
+import { commitsAtLeast } from '../lib/transaction-outcome.ts'
+
+const ENDS = { openMs: 60, everyMs: 10, requestTimeoutMs: 700, abortPermille: 400 } as const
+const CLIENTS = ['one', 'two', 'three'] as const
+
+/**
+ * What is under way to a coordinator waits in the old connection; the client gives up, asks again on a new one, and is in a
+ * later transaction when the old bytes arrive.
+ */
+const HELD: readonly Fault[] = Array.from({ length: 12 }, (_, index) => {
+  const from = 500 + index * 1000
+  const client = CLIENTS[index % CLIENTS.length] ?? 'one'
+  const params = { peers: client }
+  return at(from, 'hold', txnCoordinatorOf(client), { until: from + 900 + 20 * index, params })
+})
+
+/**
+ * Scenario 39 of the catalogue, KAFKA-17754: a delayed EndTxn meets the next transaction. With the second protocol
+ * each transaction has an epoch of its own, and the request is refused. With the first it ends what it finds.
+ */
+export const delayedEndTxn = scenario('delayed-endtxn', {
+  section: 'D',
+  number: 39,
+  summary:
+    'an EndTxn arrives late, in the next transaction: refused, or torn with the old protocol',
+  lesson: 'A retry may arrive after its answer: a request has to say which transaction it means.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3(),
+  topics: [topic('t')],
+  workload: [
+    ...CLIENTS.map((name) => transactional(name, ENDS)),
+    readers(1, { isolation: 'read_committed' }),
+  ],
+  faults: HELD,
+  chaos: '13s',
+  expect: [
+    commitsAtLeast(20),
+    shows('requests were held until after their retry', ({ fired }) => {
+      const held = fired.filter(({ isIdle, row }) => row.kind === 'hold' && !isIdle)
+      return { isMet: held.length > 0, detail: `${held.length} times` }
+    }),
+  ],
+  invariants: ['T5', 'T1', 'T2', 'T3', 'T4', 'L6'],
+  twins: [
+    {
+      name: 'transaction protocol 1',
+      says: 'clients of before 4.0: the late end is taken for that of the next transaction (KAFKA-17754)',
+      change: (plan) => ({ ...plan, workload: withProtocol1(plan) }),
+      seeds: 10,
+      mustFail: ['T1', 'T2', 'T3'],
+    },
+    {
+      name: 'epochs not compared',
+      says: 'a coordinator that takes the end of the transaction before for one of now',
+      plant: 'late-end-ends-the-next',
+      seeds: 10,
+      mustFail: ['T1', 'T2', 'T3', 'T5'],
+    },
+  ],
+})
+
+function withProtocol1({ workload }: Plan): Plan['workload'] {
+  return workload.map((part) => ('protocol' in part ? { ...part, protocol: 1 } : part))
+}

@@ -1,0 +1,74 @@
+import { sometimes } from '../lib/expectation.ts'
+import { at, c3, coordinatorOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { copier, txnCoordinatorOf } from '../lib/transaction-builders.ts'
+import { transfer } from '../lib/transfer/transfer.ts'
+import { commitsAtLeast, copiedExactlyOnce } from '../lib/transaction-outcome.ts'
+
+const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
+
+/**
+ * Scenario 36 of the catalogue: consume, transform, produce, with the offsets in the transaction. Both coordinators, a
+ * leader and the copying client itself die. kafkajs makes a second copy beside it.
+ */
+export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
+  section: 'D',
+  number: 36,
+  summary: 'a topic is copied while coordinators, leaders and the copier die: each record once',
+  lesson: 'Exactly once means: the result and the place to go on from are committed together.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3(),
+  topics: [topic('t'), topic('copy'), topic('kjs-copy')],
+  workload: [
+    producers(2),
+    copier({ abortPermille: 50, rereadPermille: 700 }),
+    copier({
+      library: 'kafkajs',
+      name: 'kjs',
+      transactionalId: 'kjs',
+      groupId: 'kjs',
+      into: 'kjs-copy',
+      protocol: 1,
+      abortPermille: 100,
+      requestTimeoutMs: 3000,
+    }),
+    readers(1, { topic: 'copy', isolation: 'read_committed' }),
+  ],
+  faults: [
+    at('1s', 'crash', txnCoordinatorOf('copier'), { until: '3500ms' }),
+    // Early enough to be a member again, and at work, when the next broker dies.
+    at('3300ms', 'client-crash', 'kjs', { until: '3400ms' }),
+    at('4500ms', 'client-crash', 'copier', { until: '4700ms' }),
+    at('6s', 'crash', leaderOf('copy', 0), { until: '8s' }),
+    at('9s', 'lose-responses', coordinatorOf('copier')),
+    at('9200ms', 'client-crash', 'copier', { until: '9300ms' }),
+    at('10s', 'crash', coordinatorOf('copier'), { until: '12s' }),
+  ],
+  chaos: '13s',
+  expect: [
+    EXACTLY_ONCE,
+    copiedExactlyOnce('t', 'kjs-copy'),
+    commitsAtLeast(20, 'copier'),
+    commitsAtLeast(10, 'kjs'),
+    sometimes('transaction.session-began'),
+    sometimes('coordinator.loaded-much'),
+  ],
+  invariants: ['T1', 'T2', 'T3', 'T8', 'T9', 'D1', 'L6'],
+  bulk: transfer,
+  twins: [
+    {
+      name: 'offsets that do not wait',
+      says: 'the copier is told its old offset while the transaction with the new one is still being committed',
+      plant: 'pending-offsets-not-waited-for',
+      mustFail: ['T8', EXACTLY_ONCE.name],
+    },
+    {
+      name: 'offsets of their own',
+      says: 'offsets count as soon as they are written: what an aborted transaction had copied is skipped',
+      plant: 'offsets-of-open-transactions-count',
+      seeds: 5,
+      mustFail: ['T8', EXACTLY_ONCE.name],
+    },
+  ],
+})

@@ -1,0 +1,60 @@
+import { shows, sometimes } from '../lib/expectation.ts'
+import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional } from '../lib/transaction-builders.ts'
+import { commitsAtLeast } from '../lib/transaction-outcome.ts'
+
+const TIMEOUT_MS = 1500
+/** The coordinator looks every half second; then the markers, and the reader's next fetch. */
+const SLACK_MS = 1500
+
+/** Each partition for itself: one that is held up does not hold up the others. */
+const GO_ON = shows('committed readers go on after the time-out', ({ history, mode }) => {
+  const lastMs = new Map<number, number>()
+  let longestMs = 0
+  for (const { atMs, kind, operation, process } of history) {
+    if (process !== 'reader' || kind !== 'ok' || operation.op !== 'poll') continue
+    if ((operation.records ?? []).length === 0) continue
+    const { partition } = operation
+    longestMs = Math.max(longestMs, atMs - (lastMs.get(partition) ?? atMs))
+    lastMs.set(partition, atMs)
+  }
+  const allowedMs = TIMEOUT_MS + SLACK_MS + (mode === 'sim' ? 0 : 3000)
+  const isMet = longestMs > TIMEOUT_MS / 2 && longestMs < allowedMs
+  return { isMet, detail: `the longest wait was ${Math.round(longestMs)} ms` }
+})
+
+/**
+ * Scenario 40 of the catalogue: a client dies after its first write and nobody takes over. Readers of committed records
+ * wait for the transaction to time out, then they go on.
+ */
+export const hangingTransaction = scenario('hanging-transaction', {
+  section: 'D',
+  number: 40,
+  summary: 'a client dies in a transaction: committed readers wait for its time-out, and no longer',
+  lesson:
+    'An open transaction holds up all readers of its partitions: transaction.timeout.ms says how long.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
+  topics: [topic('t')],
+  workload: [
+    transactional('dying', { openMs: 5000, everyMs: 10, timeoutMs: TIMEOUT_MS }),
+    transactional('late', { latePermille: 500, timeoutMs: TIMEOUT_MS, everyMs: 100 }),
+    transactional('steady', { everyMs: 20 }),
+    readers(1, { isolation: 'read_committed' }),
+  ],
+  faults: [at('2s', 'client-crash', 'dying', { until: '10s' })],
+  chaos: '11s',
+  expect: [sometimes('transaction.timed-out'), GO_ON, commitsAtLeast(20)],
+  invariants: ['T6', 'T5', 'T1', 'T2', 'L6'],
+  twins: [
+    {
+      name: 'writes that nobody asked for',
+      says: 'a leader takes writes of a transaction that is over: no marker will ever follow them',
+      plant: 'unverified-writes-taken',
+      seeds: 5,
+      mustFail: [GO_ON.name, 'L6', 'T4', 'T6', 'L3'],
+    },
+  ],
+})

@@ -1,0 +1,89 @@
+import type { Evidence } from '../lib/evidence.ts'
+import { shows } from '../lib/expectation.ts'
+import { c3, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional } from '../lib/transaction-builders.ts'
+
+const EVERYTHING = 'everything'
+const COMMITTED = 'committed'
+
+/**
+ * Scenario 42 of the catalogue: one producer commits, one takes its time and one aborts, and two readers look on. No
+ * fault is needed to see the difference.
+ */
+export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committed', {
+  section: 'D',
+  number: 42,
+  summary: 'one transaction commits, one is slow, one aborts: what readers of both levels see',
+  lesson:
+    'read_committed waits for what is open and never sees what was aborted; the log has it all.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3(),
+  topics: [topic('t', { partitions: 1 })],
+  workload: [
+    transactional('commits', { partitions: [0], everyMs: 200 }),
+    transactional('slow', { partitions: [0], everyMs: 300, openMs: 1200 }),
+    transactional('aborts', { partitions: [0], everyMs: 250, abortPermille: 1000 }),
+    readers(1, { name: EVERYTHING, partitions: [0] }),
+    readers(1, { name: COMMITTED, partitions: [0], isolation: 'read_committed' }),
+  ],
+  chaos: '8s',
+  expect: [
+    shows('who reads everything sees aborted records', (evidence) => {
+      const seen = seenOf(evidence, EVERYTHING, 'aborts').size
+      return { isMet: seen > 0, detail: `${seen}` }
+    }),
+    shows('who reads committed records sees none', (evidence) => {
+      const aborted = seenOf(evidence, COMMITTED, 'aborts').size
+      const others = seenOf(evidence, COMMITTED, 'commits').size
+      const detail = `${aborted} aborted, ${others} committed ones`
+      return { isMet: aborted === 0 && others > 0, detail }
+    }),
+    shows('and waits for the slow one', (evidence) => {
+      const waitMs = longestLead(evidence)
+      const detail = `the other was up to ${Math.round(waitMs)} ms ahead`
+      return { isMet: waitMs > 500, detail }
+    }),
+  ],
+  invariants: ['T2', 'T3', 'D3', 'T6', 'T7'],
+  twins: [
+    {
+      name: 'levels that are none',
+      says: 'read_committed is given everything up to the high watermark',
+      plant: 'committed-readers-see-open-transactions',
+      seeds: 2,
+      mustFail: ['D3', 'T3', 'T2'],
+    },
+  ],
+  figures: [
+    { name: 'seen by all', value: (evidence) => seenOf(evidence, EVERYTHING, '').size },
+    { name: 'seen as committed', value: (evidence) => seenOf(evidence, COMMITTED, '').size },
+  ],
+})
+
+/** When a reader was given the values of one producer for the first time. */
+function seenOf(
+  { history }: Evidence,
+  reader: string,
+  producer: string,
+): ReadonlyMap<string, number> {
+  const seen = new Map<string, number>()
+  for (const { atMs, kind, operation, process } of history) {
+    if (process !== reader || kind !== 'ok' || operation.op !== 'poll') continue
+    for (const { value } of operation.records ?? []) {
+      if (value.startsWith(producer) && !seen.has(value)) seen.set(value, atMs)
+    }
+  }
+  return seen
+}
+
+/** By how much the reader of everything was ahead with a record that both were given. */
+function longestLead(evidence: Evidence): number {
+  const first = seenOf(evidence, EVERYTHING, '')
+  let longestMs = 0
+  for (const [value, atMs] of seenOf(evidence, COMMITTED, '')) {
+    longestMs = Math.max(longestMs, atMs - (first.get(value) ?? atMs))
+  }
+  return longestMs
+}

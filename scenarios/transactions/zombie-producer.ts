@@ -1,0 +1,79 @@
+import { shows, sometimes } from '../lib/expectation.ts'
+import { kafkajs } from '../lib/kafkajs-clients.ts'
+import { at, c3, readers, topic } from '../lib/plan-builders.ts'
+import { scenario } from '../lib/scenario.ts'
+import { transactional } from '../lib/transaction-builders.ts'
+import { commitsAtLeast, committedValues, transactionCounts } from '../lib/transaction-outcome.ts'
+
+/** A coordinator says the one, the leader of a partition the other. */
+const FENCED: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
+const RIVALS = ['kjs-a', 'kjs-b']
+
+/**
+ * Scenario 38 of the catalogue: a producer is taken for dead, another takes over its transactional id, and the first goes
+ * on where it was. One of them stands still for longer than its transaction may take.
+ */
+export const zombieProducer = scenario('zombie-producer', {
+  section: 'D',
+  number: 38,
+  summary: 'a producer comes back when another has its transactional id: it changes nothing',
+  lesson: 'Who takes over raises the epoch: the one before is refused everywhere, alive or not.',
+  modes: ['sim', 'real', 'kafka'],
+  profile: 'transactions',
+  cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
+  topics: [topic('t')],
+  workload: [
+    transactional('replaced', { zombiePermille: 300, everyMs: 60 }),
+    transactional('sleeper', { openMs: 400, timeoutMs: 1500 }),
+    // Two programs with one id take it from each other again and again.
+    ...RIVALS.map((name) => kafkajs({ name, members: 0, transactionalId: 'kjs', everyMs: 200 })),
+    readers(1, { isolation: 'read_committed' }),
+  ],
+  faults: [
+    at('2s', 'client-pause', 'sleeper', { until: '5500ms' }),
+    at('7s', 'client-pause', 'sleeper', { until: '10s' }),
+  ],
+  chaos: '11s',
+  expect: [
+    sometimes('transaction.producer-fenced'),
+    shows('producers that were replaced are refused', (evidence) => {
+      const { refused } = transactionCounts(evidence, 'replaced')
+      return { isMet: refused > 0, detail: `${refused} ends` }
+    }),
+    shows('nothing of them is committed', (evidence) => {
+      const { history } = evidence
+      const refused = new Set<string>()
+      for (const { kind, operation } of history) {
+        if (operation.op !== 'end-transaction' || kind === 'invoke') continue
+        if (FENCED.has(operation.error ?? '')) refused.add(operation.transaction)
+      }
+      const seen = new Set(committedValues(evidence, 't'))
+      const found = history.filter(
+        ({ kind, operation }) =>
+          kind === 'invoke' &&
+          operation.op === 'send' &&
+          refused.has(operation.transaction ?? '') &&
+          seen.has(operation.value),
+      )
+      return { isMet: refused.size > 0 && found.length === 0, detail: `${found.length} records` }
+    }),
+    shows('kafkajs is refused as well', ({ history }) => {
+      const { length } = history.filter(
+        ({ process, operation }) =>
+          RIVALS.includes(process) && 'error' in operation && FENCED.has(operation.error ?? ''),
+      )
+      return { isMet: length > 0, detail: `${length} times` }
+    }),
+    commitsAtLeast(20),
+  ],
+  invariants: ['T4', 'T1', 'T2', 'T5', 'L6'],
+  twins: [
+    {
+      name: 'the same epoch',
+      says: 'the new producer is given the epoch of the old one, and both write',
+      plant: 'new-producer-keeps-the-epoch',
+      seeds: 5,
+      mustFail: ['T4', 'T1', 'T9', 'P1', 'P2', 'P5', 'D6', 'L3'],
+    },
+  ],
+})

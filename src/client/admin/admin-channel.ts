@@ -1,0 +1,146 @@
+import type { Config, UnknownName } from '../../base/config-def.ts'
+import type { BrokerId } from '../../base/ids.ts'
+import { metadataApi } from '../../wire/messages/03-metadata.ts'
+import type { Api, Input } from '../../wire/schema.ts'
+import type { VersionLimits } from '../network/api-versions.ts'
+import type { Call } from '../network/broker-channel.ts'
+import { parseClientConfig, type Properties } from '../client-config.ts'
+import type { ClientPorts } from '../client-ports.ts'
+import { Cluster } from '../network/cluster.ts'
+import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
+import { isRetriableError } from '../kafka-error.ts'
+import { MetadataUpdater } from '../network/metadata-updater.ts'
+import { asPromise, withRetries } from '../retry.ts'
+
+/** Before, no topics meant all. */
+const FIRST_VERSION_WITHOUT_TOPICS = 1
+
+/** A broker by id, any, the one named controller, or the coordinator of a group or a transactional id. */
+export type AdminTarget =
+  | BrokerId
+  | 'any'
+  | 'controller'
+  | { readonly group: string }
+  | { readonly transactionalId: string }
+
+export interface AdminRequest<Req, Res> {
+  readonly what: string
+  readonly to: AdminTarget
+  readonly api: Api<Req, Res>
+  readonly body: (version: number) => Input<Req>
+  readonly limits?: VersionLimits
+  /** What is wrong with an answer; retriable errors are tried again. Default: nothing. */
+  readonly check?: (response: Res, coordinator: Coordinator | null) => Error | null
+  /** All tries; `default.api.timeout.ms`. */
+  readonly timeoutMs?: number
+}
+
+export interface AdminAnswer<Res> {
+  readonly body: Res
+  readonly version: number
+  /** Who coordinates, when a coordinator was asked; its address is in the metadata. */
+  readonly coordinator: BrokerId | null
+}
+
+/** How admin requests reach their broker and are tried again. */
+export class AdminChannel {
+  readonly config: Config
+  readonly unknownProperties: readonly UnknownName[]
+  readonly cluster: Cluster
+  readonly updater: MetadataUpdater
+  readonly #ports: ClientPorts
+  readonly #isAsked: (broker: BrokerId) => boolean
+
+  /** `isAsked`: whether a broker is worth asking when all are to be. */
+  constructor(
+    properties: Properties,
+    ports: ClientPorts,
+    isAsked: (broker: BrokerId) => boolean = () => true,
+  ) {
+    this.#isAsked = isAsked
+    const { config, unknownNames } = parseClientConfig('admin', properties)
+    this.config = config
+    this.unknownProperties = unknownNames
+    this.cluster = new Cluster(config, ports)
+    this.#ports = this.cluster.ports
+    this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
+  }
+
+  get timeoutMs(): number {
+    return this.config.int('default.api.timeout.ms')
+  }
+
+  async request<Req, Res>(request: AdminRequest<Req, Res>): Promise<AdminAnswer<Res>> {
+    if (typeof request.to === 'number') await this.#knowBroker(request.to)
+    const coordinator = typeof request.to === 'object' ? this.#coordinator(request.to) : null
+    const { api, body, limits, what } = request
+    const call: Call<Req, Res> = {
+      api,
+      body,
+      timeoutMs: this.cluster.requestTimeoutMs,
+      ...(limits === undefined ? {} : { limits }),
+    }
+    return asPromise((done) =>
+      withRetries<AdminAnswer<Res>>({
+        what,
+        clock: this.#ports.clock,
+        random: this.#ports.random,
+        backoff: this.cluster.retryBackoff,
+        timeoutMs: request.timeoutMs ?? this.timeoutMs,
+        isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
+        done,
+        attempt: (_remainingMs, tried) => {
+          if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
+            const why = `broker ${request.to} is not in the cluster's metadata`
+            this.cluster.emit('client.retrying', { what, why })
+            this.updater.requestUpdate()
+          }
+          const landed = (error: Error | null, response: Res | null, version: number): void => {
+            if (error !== null || response === null) return tried(error, null)
+            const problem = request.check?.(response, coordinator) ?? null
+            const answer = { body: response, version, coordinator: coordinator?.nodeId ?? null }
+            tried(problem, problem === null ? answer : null)
+          }
+          if (coordinator !== null) coordinator.request(call, landed)
+          else if (typeof request.to !== 'object')
+            this.cluster.request(request.to, 'main', call, landed)
+        },
+      }),
+    )
+  }
+
+  close(): void {
+    this.updater.close()
+    this.cluster.close()
+  }
+
+  #coordinator(of: AdminTarget & object): Coordinator {
+    return 'group' in of
+      ? new Coordinator(this.cluster, CoordinatorType.GROUP, of.group)
+      : new Coordinator(this.cluster, CoordinatorType.TRANSACTION, of.transactionalId)
+  }
+
+  /** Asks who is there now, of those that are worth asking. Rejects with `TimeoutError` when no broker answers. */
+  async findBrokers(): Promise<readonly BrokerId[]> {
+    const { body } = await this.request({
+      what: 'find the brokers',
+      to: 'any',
+      api: metadataApi,
+      limits: { min: FIRST_VERSION_WITHOUT_TOPICS },
+      body: () => ({ topics: [] }),
+    })
+    const nodes = body.brokers.map(({ nodeId, host, port, rack }) => ({
+      id: nodeId,
+      host,
+      port,
+      rack,
+    }))
+    this.cluster.metadata.learnNodes(nodes)
+    return nodes.map(({ id }) => id).filter(this.#isAsked)
+  }
+
+  /** Requests to one broker need its address first. */
+  async #knowBroker(id: BrokerId): Promise<void> {
+    if (!this.cluster.metadata.nodes.has(id)) await this.findBrokers()
+  }
+}

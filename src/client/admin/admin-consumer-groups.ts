@@ -1,0 +1,209 @@
+import type { Offset } from '../../base/ids.ts'
+import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import { describeGroupsApi } from '../../wire/messages/15-describe-groups.ts'
+import {
+  consumerGroupDescribeApi,
+  type ConsumerGroupDescribeResponse,
+} from '../../wire/messages/69-consumer-group-describe.ts'
+import type { AdminAnswer, AdminChannel } from './admin-channel.ts'
+import { AdminGroups } from './admin-groups.ts'
+import { AdminRecords } from './admin-records.ts'
+import { AdminTopics } from './admin-topics.ts'
+import { decodeAssignment } from '../consumer/consumer-protocol.ts'
+import type { OffsetAndMetadata } from '../consumer/group-offsets.ts'
+import { KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
+import type { ClusterNode } from '../network/metadata.ts'
+import { OffsetSpec } from '../consumer/offset-lookup.ts'
+
+/** What a member of ConsumerGroupDescribe speaks; -1 when the broker is too old to tell. */
+const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const
+
+export interface ConsumerMemberDescription {
+  readonly memberId: string
+  readonly groupInstanceId: string | null
+  readonly clientId: string
+  readonly clientHost: string
+  readonly partitions: readonly TopicPartition[]
+  /** What it is to have; null in a classic group, which has no reconciliation. */
+  readonly targetPartitions: readonly TopicPartition[] | null
+  readonly epoch: number | null
+  /** Whether it speaks the protocol of KIP-848; null when that is not known. */
+  readonly isUpgraded: boolean | null
+}
+
+export interface ConsumerGroupDescription {
+  readonly groupId: string
+  readonly state: string
+  readonly assignor: string
+  readonly coordinator: ClusterNode
+  readonly members: readonly ConsumerMemberDescription[]
+  /** Both null in a classic group. */
+  readonly epoch: number | null
+  readonly assignmentEpoch: number | null
+}
+
+/** What a group still has to read of a partition. */
+export interface PartitionLag extends TopicPartition {
+  /** Null while nothing is committed. */
+  readonly committed: OffsetAndMetadata | null
+  /** Where the log ends for readers; null while the partition has no leader. */
+  readonly end: Offset | null
+  readonly lag: number | null
+}
+
+type WireGroup = ConsumerGroupDescribeResponse['groups'][number]
+type WireAssignment = WireGroup['members'][number]['assignment']
+
+/** Groups of consumers, whichever of the two protocols they speak. */
+export class AdminConsumerGroups {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /**
+   * The lag in every partition with a committed offset, and in `more` (those of members, for example), by
+   * `topic-partition`.
+   */
+  async lag(
+    groupId: string,
+    more: readonly TopicPartition[] = [],
+  ): Promise<ReadonlyMap<string, PartitionLag>> {
+    const committed = await new AdminGroups(this.#channel).offsets(groupId)
+    const wanted = new Map<string, TopicPartition>(committed)
+    for (const each of more) wanted.set(topicPartitionKey(each.topic, each.partition), each)
+    // The ends are asked for after the offsets: a log does not shrink, so no lag is below 0.
+    const ends = await this.#endsOf([...wanted.values()])
+    return new Map(
+      [...wanted].map(([key, { topic, partition }]) => {
+        const offset = committed.get(key) ?? null
+        const end = ends.get(key) ?? null
+        const lag = offset === null || end === null ? null : end - offset.offset
+        return [key, { topic, partition, committed: offset, end, lag }]
+      }),
+    )
+  }
+
+  /** Of the partitions that have a leader. */
+  async #endsOf(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
+    if (partitions.length === 0) return new Map()
+    const names = [...new Set(partitions.map(({ topic }) => topic))]
+    const led = new Set<string>()
+    for (const topic of await new AdminTopics(this.#channel).describeByMetadata(names)) {
+      for (const { partition, leader } of topic.partitions) {
+        if (leader >= 0) led.add(topicPartitionKey(topic.name, partition))
+      }
+    }
+    const queries = partitions
+      .filter(({ topic, partition }) => led.has(topicPartitionKey(topic, partition)))
+      .map(({ topic, partition }) => ({ topic, partition, timestampMs: OffsetSpec.LATEST }))
+    const ends = new Map<string, Offset>()
+    if (queries.length === 0) return ends
+    for (const [key, answer] of await new AdminRecords(this.#channel).offsets(queries)) {
+      if (answer instanceof Error) throw answer
+      ends.set(key, answer.offset)
+    }
+    return ends
+  }
+
+  /** Asks for a group of KIP-848 first, then for a classic one. Rejects with GROUP_ID_NOT_FOUND for other groups. */
+  async describe(groupId: string): Promise<ConsumerGroupDescription> {
+    try {
+      return await this.#describeModern(groupId)
+    } catch (error) {
+      const isElsewhere =
+        error instanceof UnsupportedVersionError ||
+        (error instanceof KafkaError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
+      if (!isElsewhere) throw error
+      return this.#describeClassic(groupId, error)
+    }
+  }
+
+  async #describeModern(groupId: string): Promise<ConsumerGroupDescription> {
+    const answer = await this.#channel.request({
+      what: `describe consumer group "${groupId}"`,
+      to: { group: groupId },
+      api: consumerGroupDescribeApi,
+      body: () => ({ groupIds: [groupId], includeAuthorizedOperations: false }),
+      check: ({ groups: [group] }, coordinator) =>
+        coordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
+    })
+    const [group] = answer.body.groups
+    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
+    return {
+      groupId,
+      state: group.groupState,
+      assignor: group.assignorName,
+      coordinator: this.#coordinatorOf(answer),
+      epoch: group.groupEpoch,
+      assignmentEpoch: group.assignmentEpoch,
+      members: group.members.map((member) => ({
+        memberId: member.memberId,
+        groupInstanceId: member.instanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        partitions: partitionsOf(member.assignment),
+        targetPartitions: partitionsOf(member.targetAssignment),
+        epoch: member.memberEpoch,
+        isUpgraded: isUpgraded(member.memberType),
+      })),
+    }
+  }
+
+  /** `before` says why it is no group of KIP-848, which is the better reason when there is no group at all. */
+  async #describeClassic(groupId: string, before: Error): Promise<ConsumerGroupDescription> {
+    const answer = await this.#channel.request({
+      what: `describe group "${groupId}"`,
+      to: { group: groupId },
+      api: describeGroupsApi,
+      body: () => ({ groups: [groupId] }),
+      check: ({ groups: [group] }, coordinator) => {
+        const problem = coordinator?.check(group?.errorCode ?? 0, group?.errorMessage) ?? null
+        const isMissing = problem?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
+        return isMissing && !(before instanceof UnsupportedVersionError) ? before : problem
+      },
+    })
+    const [group] = answer.body.groups
+    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
+    if (group.protocolType !== '' && group.protocolType !== 'consumer') {
+      const why = `GroupId ${groupId} is not a consumer group (${group.protocolType}).`
+      throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, why)
+    }
+    return {
+      groupId,
+      state: group.groupState,
+      assignor: group.protocolData,
+      coordinator: this.#coordinatorOf(answer),
+      epoch: null,
+      assignmentEpoch: null,
+      members: group.members.map((member) => ({
+        memberId: member.memberId,
+        groupInstanceId: member.groupInstanceId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        partitions: decodeAssignment(member.memberAssignment),
+        targetPartitions: null,
+        epoch: null,
+        isUpgraded: null,
+      })),
+    }
+  }
+
+  #coordinatorOf({ coordinator }: AdminAnswer<unknown>): ClusterNode {
+    const node = this.#channel.cluster.metadata.nodes.get(coordinator ?? -1)
+    return node ?? { id: -1, host: '', port: -1, rack: null }
+  }
+}
+
+function isUpgraded(memberType: number): boolean | null {
+  if (memberType === MemberType.CONSUMER) return true
+  return memberType === MemberType.CLASSIC ? false : null
+}
+
+function partitionsOf({ topicPartitions }: WireAssignment): readonly TopicPartition[] {
+  return topicPartitions.flatMap(({ topicName, partitions }) =>
+    partitions.map((partition) => ({ topic: topicName, partition })),
+  )
+}

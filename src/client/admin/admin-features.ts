@@ -1,0 +1,106 @@
+import type { BrokerId } from '../../base/ids.ts'
+import { apiVersionsApi, type ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts'
+import { updateFeaturesApi } from '../../wire/messages/57-update-features.ts'
+import type { AdminChannel } from './admin-channel.ts'
+import { firstProblem } from '../kafka-error.ts'
+
+const FIRST_VERSION_WITH_FEATURES = 3
+const FIRST_VERSION_WITH_TYPES = 1
+const UPGRADE_TYPES = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 } as const
+
+export interface FeatureDescription {
+  readonly name: string
+  /** Null when the node does not know the feature. */
+  readonly supported: readonly [min: number, max: number] | null
+  /** 0: it is off. */
+  readonly level: number
+}
+
+export interface FeaturesDescription {
+  /** -1 when the node has none. */
+  readonly epoch: number
+  /** In order of name. */
+  readonly features: readonly FeatureDescription[]
+}
+
+export interface FeatureChange {
+  readonly name: string
+  readonly level: number
+}
+
+/** Which features and APIs nodes have, and the levels of features that a cluster has agreed on (KIP-584). */
+export class AdminFeatures {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /** As one node knows them. */
+  async describe(node: BrokerId | 'any' = 'any'): Promise<FeaturesDescription> {
+    const response = await this.#versions(node)
+    const supported = new Map(
+      response.supportedFeatures.map(({ name, minVersion, maxVersion }) => [
+        name,
+        [minVersion, maxVersion] as const,
+      ]),
+    )
+    const levels = new Map(
+      response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]),
+    )
+    return {
+      epoch: response.finalizedFeaturesEpoch,
+      features: [...new Set([...supported.keys(), ...levels.keys()])].sort().map((name) => ({
+        name,
+        supported: supported.get(name) ?? null,
+        level: levels.get(name) ?? 0,
+      })),
+    }
+  }
+
+  /** All of them, or none: rejects with why. */
+  async update(
+    changes: readonly FeatureChange[],
+    type: keyof typeof UPGRADE_TYPES,
+    options: { readonly validateOnly?: boolean } = {},
+  ): Promise<void> {
+    await this.#channel.request({
+      what: `set the levels of ${changes.map(({ name }) => name).join(', ')}`,
+      to: 'controller',
+      api: updateFeaturesApi,
+      limits: { min: FIRST_VERSION_WITH_TYPES },
+      body: () => ({
+        timeoutMs: this.#channel.cluster.requestTimeoutMs,
+        featureUpdates: changes.map(({ name, level }) => ({
+          feature: name,
+          maxVersionLevel: level,
+          upgradeType: UPGRADE_TYPES[type],
+        })),
+        validateOnly: options.validateOnly ?? false,
+      }),
+      check: (response) => firstProblem([response, ...response.results]),
+    })
+  }
+
+  /** The versions that a broker serves, by API key. */
+  async servedVersions(
+    broker: BrokerId,
+  ): Promise<ReadonlyMap<number, readonly [min: number, max: number]>> {
+    const { apiKeys } = await this.#versions(broker)
+    return new Map(
+      apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]),
+    )
+  }
+
+  async #versions(node: BrokerId | 'any'): Promise<ApiVersionsResponse> {
+    const { body } = await this.#channel.request({
+      what: 'ask for versions and features',
+      to: node,
+      api: apiVersionsApi,
+      limits: { min: FIRST_VERSION_WITH_FEATURES },
+      body: () => ({ clientSoftwareName: 'kafkette', clientSoftwareVersion: '1' }),
+      check: (response) => firstProblem([response]),
+    })
+    return body
+  }
+}

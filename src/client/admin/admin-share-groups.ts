@@ -1,0 +1,144 @@
+import type { LeaderEpoch, Offset } from '../../base/ids.ts'
+import type { TopicPartition } from '../../base/topic-partition.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import { shareGroupDescribeApi } from '../../wire/messages/77-share-group-describe.ts'
+import { describeShareGroupOffsetsApi } from '../../wire/messages/90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsApi } from '../../wire/messages/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsApi } from '../../wire/messages/92-delete-share-group-offsets.ts'
+import type { AdminChannel } from './admin-channel.ts'
+import { byTopic } from '../by-topic.ts'
+import { firstProblem, KafkaError } from '../kafka-error.ts'
+import type { ClusterNode } from '../network/metadata.ts'
+
+export interface ShareMemberDescription {
+  readonly memberId: string
+  readonly clientId: string
+  readonly clientHost: string
+  readonly epoch: number
+  readonly partitions: readonly TopicPartition[]
+}
+
+export interface ShareGroupDescription {
+  readonly groupId: string
+  readonly state: string
+  readonly coordinator: ClusterNode
+  readonly epoch: number
+  readonly assignmentEpoch: number
+  readonly members: readonly ShareMemberDescription[]
+}
+
+/** From where a share group still delivers records of a partition. */
+export interface SharePartitionOffset extends TopicPartition {
+  /** All three null while nothing was delivered, or when the broker is too old to tell. */
+  readonly startOffset: Offset | null
+  readonly leaderEpoch: LeaderEpoch | null
+  readonly lag: number | null
+}
+
+/** Share groups (KIP-932) and where they are in their partitions. */
+export class AdminShareGroups {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /** Rejects with GROUP_ID_NOT_FOUND for other groups. */
+  async describe(groupId: string): Promise<ShareGroupDescription> {
+    const { body, coordinator } = await this.#channel.request({
+      what: `describe share group "${groupId}"`,
+      to: { group: groupId },
+      api: shareGroupDescribeApi,
+      body: () => ({ groupIds: [groupId], includeAuthorizedOperations: false }),
+      check: ({ groups: [group] }, asked) =>
+        asked?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
+    })
+    const [group] = body.groups
+    if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
+    const node = this.#channel.cluster.metadata.nodes.get(coordinator ?? -1)
+    return {
+      groupId,
+      state: group.groupState,
+      coordinator: node ?? { id: -1, host: '', port: -1, rack: null },
+      epoch: group.groupEpoch,
+      assignmentEpoch: group.assignmentEpoch,
+      members: group.members.map((member) => ({
+        memberId: member.memberId,
+        clientId: member.clientId,
+        clientHost: member.clientHost,
+        epoch: member.memberEpoch,
+        partitions: member.assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
+          partitions.map((partition) => ({ topic: topicName, partition })),
+        ),
+      })),
+    }
+  }
+
+  /** Of all partitions that the group has read. */
+  async offsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
+    const { body } = await this.#channel.request({
+      what: `describe offsets of share group "${groupId}"`,
+      to: { group: groupId },
+      api: describeShareGroupOffsetsApi,
+      body: () => ({ groups: [{ groupId, topics: null }] }),
+      check: ({ groups: [group] }, coordinator) =>
+        coordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ??
+        firstProblem(group?.topics.flatMap(({ partitions }) => partitions) ?? []),
+    })
+    return (body.groups[0]?.topics ?? []).flatMap(({ topicName, partitions }) =>
+      partitions.map(({ partitionIndex, startOffset, leaderEpoch, lag }) => ({
+        topic: topicName,
+        partition: partitionIndex,
+        startOffset: known(startOffset),
+        leaderEpoch: startOffset < 0 ? null : known(leaderEpoch),
+        lag: known(lag),
+      })),
+    )
+  }
+
+  /** Where the group is to begin. It must have no members. Rejects with the first error. */
+  async alterOffsets(
+    groupId: string,
+    offsets: readonly (TopicPartition & { readonly offset: Offset })[],
+  ): Promise<void> {
+    await this.#channel.request({
+      what: `alter offsets of share group "${groupId}"`,
+      to: { group: groupId },
+      api: alterShareGroupOffsetsApi,
+      body: () => ({
+        groupId,
+        topics: byTopic(offsets).map(({ topic, items }) => ({
+          topicName: topic,
+          partitions: items.map(({ partition, offset }) => ({
+            partitionIndex: partition,
+            startOffset: offset,
+          })),
+        })),
+      }),
+      check: (response, coordinator) =>
+        coordinator?.check(response.errorCode, response.errorMessage) ??
+        firstProblem(response.responses.flatMap(({ partitions }) => partitions)),
+    })
+  }
+
+  /** Forgets where the group is in these topics: by topic an error, or null when it went well. */
+  async deleteOffsets(
+    groupId: string,
+    topics: readonly string[],
+  ): Promise<ReadonlyMap<string, KafkaError | null>> {
+    const { body } = await this.#channel.request({
+      what: `delete offsets of share group "${groupId}"`,
+      to: { group: groupId },
+      api: deleteShareGroupOffsetsApi,
+      body: () => ({ groupId, topics: topics.map((topicName) => ({ topicName })) }),
+      check: (response, coordinator) =>
+        coordinator?.check(response.errorCode, response.errorMessage) ?? null,
+    })
+    return new Map(body.responses.map((response) => [response.topicName, firstProblem([response])]))
+  }
+}
+
+/** What the protocol writes as a negative number is unknown. */
+function known(value: number): number | null {
+  return value < 0 ? null : value
+}

@@ -1,0 +1,273 @@
+import type { BrokerId, LeaderEpoch, Offset, ProducerId, TimestampMs } from '../../base/ids.ts'
+import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import { initProducerIdApi } from '../../wire/messages/22-init-producer-id.ts'
+import { endTxnApi } from '../../wire/messages/26-end-txn.ts'
+import { writeTxnMarkersApi } from '../../wire/messages/27-write-txn-markers.ts'
+import {
+  describeProducersApi,
+  type DescribeProducersResponse,
+} from '../../wire/messages/61-describe-producers.ts'
+import { describeTransactionsApi } from '../../wire/messages/65-describe-transactions.ts'
+import { listTransactionsApi } from '../../wire/messages/66-list-transactions.ts'
+import type { AdminChannel } from './admin-channel.ts'
+import { byTopic } from '../by-topic.ts'
+import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { askLeaders, type LeaderAnswer } from './leader-calls.ts'
+
+const FIRST_VERSION_WITH_DURATION = 1
+const FIRST_VERSION_WITH_PATTERN = 2
+/** From version 5 on, EndTxn bumps the producer's epoch (KIP-890). */
+const LAST_VERSION_WITHOUT_EPOCH_BUMP = 4
+
+export interface TransactionFilter {
+  /** Of these producers; default: of all. */
+  readonly producerIds?: readonly ProducerId[]
+  /** Running longer than this; default or below 0: all. */
+  readonly durationMs?: number
+  /** An RE2 pattern for the whole transactional id. */
+  readonly pattern?: string | null
+}
+
+export interface TransactionListing {
+  readonly transactionalId: string
+  readonly coordinator: BrokerId
+  readonly producerId: ProducerId
+  readonly state: string
+}
+
+export interface TransactionDescription extends TransactionListing {
+  readonly producerEpoch: number
+  readonly timeoutMs: number
+  /** Null when none is open. */
+  readonly startedMs: TimestampMs | null
+  readonly partitions: readonly TopicPartition[]
+}
+
+/** What a partition knows of a producer. */
+export interface ProducerDescription {
+  readonly producerId: ProducerId
+  readonly producerEpoch: number
+  /** Of the last marker; -1 for none. */
+  readonly coordinatorEpoch: LeaderEpoch
+  readonly lastSequence: number
+  readonly lastTimestampMs: TimestampMs
+  /** First offset of its open transaction, null when it has none. */
+  readonly openSince: Offset | null
+}
+
+export interface TransactionToAbort extends TopicPartition {
+  readonly producerId: ProducerId
+  readonly producerEpoch: number
+  readonly coordinatorEpoch: LeaderEpoch
+}
+
+type WirePartitions = DescribeProducersResponse['topics'][number]['partitions']
+
+/** Transactions at their coordinators and in the partitions, and how those that hang are ended (KIP-664). */
+export class AdminTransactions {
+  readonly #channel: AdminChannel
+
+  constructor(channel: AdminChannel) {
+    this.#channel = channel
+  }
+
+  /** Of all coordinators. */
+  async list(filter: TransactionFilter = {}): Promise<readonly TransactionListing[]> {
+    const { producerIds = [], durationMs = -1, pattern = null } = filter
+    const min =
+      pattern !== null
+        ? FIRST_VERSION_WITH_PATTERN
+        : durationMs >= 0
+          ? FIRST_VERSION_WITH_DURATION
+          : 0
+    const brokers = await this.#channel.findBrokers()
+    const answers = await Promise.all(
+      brokers.map(async (broker) => {
+        const { body } = await this.#channel.request({
+          what: 'list transactions',
+          to: broker,
+          api: listTransactionsApi,
+          limits: { min },
+          body: () => ({
+            stateFilters: [],
+            producerIdFilters: [...producerIds],
+            ...(durationMs >= 0 ? { durationFilter: durationMs } : {}),
+            ...(pattern === null ? {} : { transactionalIdPattern: pattern }),
+          }),
+          check: (response) => firstProblem([response]),
+        })
+        return body.transactionStates.map((each) => ({
+          transactionalId: each.transactionalId,
+          coordinator: broker,
+          producerId: each.producerId,
+          state: each.transactionState,
+        }))
+      }),
+    )
+    return answers.flat()
+  }
+
+  /** Rejects with TRANSACTIONAL_ID_NOT_FOUND. */
+  async describe(transactionalId: string): Promise<TransactionDescription> {
+    const { body, coordinator } = await this.#channel.request({
+      what: `describe transactional id "${transactionalId}"`,
+      to: { transactionalId },
+      api: describeTransactionsApi,
+      body: () => ({ transactionalIds: [transactionalId] }),
+      check: ({ transactionStates: [state] }, asked) => asked?.check(state?.errorCode ?? 0) ?? null,
+    })
+    const [state] = body.transactionStates
+    return {
+      transactionalId,
+      coordinator: coordinator ?? -1,
+      producerId: state?.producerId ?? -1,
+      producerEpoch: state?.producerEpoch ?? -1,
+      state: state?.transactionState ?? '',
+      timeoutMs: state?.transactionTimeoutMs ?? -1,
+      startedMs: known(state?.transactionStartTimeMs),
+      partitions: (state?.topics ?? []).flatMap(({ topic, partitions }) =>
+        partitions.map((partition) => ({ topic, partition })),
+      ),
+    }
+  }
+
+  /** The producers that leaders know of, or those that one replica does; each partition with its own outcome. */
+  async describeProducers(
+    partitions: readonly TopicPartition[],
+    options: { readonly broker?: BrokerId | null } = {},
+  ): Promise<ReadonlyMap<string, readonly ProducerDescription[] | Error>> {
+    const broker = options.broker ?? null
+    const body = (
+      items: readonly TopicPartition[],
+    ): { topics: { name: string; partitionIndexes: number[] }[] } => ({
+      topics: byTopic(items).map(({ topic, items: asked }) => ({
+        name: topic,
+        partitionIndexes: asked.map(({ partition }) => partition),
+      })),
+    })
+    if (broker === null) {
+      const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
+      return askLeaders({
+        channel: this.#channel,
+        what: `describe producers of ${partitions.length} partitions`,
+        items: partitions,
+        call: (items) => ({ api: describeProducersApi, timeoutMs, body: () => body(items) }),
+        read: producersOf,
+      })
+    }
+    const answer = await this.#channel.request({
+      what: `describe producers at broker ${broker}`,
+      to: broker,
+      api: describeProducersApi,
+      body: () => body(partitions),
+    })
+    return new Map(
+      producersOf(answer.body).map(({ topic, partition, errorCode, value }) => [
+        topicPartitionKey(topic, partition),
+        errorCode === 0 ? value : new KafkaError(errorCode),
+      ]),
+    )
+  }
+
+  /** Writes an abort marker into one partition, past the coordinator: for a transaction that nobody will end. */
+  async abort(transaction: TransactionToAbort): Promise<void> {
+    const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
+    const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
+    const outcomes = await askLeaders({
+      channel: this.#channel,
+      what: `abort a transaction of ${topicPartitionKey(topic, partition)}`,
+      items: [transaction],
+      call: () => ({
+        api: writeTxnMarkersApi,
+        timeoutMs,
+        body: () => ({
+          markers: [
+            {
+              producerId,
+              producerEpoch,
+              coordinatorEpoch,
+              transactionResult: false,
+              topics: [{ name: topic, partitionIndexes: [partition] }],
+            },
+          ],
+        }),
+      }),
+      read: ({ markers }) =>
+        markers.flatMap(({ topics }) =>
+          topics.flatMap(({ name, partitions }) =>
+            partitions.map(({ partitionIndex, errorCode }) => ({
+              topic: name,
+              partition: partitionIndex,
+              errorCode,
+              value: true,
+            })),
+          ),
+        ),
+    })
+    for (const outcome of outcomes.values()) if (outcome instanceof Error) throw outcome
+  }
+
+  /** Aborts an open transaction on behalf of its producer, which is not fenced by that. */
+  async abortAsProducer({
+    transactionalId,
+    producerId,
+    producerEpoch,
+  }: Pick<
+    TransactionDescription,
+    'transactionalId' | 'producerId' | 'producerEpoch'
+  >): Promise<void> {
+    await this.#channel.request({
+      what: `abort the transaction of "${transactionalId}"`,
+      to: { transactionalId },
+      api: endTxnApi,
+      limits: { max: LAST_VERSION_WITHOUT_EPOCH_BUMP },
+      body: () => ({ transactionalId, producerId, producerEpoch, committed: false }),
+      check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
+    })
+  }
+
+  /** Ends what a transactional id has open and fences its producer, by taking its place. */
+  async forceTerminate(transactionalId: string): Promise<void> {
+    await this.#channel.request({
+      what: `end the transaction of "${transactionalId}"`,
+      to: { transactionalId },
+      api: initProducerIdApi,
+      body: () => ({
+        transactionalId,
+        transactionTimeoutMs: this.#channel.cluster.requestTimeoutMs,
+      }),
+      check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
+    })
+  }
+}
+
+function producersOf({
+  topics,
+}: DescribeProducersResponse): readonly LeaderAnswer<readonly ProducerDescription[]>[] {
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map((each) => ({
+      topic: name,
+      partition: each.partitionIndex,
+      errorCode: each.errorCode,
+      value: each.activeProducers.map(described),
+    })),
+  )
+}
+
+function described(
+  producer: WirePartitions[number]['activeProducers'][number],
+): ProducerDescription {
+  return {
+    producerId: producer.producerId,
+    producerEpoch: producer.producerEpoch,
+    coordinatorEpoch: producer.coordinatorEpoch,
+    lastSequence: producer.lastSequence,
+    lastTimestampMs: producer.lastTimestamp,
+    openSince: known(producer.currentTxnStartOffset),
+  }
+}
+
+/** What the protocol writes as a negative number is unknown. */
+function known(value = -1): number | null {
+  return value < 0 ? null : value
+}

@@ -1,0 +1,288 @@
+import { WireError } from '../../base/errors.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import type { Assignor, AssignorMember } from './assignors.ts'
+import type { Cluster } from '../network/cluster.ts'
+import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
+import {
+  decodeAssignment,
+  decodeSubscription,
+  encodeAssignment,
+  encodeSubscription,
+} from './consumer-protocol.ts'
+import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
+import { GroupCommits } from './group-commits.ts'
+import {
+  GroupMember,
+  type AssignmentRound,
+  type GroupProtocol,
+  type JoinedRound,
+} from './group-member.ts'
+import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
+import { KafkaError } from '../kafka-error.ts'
+import { RebalanceSteps, without } from './rebalance-steps.ts'
+import { subscribedTopics } from './subscribed-topics.ts'
+
+export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
+  readonly sessionTimeoutMs: number
+  readonly heartbeatIntervalMs: number
+  readonly assignors: readonly Assignor[]
+}
+
+type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void
+
+/**
+ * A consumer's part in its group, under the eager protocol: before a round everything is given up, after it the new
+ * assignment is taken.
+ */
+export class ClassicConsumerGroup implements ConsumerGroup {
+  readonly #member: GroupMember
+  readonly #commits: GroupCommits
+  readonly #steps: RebalanceSteps
+  readonly #options: ClassicConsumerGroupOptions
+  #topics: readonly string[] = []
+  #needsRejoin = true
+  #isJoining = false
+  #lostBy: Error | null = null
+  /** Another process has its group.instance.id: every poll says so until the subscription changes. */
+  #fencedBy: Error | null = null
+  #joined: JoinedRound | null = null
+  #isLeader = false
+  /** Partition counts that the leader shared out by. */
+  #sharedCounts: ReadonlyMap<string, number> = new Map()
+
+  constructor(options: ClassicConsumerGroupOptions) {
+    this.#options = options
+    const { cluster, subscription, groupId } = options
+    const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
+    this.#steps = new RebalanceSteps(options)
+    this.#member = new GroupMember({
+      ...options,
+      coordinator,
+      protocolType: 'consumer',
+      rebalanceTimeoutMs: options.maxPollIntervalMs,
+      handler: {
+        protocols: () => this.#protocols(),
+        assign: (round, done) => this.#assign(round, done),
+        onRejoinNeeded: () => this.#rejoin(),
+        onLost: (error) => {
+          this.#lostBy = error
+          this.#joined = null
+          if (error instanceof KafkaError && error.errorCode === ErrorCode.FENCED_INSTANCE_ID) {
+            this.#fencedBy = error
+            options.onProgress()
+          }
+        },
+      },
+    })
+    this.#commits = new GroupCommits({
+      cluster,
+      coordinator,
+      identity: () => this.#member.identity,
+      readsAsMember: false,
+      needsMembership: () => subscription.isGroup,
+      onRefused: (error) => this.#member.onCommitError(error),
+    })
+  }
+
+  get offsets(): GroupOffsets {
+    return this.#commits.offsets
+  }
+
+  get memberId(): string {
+    return this.#member.memberId
+  }
+
+  get generation(): number {
+    return this.#member.generation
+  }
+
+  get isSettled(): boolean {
+    return this.#member.state === 'stable'
+  }
+
+  get isInHook(): boolean {
+    return this.#steps.isRunning
+  }
+
+  useHooks(hooks: RebalanceHooks): void {
+    this.#steps.hooks = hooks
+  }
+
+  resubscribe(): void {
+    const { subscription, updater } = this.#options
+    updater.trackAll(subscription.mode.kind === 'pattern')
+    this.#topics = this.#wantedTopics()
+    updater.track(this.#topics)
+    this.#fencedBy = null
+    this.#rejoin()
+  }
+
+  step(): boolean {
+    if (this.#steps.isRunning) return false
+    if (this.#lostBy !== null) return this.#giveUpLost(this.#lostBy)
+    if (this.#isJoining) return false
+    if (this.#fencedBy !== null) {
+      this.#options.onError(this.#fencedBy)
+      return false
+    }
+    if (this.#needsRejoin) return this.#prepareJoin()
+    if (this.#joined !== null) return this.#takeAssignment(this.#joined)
+    return this.isSettled
+  }
+
+  onPollTimeout(error: Error): void {
+    if (this.#member.memberId === '') return
+    this.#forget()
+    this.#lostBy = error
+    this.#member.leave('poll timeout has expired', () => undefined)
+  }
+
+  onMetadata(): void {
+    const topics = this.#wantedTopics()
+    const isOther = topics.join() !== this.#topics.join()
+    if (isOther) {
+      this.#topics = topics
+      this.#options.updater.track(topics)
+    }
+    const hasGrown = this.#isLeader && this.isSettled && this.#hasOtherCounts()
+    if (isOther || hasGrown) this.#rejoin()
+  }
+
+  commit(
+    offsets: readonly OffsetAndMetadata[],
+    timeoutMs: number,
+    done: (error: Error | null) => void,
+  ): void {
+    this.#commits.commit(offsets, timeoutMs, done)
+  }
+
+  commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void {
+    this.#commits.commitOnce(offsets, done)
+  }
+
+  leave(done: () => void): void {
+    const { subscription, onError } = this.#options
+    this.#forget()
+    this.#steps.revoke(without(subscription.assigned, []), (error) => {
+      if (error !== null) onError(error)
+      this.#member.leave('the consumer is being closed', () => done())
+    })
+  }
+
+  close(): void {
+    this.#member.close()
+  }
+
+  /** Asks for a new round at the next step. */
+  #rejoin(): void {
+    this.#needsRejoin = true
+    this.#options.onProgress()
+  }
+
+  #forget(): void {
+    this.#isJoining = false
+    this.#joined = null
+    this.#lostBy = null
+    this.#needsRejoin = true
+  }
+
+  #giveUpLost(why: Error): boolean {
+    this.#lostBy = null
+    this.#needsRejoin = true
+    const partitions = without(this.#options.subscription.assigned, [])
+    if (partitions.length === 0) return this.step()
+    this.#steps.run((done) => this.#steps.lose(partitions, why, done))
+    return false
+  }
+
+  #prepareJoin(): boolean {
+    const { subscription } = this.#options
+    this.#joined = null
+    if (this.#topics.length === 0 && subscription.mode.kind === 'pattern') return false
+    if (subscription.assigned.length > 0) {
+      const partitions = without(subscription.assigned, [])
+      this.#steps.run((done) => this.#steps.revoke(partitions, done))
+      return false
+    }
+    this.#needsRejoin = false
+    this.#isJoining = true
+    this.#member.join((error, round) => {
+      if (!this.#isJoining) return
+      this.#isJoining = false
+      this.#joined = round
+      if (error !== null) {
+        this.#needsRejoin = true
+        this.#options.onError(error)
+      } else this.#options.onProgress()
+    })
+    return false
+  }
+
+  #takeAssignment(round: JoinedRound): boolean {
+    this.#joined = null
+    this.#isLeader = round.isLeader
+    const partitions = decodeAssignment(round.assignment)
+    this.#steps.run((done) => this.#steps.assign(partitions, partitions, done))
+    return false
+  }
+
+  #protocols(): readonly GroupProtocol[] {
+    const metadata = encodeSubscription({
+      topics: this.#topics,
+      ownedPartitions: [],
+      generation: -1,
+    })
+    return this.#options.assignors.map(({ name }) => ({ name, metadata }))
+  }
+
+  #assign(round: AssignmentRound, done: AssignDone): void {
+    const { updater, assignors, cluster } = this.#options
+    const assignor = assignors.find(({ name }) => name === round.protocol)
+    const members = membersOf(round)
+    if (members instanceof Error) return done(members, null)
+    if (assignor === undefined) {
+      return done(new KafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, round.protocol), null)
+    }
+    const topics = new Set(members.flatMap((member) => member.topics))
+    updater.track(topics)
+    updater.refresh(() => {
+      this.#sharedCounts = countsOf(cluster, topics)
+      const assignment = assignor.assign(this.#sharedCounts, members)
+      const encoded = [...assignment].map(
+        ([memberId, partitions]) => [memberId, encodeAssignment(partitions)] as const,
+      )
+      done(null, new Map(encoded))
+    })
+  }
+
+  #wantedTopics(): readonly string[] {
+    const { subscription, cluster, excludesInternalTopics } = this.#options
+    return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
+  }
+
+  #hasOtherCounts(): boolean {
+    const counts = countsOf(this.#options.cluster, this.#sharedCounts.keys())
+    return [...this.#sharedCounts].some(([topic, count]) => counts.get(topic) !== count)
+  }
+}
+
+function membersOf(round: AssignmentRound): readonly AssignorMember[] | WireError {
+  try {
+    return round.members.map(({ memberId, groupInstanceId, metadata }) => ({
+      memberId,
+      groupInstanceId,
+      topics: decodeSubscription(metadata).topics,
+    }))
+  } catch (error) {
+    if (error instanceof WireError) return error
+    throw error
+  }
+}
+
+function countsOf(cluster: Cluster, topics: Iterable<string>): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  for (const topic of topics) {
+    counts.set(topic, cluster.metadata.topic(topic)?.partitions.length ?? 0)
+  }
+  return counts
+}

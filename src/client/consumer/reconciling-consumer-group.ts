@@ -1,0 +1,181 @@
+import type { ConsumerGroup, ConsumerGroupOptions, RebalanceHooks } from './consumer-group.ts'
+import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
+import { GroupCommits } from './group-commits.ts'
+import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
+import { RebalanceSteps, without } from './rebalance-steps.ts'
+import { ReconcilingMember } from './reconciling-member.ts'
+import { subscribedTopics } from './subscribed-topics.ts'
+
+export interface ReconcilingConsumerGroupOptions extends ConsumerGroupOptions {
+  readonly rackId: string | null
+  /** `group.remote.assignor`; null: the broker's first. */
+  readonly serverAssignor: string | null
+}
+
+/**
+ * A consumer's part in its group under the consumer protocol (KIP-848): it reads on while partitions come and go one by
+ * one. What is to go is committed and given up before the coordinator is told.
+ */
+export class ReconcilingConsumerGroup implements ConsumerGroup {
+  readonly #options: ReconcilingConsumerGroupOptions
+  readonly #member: ReconcilingMember
+  readonly #commits: GroupCommits
+  readonly #steps: RebalanceSteps
+  #topics: readonly string[] = []
+  #lostBy: Error | null = null
+
+  constructor(options: ReconcilingConsumerGroupOptions) {
+    this.#options = options
+    const { cluster, subscription, groupId, onProgress } = options
+    const coordinator = new Coordinator(cluster, CoordinatorType.GROUP, groupId)
+    this.#steps = new RebalanceSteps(options)
+    this.#member = new ReconcilingMember({
+      ...options,
+      coordinator,
+      rebalanceTimeoutMs: options.maxPollIntervalMs,
+      handler: {
+        subscription: () => ({ topics: this.#topics, regex: this.#regex }),
+        onTarget: onProgress,
+        onLost: (error) => {
+          this.#lostBy = error
+          onProgress()
+        },
+        onFailed: (error) => {
+          this.#lostBy = error
+          options.onError(error)
+        },
+      },
+    })
+    this.#commits = new GroupCommits({
+      cluster,
+      coordinator,
+      identity: () => this.#member.identity,
+      readsAsMember: true,
+      needsMembership: () => subscription.isGroup,
+      onRefused: (error) => this.#member.onCommitError(error),
+    })
+  }
+
+  get offsets(): GroupOffsets {
+    return this.#commits.offsets
+  }
+
+  get memberId(): string {
+    return this.#member.memberId
+  }
+
+  get generation(): number {
+    return this.#member.epoch
+  }
+
+  get isSettled(): boolean {
+    return this.#member.state === 'member'
+  }
+
+  get isInHook(): boolean {
+    return this.#steps.isRunning
+  }
+
+  useHooks(hooks: RebalanceHooks): void {
+    this.#steps.hooks = hooks
+  }
+
+  resubscribe(): void {
+    const { updater } = this.#options
+    const { kind } = this.#options.subscription.mode
+    // Topics that only the broker finds by a pattern are told by their ids: all names are wanted then.
+    updater.trackAll(kind === 'pattern' || kind === 'regex')
+    this.#topics = this.#wantedTopics()
+    updater.track(this.#topics)
+    this.#member.resubscribe()
+    this.#options.onProgress()
+  }
+
+  step(): boolean {
+    if (this.#steps.isRunning) return false
+    const { subscription } = this.#options
+    if (this.#lostBy !== null) {
+      const why = this.#lostBy
+      this.#lostBy = null
+      const partitions = without(subscription.assigned, [])
+      if (partitions.length > 0) {
+        this.#steps.run((done) => this.#steps.lose(partitions, why, done))
+        return false
+      }
+    }
+    if (this.#member.state === 'unjoined') {
+      const isEmptyPattern = subscription.mode.kind === 'pattern' && this.#topics.length === 0
+      if (!isEmptyPattern) this.#member.join()
+      return false
+    }
+    if (this.#member.target === null) return this.#member.state === 'member'
+    this.#steps.run((done) => this.#reconcile(done))
+    return false
+  }
+
+  onPollTimeout(error: Error): void {
+    if (this.#member.state === 'unjoined') return
+    this.#lostBy = error
+    this.#member.leave(() => undefined)
+  }
+
+  onMetadata(): void {
+    const topics = this.#wantedTopics()
+    if (topics.join() === this.#topics.join()) return
+    this.#topics = topics
+    this.#options.updater.track(topics)
+    this.#member.resubscribe()
+    this.#options.onProgress()
+  }
+
+  commit(
+    offsets: readonly OffsetAndMetadata[],
+    timeoutMs: number,
+    done: (error: Error | null) => void,
+  ): void {
+    this.#commits.commit(offsets, timeoutMs, done)
+  }
+
+  commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void {
+    this.#commits.commitOnce(offsets, done)
+  }
+
+  leave(done: () => void): void {
+    const { subscription, onError } = this.#options
+    this.#steps.revoke(without(subscription.assigned, []), (error) => {
+      if (error !== null) onError(error)
+      this.#lostBy = null
+      this.#member.leave(() => done())
+    })
+  }
+
+  close(): void {
+    this.#member.close()
+  }
+
+  get #regex(): string | null {
+    const { mode } = this.#options.subscription
+    return mode.kind === 'regex' ? mode.regex : null
+  }
+
+  #wantedTopics(): readonly string[] {
+    const { subscription, cluster, excludesInternalTopics } = this.#options
+    return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
+  }
+
+  /** Gives up, then takes over, then tells the coordinator; a target that comes meanwhile is the next step's. */
+  #reconcile(done: (error: Error | null) => void): void {
+    const { subscription } = this.#options
+    const target = this.#member.target ?? []
+    const { membership } = this.#member
+    const revoked = without(subscription.assigned, target)
+    this.#steps.revoke(revoked, (refused) => {
+      if (membership !== this.#member.membership) return done(refused)
+      const added = without(target, subscription.assigned)
+      this.#steps.assign(target, added, (error) => {
+        if (membership === this.#member.membership) this.#member.acknowledge(target)
+        done(refused ?? error)
+      })
+    })
+  }
+}

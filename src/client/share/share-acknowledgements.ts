@@ -1,0 +1,101 @@
+import type { Offset } from '../../base/ids.ts'
+import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
+import type { Uuid } from '../../base/uuid.ts'
+
+/** What became of a record that was given to this consumer. */
+export type AcknowledgeType =
+  /** Done with. */
+  | 'accept'
+  /** Somebody may try again. */
+  | 'release'
+  /** Nobody is to get it again. */
+  | 'reject'
+  /** Still being worked on: the lock begins anew. */
+  | 'renew'
+
+/** The protocol's numbers; a gap is an offset without a record. */
+const TYPES = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+
+type WireType = keyof typeof TYPES
+
+export interface SharedPartition extends TopicPartition {
+  readonly topicId: Uuid
+}
+
+interface Range {
+  readonly type: WireType
+  readonly firstOffset: Offset
+  readonly lastOffset: Offset
+}
+
+interface Acknowledged {
+  readonly partition: SharedPartition
+  readonly ranges: Range[]
+}
+
+/** As both ShareFetch and ShareAcknowledge carry them. */
+export interface AcknowledgementBatch {
+  firstOffset: Offset
+  lastOffset: Offset
+  acknowledgeTypes: number[]
+}
+
+/** Acknowledgements that go to one broker together. */
+export class ShareAcknowledgements {
+  readonly #byPartition = new Map<string, Acknowledged>()
+
+  get isEmpty(): boolean {
+    return this.#byPartition.size === 0
+  }
+
+  get partitions(): readonly SharedPartition[] {
+    return [...this.#byPartition.values()].map(({ partition }) => partition)
+  }
+
+  /** Locks are renewed by requests of their own: a fetch could take longer than they hold. */
+  get hasRenewal(): boolean {
+    return [...this.#byPartition.values()].some(({ ranges }) =>
+      ranges.some(({ type }) => type === 'renew'),
+    )
+  }
+
+  add(
+    partition: SharedPartition,
+    type: WireType,
+    firstOffset: Offset,
+    lastOffset: Offset = firstOffset,
+  ): void {
+    const key = topicPartitionKey(partition.topic, partition.partition)
+    const known = this.#byPartition.get(key)
+    const range = { type, firstOffset, lastOffset }
+    if (known === undefined) this.#byPartition.set(key, { partition, ranges: [range] })
+    else known.ranges.push(range)
+  }
+
+  /** Records of one partition that were spoken of, gaps left out. */
+  offsetsOf({ topic, partition }: TopicPartition): readonly Offset[] {
+    const ranges = this.#byPartition.get(topicPartitionKey(topic, partition))?.ranges ?? []
+    return ranges
+      .filter(({ type }) => type !== 'gap')
+      .flatMap(({ firstOffset, lastOffset }) =>
+        Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index),
+      )
+  }
+
+  /** In order of offsets, as brokers want them, neighbours of one type together. */
+  batchesOf({ topic, partition }: TopicPartition): AcknowledgementBatch[] {
+    const ranges = this.#byPartition.get(topicPartitionKey(topic, partition))?.ranges ?? []
+    const batches: AcknowledgementBatch[] = []
+    for (const range of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
+      const type = TYPES[range.type]
+      const last = batches.at(-1)
+      const goesOn = last?.acknowledgeTypes[0] === type && last.lastOffset + 1 === range.firstOffset
+      if (last !== undefined && goesOn) last.lastOffset = range.lastOffset
+      else {
+        const { firstOffset, lastOffset } = range
+        batches.push({ firstOffset, lastOffset, acknowledgeTypes: [type] })
+      }
+    }
+    return batches
+  }
+}

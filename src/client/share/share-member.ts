@@ -1,0 +1,192 @@
+import { ConnectionError, KafketteError } from '../../base/errors.ts'
+import { randomUuid } from '../../base/uuid.ts'
+import type { Timer } from '../../ports/clock.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
+import {
+  shareGroupHeartbeatApi,
+  type ShareGroupHeartbeatResponse,
+} from '../../wire/messages/76-share-group-heartbeat.ts'
+import type { Cluster } from '../network/cluster.ts'
+import type { Coordinator } from '../network/coordinator.ts'
+import { isRetriableError, KafkaError, needsCoordinator } from '../kafka-error.ts'
+import { backoffMs } from '../retry.ts'
+
+const JOIN_EPOCH = 0
+const LEAVE_EPOCH = -1
+
+const FENCES: ReadonlySet<number> = new Set([
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+])
+
+export type ShareAssignment = NonNullable<
+  ShareGroupHeartbeatResponse['assignment']
+>['topicPartitions']
+
+export interface ShareMemberOptions {
+  readonly cluster: Cluster
+  readonly coordinator: Coordinator
+  readonly rackId: string | null
+  /** `assignment` is something else now. */
+  readonly onAssignment: () => void
+  /** It cannot be a member. */
+  readonly onFailed: (error: Error) => void
+}
+
+/**
+ * A member of a share group (KIP-932). It says what it reads and is told from which partitions; several members may read
+ * from one, so nothing is given up or waited for. One that the coordinator does not know any more joins again at once.
+ */
+export class ShareMember {
+  /** For its whole life. */
+  readonly memberId: string
+  readonly #options: ShareMemberOptions
+  #topics: readonly string[] | null = null
+  #assignment: ShareAssignment = []
+  #epoch = JOIN_EPOCH
+  /** The coordinator knows what it is subscribed to. */
+  #hasTold = false
+  /** Counts what makes answers under way worthless. */
+  #life = 0
+  #failures = 0
+  #timer: Timer | null = null
+  #isInFlight = false
+  #isDue = false
+
+  constructor(options: ShareMemberOptions) {
+    this.#options = options
+    const { random } = options.cluster.ports
+    this.memberId = randomUuid((count) => random.bytes(count))
+  }
+
+  get assignment(): ShareAssignment {
+    return this.#assignment
+  }
+
+  /** Joins the group, or tells it of other topics. */
+  subscribe(topics: readonly string[]): void {
+    this.#topics = [...new Set(topics)].sort()
+    this.#hasTold = false
+    this.#beat()
+  }
+
+  /** Leaves the group; `done` is called in any case. */
+  leave(done: (error: Error | null) => void): void {
+    const { cluster, coordinator } = this.#options
+    const { memberId } = this
+    const wasMember = this.#epoch !== JOIN_EPOCH || this.#isInFlight
+    this.close()
+    if (!wasMember) {
+      cluster.ports.clock.after(0, 'client.group.left', () => done(null))
+      return
+    }
+    const call = {
+      api: shareGroupHeartbeatApi,
+      timeoutMs: cluster.requestTimeoutMs,
+      body: () => ({ groupId: coordinator.key, memberId, memberEpoch: LEAVE_EPOCH }),
+    }
+    cluster.emit('client.group-left', { group: coordinator.key, member: memberId, reason: 'asked' })
+    coordinator.request(call, (error, response) => {
+      done(error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage))
+    })
+  }
+
+  /** Ends the timers without a word to the coordinator. */
+  close(): void {
+    this.#topics = null
+    this.#reset()
+  }
+
+  #beat(): void {
+    this.#cancelTimer()
+    const topics = this.#topics
+    this.#isDue = this.#isInFlight
+    if (this.#isInFlight || topics === null) return
+    this.#isInFlight = true
+    const { cluster, coordinator, rackId } = this.#options
+    const life = this.#life
+    const isJoin = this.#epoch === JOIN_EPOCH
+    const subscribedTopicNames = isJoin || !this.#hasTold ? [...topics] : null
+    this.#hasTold = true
+    const body = {
+      groupId: coordinator.key,
+      memberId: this.memberId,
+      memberEpoch: this.#epoch,
+      rackId: isJoin ? rackId : null,
+      subscribedTopicNames,
+    }
+    const call = {
+      api: shareGroupHeartbeatApi,
+      timeoutMs: cluster.requestTimeoutMs,
+      body: () => body,
+    }
+    coordinator.request(call, (error, response) => {
+      if (life !== this.#life) return
+      this.#isInFlight = false
+      const problem =
+        error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage ?? null)
+      if (problem !== null || response === null) this.#onError(problem)
+      else this.#onAnswer(response)
+    })
+  }
+
+  #onAnswer(response: ShareGroupHeartbeatResponse): void {
+    const { cluster, coordinator, onAssignment } = this.#options
+    const { memberEpoch, heartbeatIntervalMs, assignment } = response
+    if (this.#epoch === JOIN_EPOCH) {
+      const fields = { group: coordinator.key, member: this.memberId, generation: memberEpoch }
+      cluster.emit('client.group-joined', { ...fields, isLeader: false })
+    }
+    this.#failures = 0
+    this.#epoch = memberEpoch
+    if (this.#isDue) this.#beat()
+    else this.#schedule(heartbeatIntervalMs)
+    if (assignment === null) return
+    this.#assignment = assignment.topicPartitions
+    onAssignment()
+  }
+
+  #onError(error: Error | null): void {
+    const { cluster, coordinator } = this.#options
+    const problem = error ?? new ConnectionError('no answer')
+    // Whether the coordinator has read what was sent is not known.
+    this.#hasTold = false
+    const code = problem instanceof KafkaError ? problem.errorCode : ErrorCode.NONE
+    if (FENCES.has(code)) {
+      const why = problem instanceof KafketteError ? problem.code : problem.message
+      cluster.emit('client.group-rejoin', { group: coordinator.key, member: this.memberId, why })
+      this.#reset()
+      this.#options.onAssignment()
+      return this.#beat()
+    }
+    if (!needsCoordinator(code) && !isRetriableError(problem)) {
+      this.close()
+      return this.#options.onFailed(problem)
+    }
+    this.#failures += 1
+    this.#schedule(backoffMs(this.#failures, cluster.retryBackoff, cluster.ports.random))
+  }
+
+  #schedule(delayMs: number): void {
+    this.#cancelTimer()
+    this.#timer = this.#options.cluster.ports.clock.after(delayMs, 'client.group.heartbeat', () => {
+      this.#timer = null
+      this.#beat()
+    })
+  }
+
+  #reset(): void {
+    this.#life += 1
+    this.#cancelTimer()
+    this.#assignment = []
+    this.#epoch = JOIN_EPOCH
+    this.#hasTold = false
+    this.#isInFlight = false
+    this.#isDue = false
+  }
+
+  #cancelTimer(): void {
+    if (this.#timer !== null) this.#options.cluster.ports.clock.cancel(this.#timer)
+    this.#timer = null
+  }
+}

@@ -1,0 +1,93 @@
+import type {
+  SinkConnector,
+  SinkConnectorPlugin,
+  SinkRecord,
+  SinkTask,
+  SinkTaskContext,
+  SourceConnector,
+  SourceConnectorPlugin,
+  SourceRecord,
+  SourceTask,
+  SourceTaskContext,
+} from '../../../connect/api/plugin-types.ts'
+import { ConfigDef } from '../../../src/base/config-def.ts'
+
+/** A record with the offset `at` of the source's only part, for topic `t`. */
+export function sourceRecord(at: number, more: Partial<SourceRecord> = {}): SourceRecord {
+  return {
+    sourcePartition: { file: 'f' },
+    sourceOffset: { at },
+    topic: 't',
+    kafkaPartition: null,
+    keySchema: null,
+    key: null,
+    valueSchema: null,
+    value: `v${at}`,
+    timestampMs: null,
+    headers: [],
+    ...more,
+  }
+}
+
+/** A source whose tasks do what a test says; `Scripted` is its class. */
+export function scriptedSource(
+  poll: (
+    context: SourceTaskContext,
+  ) => readonly SourceRecord[] | null | Promise<readonly SourceRecord[] | null>,
+  more: { readonly task?: Partial<SourceTask>; readonly connector?: Partial<SourceConnector> } = {},
+): SourceConnectorPlugin {
+  return {
+    kind: 'source',
+    className: 'test.ScriptedConnector',
+    version: '1',
+    config: new ConfigDef([]),
+    create: () => ({ taskConfigs: () => [{}], ...more.connector }),
+    createTask: () => {
+      let context: SourceTaskContext | null = null
+      return {
+        start: (_properties, given) => {
+          context = given
+        },
+        poll: () => poll(context!),
+        stop: () => undefined,
+        ...more.task,
+      }
+    },
+  }
+}
+
+export function scriptedSink(
+  put: (records: readonly SinkRecord[], context: SinkTaskContext) => void | Promise<void>,
+  more: { readonly task?: Partial<SinkTask>; readonly connector?: Partial<SinkConnector> } = {},
+): SinkConnectorPlugin {
+  return {
+    kind: 'sink',
+    className: 'test.ScriptedConnector',
+    version: '1',
+    config: new ConfigDef([]),
+    create: () => ({ taskConfigs: () => [{}], ...more.connector }),
+    createTask: () => {
+      let context: SinkTaskContext | null = null
+      return {
+        start: (_properties, given) => {
+          context = given
+        },
+        put: (records) => put(records, context!),
+        stop: () => undefined,
+        ...more.task,
+      }
+    },
+  }
+}
+
+/** Gives the batches one after the other, then waits for ever. */
+export function batches(
+  ...all: (readonly SourceRecord[] | null)[]
+): (context: SourceTaskContext) => Promise<readonly SourceRecord[] | null> {
+  const left = [...all]
+  return async (context) => {
+    if (left.length > 0) return left.shift()!
+    await context.sleep(1000)
+    return null
+  }
+}

@@ -1,0 +1,7 @@
+// A process beside the test that looks for as many free ports as its argument says, and keeps them until it ends.
+import { findFreePort } from '../../../src/real/free-port.ts'
+
+const ports: number[] = []
+while (ports.length < Number(process.argv[2])) ports.push(await findFreePort())
+process.stdout.write(`${JSON.stringify(ports)}\n`)
+process.stdin.resume()

@@ -1,0 +1,38 @@
+// Goal: levels of loggers choose what is told, and are kept as Kafka Connect keeps them.
+import { describe, expect, it } from 'vitest'
+import { Loggers } from '../../../../connect/common/loggers.ts'
+import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { SimWorld } from '../../../../src/sim/sim-world.ts'
+
+const SINK = 'org.apache.kafka.connect.runtime.WorkerSinkTask'
+const { clock } = new SimWorld({ seed: 1 }).node('worker').ports
+
+describe('loggers', () => {
+  it('tell what the nearest logger above allows', () => {
+    const loggers = new Loggers(clock)
+    const told: string[] = []
+    const tell = loggers.filter(({ message }) => told.push(message))
+    const sink = voiceOf(tell, null, null, SINK)
+    const worker = voiceOf(tell, null)
+    sink.tell('warning', 'debug', 'no')
+    expect(loggers.setLevel('org.apache.kafka.connect', 'ERROR')).toEqual([
+      'org.apache.kafka.connect',
+    ])
+    sink.tell('warning', 'warn', 'no')
+    worker.tell('warning', 'error', 'yes')
+    loggers.setLevel(SINK, 'DEBUG')
+    sink.tell('warning', 'debug', 'yes too')
+    worker.tell('warning', 'warn', 'no')
+    expect(told).toEqual(['yes', 'yes too'])
+  })
+
+  it('know root and those that were given a level, and change all below a name', () => {
+    const loggers = new Loggers(clock)
+    expect([...loggers.levels()]).toEqual([['root', { level: 'INFO', modifiedMs: null }]])
+    expect(loggers.level(SINK)).toBeNull()
+    loggers.setLevel(SINK, 'TRACE')
+    expect(loggers.setLevel('org.apache', 'WARN')).toEqual(['org.apache', SINK])
+    expect(loggers.setLevel('ROOT', 'OFF')).toEqual(['org.apache', SINK, 'root'])
+    expect(loggers.level(SINK)).toEqual({ level: 'OFF', modifiedMs: clock.wallMs() })
+  })
+})

@@ -1,0 +1,185 @@
+// Goal: records and offsets of an exactly-once source are in the same transactions, and only its newest task writes
+// (KIP-618). Method: scripted tasks over a Kafka in memory that shows what was committed.
+import { describe, expect, it } from 'vitest'
+import type { SourceRecord, SourceTaskContext } from '../../../../../connect/api/plugin-types.ts'
+import type { GroupOffsets } from '../../../../../connect/runtime/offsets/offset-place.ts'
+import { readOffsetRecord } from '../../../../../connect/store/offset-records.ts'
+import { KafkaError } from '../../../../../src/client/index.ts'
+import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
+import {
+  batches,
+  scriptedSource,
+  sourceRecord as record,
+} from '../../../../support/connect/connect-scripts.ts'
+import { MemoryOffsets } from '../../../../../connect/testing/memory-offsets.ts'
+import { WorkerFixture } from '../../../../support/connect/connect-worker.ts'
+
+const SOURCE = { 'connector.class': 'Scripted' }
+const OWN = new MemoryOffsets()
+const GROUP: GroupOffsets = {
+  id: 'g',
+  offsetsTopic: 'offsets',
+  isExactlyOnce: true,
+  openOffsets: () => OWN,
+}
+
+function fixtureOf(
+  poll: (context: SourceTaskContext) => ReturnType<ReturnType<typeof batches>>,
+  task: Parameters<typeof scriptedSource>[1] = {},
+): WorkerFixture {
+  return new WorkerFixture([scriptedSource(poll, task)], { group: GROUP })
+}
+
+/** The offsets that were committed, in order. */
+function offsetsIn(fixture: WorkerFixture, topic = 'offsets'): readonly unknown[] {
+  const records = fixture.kafka.topics.get(topic) ?? []
+  return records.map(({ key, value }) => readOffsetRecord(key, value)?.offset?.at)
+}
+
+describe('an exactly-once source', () => {
+  it('commits each batch with its offsets, then tells the task', async () => {
+    const told: unknown[] = []
+    const fixture = fixtureOf(batches([record(1), record(2)], [record(3)]), {
+      task: {
+        commitRecord: ({ sourceOffset }, stored) =>
+          void told.push([sourceOffset.at, stored?.offset]),
+        commit: () => void told.push('commit'),
+      },
+    })
+    fixture.startTask(SOURCE)
+    await fixture.run(100)
+    expect(fixture.kafka.values('t')).toEqual(['v1', 'v2', 'v3'])
+    expect(offsetsIn(fixture)).toEqual([2, 3])
+    expect(told).toEqual([[1, 0], [2, 1], 'commit', [3, 2], 'commit'])
+    const [, settings] = fixture.kafka.made[0]!
+    expect(settings).toMatchObject({ 'transactional.id': 'g-c-0', 'enable.idempotence': 'true' })
+  })
+
+  it('shows nothing of a batch that cannot be committed, and fails', async () => {
+    const fixture = fixtureOf(batches([record(1)], [record(2), record(3)]))
+    fixture.kafka.onSend = ({ value }) => (String(value) === 'v3' ? new Error('too large') : null)
+    fixture.startTask({ ...SOURCE, 'errors.tolerance': 'all' })
+    await fixture.run(100)
+    expect(fixture.kafka.values('t')).toEqual(['v1'])
+    expect(offsetsIn(fixture)).toEqual([1])
+    expect(fixture.traces[0]).toContain('Failed to flush offsets and/or records for task c-0')
+  })
+
+  it('says when a transaction took too long', async () => {
+    const fixture = fixtureOf(batches([record(1)]))
+    fixture.kafka.onCommitTransaction = () => new KafkaError(ErrorCode.INVALID_PRODUCER_EPOCH)
+    fixture.startTask(SOURCE)
+    await fixture.run(100)
+    expect(fixture.traces[0]).toContain('before its producer transaction expired')
+  })
+
+  it('commits at intervals, and at last when it is paused or ends', async () => {
+    let at = 0
+    const poll = async (context: SourceTaskContext): Promise<readonly SourceRecord[]> => {
+      await context.sleep(1000)
+      return [record((at += 1))]
+    }
+    const fixture = fixtureOf(poll)
+    const interval = {
+      'transaction.boundary': 'interval',
+      'transaction.boundary.interval.ms': '4500',
+    }
+    fixture.startTask({ ...SOURCE, ...interval })
+    await fixture.run(9500)
+    expect(offsetsIn(fixture)).toEqual([5])
+    await fixture.wait(fixture.worker.setTarget('c', 'PAUSED'))
+    await fixture.run(2000)
+    expect(offsetsIn(fixture)).toEqual([5, 10])
+    await fixture.wait(fixture.worker.setTarget('c', 'STARTED'))
+    await fixture.run(1500)
+    await fixture.wait(fixture.worker.stop())
+    expect(offsetsIn(fixture)).toEqual([5, 10, 12])
+    expect(fixture.kafka.values('t').length).toBe(12)
+  })
+
+  it('lets the task end its transactions, and drop them', async () => {
+    const steps: ((context: SourceTaskContext) => readonly SourceRecord[])[] = [
+      () => [record(1)],
+      ({ transactions }) => {
+        const records = [record(2), record(3), record(4)]
+        transactions!.commit(records[1])
+        return records
+      },
+      ({ transactions }) => {
+        transactions!.abort()
+        return [record(5)]
+      },
+      () => [record(6)],
+    ]
+    const fixture = fixtureOf(async (context) => {
+      const step = steps.shift()
+      if (step !== undefined) return step(context)
+      await context.sleep(1000)
+      return null
+    })
+    fixture.startTask({ ...SOURCE, 'transaction.boundary': 'connector' })
+    await fixture.run(100)
+    expect(fixture.kafka.values('t')).toEqual(['v1', 'v2', 'v3'])
+    expect(offsetsIn(fixture)).toEqual([3, 5])
+    await fixture.wait(fixture.worker.stop())
+    expect(fixture.kafka.values('t')).toEqual(['v1', 'v2', 'v3'])
+    expect(offsetsIn(fixture)).toEqual([3, 5])
+    expect(fixture.states.at(-1)).toBe('c-0 UNASSIGNED')
+  })
+
+  it('takes over its id between the checks of the herder', async () => {
+    const calls: string[] = []
+    const fixture = fixtureOf(batches([record(1)]))
+    const note = (what: string) => async (): Promise<void> => {
+      calls.push(`${what}, owned: ${fixture.kafka.owners.has('g-c-0')}`)
+    }
+    const checks = { beforeProducer: note('before'), afterProducer: note('after') }
+    fixture.startTask(SOURCE, { checks })
+    await fixture.run(100)
+    expect(calls).toEqual(['before, owned: false', 'after, owned: true'])
+    const late = fixtureOf(batches([record(1)]))
+    const refuse = { ...checks, afterProducer: () => Promise.reject(new Error('not mine')) }
+    late.startTask(SOURCE, { checks: refuse })
+    await late.run(100)
+    expect(late.states).toEqual(['c-0 FAILED'])
+    expect(late.kafka.values('t')).toEqual([])
+  })
+
+  it('writes nothing once its producer was fenced', async () => {
+    let at = 0
+    const fixture = fixtureOf(async (context) => {
+      await context.sleep(1000)
+      return [record((at += 1))]
+    })
+    fixture.startTask(SOURCE)
+    await fixture.run(1500)
+    await fixture.wait(fixture.worker.fenceZombies('c', { name: 'c', ...SOURCE }, 2))
+    await fixture.run(5000)
+    expect([...fixture.kafka.owners.keys()]).toEqual(['g-c-0', 'g-c-1'])
+    expect(fixture.kafka.values('t')).toEqual(['v1'])
+    expect(fixture.states.at(-1)).toBe('c-0 FAILED')
+  })
+
+  it('keeps its offsets in a topic of its own, with a copy in the worker’s', async () => {
+    const fixture = fixtureOf(batches([record(1)]))
+    fixture.startTask({ ...SOURCE, 'offsets.storage.topic': 'mine' })
+    await fixture.run(100)
+    expect(offsetsIn(fixture, 'mine')).toEqual([1])
+    expect(offsetsIn(fixture)).toEqual([])
+    expect(fixture.offsets.read('c', { file: 'f' })).toEqual({ at: 1 })
+  })
+
+  it('may not write to its own offsets topic', async () => {
+    const fixture = fixtureOf(batches([record(1, { topic: 'offsets' })]))
+    fixture.startTask(SOURCE)
+    await fixture.run(100)
+    expect(fixture.traces[0]).toContain('may not produce to their own offsets topics')
+  })
+
+  it('is refused where it is required and the worker cannot', async () => {
+    const fixture = new WorkerFixture([scriptedSource(() => null)])
+    fixture.startTask({ ...SOURCE, 'exactly.once.support': 'REQUIRED' })
+    await fixture.run(1)
+    expect(fixture.traces[0]).toContain('does not have exactly-once source support enabled')
+  })
+})
