@@ -1,8 +1,7 @@
-// Goal: the house rules hold in every file. Method: read the import lines and the words of all
-// sources; the table below says who may import whom, and a wrong line is named with its file.
+// Checks the import rules of docs/architecture.md, and the size and naming of every source file.
 import { existsSync, readFileSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
@@ -10,220 +9,135 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url))
 const LIMIT = 600
 const TEST_LIMIT = 800
 
-/** Longest matching folder rules. Think before you widen one: the arrows of docs/architecture.md depend on them. */
+/** The top-level folders. Each imports only from itself and from earlier rows. */
+const LAYERS = [
+  ['src'],
+  ['broker', 'connect', 'checker'],
+  ['fixture'],
+  ['chaos'],
+  ['scenarios', 'bench'],
+  ['cli'],
+  ['tools'],
+  ['test', 'examples'],
+]
+
+/** The same rule for the folders of Connect. */
+const CONNECT_LAYERS = [
+  ['api'],
+  ['common'],
+  ['plugins'],
+  ['converters', 'transforms'],
+  ['connectors'],
+  ['config'],
+  ['store'],
+  ['runtime'],
+  ['herder'],
+  ['rest'],
+  ['main'],
+  ['testing', 'index.ts', 'plugin-api.ts'],
+].map((row) => row.map((name) => `connect/${name}`))
+
+const CORE = ['src/base', 'src/ports', 'src/events', 'src/wire']
+const CONNECTION = 'src/client/network/connection.ts'
+const BROKER_SERVICES = [
+  'broker/config',
+  'broker/metadata',
+  'broker/replica',
+  'broker/coordinator',
+  'broker/group',
+  'broker/transaction',
+  'broker/share-coordinator',
+  'broker/share',
+  'broker/controller',
+  'broker/telemetry',
+]
+const CONNECT = [...CORE, 'src/client', 'connect']
+const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
+const CHAOS = ['src', 'checker', 'fixture', 'broker/index.ts', 'connect/index.ts', 'chaos']
+
+/** Further limits on what a folder or file imports besides itself. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
-  'src/ports': ['src/base'],
+  'src/events': [],
+  'src/ports': ['src/base', 'src/events'],
   'src/wire': ['src/base'],
-  'src/real': ['src/base', 'src/ports'],
-  'src/sim': ['src/base', 'src/ports'],
-  'src/client': ['src/base', 'src/ports', 'src/wire'],
+  'src/real': ['src/base', 'src/ports', 'src/events'],
+  'src/sim': ['src/base', 'src/ports', 'src/events'],
+  'src/client': CORE,
+  broker: [...CORE, 'src/client'],
   'broker/config/config.ts': ['src/base', 'broker/config/config-keys.ts'],
   'broker/config/config-keys.ts': [],
-  'broker/log': ['src/base', 'src/ports', 'src/wire'],
+  'broker/log': CORE,
   'broker/metadata': ['src/base', 'src/wire'],
   'broker/replica': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client/network/connection.ts',
+    ...CORE,
+    CONNECTION,
     'src/client/consumer/fetch-session.ts',
     'broker/log',
     'broker/metadata',
   ],
-  'broker/coordinator': ['src/base', 'src/ports', 'src/wire'],
-  'broker/group': ['src/base', 'src/ports', 'src/wire', 'broker/coordinator', 'broker/metadata'],
-  'broker/transaction': [
+  'broker/coordinator': CORE,
+  'broker/group': [...CORE, 'broker/coordinator', 'broker/metadata'],
+  'broker/transaction': [...CORE, CONNECTION, 'broker/coordinator', 'broker/metadata'],
+  'broker/share-coordinator': [...CORE, 'broker/coordinator'],
+  'broker/share': [...CORE, CONNECTION, 'broker/replica'],
+  'broker/controller': [...CORE, 'broker/log', 'broker/metadata'],
+  'broker/telemetry': [...CORE, 'broker/metadata'],
+  'broker/api': [...CORE, ...BROKER_SERVICES],
+  'broker/server': [...CORE, CONNECTION, ...BROKER_SERVICES, 'broker/api', 'broker/security'],
+  connect: CONNECT,
+  'connect/api': ['src/base'],
+  // Built-in plugins use only the API that other plugins have.
+  'connect/converters': ['src/base', 'connect/api'],
+  'connect/transforms': ['src/base', 'connect/api'],
+  'connect/connectors': [
     'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client/network/connection.ts',
-    'broker/coordinator',
-    'broker/metadata',
+    'src/real/system-timers.ts',
+    'connect/api',
+    'connect/converters',
   ],
-  'broker/share-coordinator': ['src/base', 'src/ports', 'src/wire', 'broker/coordinator'],
-  'broker/share': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client/network/connection.ts',
-    'broker/replica',
-  ],
-  'broker/controller': ['src/base', 'src/ports', 'src/wire', 'broker/log', 'broker/metadata'],
-  'broker/api': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'broker/telemetry',
-    'broker/config/config.ts',
-    'broker/config/config-description.ts',
-    'broker/config/config-documentation.ts',
-    'broker/metadata',
-    'broker/replica',
-    'broker/group',
-    'broker/transaction',
-    'broker/coordinator',
-    'broker/controller',
-    'broker/share-coordinator',
-    'broker/share',
-  ],
-  'broker/server': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client/network/connection.ts',
-    'broker/api',
-    'broker/security',
-    'broker/telemetry',
-    'broker/config/config.ts',
-    'broker/metadata',
-    'broker/replica',
-    'broker/group',
-    'broker/transaction',
-    'broker/share-coordinator',
-    'broker/share',
-    'broker/controller',
-  ],
-  broker: ['src/base', 'src/ports', 'src/wire', 'src/client', 'broker'],
-  connect: ['src/base', 'src/ports', 'src/wire', 'src/client', 'connect'],
-  // Keys and certificates of its https listeners are files.
   'connect/rest': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client',
+    ...CONNECT,
     'src/real/http-server.ts',
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
-    'connect',
   ],
-  'connect/connectors': ['src/base', 'src/real/system-timers.ts', 'connect'],
-  // A thread that runs a task has nobody who hands it ports.
-  'connect/main/task-thread.ts': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client',
-    'src/real',
-    'connect',
-  ],
-  // Virtual time for the tests of connector authors.
-  'connect/testing': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client',
-    'src/real/system-timers.ts',
-    'src/sim',
-    'connect',
-  ],
+  // A thread has to create its own ports.
+  'connect/main/task-thread.ts': [...CONNECT, 'src/real'],
+  'connect/testing': [...CONNECT, 'src/real/system-timers.ts', 'src/sim'],
+  checker: ['src/base'],
+  'checker/plan': ['src/base'],
+  'checker/history': [],
   fixture: [
     'src/base',
     'src/ports',
+    'src/events',
     'src/real',
     'src/sim',
     'src/client',
     'broker/index.ts',
     'broker/config/config.ts',
-    'connect/index.ts',
-    'connect/rest/index.ts',
+    ...CONNECT_ENTRIES,
   ],
-  'fixture/index.ts': ['fixture', 'src/base', 'src/ports'],
-  cli: [
-    'src/base',
-    'src/ports',
-    'src/real',
-    'fixture',
-    'src/client',
-    'fixture/index.ts',
-    'connect/index.ts',
-    'connect/rest/index.ts',
-    'scenarios/run.ts',
-  ],
-  // The dump of a log reads bytes; all other tools speak through the client.
+  chaos: CHAOS,
+  'chaos/state': [...CORE, 'broker', 'checker'],
+  'chaos/workload': [...CORE, 'src/client', 'connect/index.ts', 'checker', 'chaos/run'],
+  scenarios: ['src', 'checker', 'fixture', 'chaos'],
+  // Only dump-log decodes bytes itself; the other tools use the client.
+  cli: ['src/base', 'src/ports', 'src/real', 'src/client', 'fixture', ...CONNECT_ENTRIES],
   'cli/dump-log': ['src/base', 'src/wire', 'cli'],
-  'checker/plan': ['src/base'],
-  'checker/history': [],
-  'checker/checks': ['src/base', 'checker/history', 'checker/plan', 'checker/invariants.ts'],
-  'chaos/state': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'broker',
-    'checker/history',
-    'checker/plan',
-    'checker/invariants.ts',
-  ],
-  'chaos/workload': [
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client',
-    'connect/index.ts',
-    'checker/history',
-    'checker/plan',
-    'chaos/run',
-  ],
-  chaos: [
-    'checker',
-    'src/base',
-    'src/ports',
-    'src/wire',
-    'src/client',
-    'src/sim',
-    'src/real',
-    'fixture',
-    'fixture/index.ts',
-    'broker/index.ts',
-    'connect/index.ts',
-  ],
-  scenarios: [
-    'src/base',
-    'chaos',
-    'src/ports',
-    'fixture',
-    'fixture/index.ts',
-    'src/wire',
-    'src/client',
-    'src/real',
-    'src/sim',
-    'checker',
-    'scenarios',
-  ],
-  bench: [
-    'src',
-    'checker',
-    'fixture',
-    'chaos',
-    'broker',
-    'connect',
-    'scenarios',
-    'chaos/apache-kafka',
-    'bench',
-  ],
-  tools: ['src', 'checker', 'fixture', 'chaos', 'broker', 'connect', 'tools'],
   examples: [
     'fixture/index.ts',
     'connect/index.ts',
     'connect/plugin-api.ts',
     'connect/testing/index.ts',
   ],
-  test: [
-    'src',
-    'checker',
-    'fixture',
-    'chaos',
-    'cli',
-    'broker',
-    'connect',
-    'scenarios',
-    'tools',
-    'bench',
-    'test',
-  ],
 }
 
-/** Packages and Node modules that only the edges may use. */
+/** Schemas and values are mutually recursive. */
+const ALLOWED_CYCLE = 'connect/api/data'
+
+/** The folders outside the deterministic core, which alone may import `EDGE_ONLY` modules. */
 const EDGES = [
   'src/real',
   'fixture',
@@ -237,6 +151,7 @@ const EDGES = [
   'chaos/cli',
   'chaos/kafkajs',
   'chaos/mutants',
+  'chaos/process',
   'chaos/real',
   'scenarios',
   'bench',
@@ -266,20 +181,69 @@ const files = execFileSync(
 const sources = new Map(files.map((file) => [file, readFileSync(join(ROOT, file), 'utf8')]))
 const isGenerated = (text: string): boolean => text.startsWith('// Generated by')
 const isTest = (file: string): boolean => file.startsWith('test/')
+const imports = [...sources].flatMap(([file, text]) =>
+  importsOf(text).map((target) => [file, target] as const),
+)
+const fileImports = imports
+  .filter(([, target]) => target.startsWith('.'))
+  .map(([file, target]) => [file, posix.join(dirname(file), target)] as const)
 
 describe('tidy', () => {
-  it('imports only what the house allows', () => {
-    const wrong: string[] = []
-    for (const [file, text] of sources) {
-      const rule = ruleFor(file)
-      for (const target of importsOf(text)) {
-        const problem = target.startsWith('.')
-          ? wrongFile(file, target, rule)
-          : wrongPackage(file, target)
-        if (problem !== null) wrong.push(problem)
+  it('puts every file in a layer', () => {
+    const unplaced = files.filter(
+      (file) =>
+        file.includes('/') &&
+        layerOf(file, file.startsWith('connect/') ? CONNECT_LAYERS : LAYERS) === null,
+    )
+    expect(unplaced).toEqual([])
+  })
+
+  it.each([
+    ['top-level', LAYERS],
+    ['Connect', CONNECT_LAYERS],
+  ])('imports only from lower %s layers', (_, layers) => {
+    const wrong = fileImports.filter(([file, target]) => {
+      const [from, to] = [layerOf(file, layers), layerOf(target, layers)]
+      return from !== null && to !== null && from.folder !== to.folder && to.row >= from.row
+    })
+    expect(wrong).toEqual([])
+  })
+
+  it("follows each folder's import rule", () => {
+    const wrong = fileImports.filter(([file, target]) => {
+      const [folder] = Object.keys(MAY_IMPORT)
+        .filter((name) => isIn(file, name))
+        .sort((a, b) => b.length - a.length)
+      if (folder === undefined) return false
+      return ![folder, ...MAY_IMPORT[folder]!].some((name) => isIn(target, name))
+    })
+    expect(wrong).toEqual([])
+  })
+
+  it('uses Node modules and I/O libraries only outside the core', () => {
+    const wrong = imports.filter(
+      ([file, target]) =>
+        EDGE_ONLY.test(target) &&
+        file.includes('/') &&
+        !EDGES.some((edge) => isIn(file, edge)) &&
+        NODE_IN_CORE[file]?.includes(target) !== true,
+    )
+    expect(wrong).toEqual([])
+  })
+
+  it('has no import cycles between files, even through types', () => {
+    const targets = Map.groupBy(fileImports, ([file]) => file)
+    const finished = new Set<string>()
+    const cycles: string[][] = []
+    const visit = (file: string, path: string[]) => {
+      if (path.includes(file)) cycles.push(path.slice(path.indexOf(file)))
+      else if (!finished.has(file)) {
+        for (const [, target] of targets.get(file) ?? []) visit(target, [...path, file])
+        finished.add(file)
       }
     }
-    expect(wrong).toEqual([])
+    for (const file of files) visit(file, [])
+    expect(cycles.filter((cycle) => !cycle.every((file) => isIn(file, ALLOWED_CYCLE)))).toEqual([])
   })
 
   it('keeps files short', () => {
@@ -308,7 +272,7 @@ describe('tidy', () => {
     expect(found).toEqual([])
   })
 
-  it('names files in kebab-case and never after nothing', () => {
+  it('gives files descriptive kebab-case names', () => {
     const odd = files.filter((file) => {
       const name = file.split('/').at(-1) ?? ''
       return !/^[a-z0-9]+(?:[-.][a-z0-9]+)*\.ts$/.test(name) || /^(utils|types)\.ts$/.test(name)
@@ -338,24 +302,14 @@ function importsOf(text: string): readonly string[] {
   ].map((hit) => hit[1] ?? hit[2] ?? '')
 }
 
-function ruleFor(file: string): { readonly folder: string; readonly allowed: readonly string[] } {
-  const folder = Object.keys(MAY_IMPORT)
-    .filter((name) => file === name || file.startsWith(`${name}/`))
-    .sort((a, b) => b.length - a.length)[0]
-  if (folder === undefined) return { folder: '', allowed: ['src', 'broker', 'connect', 'tools'] }
-  return { folder, allowed: MAY_IMPORT[folder] ?? [] }
+function isIn(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(`${folder}/`)
 }
 
-function wrongFile(file: string, target: string, rule: ReturnType<typeof ruleFor>): string | null {
-  const path = relative(ROOT, join(ROOT, dirname(file), target))
-  const isInside = (name: string): boolean => path === name || path.startsWith(`${name}/`)
-  if (isInside(rule.folder) || rule.allowed.some(isInside)) return null
-  return `${file} imports ${path}; ${rule.folder} may import only ${rule.allowed.join(', ') || 'itself'}`
-}
-
-function wrongPackage(file: string, target: string): string | null {
-  if (!EDGE_ONLY.test(target)) return null
-  if (EDGES.some((edge) => file.startsWith(`${edge}/`)) || !file.includes('/')) return null
-  if (NODE_IN_CORE[file]?.includes(target) === true) return null
-  return `${file} imports ${target}; only ${EDGES.join(', ')} may`
+function layerOf(path: string, layers: readonly (readonly string[])[]) {
+  for (const [row, folders] of layers.entries()) {
+    const folder = folders.find((name) => isIn(path, name))
+    if (folder !== undefined) return { row, folder }
+  }
+  return null
 }
