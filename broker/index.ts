@@ -4,8 +4,8 @@ import { BrokerNode, type NodeOptions } from './node/node.ts'
 export type { BrokerNode, NodeOptions, ShutdownKind } from './node/node.ts'
 
 /**
- * One node of a cluster over the given ports: a broker, a voter of the controller quorum, or both, as
- * `process.roles` says. Throws `ConfigError` when the properties cannot be used; nothing happens before `start`.
+ * Creates a broker, a controller or a combined node, according to `process.roles`. The node runs
+ * once `start` is called. Throws `ConfigError` for invalid properties.
  */
 export function createNode(options: NodeOptions, ports: NodePorts): BrokerNode {
   return new BrokerNode(options, ports)

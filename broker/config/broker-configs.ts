@@ -6,7 +6,7 @@ import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { problemWithCordoned } from '../storage/node-directories.ts'
 
-/** Pools that may at most double or halve in one step; here they are numbers without threads. */
+/** Pool sizes that one change may at most double or halve. Kafkette has no actual threads. */
 const THREAD_POOLS: ReadonlySet<string> = new Set([
   'background.threads',
   'num.io.threads',
@@ -18,9 +18,9 @@ const CLEANER_THREADS = 'log.cleaner.threads'
 const MIN_DEDUPE_BYTES_PER_THREAD = 1_048_576
 
 /**
- * The settings of one broker: those of its properties, and over them what the metadata has for all brokers and for
- * this one (KIP-226). `live` is one object for the life of the node that always holds the values of now; a stored value
- * that cannot be used is passed over, since it may have been meant for another version.
+ * The configs of one broker: its static properties, overridden by the cluster-wide and per-broker
+ * dynamic configs (KIP-226). `live` is updated in place. An invalid stored value is ignored,
+ * because it may have been written for another version.
  */
 export class BrokerConfigs implements BrokerConfigSources {
   readonly live: Config
@@ -43,7 +43,7 @@ export class BrokerConfigs implements BrokerConfigSources {
     return this.#ofCluster
   }
 
-  /** Takes up what has changed for this broker. True when there was anything. */
+  /** Applies the dynamic config changes for this broker. Returns true if there were any. */
   apply(delta: MetadataDelta, image: MetadataImage): boolean {
     const isConcerned = delta.changedConfigs.some(
       ({ resourceType, resourceName }) =>
@@ -58,8 +58,8 @@ export class BrokerConfigs implements BrokerConfigSources {
   }
 
   /**
-   * Why these can not be all the dynamic settings of this broker (`isPerBroker`) or of all, in Kafka's words. Names that
-   * no setting has are let through, for plugins.
+   * Validates a complete set of per-broker or cluster-wide dynamic configs and returns Kafka's
+   * error message, or null. Unknown names are allowed, because plugins may use them.
    */
   problemWith(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null {
     const names = [...values.keys()]
@@ -87,7 +87,7 @@ export class BrokerConfigs implements BrokerConfigSources {
     return this.#problemTogether(values)
   }
 
-  /** What depends on other settings, or on the value of now. */
+  /** The checks that depend on other configs or on the current value. */
   #problemTogether(values: ReadonlyMap<string, string>): string | null {
     const number = (name: string): number | null => {
       const text = values.get(name)

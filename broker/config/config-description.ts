@@ -11,7 +11,7 @@ import {
 import { baseSettingOf, isDynamic } from './dynamic-config-rules.ts'
 import { brokerSettingOf, brokerSynonymsOf } from './topic-config-synonyms.ts'
 
-/** Where a value comes from (DescribeConfigs `configSource`). */
+/** The source of a value (`configSource` in DescribeConfigs). */
 export const ConfigSource = {
   TOPIC: 1,
   DYNAMIC_BROKER: 2,
@@ -63,7 +63,7 @@ export interface DescribedConfig {
 const LONG_MAX = '9223372036854775807'
 const LONG_MIN = '-9223372036854775808'
 
-/** Every topic setting: the topic's own value, else the broker's, else the default. */
+/** Describes every topic config: the topic's override, the broker's value or the default. */
 export function describeTopic(
   own: ReadonlyMap<string, string>,
   broker: BrokerConfigSources,
@@ -81,7 +81,7 @@ export function describeTopic(
   })
 }
 
-/** Every broker setting of a node, then those that were set while it runs under names that no setting has. */
+/** Describes every known broker config, followed by any unknown dynamic configs. */
 export function describeBroker(broker: BrokerConfigSources): readonly DescribedConfig[] {
   const known = publicKeys(brokerConfigDef.keys.values()).map((key) => {
     const given = givenValues(key.name, broker)[0]?.value
@@ -93,7 +93,7 @@ export function describeBroker(broker: BrokerConfigSources): readonly DescribedC
   return [...known, ...others.map((name) => describedOther(name, givenValues(name, broker)))]
 }
 
-/** What is set for all brokers while the cluster runs, and nothing else. */
+/** Describes only the cluster-wide dynamic configs. */
 export function describeClusterDefault(broker: BrokerConfigSources): readonly DescribedConfig[] {
   return [...broker.ofCluster].map(([name, value]) => {
     const synonyms = [{ name, value, source: ConfigSource.DYNAMIC_DEFAULT_BROKER }]
@@ -104,7 +104,7 @@ export function describeClusterDefault(broker: BrokerConfigSources): readonly De
   })
 }
 
-/** Every setting of a group: its own value, else that of the broker's setting `group.NAME`, else the default. */
+/** Describes every group config: the override, the broker's `group.NAME` or the default. */
 export function describeGroup(
   own: ReadonlyMap<string, string>,
   broker: BrokerConfigSources,
@@ -124,7 +124,7 @@ export function describeGroup(
   })
 }
 
-/** Every setting of a client metrics subscription; one that was never made has the defaults. */
+/** Describes a client metrics subscription. An unknown subscription has the defaults. */
 export function describeClientMetrics(
   own: ReadonlyMap<string, string>,
 ): readonly DescribedConfig[] {
@@ -135,7 +135,6 @@ export function describeClientMetrics(
   })
 }
 
-/** One logger of a broker. */
 export function describeLogger(name: string, level: string): DescribedConfig {
   return {
     name,
@@ -172,8 +171,8 @@ function normalizeText(type: ConfigType, text: string | null): string | null {
 }
 
 /**
- * What was given under any name of the setting, then the defaults. Kafka leaves out what stands before the
- * first entry under the setting's own name, so one that is set in hours only shows nothing in milliseconds.
+ * The values set under any synonym, followed by the defaults. Kafka omits the entries before the
+ * first one with the config's own name, so a value set only in hours is not listed for `.ms`.
  */
 function synonymsOf(brokerName: string, broker: BrokerConfigSources): readonly ConfigSynonym[] {
   const names = brokerSynonymsOf(brokerName).map(({ name }) => name)
@@ -187,7 +186,7 @@ function synonymsOf(brokerName: string, broker: BrokerConfigSources): readonly C
   return first === -1 ? [] : all.slice(first)
 }
 
-/** The values that a broker setting was given, the strongest first; without the default. */
+/** The explicit values of a broker config, highest precedence first. */
 function givenValues(name: string, broker: BrokerConfigSources): ConfigSynonym[] {
   return [
     ...synonymOf(name, broker.ofBroker.get(name), ConfigSource.DYNAMIC_BROKER),
@@ -204,7 +203,7 @@ function synonymOf(
   return value === null || value === undefined ? [] : [{ name, value, source }]
 }
 
-/** The value that the broker gives a topic setting, in the topic's unit; null when it gives none. */
+/** The broker's explicit value for a topic config, in the topic config's unit, or null. */
 function valueGivenTo(brokerName: string | null, broker: BrokerConfigSources): string | null {
   if (brokerName === null) return null
   for (const { name, unitMs } of brokerSynonymsOf(brokerName)) {
@@ -240,7 +239,7 @@ function described(
   }
 }
 
-/** A name that no setting has, or a setting of one listener. What is not known may be a secret. */
+/** Describes a per-listener or unknown config. An unknown config is treated as sensitive. */
 function describedOther(name: string, synonyms: readonly ConfigSynonym[]): DescribedConfig {
   const key = brokerConfigDef.keys.get(baseSettingOf(name))
   if (key !== undefined) {

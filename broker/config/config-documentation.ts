@@ -9,10 +9,7 @@ type Documentation = ReadonlyMap<number, ReadonlyMap<string, string>>
 
 let documentation: Documentation | null = null
 
-/**
- * What a config means in Kafka, in one sentence; null for an unknown config. The text is loaded on
- * first use to keep it out of start-up.
- */
+/** Describes a config in one sentence, or returns null. Loaded lazily to speed up startup. */
 export function findDocumentation(resourceType: number, name: string): string | null {
   documentation ??= loadDocumentation()
   return documentation.get(resourceType)?.get(baseSettingOf(name)) ?? null

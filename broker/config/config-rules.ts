@@ -27,7 +27,7 @@ const MATCH_KEYS: ReadonlySet<string> = new Set([
   'client_source_port',
 ])
 
-/** What the controller must know of settings, from the tables of this node and its own settings of now. */
+/** Implements the controller's config validation with this node's definitions and values. */
 export function configRules(config: Config, sources: BrokerConfigSources): ConfigRules {
   return {
     problemWith: (resourceType, values) => problemWith(config, resourceType, values),
@@ -51,7 +51,7 @@ export function configRules(config: Config, sources: BrokerConfigSources): Confi
   }
 }
 
-/** Lists of client metrics can only be set as a whole, as in Kafka. */
+/** As in Kafka, client metrics lists do not support APPEND or SUBTRACT. */
 function listDefOf(resourceType: number): ConfigDef | null {
   if (resourceType === ResourceType.TOPIC) return topicConfigDef
   if (resourceType === ResourceType.GROUP) return groupConfigDef
@@ -104,13 +104,13 @@ function problemWithTopic(config: Config, values: Values): ConfigProblem | null 
   )
 }
 
-/** The broker that a change is for has checked it; names that no setting has are for its plugins. */
+/** The target broker has already validated the change. Unknown names may belong to plugins. */
 function problemWithBroker(values: Values): ConfigProblem | null {
   const known = new Map([...values].filter(([name]) => brokerConfigDef.keys.has(name)))
   return problemWithEach(brokerConfigDef, known)
 }
 
-/** Beside its own rules, a value must be within what the brokers allow: `group.consumer.min.session.timeout.ms`. */
+/** Also enforces the broker's bounds, such as `group.consumer.min.session.timeout.ms`. */
 function problemWithGroup(config: Config, values: Values): ConfigProblem | null {
   const problem = problemWithEach(groupConfigDef, values)
   if (problem !== null) return problem
@@ -127,7 +127,7 @@ function problemWithGroup(config: Config, values: Values): ConfigProblem | null 
   return null
 }
 
-/** The broker setting that bounds a setting of a group; null when there is none. */
+/** The broker config that bounds a group config, or null. */
 function boundName(name: string, end: 'min' | 'max'): string | null {
   const dot = name.indexOf('.')
   const [kind, rest] = [name.slice(0, dot), name.slice(dot + 1)]
@@ -161,7 +161,7 @@ function problemWithClientMetrics(values: Values): ConfigProblem | null {
   return illegal === undefined ? null : invalidConfig(`Illegal client matching pattern: ${illegal}`)
 }
 
-/** `client_id=REGEX` and the like. */
+/** Accepts patterns such as `client_id=REGEX`. */
 function isMatchPattern(pattern: string): boolean {
   const [key = '', regex = '', ...rest] = pattern.split('=')
   if (!MATCH_KEYS.has(key.trim()) || regex.trim() === '' || rest.length > 0) return false

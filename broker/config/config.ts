@@ -3,37 +3,36 @@ import { parseConfigValue, type ConfigType, type ConfigValue } from '../../src/b
 import { assert } from '../../src/base/assert.ts'
 import { CONFIG_ROWS, type ConfigRow } from './config-keys.ts'
 
-/** Settings that Kafka does not have; internal, so that no tool is told of them. */
+/** Kafkette's own configs. They are internal, so DescribeConfigs does not list them. */
 const OWN_ROWS: readonly ConfigRow[] = [
-  // The release that clients are to see, as "2.8"; none: all that is served.
+  // The Kafka release to advertise to clients, such as "2.8". Null advertises everything.
   ['broker', 'kafkette.protocol.version', 'string', null, null, 'low', true],
   // The initial broker logger levels, such as "root=WARN,kafka.log=DEBUG".
   ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
 ]
 
-/** Every broker setting of Kafka 4.4, with its type, default and allowed values. */
+/** Every broker config of Kafka 4.4, with its type, default and allowed values. */
 export const brokerConfigDef = configDefOf('broker')
 
-/** Every topic setting of Kafka 4.4. */
 export const topicConfigDef = configDefOf('topic')
 
-/** Every setting of a group (KIP-848 and its relatives) in Kafka 4.4. */
+/** Every group config of Kafka 4.4 (KIP-848 and later). */
 export const groupConfigDef = configDefOf('group')
 
-/** Every setting of a client metrics subscription (KIP-714). */
+/** Every config of a client metrics subscription (KIP-714). */
 export const clientMetricsConfigDef = configDefOf('client-metrics')
 
-/** Where the values of a broker's settings come from, the strongest first. */
+/** The sources of a broker's config values, highest precedence first. */
 export interface BrokerConfigSources {
-  /** Set for this broker while the cluster runs. */
+  /** Dynamic configs of this broker. */
   readonly ofBroker: ReadonlyMap<string, string>
-  /** Set for all brokers while the cluster runs. */
+  /** Dynamic cluster-wide defaults. */
   readonly ofCluster: ReadonlyMap<string, string>
-  /** Of its properties when it started. */
+  /** The properties that the broker started with. */
   readonly ofFile: Readonly<Record<string, string>>
 }
 
-/** Parses a node's properties; throws `ConfigError`. Unknown names are for the caller to warn about. */
+/** Parses a node's properties, ignoring unknown names. Throws `ConfigError`. */
 export function parseBrokerConfig(properties: Readonly<Record<string, string>>): Config {
   return brokerConfigDef.parse(properties)
 }

@@ -1,9 +1,9 @@
 /**
- * Which settings of a broker may change while it runs (KIP-226), as Apache Kafka 4.3 tells it: the read-only flag of
- * DescribeConfigs, and what IncrementalAlterConfigs refuses for all brokers.
+ * The broker configs that can change at run time (KIP-226), as reported by Apache Kafka 4.3 in the
+ * read-only flag of DescribeConfigs and in IncrementalAlterConfigs errors.
  */
 
-/** For one broker or for all. The last three came with 4.4, as defaults of topics, which all are of this kind. */
+/** Settable per broker or cluster-wide. The last three are topic defaults added in 4.4. */
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'background.threads',
   'compression.gzip.level',
@@ -72,7 +72,7 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'max.decompressed.message.bytes',
 ])
 
-/** Only for one broker. */
+/** Settable only per broker. */
 const PER_BROKER: ReadonlySet<string> = new Set([
   'cordoned.log.dirs',
   'listener.security.protocol.map',
@@ -102,7 +102,7 @@ const PER_BROKER: ReadonlySet<string> = new Set([
   'ssl.trustmanager.algorithm',
 ])
 
-/** Only with the prefix of a listener of one broker. */
+/** Settable only per broker and with a listener prefix. */
 const PER_LISTENER: ReadonlySet<string> = new Set([
   'ssl.engine.factory.class',
   'ssl.key.password',
@@ -119,23 +119,23 @@ const PER_LISTENER: ReadonlySet<string> = new Set([
 
 const LISTENER_PREFIX = /^listener\.name\.[^.]+\.(.+)$/
 
-/** A setting without the prefix that confines it to a listener. */
+/** Strips the listener prefix, if there is one. */
 export function baseSettingOf(name: string): string {
   return LISTENER_PREFIX.exec(name)?.[1] ?? name
 }
 
-/** Whether DescribeConfigs shows the setting as one that can be changed. */
+/** Whether DescribeConfigs reports the config as writable. */
 export function isDynamic(name: string): boolean {
   const base = baseSettingOf(name)
   return CLUSTER_WIDE.has(base) || PER_BROKER.has(base) || PER_LISTENER.has(base)
 }
 
-/** Whether it may be set for all brokers at once. */
+/** Whether the config may be set as a cluster-wide default. */
 export function isClusterWide(name: string): boolean {
   return !LISTENER_PREFIX.test(name) && CLUSTER_WIDE.has(name)
 }
 
-/** Whether it needs the prefix of a listener, and has none. */
+/** Whether the config requires a listener prefix and has none. */
 export function lacksListener(name: string): boolean {
   return PER_LISTENER.has(name)
 }

@@ -11,22 +11,22 @@ export interface NamedListener {
   readonly protocol: SecurityProtocol
 }
 
-/** How a listener is secured, as Kafka names and numbers it. */
+/** Kafka's security protocols and their ids. */
 export const SECURITY_PROTOCOLS = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const
 export type SecurityProtocol = keyof typeof SECURITY_PROTOCOLS
 
-/** What a node's listener settings say, checked against each other. */
+/** A node's validated listener configuration. */
 export interface ListenerPlan {
   readonly roles: NodeRoles
   /** Listeners for clients and other brokers. */
   readonly brokers: readonly NamedListener[]
   /** Listeners of the controller quorum. */
   readonly controllers: readonly NamedListener[]
-  /** Addresses told to clients, by listener name. */
+  /** The advertised addresses, by listener name. */
   readonly advertised: ReadonlyMap<string, Address>
-  /** Null on a node that is no broker. */
+  /** Null on a controller-only node. */
   readonly interBrokerName: string | null
-  /** Voters of controller.quorum.voters with the addresses of their controller listeners. */
+  /** The voters in controller.quorum.voters, with their controller listener addresses. */
   readonly voters: readonly (Address & { readonly nodeId: number })[]
 }
 
@@ -35,7 +35,7 @@ const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+)$/
 const MAX_PORT = 65_535
 const PLAINTEXT = 'PLAINTEXT'
 
-/** Reads roles and listener settings of one node; throws `ConfigError` in Kafka's words. */
+/** Parses a node's roles and listeners. Throws `ConfigError` with Kafka's messages. */
 export function listenerPlan(config: Config): ListenerPlan {
   const roles = nodeRoles(config)
   const voters = parseVoters(config)
@@ -63,7 +63,7 @@ export function listenerPlan(config: Config): ListenerPlan {
   }
 }
 
-/** Where clients and other brokers reach this one, as its registration has it. */
+/** The endpoints that the broker registers with the controller. */
 export function advertisedEndpoints({ brokers, advertised }: ListenerPlan): readonly {
   readonly name: string
   readonly host: string
@@ -80,13 +80,12 @@ export function advertisedEndpoints({ brokers, advertised }: ListenerPlan): read
 
 type Endpoint = Omit<NamedListener, 'protocol'>
 
-/** The listeners of a node by whom they are for. */
 interface Listeners {
   readonly brokers: readonly Endpoint[]
   readonly controllers: readonly Endpoint[]
 }
 
-/** Kafka's rules on which listeners a role may have, must have and must not have. */
+/** Enforces Kafka's rules for the listeners that each role requires or forbids. */
 function refuseOtherRoles(
   config: Config,
   { isBroker, isController }: NodeRoles,
@@ -147,7 +146,7 @@ function advertisedListeners(
         `advertised.listeners: "${name}" is none of the listeners ${config.list('listeners').join(', ')}`,
       )
     }
-    // Voters are known by controller.quorum.voters; a client never asks for a controller's listener.
+    // Controller addresses come from controller.quorum.voters and are not advertised.
     if (!isQuorum) advertised.set(name, { host, port })
   }
   return advertised
@@ -170,7 +169,7 @@ function interBrokerListener(config: Config, brokers: readonly Endpoint[]): stri
   )
 }
 
-/** A voter is a controller and a controller a voter: the quorum's members are fixed (kraft.version 0). */
+/** With a static quorum (kraft.version 0), a node is a voter exactly if it is a controller. */
 function refuseOtherVoters(
   config: Config,
   { isController }: NodeRoles,
@@ -194,8 +193,8 @@ function refuseOtherVoters(
 }
 
 /**
- * What the map says of a listener; it names a protocol for each (SocketServerConfigs.listenerListToEndPoints). A node that
- * has not set the map has PLAINTEXT controllers.
+ * Every listener needs an entry in listener.security.protocol.map. As in Kafka, controller
+ * listeners default to PLAINTEXT if the map is not set.
  */
 function protocolOf(
   config: Config,
@@ -209,7 +208,7 @@ function protocolOf(
   throw listenerError(config, 'listeners', `No security protocol defined for listener ${name}`)
 }
 
-/** Nodes speak to each other in the clear. */
+/** Inter-broker and controller connections support only PLAINTEXT. */
 function refuseSecuredNodes(
   listeners: readonly NamedListener[],
   names: readonly (string | null)[],
@@ -282,7 +281,7 @@ function refuseDoubles(config: Config, all: readonly Endpoint[]): void {
     if (names.has(name)) {
       throw listenerError(config, 'listeners', `Each listener must have a different name, ${list}`)
     }
-    // Port 0 is any free port, so two of them differ.
+    // Port 0 means any free port, so it may appear twice.
     if (port !== 0 && addresses.has(address)) {
       throw listenerError(config, 'listeners', `Each listener must have a different port, ${list}`)
     }

@@ -15,14 +15,14 @@ export interface ListenerSecurityOptions {
   readonly scram: () => ScramImage
 }
 
-/** What the protocol of a listener makes of its address and of the way that requests take. */
+/** The TLS settings and SASL authentication that a listener's security protocol requires. */
 export interface ListenerSecurity {
   readonly address: ListenAddress
-  /** For one connection. */
+  /** Wraps the route of one connection. */
   readonly guard: (inside: FrameRoute) => FrameRoute
 }
 
-/** Throws `ConfigError` for SASL settings that cannot be used; those of TLS are looked at when the listener opens. */
+/** Throws `ConfigError` for invalid SASL configs. TLS is validated when the listener opens. */
 export function listenerSecurity(options: ListenerSecurityOptions): ListenerSecurity {
   const { listener, config, ports, scram } = options
   const { name, host, port, protocol } = listener

@@ -1,4 +1,4 @@
-/** The broker setting that gives each topic setting its default (Kafka's ServerTopicConfigSynonyms). */
+/** The broker config that provides each topic config's default (ServerTopicConfigSynonyms). */
 const SYNONYMS: Readonly<Record<string, string>> = {
   'segment.bytes': 'log.segment.bytes',
   'segment.ms': 'log.roll.ms',
@@ -34,7 +34,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 const HOUR_MS = 3_600_000
 const MINUTE_MS = 60_000
 
-/** Broker settings of one meaning, the strongest first, with the milliseconds that their unit has. */
+/** Groups of synonymous broker configs, highest precedence first, with their units. */
 const GROUPS: readonly (readonly { readonly name: string; readonly unitMs: number }[])[] = [
   [
     { name: 'log.roll.ms', unitMs: 1 },
@@ -55,18 +55,18 @@ const GROUPS: readonly (readonly { readonly name: string; readonly unitMs: numbe
   ],
 ]
 
-/** A broker setting that may stand for another; `unitMs` is null for a value that needs no conversion. */
+/** `unitMs` is null for a value that needs no conversion. */
 export interface BrokerSynonym {
   readonly name: string
   readonly unitMs: number | null
 }
 
-/** The broker setting that stands behind a topic setting; null when there is none. */
+/** The broker config that provides a topic config's default, or null. */
 export function brokerSettingOf(topicSetting: string): string | null {
   return SYNONYMS[topicSetting] ?? null
 }
 
-/** All broker settings that mean the same as this one, itself among them, the strongest first. */
+/** A broker config and its synonyms, highest precedence first. */
 export function brokerSynonymsOf(brokerSetting: string): readonly BrokerSynonym[] {
   const group = GROUPS.find((names) => names.some(({ name }) => name === brokerSetting))
   return group ?? [{ name: brokerSetting, unitMs: null }]

@@ -22,7 +22,7 @@ import { PendingAnswers } from './pending-answers.ts'
 import { PeriodicTask } from './periodic-task.ts'
 import { fenceRecords } from './replica-changes.ts'
 
-/** Appends one atomic batch and returns its last offset; throws `KafketteError` NOT_LEADER or RECORD_LIST_TOO_LARGE, or `DiskError`. */
+/** Appends one atomic batch and returns its last offset. See `Raft.append` for the errors. */
 export type AppendRecords = (epoch: LeaderEpoch, records: readonly MetadataRecord[]) => Offset
 
 export interface ActiveTermOptions {
@@ -31,16 +31,16 @@ export interface ActiveTermOptions {
   readonly clock: Clock
   readonly events: EventSink
   readonly append: AppendRecords
-  /** Levels that a new cluster begins with beside metadata.version. */
+  /** The initial feature levels of a new cluster, other than metadata.version. */
   readonly features: ReadonlyMap<string, number>
-  /** SCRAM credentials that a new cluster begins with. */
+  /** The initial SCRAM credentials of a new cluster. */
   readonly credentials: readonly UserScramCredentialRecord[]
 }
 
-/** Answers that may wait for commitment at once; further requests are told to try again. */
+/** Beyond this many responses awaiting commit, requests fail with REQUEST_TIMED_OUT. */
 const MAX_PENDING_ANSWERS = 10_000
 
-/** What of an append is the world's doing, and what clients are told. */
+/** Maps the expected append failures to the error codes that clients receive. */
 const APPEND_ERRORS: ReadonlyMap<string, ErrorCode> = new Map([
   ['NOT_LEADER', ErrorCode.NOT_CONTROLLER],
   ['RECORD_LIST_TOO_LARGE', ErrorCode.POLICY_VIOLATION],
@@ -48,13 +48,14 @@ const APPEND_ERRORS: ReadonlyMap<string, ErrorCode> = new Map([
 
 interface Written {
   readonly error: ErrorCode
-  /** The elections among what was written. */
+  /** The leader election events for the records written. */
   readonly events: readonly PendingEvent[]
 }
 
 /**
- * One term as the active controller: its image, its sessions, the answers that wait and the timers that run.
- * Every change goes through `#write`: appended, then replayed at once, so the next operation sees it.
+ * The controller's state during one epoch as leader: its image, broker sessions, deferred responses
+ * and timers. `#write` replays each record as soon as it is appended, so that the next operation
+ * sees it before it is committed (KIP-631).
  */
 export class ActiveTerm {
   readonly sessions: BrokerSessions
@@ -79,18 +80,17 @@ export class ActiveTerm {
     return this.#options.context
   }
 
-  /** Where the next record will be appended. */
   get nextOffset(): Offset {
     return this.#lastOffset + 1
   }
 
-  /** Writes the first batch of the term. False when this node is not the leader any more. */
+  /** Writes the first batch of the epoch. Returns false if this node is no longer the leader. */
   start(): boolean {
     const { error } = this.#write(firstRecords(this.#options))
     if (error !== ErrorCode.NONE) return false
     for (const broker of this.context.image.brokers.values()) {
       this.sessions.follow(broker.id, broker.epoch)
-      // When it was last heard only the former controller knew; each gets a full time-out from now.
+      // Heartbeat times are not replicated, so each unfenced broker gets a full session timeout.
       if (!broker.isFenced) this.sessions.grant(broker.id)
     }
     this.#armSessionTimer()
@@ -98,7 +98,7 @@ export class ActiveTerm {
     return true
   }
 
-  /** Ends all timers and answers everything that waits with NOT_CONTROLLER. */
+  /** Cancels all timers and fails the deferred responses with NOT_CONTROLLER. */
   stop(): void {
     for (const task of this.#tasks) task.stop()
     this.#tasks = []
@@ -111,7 +111,7 @@ export class ActiveTerm {
     this.#pending.onCommitted(offset)
   }
 
-  /** Carries out one operation; `respond` is called once, when what the operation saw and wrote is committed. */
+  /** Runs an operation and responds once, when everything it read or wrote is committed. */
   perform<Response>(
     operation: (term: ActiveTerm) => Outcome<Response>,
     refuse: (error: ErrorCode) => Input<Response>,
@@ -141,7 +141,7 @@ export class ActiveTerm {
     )
   }
 
-  /** An operation that nobody asked for. */
+  /** Writes records that the controller generated without a request. */
   #performOwn(records: readonly MetadataRecord[], event: PendingEvent | null): void {
     const { error, events } = this.#write(records)
     if (error !== ErrorCode.NONE) return
@@ -156,9 +156,9 @@ export class ActiveTerm {
   }
 
   /**
-   * Appends and replays. NOT_CONTROLLER when this node leads no more, or its disk failed, which ends its part in the
-   * quorum: either way the quorum will tell of the resignation.
-   * Only operations of the controller itself may need more than one batch; each of theirs can be repeated.
+   * Appends and replays records. Returns NOT_CONTROLLER if this node lost its leadership or its
+   * disk failed; in both cases the quorum will report the resignation. Only internal operations may
+   * need more than one batch, and those are safe to repeat.
    */
   #write(records: readonly MetadataRecord[]): Written {
     const events: PendingEvent[] = []
@@ -216,7 +216,7 @@ export class ActiveTerm {
     })
   }
 
-  /** One broker at a time, so that the next sees what the fencing of the one before has moved. */
+  /** Brokers are fenced one at a time, so that each sees the previous leader changes. */
   #expire(id: BrokerId): void {
     this.sessions.end(id)
     const broker = this.context.image.brokers.get(id)
@@ -257,15 +257,16 @@ export class ActiveTerm {
   }
 }
 
-/** Null when it is nothing that clients can be told of: a bug. */
+/** Null for an unexpected error, which is a bug. */
 function appendErrorOf(error: unknown): ErrorCode | null {
   if (error instanceof DiskError) return ErrorCode.NOT_CONTROLLER
   return error instanceof KafketteError ? (APPEND_ERRORS.get(error.code) ?? null) : null
 }
 
 /**
- * A term begins with records of its own: the feature levels and credentials of a new cluster, else a NoOpRecord. It shows where
- * the log ends, and it ends a metadata transaction that a former controller left open.
+ * The first records of an epoch: the feature levels and credentials of a new cluster, otherwise a
+ * NoOpRecord. Appending them reveals the log end offset. They also abort any metadata transaction
+ * that the previous controller left open.
  */
 function firstRecords({
   context,

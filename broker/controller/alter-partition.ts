@@ -20,9 +20,9 @@ import type { Outcome, PendingEvent } from './outcome.ts'
 import { partitionChange } from './partition-election.ts'
 import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
 
-/** First version whose ISR members carry the broker epoch in which the leader saw them (KIP-903). */
+/** First version in which ISR members carry their broker epoch (KIP-903). */
 const MEMBERS_WITH_EPOCHS_SINCE = 3
-/** The broker epoch of a member whose incarnation the leader does not know; it is not checked. */
+/** Sent when the leader does not know a member's broker epoch. It skips the check. */
 const ANY_EPOCH = -1
 
 type PartitionRequest = AlterPartitionRequest['topics'][number]['partitions'][number]
@@ -36,8 +36,9 @@ interface Altered {
 }
 
 /**
- * Answers AlterPartition: a leader asks for another ISR, compare-and-set on leader and partition epoch.
- * The epoch checks come in Kafka's order: newer than ours means that we are no longer the controller.
+ * Handles AlterPartition, with which a leader changes its ISR. The change is a compare-and-set on
+ * the leader epoch and partition epoch. As in Kafka, an epoch newer than the controller's means
+ * that this node is no longer the active controller.
  */
 export function alterPartition(
   context: ControlContext,
@@ -53,7 +54,7 @@ export function alterPartition(
     const topic = context.image.topicsById.get(topicId)
     const changes = partitions.map((partition) => {
       const key = `${topicId} ${partition.partitionIndex}`
-      // The second of two changes would be based on a state that the first has replaced.
+      // A second change to the same partition would be based on stale state.
       if (seen.has(key)) return refused(partition, ErrorCode.INVALID_UPDATE_VERSION)
       seen.add(key)
       return topic === undefined
@@ -100,7 +101,7 @@ function alterOne(
   const record = partitionChangeRecord(change)
   assert(record.type === 'PartitionChangeRecord', 'an altered partition is a partition change')
   const after = changedPartition(partition, record.data)
-  // Only the end of a reassignment moves the leader here; the old one must read the metadata before it goes on.
+  // The leader changes here only if a reassignment completes. It must then await new metadata.
   const result =
     after.leader === sender
       ? resultOf(after)
@@ -145,7 +146,7 @@ function isPossibleIsr(partition: PartitionState, members: Members): boolean {
   )
 }
 
-/** A leader that recovers from an unclean election is alone, and none falls back into recovery by itself. */
+/** A recovering leader must be alone in the ISR, and a recovered one cannot go back. */
 function isPossibleRecovery(
   partition: PartitionState,
   request: PartitionRequest,

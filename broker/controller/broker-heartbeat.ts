@@ -20,18 +20,18 @@ import {
 } from './replica-changes.ts'
 
 /**
- * Where a broker is in its life. It starts `fenced`, becomes `unfenced` when it has replayed its own registration,
- * `shutting-down` when it wants to leave while it leads partitions, and `left` when it may end its process;
- * one that has left is fenced in the metadata.
+ * A broker starts `fenced` and becomes `unfenced` once it has replayed its own registration. It is
+ * `shutting-down` while its leaderships move away, and `left` once it may exit. The metadata
+ * records `left` as fenced (KIP-631).
  */
 type BrokerPhase = 'fenced' | 'unfenced' | 'shutting-down' | 'left'
 
-/** Whether the request comes from the registered incarnation; otherwise the answer is STALE_BROKER_EPOCH. */
+/** Whether the broker epoch is current. Callers return STALE_BROKER_EPOCH if it is not. */
 export function isCurrentBroker(context: ControlContext, id: BrokerId, epoch: Offset): boolean {
   return context.image.brokers.get(id)?.epoch === epoch
 }
 
-/** Answers BrokerHeartbeat: keeps the session alive and takes the broker to its next phase. */
+/** Handles BrokerHeartbeat, which renews the session and advances the broker's state. */
 export function heartbeat(
   context: ControlContext,
   sessions: BrokerSessions,
@@ -44,7 +44,7 @@ export function heartbeat(
   const broker = present(context.image.brokers.get(brokerId), 'the broker of this epoch')
   const phase = phaseOf(broker)
   const offline = offlineDirectoryRecords(context, broker, request.offlineLogDirs)
-  // What a directory takes with it is decided before the next phase, which is to see it: the next heartbeat's.
+  // The state change must see the effects of an offline directory, so it waits one heartbeat.
   const next = offline.length > 0 ? phase : nextPhase(context, sessions, broker, request)
   if (next === 'left') sessions.end(brokerId)
   else sessions.touch(brokerId, currentMetadataOffset)
@@ -86,7 +86,7 @@ function nextPhase(
   }
   if (phase === 'fenced') {
     if (request.wantShutDown) return 'left'
-    // One that began to shut down comes back as a new incarnation only; until then it may not lead.
+    // A broker that began a controlled shutdown stays fenced until it registers again.
     if (request.wantFence || broker.isInControlledShutdown) return 'fenced'
     return request.currentMetadataOffset >= broker.registrationOffset ? 'unfenced' : 'fenced'
   }
@@ -95,7 +95,10 @@ function nextPhase(
   return hasLeaderships(context, broker.id) ? 'shutting-down' : 'left'
 }
 
-/** It leads nothing any more, and every active broker has replayed the log up to where the shutdown began. */
+/**
+ * A broker may exit once it leads no partitions and every active broker has replayed the records
+ * that moved its leaderships.
+ */
 function mayLeave(
   context: ControlContext,
   sessions: BrokerSessions,

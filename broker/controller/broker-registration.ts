@@ -18,15 +18,17 @@ import type { ControlContext } from './control-context.ts'
 import { apiError, type ApiError, type Outcome } from './outcome.ts'
 import { replacementRecords, unregisterRecords } from './replica-changes.ts'
 
-/** What Kafka 4.3 writes. */
+/** The record version that Kafka 4.3 writes. */
 const REGISTER_BROKER_VERSION = 4
 
 /**
- * Answers BrokerRegistration. A new incarnation starts fenced; its broker epoch is the offset of its registration.
- * The same incarnation may come again and keeps its epoch and its state. While another incarnation of the same id
- * is alive the answer is DUPLICATE_BROKER_REGISTRATION, unless the new one names its epoch (KIP-966): the mark
- * of its clean shutdown, in a directory that one node uses at a time, proves that it has ended. Kafka waits for
- * the session there too, which makes the second start of a stopped cluster slow. `nextOffset` is where the first record will be appended.
+ * Handles BrokerRegistration. A new incarnation starts fenced, and its broker epoch is the offset
+ * of its registration record. A repeated registration keeps its epoch and state.
+ *
+ * While another incarnation has a live session, the response is DUPLICATE_BROKER_REGISTRATION,
+ * unless the request carries that incarnation's epoch (KIP-966). That epoch comes from the clean
+ * shutdown file, which proves that the old process has exited. Kafka waits for the session even
+ * then, which slows down the restart of a stopped cluster.
  */
 export function registerBroker(
   context: ControlContext,
@@ -45,7 +47,7 @@ export function registerBroker(
   }
   const existing = context.image.brokers.get(request.brokerId)
   const isSame = existing?.incarnationId === request.incarnationId
-  // What the end of the former incarnation does must come before the new one.
+  // The records that fence the previous incarnation must precede the new registration.
   const fencing =
     existing === undefined || isSame
       ? []
@@ -62,7 +64,7 @@ export function registerBroker(
   }
 }
 
-/** Answers UnregisterBroker: the broker leaves every ISR and the cluster. */
+/** Handles UnregisterBroker, which removes the broker from every ISR and from the cluster. */
 export function unregisterBroker(
   context: ControlContext,
   sessions: BrokerSessions,
@@ -154,7 +156,7 @@ function* ownersOfDirectories(context: ControlContext): Iterable<readonly [Uuid,
   }
 }
 
-/** Every finalized feature level must be within what the broker can do. */
+/** The broker must support every finalized feature level. */
 function problemWithFeatures(
   context: ControlContext,
   request: BrokerRegistrationRequest,
@@ -174,7 +176,7 @@ function problemWithFeatures(
   return null
 }
 
-/** Kafka keeps the first hundred ids for directories that are lost, unassigned or being migrated. */
+/** Kafka reserves the first 100 ids for lost, unassigned and migrating directories. */
 function isReserved(directory: Uuid): boolean {
   const bytes = uuidToBytes(directory)
   return bytes.subarray(0, 15).every((byte) => byte === 0) && (bytes[15] ?? 0) < 100

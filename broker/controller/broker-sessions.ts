@@ -2,21 +2,20 @@ import { present } from '../../src/base/assert.ts'
 import type { BrokerId, Offset } from '../../src/base/ids.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 
-/** What the active controller knows of a broker beside the metadata log. */
 interface Session {
-  /** The incarnation it belongs to. */
+  /** The broker epoch of the incarnation. */
   readonly epoch: Offset
-  /** Monotonic time of the last heartbeat; null when it has sent none or its session has ended. */
+  /** Monotonic time of the last heartbeat; null before the first and after the session ends. */
   contactMs: number | null
-  /** What the broker last said it had replayed; -1 at first. */
+  /** The last metadata offset that the broker reported; -1 at first. */
   metadataOffset: Offset
-  /** End of the log when its controlled shutdown began; others must replay up to here before it may leave. */
+  /** The offset that other brokers must replay before this one may finish shutting down. */
   shutdownOffset: Offset | null
 }
 
 /**
- * Sessions of registered brokers: soft state that begins anew with each active controller.
- * A session lives for `broker.session.timeout.ms` after each heartbeat of the same incarnation.
+ * The sessions of registered brokers. They are soft state that each new active controller rebuilds.
+ * A session expires `broker.session.timeout.ms` after the last heartbeat.
  */
 export class BrokerSessions {
   readonly #clock: Clock
@@ -28,7 +27,7 @@ export class BrokerSessions {
     this.#timeoutMs = timeoutMs
   }
 
-  /** Starts to follow an incarnation, without contact yet. Keeps the session of one that is followed already. */
+  /** Starts tracking an incarnation, unless it is already tracked. */
   follow(id: BrokerId, epoch: Offset): void {
     if (this.#sessions.get(id)?.epoch === epoch) return
     this.#sessions.set(id, { epoch, contactMs: null, metadataOffset: -1, shutdownOffset: null })
@@ -38,33 +37,32 @@ export class BrokerSessions {
     this.#sessions.delete(id)
   }
 
-  /** The broker was heard now. */
   touch(id: BrokerId, metadataOffset: Offset): void {
     const session = this.#session(id)
     session.contactMs = this.#clock.monoMs()
     session.metadataOffset = metadataOffset
   }
 
-  /** Gives the broker a full session timeout although it was not heard; a new controller does this. */
+  /** Starts a full session timeout without a heartbeat, after a controller failover. */
   grant(id: BrokerId): void {
     this.#session(id).contactMs = this.#clock.monoMs()
   }
 
-  /** Ends the session, because it has expired or the broker was told to shut down. */
+  /** Ends a session that has expired or whose broker has been allowed to shut down. */
   end(id: BrokerId): void {
     const session = this.#session(id)
     session.contactMs = null
     session.shutdownOffset = null
   }
 
-  /** Whether this incarnation was heard within the session timeout. */
+  /** Whether this incarnation sent a heartbeat within the session timeout. */
   isAlive(id: BrokerId, epoch: Offset): boolean {
     const session = this.#sessions.get(id)
     if (session === undefined || session.epoch !== epoch || session.contactMs === null) return false
     return session.contactMs + this.#timeoutMs > this.#clock.monoMs()
   }
 
-  /** Brokers whose session has run out, in the order in which they were registered. */
+  /** The brokers whose sessions have expired, in registration order. */
   expired(): readonly BrokerId[] {
     const nowMs = this.#clock.monoMs()
     return [...this.#sessions]
@@ -72,7 +70,7 @@ export class BrokerSessions {
       .map(([id]) => id)
   }
 
-  /** Milliseconds until the next session runs out unless it is heard; null when there is none. */
+  /** The time until the next session expires; null if no session is live. */
   nextExpiryMs(): number | null {
     let earliest = Infinity
     for (const { contactMs } of this.#sessions.values()) {
@@ -86,12 +84,12 @@ export class BrokerSessions {
     return this.#session(id).shutdownOffset
   }
 
-  /** Keeps the first offset that was given in this session. */
+  /** Only the first call in a session sets the offset. */
   beginShutdown(id: BrokerId, logEndOffset: Offset): void {
     this.#session(id).shutdownOffset ??= logEndOffset
   }
 
-  /** How far every one of `ids` has replayed the log; `Infinity` when there are none. */
+  /** The lowest metadata offset reported by these brokers; `Infinity` if there are none. */
   lowestMetadataOffset(ids: readonly BrokerId[]): Offset {
     return Math.min(...ids.map((id) => this.#session(id).metadataOffset))
   }

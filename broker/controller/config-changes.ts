@@ -36,8 +36,8 @@ interface NamedResource {
 }
 
 /**
- * Answers IncrementalAlterConfigs for topics, brokers (name '' is the default of all brokers), client metrics and
- * groups: each resource is changed as a whole or refused by itself.
+ * Handles IncrementalAlterConfigs for topics, brokers, client metrics and groups. The broker name
+ * '' is the cluster default. Each resource succeeds or fails atomically and independently.
  */
 export function incrementalAlterConfigs(
   context: ControlContext,
@@ -46,7 +46,7 @@ export function incrementalAlterConfigs(
   return changeEach(request, (resource) => alterResource(context, resource))
 }
 
-/** Answers AlterConfigs, the older way: what is given for a resource takes the place of all that it had. */
+/** Handles the legacy AlterConfigs, which replaces all configs of a resource. */
 export function alterConfigs(
   context: ControlContext,
   request: AlterConfigsRequest,
@@ -59,7 +59,6 @@ interface ConfigsRequest<Resource> {
   readonly validateOnly: boolean
 }
 
-/** The answer has the same form for both. */
 function changeEach<Resource extends NamedResource>(
   request: ConfigsRequest<Resource>,
   change: (resource: Resource) => readonly MetadataRecord[] | ApiError,
@@ -92,7 +91,6 @@ function replaceResource(
   return recordsFor(context, resource, names, wanted)
 }
 
-/** The same refusal for every resource of the request. */
 export function refusedConfigs(
   request: { readonly resources: readonly NamedResource[] },
   error: ApiError,
@@ -138,7 +136,7 @@ function alterResource(
   return recordsFor(context, resource, names, wanted)
 }
 
-/** The records that bring the named configs of a resource to what is wanted of them, unless the whole cannot be. */
+/** Validates the resulting configs and returns the records that change the named ones. */
 function recordsFor(
   context: ControlContext,
   { resourceType, resourceName }: NamedResource,
@@ -151,7 +149,7 @@ function recordsFor(
   const invalid = context.configRules.problemWith(resourceType, wanted)
   if (invalid !== null) return apiError(invalid.errorCode, invalid.message)
   const current = currentOf(context, { resourceType, resourceName })
-  // A broker rereads files that a config names when the config is set again, so even the same value is told.
+  // Setting a broker config reloads the files it names, so unchanged values are written too.
   const isTold = resourceType === ResourceType.BROKER
   const records: MetadataRecord[] = []
   for (const name of new Set(names)) {
@@ -159,14 +157,14 @@ function recordsFor(
     if (!isTold && value === (current.get(name) ?? null)) continue
     records.push(metadataRecord('ConfigRecord', { resourceType, resourceName, name, value }))
     if (!isTouched || name !== MIN_ISR) continue
-    // Who was eligible by the old number need not be so by the new one.
+    // The ELR was computed for the old min.insync.replicas and may be unsafe for the new one.
     const topicName = resourceType === ResourceType.TOPIC ? resourceName : ''
     records.push(metadataRecord('ClearElrRecord', { topicName }))
   }
   return records
 }
 
-/** All brokers must agree on the number while it decides who is eligible to lead. */
+/** While ELR is enabled, all brokers must use the same min.insync.replicas (KIP-966). */
 function problemWithMinIsr(
   { resourceType, resourceName }: NamedResource,
   wanted: ReadonlyMap<string, string>,
@@ -244,7 +242,7 @@ function problemWithValues(
   return invalid(`Null value not supported for : ${names}`)
 }
 
-/** The value after the change; null when the config goes back to its default. */
+/** The value after the change; null if the config reverts to its default. */
 function newValue(
   context: ControlContext,
   { resourceType }: ResourceRequest,

@@ -5,12 +5,12 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 
-/** One line of the effective configs of a new topic. */
+/** One effective config of a new topic. */
 export interface TopicConfigLine {
   readonly name: string
   readonly value: string | null
   readonly readOnly: boolean
-  /** As in DescribeConfigs: 1 topic, 2 dynamic broker, 3 dynamic default broker, 4 static broker, 5 default. */
+  /** A `ConfigSource`, as in DescribeConfigs. */
   readonly configSource: number
   readonly isSensitive: boolean
 }
@@ -20,17 +20,17 @@ export interface ConfigProblem {
   readonly message: string
 }
 
-/** What the controller must know of configs; injected, because the tables are above it. */
+/** Config validation. It is injected because the config definitions are in a higher layer. */
 export interface ConfigRules {
-  /** Why these can not be all the configs of a resource, or null. Also names a config that does not exist. */
+  /** Validates the complete configs of a resource, including their names. Null if valid. */
   problemWith(resourceType: number, values: ReadonlyMap<string, string>): ConfigProblem | null
-  /** What a list holds when it is not overridden, the start of APPEND and SUBTRACT; null when it is no list. */
+  /** The default value that APPEND and SUBTRACT start from; null if the config is not a list. */
   listDefault(resourceType: number, name: string): readonly string[] | null
-  /** Every config of a new topic with these overrides, for the answer of CreateTopics v5+; sorted by name. */
+  /** All configs of a new topic, sorted by name, for the CreateTopics v5+ response. */
   describeTopic(overrides: ReadonlyMap<string, string>): readonly TopicConfigLine[]
 }
 
-/** What an operation of the active controller may read. It must not change the image. */
+/** The input of a controller operation. An operation must not modify the image. */
 export interface ControlContext {
   readonly nodeId: BrokerId
   readonly clusterId: string
@@ -40,7 +40,7 @@ export interface ControlContext {
   readonly image: MetadataImage
 }
 
-/** Whether a partition of the topic that lost its whole ISR may be led by another replica. */
+/** Whether a replica outside the ISR may be elected when no ISR member is available. */
 export function isUncleanElectionEnabled(context: ControlContext, topic: string): boolean {
   const name = 'unclean.leader.election.enable'
   const { configs } = context.image

@@ -7,8 +7,8 @@ import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { Outcome } from './outcome.ts'
 
 /**
- * Answers ControllerRegistration (KIP-919): the newest word of a controller counts. What it supports is asked for when
- * a feature is to get another level.
+ * Handles ControllerRegistration (KIP-919). The latest registration wins. UpdateFeatures checks new
+ * levels against the registered features.
  */
 export function registerController(
   request: ControllerRegistrationRequest,

@@ -102,7 +102,6 @@ import { deleteTopics, refusedDeletion } from './topic-deletion.ts'
 export interface ControllerOptions {
   readonly nodeId: BrokerId
   readonly clusterId: string
-  /** The node's settings, under Kafka's names. */
   readonly config: Config
   readonly configRules: ConfigRules
   readonly clock: Clock
@@ -110,20 +109,22 @@ export interface ControllerOptions {
   readonly events: EventSink
   /** `Raft.append`. */
   readonly append: AppendRecords
-  /** Levels that a new cluster begins with beside metadata.version: only what the brokers really serve. */
+  /** The initial feature levels of a new cluster, other than metadata.version. */
   readonly features?: ReadonlyMap<string, number>
-  /** SCRAM credentials that a new cluster begins with. */
+  /** The initial SCRAM credentials of a new cluster. */
   readonly credentials?: readonly UserScramCredentialRecord[]
 }
 
-/** Called once with the answer, possibly from within the call that asked. */
+/** Called once with the response, possibly synchronously. */
 export type Respond<Response> = (response: Input<Response>) => void
 
 /**
- * The controller of a cluster, active on the leader of the metadata quorum and idle on the others.
- * An operation reads the image, appends its records, replays them at once and answers when the log is committed up
- * to where it then ended: no answer tells of anything that a later controller may not know (decision 0002, Q13).
- * When inactive, and for everything pending when it resigns, the answer is NOT_CONTROLLER.
+ * The cluster controller (KIP-631). It is active only on the leader of the metadata quorum.
+ *
+ * An operation reads the image, appends its records and replays them immediately. Its response is
+ * deferred until the log is committed up to that point, even if it wrote nothing, so a response
+ * never reveals state that a later controller might not have. An inactive controller responds with
+ * NOT_CONTROLLER.
  */
 export class Controller {
   readonly #options: ControllerOptions
@@ -137,14 +138,14 @@ export class Controller {
     return this.#term !== null
   }
 
-  /** What the active controller acts on, committed or not; null when inactive. Not to be changed. */
+  /** The active controller's image, including uncommitted records; otherwise null. Read-only. */
   get image(): MetadataImage | null {
     return this.#term?.context.image ?? null
   }
 
   /**
-   * This node leads the quorum in `epoch` and `image`, which becomes the controller's own, holds everything before it.
-   * It appends within the call.
+   * Activates the controller and synchronously appends the first batch of `epoch`. The controller
+   * takes ownership of `image`, which must contain all earlier records.
    */
   activate(epoch: LeaderEpoch, image: MetadataImage): void {
     assert(this.#term === null, 'a controller resigns before it becomes active again')
@@ -166,7 +167,7 @@ export class Controller {
     events.emit('controller.activated', { controller: nodeId, epoch })
   }
 
-  /** Answers everything pending with NOT_CONTROLLER and forgets the image. Safe to call when inactive. */
+  /** Fails deferred responses with NOT_CONTROLLER and drops the image. Safe when inactive. */
   resign(): void {
     const term = this.#term
     if (term === null) return

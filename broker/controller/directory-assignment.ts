@@ -22,10 +22,10 @@ interface Assignment {
 }
 
 /**
- * Answers AssignReplicasToDirs (KIP-858): a broker says in which of its directories its replicas lie. A replica in
- * a directory that is offline, or that the broker does not have, loses leadership and ISR membership; one that
- * comes to lie in one that is online may lead a partition that nobody else can. Of two entries for one replica the
- * later one counts.
+ * Handles AssignReplicasToDirs (KIP-858), with which a broker reports the directory of each
+ * replica. A replica in an offline or unknown directory loses its leadership and ISR membership. A
+ * replica that moves to an online directory may be elected for a leaderless partition. If a request
+ * lists a replica twice, the last entry wins.
  */
 export function assignReplicasToDirs(
   context: ControlContext,

@@ -9,14 +9,15 @@ import type { ControlContext } from './control-context.ts'
 export const MIN_ISR = 'min.insync.replicas'
 
 /**
- * Eligible leader replicas (KIP-966): while a partition has fewer replicas in sync than min.insync.replicas nothing new is
- * committed, so who leaves the ISR then still has all that is, and may lead when the ISR is empty.
+ * Eligible leader replicas (ELR, KIP-966). The high watermark cannot advance while the ISR is
+ * smaller than min.insync.replicas. A replica that leaves the ISR during that time therefore has
+ * every committed record, and can safely be elected if the ISR becomes empty.
  */
 export function isElrEnabled({ image }: Pick<ControlContext, 'image'>): boolean {
   return (image.features.get(ELIGIBLE_LEADER_REPLICAS_VERSION) ?? 0) > 0
 }
 
-/** From how many in-sync replicas on nobody else is eligible; null when eligible leader replicas are off. */
+/** The effective min.insync.replicas, below which the ELR fills; null if ELR is disabled. */
 export function eligibleBelow(
   context: ControlContext,
   { topic, replicas }: Pick<PartitionState, 'topic' | 'replicas'>,
@@ -30,7 +31,7 @@ export function eligibleBelow(
   return Math.min(minIsr, replicas.length)
 }
 
-/** Who is eligible once the ISR is `targetIsr`, ascending. One that ended uncleanly may have lost what it had. */
+/** The sorted ELR for `targetIsr`. A replica that shut down uncleanly may have lost data. */
 export function eligibleReplicas(
   { elr, isr }: Pick<PartitionState, 'elr' | 'isr'>,
   targetIsr: readonly BrokerId[],
@@ -44,8 +45,8 @@ export function eligibleReplicas(
 }
 
 /**
- * What comes with the first level of the feature: min.insync.replicas must be the same on all brokers, so it becomes a
- * setting of the cluster, and those of single brokers go.
+ * The records that accompany enabling ELR. All brokers must agree on min.insync.replicas, so it is
+ * set at the cluster level and removed from individual brokers.
  */
 export function elrSafetyRecords({ image, config }: ControlContext): readonly MetadataRecord[] {
   const { BROKER } = ResourceType

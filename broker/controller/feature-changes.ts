@@ -16,12 +16,12 @@ import { elrSafetyRecords } from './eligible-replicas.ts'
 import { apiError, type Outcome } from './outcome.ts'
 
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const
-/** Up to this version the answer has a line for each feature. */
+/** Last version whose response has a result for each feature. */
 const LAST_VERSION_WITH_RESULTS = 1
 
 type FeatureUpdate = UpdateFeaturesRequest['featureUpdates'][number]
 
-/** Answers UpdateFeatures (KIP-584, KIP-778): all levels are finalized together, or none is. */
+/** Handles UpdateFeatures (KIP-584, KIP-778). Either all updates succeed or none does. */
 export function updateFeatures(
   context: ControlContext,
   version: number,
@@ -62,7 +62,7 @@ function levelOf(context: ControlContext, feature: string): number {
   return context.image.features.get(feature) ?? 0
 }
 
-/** Why the level cannot be finalized, in Kafka's words and order. */
+/** Returns Kafka's error message for an invalid update, checking in Kafka's order. */
 function problemWith(context: ControlContext, update: FeatureUpdate): string | null {
   const { feature, maxVersionLevel: wanted, upgradeType } = update
   const invalid = (reason: string): string =>
@@ -92,7 +92,7 @@ function problemWith(context: ControlContext, update: FeatureUpdate): string | n
   return `Unsupported metadata.version downgrade from ${current} to ${wanted}. ${reason}`
 }
 
-/** Every node that takes part must be able to work at the level. A feature that is not named is supported at 0. */
+/** Every node must support the level. A node supports an unlisted feature only at level 0. */
 function reasonNotSupported(
   context: ControlContext,
   feature: string,

@@ -20,7 +20,7 @@ import {
 import { partitionChange, type ElectionKind } from './partition-election.ts'
 import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
 
-/** How many leaders one run of a periodic task may change. */
+/** The maximum number of leader changes in one run of a periodic task. */
 export const MAX_ELECTIONS_PER_RUN = 1000
 
 const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const
@@ -35,10 +35,7 @@ interface Election {
   readonly record: MetadataRecord | null
 }
 
-/**
- * Answers ElectLeaders, preferred or unclean, for the given partitions or for all.
- * Asked for all, it leaves out those for which there is nothing to do.
- */
+/** Handles ElectLeaders. A request for all partitions omits those that need no election. */
 export function electLeaders(
   context: ControlContext,
   version: number,
@@ -56,7 +53,7 @@ export function electLeaders(
   const kind = request.electionType === UNCLEAN ? 'unclean' : 'preferred'
   const isForAll = request.topicPartitions === null
   const records: MetadataRecord[] = []
-  /** One that is asked for twice is held once, and told twice. */
+  /** A partition that is listed twice gets one election and two results. */
   const elections = new Map<string, Election>()
   const results = (request.topicPartitions ?? allPartitions(context)).map((asked): TopicResult => {
     const partitionResult: PartitionResult[] = []
@@ -78,7 +75,7 @@ export function electLeaders(
   return { records, response: { errorCode: ErrorCode.NONE, replicaElectionResults: results } }
 }
 
-/** Every partition carries the error; from version 1 on so does the answer. */
+/** Sets the error on every partition and, from version 1, at the top level. */
 export function refusedElection(
   version: number,
   request: ElectLeadersRequest,
@@ -91,14 +88,14 @@ export function refusedElection(
   return { ...(version > 0 && { errorCode: error.errorCode }), replicaElectionResults }
 }
 
-/** Gives leadership back to preferred leaders that may lead again; at most `MAX_ELECTIONS_PER_RUN` records. */
+/** Moves leadership back to preferred replicas, up to `MAX_ELECTIONS_PER_RUN` partitions. */
 export function balanceRecords(context: ControlContext): readonly MetadataRecord[] {
   return electionRecords(context, (partition) =>
     partition.leader === partition.replicas[0] ? null : 'preferred',
   )
 }
 
-/** Elects leaders for leaderless partitions of topics that allow it uncleanly; at most `MAX_ELECTIONS_PER_RUN` records. */
+/** Runs unclean elections where they are enabled, up to `MAX_ELECTIONS_PER_RUN` partitions. */
 export function uncleanElectionRecords(context: ControlContext): readonly MetadataRecord[] {
   return electionRecords(context, (partition) =>
     partition.leader === NO_LEADER && isUncleanElectionEnabled(context, partition.topic)

@@ -4,27 +4,27 @@ import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 
-/** Kafka's limit of one atomic batch; an operation that needs more is refused with POLICY_VIOLATION. */
+/** Kafka's limit for one atomic batch. A larger operation fails with POLICY_VIOLATION. */
 export const MAX_RECORDS_PER_BATCH = 10_000
-/** Kafka's words for that refusal. */
+/** Kafka's message for that error. */
 export const BATCH_TOO_LARGE = 'Unable to perform excessively large batch operation.'
 
-/** An event to be told once the records it speaks of are committed. */
+/** An event to emit once its records are committed. */
 export interface PendingEvent {
   readonly kind: string
   readonly fields: Readonly<Record<string, EventField>>
 }
 
-/** What an operation wants done: records to append as one batch, and the answer for when they are committed. */
+/** The records to append as one batch, and the response to send once they are committed. */
 export interface Outcome<Response> {
   readonly records: readonly MetadataRecord[]
   readonly response: Input<Response>
   readonly events?: readonly PendingEvent[]
-  /** Soft state that depends on where the log now ends; called right after the append. */
+  /** Called right after the append, to update soft state that depends on the offset. */
   readonly onAppended?: (lastOffset: Offset) => void
 }
 
-/** Why a part of a request was refused, in the two fields that most responses have. */
+/** The two error fields that most responses have. */
 export interface ApiError {
   readonly errorCode: ErrorCode
   readonly errorMessage: string | null
@@ -32,7 +32,7 @@ export interface ApiError {
 
 export const NO_ERROR: ApiError = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-/** Without `message` the text is that of the error code. */
+/** The message defaults to the standard text of the error code. */
 export function apiError(errorCode: ErrorCode, message?: string): ApiError {
   return { errorCode, errorMessage: message ?? errorMessage(errorCode) }
 }

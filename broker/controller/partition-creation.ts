@@ -25,7 +25,7 @@ import {
 type TopicRequest = CreatePartitionsRequest['topics'][number]
 type TopicResult = Input<CreatePartitionsResponse['results'][number]>
 
-/** Answers CreatePartitions: the number of partitions of a topic may only grow, at its replication factor. */
+/** Handles CreatePartitions. New partitions use the topic's current replication factor. */
 export function createPartitions(
   context: ControlContext,
   request: CreatePartitionsRequest,
@@ -52,7 +52,6 @@ export function createPartitions(
   return { records: request.validateOnly ? [] : records, response: { results } }
 }
 
-/** The same refusal for every topic of the request. */
 export function refusedPartitions(
   request: CreatePartitionsRequest,
   error: ApiError,

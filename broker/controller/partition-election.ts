@@ -11,36 +11,36 @@ import {
 } from '../metadata/partition-state.ts'
 
 /**
- * `online`: keep the leader if it may lead, else the first valid replica in assignment order.
- * `preferred`: the first of the assignment if it may lead, else as `online`.
- * `unclean`: as `online`, and when nobody is left in the ISR the first acceptable replica outside of it.
+ * - `online` keeps the leader if it is valid, or elects the first valid replica.
+ * - `preferred` elects the first replica if it is valid, and otherwise acts like `online`.
+ * - `unclean` acts like `online`, but falls back to a replica outside the ISR.
  */
 export type ElectionKind = 'online' | 'preferred' | 'unclean'
 
 export interface ElectionRequest {
   readonly partition: PartitionState
   readonly election: ElectionKind
-  /** Whether the broker is alive enough to lead; membership of the ISR is checked apart from it. */
+  /** Whether the broker is able to lead. ISR membership is checked separately. */
   readonly isAcceptableLeader: (id: BrokerId) => boolean
-  /** `eligibleBelow`: below so many in-sync replicas others stay eligible; null: there are no eligible leader replicas. */
+  /** The ISR size below which departing replicas join the ELR; null if ELR is disabled. */
   readonly minIsr: number | null
-  /** A broker that ended uncleanly: it is eligible for nothing it had. */
+  /** A broker that shut down uncleanly and must be excluded from the ELR. */
   readonly uncleanReplica?: BrokerId
-  /** The ISR to reach; as it is when absent. Without eligible leader replicas the present ISR stays when nothing of it is left. */
+  /** Defaults to the current ISR. If it is empty and ELR is disabled, the current ISR stays. */
   readonly targetIsr?: readonly BrokerId[]
   readonly targetLeaderRecoveryState?: number
-  /** The assignment to reach; as it is when absent. */
+  /** Defaults to the current assignment. */
   readonly targetAssignment?: TargetAssignment
-  /** The log directories to reach, by the index in the present replicas; as they are when absent. */
+  /** Indexed like the current replicas. Defaults to the current directories. */
   readonly targetDirectories?: readonly Uuid[]
 }
 
-/** What a reassignment makes of a partition. `replicas` has those that leave, too, until the others are in sync. */
+/** The assignment during a reassignment. `replicas` still includes the removing replicas. */
 export interface TargetAssignment {
   readonly replicas: readonly BrokerId[]
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** The log directory of a replica that is new to the partition. */
+  /** The log directory for a newly added replica. */
   readonly directoryOf: (id: BrokerId) => Uuid
 }
 
@@ -57,11 +57,13 @@ interface Target {
 }
 
 /**
- * The record that brings a partition to its target ISR with a leader that may lead, or null when nothing changes.
- * The rules are those of Kafka's PartitionChangeBuilder:
- * only a named leader raises the leader epoch, an ISR change alone does not (metadata.version 3.6 and later). Without
- * eligible leader replicas the last member of an ISR is never removed, so a leaderless partition keeps the one who must
- * come back; with them the ISR may be empty, and who is eligible, or else who led last, takes the partition up.
+ * Builds the record that moves a partition to its target ISR with a valid leader, or returns null
+ * if nothing changes. The rules follow Kafka's PartitionChangeBuilder.
+ *
+ * The leader epoch increases only if the record sets a leader, not on an ISR change alone
+ * (metadata.version 3.6 and later). Without ELR, the last ISR member is never removed, so a
+ * leaderless partition remembers which replica has to return. With ELR, the ISR may become empty,
+ * and the leader is then elected from the ELR or, failing that, is the last known leader.
  */
 export function partitionChange(request: ElectionRequest): Input<PartitionChangeRecord> | null {
   const { partition } = request
@@ -91,7 +93,7 @@ export function partitionChange(request: ElectionRequest): Input<PartitionChange
   return isNoChange(change) ? null : change
 }
 
-/** Names another leader when there is to be one; returns the ISR and who is eligible beside it after that. */
+/** Sets the leader on `change` if it changes. Returns the resulting ISR and ELR. */
 function elect(
   request: ElectionRequest,
   target: Target,
@@ -102,7 +104,7 @@ function elect(
   if (leader === partition.leader && !isUnclean) return target
   change.leader = leader
   if (isUnclean) {
-    // Whatever the others have beyond the new leader's log is lost: they start again from it.
+    // The other replicas will truncate to the new leader's log, so they leave the ISR.
     change.isr = [leader]
     if (partition.leaderRecoveryState !== LeaderRecoveryState.RECOVERING) {
       change.leaderRecoveryState = LeaderRecoveryState.RECOVERING
@@ -138,7 +140,7 @@ function electLeader(
     : { leader: unclean, isUnclean: true }
 }
 
-/** Who led when the partition became leaderless, until somebody leads again. */
+/** Stores the last leader in `lastKnownElr` for as long as the partition is leaderless. */
 function noteLastLeader(partition: PartitionState, change: Change): void {
   const { leader = NO_LEADER_CHANGE } = change
   const isNoted = partition.lastKnownElr.length > 0
@@ -151,7 +153,7 @@ function withEligible(request: ElectionRequest, target: Omit<Target, 'elr'>): Ta
   return { ...target, elr: eligibleReplicas(partition, target.isr, minIsr, uncleanReplica) }
 }
 
-/** A reassignment is complete when all replicas that stay are in the ISR; then the others leave. */
+/** A reassignment completes, dropping the removing replicas, once all others are in the ISR. */
 function targetOf({
   partition,
   targetIsr,

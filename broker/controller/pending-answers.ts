@@ -2,15 +2,15 @@ import { assert } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 
 interface PendingAnswer {
-  /** The answer may leave when the log is committed up to here. */
+  /** The response may be sent once this offset is committed. */
   readonly offset: Offset
   readonly commit: () => void
   readonly fail: () => void
 }
 
 /**
- * Answers that wait for the records which they have seen to be committed (decision 0002).
- * Offsets never decrease from one answer to the next, so they leave in the order of their requests.
+ * Responses that wait for the records they depend on to be committed, like Kafka's
+ * DeferredEventQueue. Offsets never decrease, so responses are sent in request order.
  */
 export class PendingAnswers {
   readonly #limit: number
@@ -26,7 +26,7 @@ export class PendingAnswers {
     return this.#queue.length >= this.#limit
   }
 
-  /** Calls `commit` when `offset` is committed, at once when it is; or `fail` when the controller resigns before. */
+  /** Calls `commit` once `offset` is committed, or `fail` if the controller resigns first. */
   add(offset: Offset, commit: () => void, fail: () => void): void {
     const last = this.#queue.at(-1)
     assert(last === undefined || last.offset <= offset, 'answers wait in the order of the log')
@@ -36,7 +36,7 @@ export class PendingAnswers {
 
   onCommitted(offset: Offset): void {
     this.#committedOffset = Math.max(this.#committedOffset, offset)
-    // An answer may bring the next request with it, which must queue behind the others.
+    // Sending a response may synchronously trigger a request, which must queue behind the rest.
     for (
       let first = this.#queue[0];
       first !== undefined && first.offset <= this.#committedOffset;

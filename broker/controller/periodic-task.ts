@@ -4,14 +4,14 @@ export interface PeriodicTaskOptions {
   readonly clock: Clock
   readonly tag: string
   readonly intervalMs: number
-  /** Returns whether there is more to do than one run may. */
+  /** Returns true if work remains. */
   readonly run: () => boolean
 }
 
-/** Pause between two runs of which the first has not done everything. */
+/** The delay after a run that left work unfinished. */
 const CONTINUE_AFTER_MS = 10
 
-/** Runs something every interval until it is stopped, and again soon when there is more to do. */
+/** Runs a task at a fixed interval, and sooner if the last run left work unfinished. */
 export class PeriodicTask {
   readonly #options: PeriodicTaskOptions
   #timer: Timer | null = null

@@ -8,10 +8,9 @@ import { isCurrentBroker } from './broker-heartbeat.ts'
 import type { ControlContext } from './control-context.ts'
 import type { Outcome } from './outcome.ts'
 
-/** How many producer ids a broker gets at a time. */
 export const PRODUCER_ID_BLOCK_SIZE = 1000
 
-/** Answers AllocateProducerIds: the next block, which no other broker ever gets. */
+/** Handles AllocateProducerIds (KIP-730). Each block is allocated only once. */
 export function allocateProducerIds(
   context: ControlContext,
   request: AllocateProducerIdsRequest,

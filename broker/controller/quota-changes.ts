@@ -37,10 +37,10 @@ const USER_KEYS: ReadonlyMap<string, NumberType> = new Map([
 const IP_KEYS: ReadonlyMap<string, NumberType> = new Map([['connection_creation_rate', 'int']])
 
 const LARGEST: Readonly<Record<'int' | 'long', number>> = { int: 2 ** 31 - 1, long: 2 ** 63 }
-/** A rate that is off a whole number by less than this is taken for it. */
+/** A value this close to an integer is treated as that integer. */
 const EPSILON = 1e-6
 
-/** Answers AlterClientQuotas (KIP-546): each entity is changed as a whole or refused by itself. */
+/** Handles AlterClientQuotas (KIP-546). Each entity succeeds or fails atomically. */
 export function alterClientQuotas(
   context: ControlContext,
   request: AlterClientQuotasRequest,
@@ -68,7 +68,6 @@ export function alterClientQuotas(
   }
 }
 
-/** The same refusal for every entity of the request. */
 export function refusedQuotas(
   request: AlterClientQuotasRequest,
   error: ApiError,
@@ -76,7 +75,7 @@ export function refusedQuotas(
   return { entries: request.entries.map(({ entity }) => resultOf(entityOf(entity), error)) }
 }
 
-/** Of a type that is named twice the last name counts. */
+/** If an entity type is listed twice, the last name wins. */
 function entityOf(given: Entry['entity']): QuotaEntity {
   return orderedEntity(new Map(given.map(({ entityType, entityName }) => [entityType, entityName])))
 }
@@ -97,7 +96,7 @@ function alterEntity(
   entity: QuotaEntity,
   operations: readonly Operation[],
 ): readonly MetadataRecord[] | ApiError {
-  // Kafka calls it a duplicate entity when it is a key that comes twice.
+  // Kafka also reports a duplicate key as a duplicate entity.
   if (new Set(operations.map(({ key }) => key)).size !== operations.length) return duplicate(entity)
   const current = context.image.clientQuotas.of(entity)
   // A stored quota can always be removed, even if its entity would be rejected today.
@@ -118,7 +117,7 @@ function alterEntity(
   return records
 }
 
-/** Why there can be no such entity, in Kafka's words. */
+/** Returns Kafka's error message for an invalid entity, or null. */
 function problemWithEntity(entity: QuotaEntity): string | null {
   if (entity.size === 0) return 'Invalid empty client quota entity'
   for (const [type, name] of entity) {

@@ -34,8 +34,8 @@ type PartitionRequest = AlterPartitionReassignmentsRequest['topics'][number]['pa
 type OngoingTopic = Input<ListPartitionReassignmentsResponse['topics'][number]>
 
 /**
- * Answers AlterPartitionReassignments (KIP-455): each partition gets other replicas, or with null goes back to those it
- * had. New replicas are added first; the ISR that holds all which stay ends the reassignment (`partitionChange`).
+ * Handles AlterPartitionReassignments (KIP-455). A null replica list cancels a reassignment. New
+ * replicas are added first, and `partitionChange` completes the move once they join the ISR.
  */
 export function alterPartitionReassignments(
   context: ControlContext,
@@ -60,7 +60,7 @@ export function alterPartitionReassignments(
     records,
     response: {
       errorCode: ErrorCode.NONE,
-      // What Kafka answers when nothing is asked for.
+      // Kafka returns an empty message for an empty request.
       errorMessage: request.topics.length === 0 ? '' : null,
       allowReplicationFactorChange,
       responses,
@@ -68,7 +68,7 @@ export function alterPartitionReassignments(
   }
 }
 
-/** Answers ListPartitionReassignments: those of the asked partitions (null: of all) that are being reassigned. */
+/** Handles ListPartitionReassignments. A null topic list means all partitions. */
 export function listPartitionReassignments(
   context: ControlContext,
   request: ListPartitionReassignmentsRequest,
@@ -127,7 +127,7 @@ function reassign(
   return problem ?? begin(context, partition, asked.replicas)
 }
 
-/** The factor is that of what the partition will have, not of all that hold it for the time of the move. */
+/** The replication factor excludes replicas that a reassignment is removing. */
 function problemWithFactor(
   { replicas, removingReplicas }: PartitionState,
   target: readonly BrokerId[],
@@ -147,7 +147,7 @@ function begin(
   const adding = target.filter((id) => !partition.replicas.includes(id)).sort(byNumber)
   const targetAssignment: TargetAssignment = {
     replicas: [...target, ...removing],
-    // Those that an earlier move has begun to add stay so, unless they are to go: Kafka waits for them for ever then.
+    // Keep earlier adding replicas only if still wanted. Kafka would wait for the rest forever.
     addingReplicas:
       adding.length > 0 ? adding : partition.addingReplicas.filter((id) => target.includes(id)),
     removingReplicas: removing,
@@ -156,7 +156,7 @@ function begin(
   return recordsOf(context, { partition, targetAssignment })
 }
 
-/** Without those that were being added; what is left of the ISR goes on, or nobody can lead cleanly. */
+/** Drops the adding replicas. If that empties the ISR, it requires an unclean election. */
 function cancel(
   context: ControlContext,
   partition: PartitionState,
@@ -181,7 +181,7 @@ function cancel(
       'because it would require an unclean leader election.'
     return apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
-  // Whoever leads now may lack what was acked, and says so until it has recovered.
+  // The new leader may lack acknowledged records, so it is marked as recovering.
   return recordsOf(context, {
     partition,
     targetAssignment,

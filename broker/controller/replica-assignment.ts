@@ -11,7 +11,7 @@ import { apiError, type ApiError } from './outcome.ts'
 import { activeBrokers } from './replica-changes.ts'
 import { placeReplicas, type Placement } from './replica-placer.ts'
 
-/** Places replicas on all registered brokers that are not shutting down and have a directory for them. */
+/** Places replicas on the registered brokers that are neither shutting down nor cordoned. */
 export function placeOnCluster(
   context: ControlContext,
   partitionCount: number,
@@ -23,7 +23,7 @@ export function placeOnCluster(
   return placeReplicas({ brokers, partitionCount, replicationFactor }, context.random)
 }
 
-/** Why replicas chosen by hand cannot be used; `replicationFactor` null: the first partition sets it. */
+/** Validates a manual assignment. A null `replicationFactor` accepts any replica count. */
 export function problemWithReplicas(
   context: ControlContext,
   replicas: readonly BrokerId[],
@@ -47,7 +47,7 @@ export function problemWithReplicas(
   return null
 }
 
-/** Those of the replicas that begin in the ISR; the first of them is the first leader. */
+/** The replicas that start in the ISR. The first becomes the leader. */
 export function initialIsr(
   context: ControlContext,
   replicas: readonly BrokerId[],
@@ -80,7 +80,7 @@ export function partitionRecord(context: ControlContext, created: NewPartition):
   )
 }
 
-/** Where a new replica of the broker goes as far as the controller can say. */
+/** The broker's only log directory, or UNASSIGNED if the broker has to choose one. */
 export function defaultDirectory(context: ControlContext, id: BrokerId): Uuid {
   const [only, ...others] = context.image.brokers.get(id)?.logDirs ?? []
   return only === undefined || others.length > 0 ? DirectoryId.UNASSIGNED : only

@@ -25,7 +25,7 @@ export function partitionChangeRecord(change: Input<PartitionChangeRecord>): Met
   return metadataRecord('PartitionChangeRecord', change, PARTITION_RECORD_VERSION)
 }
 
-/** Takes the broker out of every ISR and leadership, then fences it. */
+/** Removes the broker from every ISR and leadership, then fences it. */
 export function fenceRecords(
   context: ControlContext,
   broker: BrokerRegistration,
@@ -42,8 +42,8 @@ function fencingRecord({ id: brokerId, epoch: brokerEpoch }: BrokerRegistration)
 }
 
 /**
- * Another incarnation takes the place of a broker that was not fenced, or that ended uncleanly: then it may have lost what
- * it had, and is not eligible for it any more (KIP-966). Without eligible leader replicas it is fenced as any other.
+ * Retires the previous incarnation when a broker registers again. After an unclean shutdown the
+ * broker may have lost data, so it also leaves every ELR (KIP-966). Otherwise it is just fenced.
  */
 export function replacementRecords(
   context: ControlContext,
@@ -65,7 +65,7 @@ export function replacementRecords(
   ]
 }
 
-/** Unfences the broker, then gives it the leaderless partitions that it may lead. */
+/** Unfences the broker, then elects it for the leaderless partitions that it can lead. */
 export function unfenceRecords(
   context: ControlContext,
   broker: BrokerRegistration,
@@ -84,7 +84,7 @@ export function unfenceRecords(
   ]
 }
 
-/** Marks the broker as shutting down and moves its leaderships and ISR memberships to others. */
+/** Marks the broker as shutting down and removes it from every ISR and leadership. */
 export function controlledShutdownRecords(
   context: ControlContext,
   broker: BrokerRegistration,
@@ -99,7 +99,7 @@ export function controlledShutdownRecords(
   ]
 }
 
-/** Takes the broker out of every ISR, then out of the cluster. */
+/** Removes the broker from every ISR, then unregisters it. */
 export function unregisterRecords(
   context: ControlContext,
   broker: BrokerRegistration,
@@ -114,8 +114,8 @@ export function unregisterRecords(
 }
 
 /**
- * Moves leaderships and ISR memberships away from the replicas in these directories of the broker, and takes the
- * directories from its registration (KIP-858). Empty when it has none of them any more.
+ * Removes the replicas in these directories from their ISRs and leaderships, and removes the
+ * directories from the registration (KIP-858). Returns nothing if that was already done.
  */
 export function offlineDirectoryRecords(
   context: ControlContext,
@@ -130,14 +130,14 @@ export function offlineDirectoryRecords(
     failed.includes(assignedDirectory(partition, broker.id))
   const changes = changesOf(
     context,
-    // Only partitions that are hit are looked at, and in them the broker cannot lead.
+    // Only partitions in the failed directories get here, and the broker cannot lead those.
     (id) => id !== broker.id && isActive(id),
     (partition) =>
       partition.isr.includes(broker.id) && isHit(partition)
         ? partition.isr.filter((id) => id !== broker.id)
         : null,
   )
-  // An empty list would say that nothing changes; a broker without any directory ends by itself.
+  // An empty list would mean no change. A broker with no directories left halts by itself.
   if (logDirs.length === 0) return changes
   const change = { brokerId: broker.id, brokerEpoch: broker.epoch, logDirs }
   return [
@@ -146,7 +146,7 @@ export function offlineDirectoryRecords(
   ]
 }
 
-/** Which directories are to get no new replicas, when that has changed (KIP-1066); null: the broker does not say. */
+/** Records a change in the cordoned directories (KIP-1066). Null means not reported. */
 export function cordoningRecords(
   { id: brokerId, epoch: brokerEpoch, cordonedLogDirs: before }: BrokerRegistration,
   cordonedLogDirs: readonly Uuid[] | null,
@@ -159,10 +159,7 @@ export function cordoningRecords(
   return [metadataRecord('BrokerRegistrationChangeRecord', change, CORDONED_CHANGE_VERSION)]
 }
 
-/**
- * Whether a broker may lead the partition: registered, unfenced, not shutting down, and with its replica in a directory
- * that is online (Kafka's LeaderAcceptor).
- */
+/** A broker can lead if it is active and its replica's directory is online (LeaderAcceptor). */
 export function acceptableLeaders(
   context: ControlContext,
   partition: Pick<PartitionState, 'replicas' | 'directories'>,
@@ -190,7 +187,7 @@ function removalRecords(context: ControlContext, removed: BrokerId): readonly Me
   )
 }
 
-/** Those that are alive and have the partition in a directory that is online. */
+/** Narrows `isAlive` to the brokers whose replica is in an online directory. */
 function withOnlineDirectory(
   context: ControlContext,
   partition: Pick<PartitionState, 'replicas' | 'directories'>,
@@ -206,7 +203,7 @@ function withOnlineDirectory(
   }
 }
 
-/** One change for each partition for which `targetIsr` gives an ISR, in the order of creation. */
+/** Builds a change for each partition for which `targetIsr` is not null, in creation order. */
 function changesOf(
   context: ControlContext,
   isAlive: (id: BrokerId) => boolean,

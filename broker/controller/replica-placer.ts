@@ -2,7 +2,6 @@ import { AssertionError, present } from '../../src/base/assert.ts'
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { Random } from '../../src/ports/random.ts'
 
-/** A broker that may get replicas. */
 export interface UsableBroker {
   readonly id: BrokerId
   readonly rack: string | null
@@ -15,15 +14,15 @@ export interface PlacementRequest {
   readonly replicationFactor: number
 }
 
-/** Replicas of each partition, or why they cannot be placed. */
+/** The replicas of each partition, or the reason why placement failed. */
 export type Placement =
   | { readonly replicas: readonly (readonly BrokerId[])[] }
   | { readonly problem: string }
 
 /**
- * Places replicas as Kafka's StripedReplicaPlacer does: each partition starts one rack further than the one before,
- * takes one broker from each rack in turn, and racks turn their brokers by one from partition to partition.
- * The first replica is always an unfenced broker; fenced ones are taken only when a rack has no other left.
+ * Places replicas like Kafka's StripedReplicaPlacer. Each partition starts at the next rack and
+ * takes one broker from each rack in turn, and each rack rotates its brokers between partitions.
+ * The first replica is always unfenced. Fenced brokers are used only when a rack has no others.
  */
 export function placeReplicas(request: PlacementRequest, random: Random): Placement {
   const { brokers, partitionCount, replicationFactor } = request
@@ -52,7 +51,7 @@ export function placeReplicas(request: PlacementRequest, random: Random): Placem
   return { replicas }
 }
 
-/** Brokers of one kind in one rack, taken in a circle whose start moves on with each round. */
+/** The fenced or unfenced brokers of one rack. The starting broker advances each round. */
 class BrokerRing {
   readonly #ids: BrokerId[]
   #taken = 0
@@ -111,9 +110,9 @@ class RackRing {
     this.#start = random.below(this.#racks.length)
   }
 
-  /** The replicas of the next partition. There are enough brokers and one of them is unfenced. */
+  /** Places the next partition. Requires enough brokers, at least one of them unfenced. */
   place(replicationFactor: number): readonly BrokerId[] {
-    // All ways to start were used once; other neighbours are better than the same again.
+    // Once every broker has led a partition, shuffle so that the replica sets do not repeat.
     const roundsUsed = this.#round - this.#roundOfShuffle
     if (roundsUsed === this.#unfencedCount && this.#unfencedCount > 1) this.#shuffle()
     const leader = this.#takeLeader()
@@ -157,7 +156,7 @@ class RackRing {
   }
 }
 
-/** Brokers without a rack share one, which comes first. */
+/** Brokers without a rack are treated as one rack, which sorts first. */
 function rackNamesOf(brokers: readonly UsableBroker[]): readonly (string | null)[] {
   const names = new Set(brokers.map((broker) => broker.rack))
   const named = [...names].filter((name) => name !== null).sort()

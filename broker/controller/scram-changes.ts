@@ -19,7 +19,6 @@ import { apiError, NO_ERROR, type ApiError, type Outcome } from './outcome.ts'
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]
 
-/** The record of one change, or why there is none. */
 type Change = MetadataRecord | ApiError
 
 const ALTERED_TWICE = apiError(
@@ -28,8 +27,8 @@ const ALTERED_TWICE = apiError(
 )
 
 /**
- * Answers AlterUserScramCredentials (KIP-554). A user has one change in a request at most; each gets its own result. Of the
- * salted password only the keys made of it are written down.
+ * Handles AlterUserScramCredentials (KIP-554). A request may change each user only once. Only the
+ * keys derived from the salted password are stored.
  */
 export function alterUserScramCredentials(
   context: ControlContext,
@@ -54,7 +53,6 @@ export function alterUserScramCredentials(
   }
 }
 
-/** The same refusal for every user of the request. */
 export function refusedCredentials(
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
   error: { readonly errorCode: number; readonly errorMessage: string | null },

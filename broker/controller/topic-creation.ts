@@ -36,9 +36,9 @@ interface CreatedTopic {
 }
 
 /**
- * Answers CreateTopics: each topic is created or refused by itself, all that are created in one batch.
- * Partition count and replication factor of -1 are the broker's defaults in every version.
- * More records than one batch may have refuse the whole request with POLICY_VIOLATION.
+ * Handles CreateTopics. Each topic succeeds or fails independently, and all successful ones are
+ * written in one batch. If they do not fit, the entire request fails with POLICY_VIOLATION. In
+ * every version, a partition count or replication factor of -1 selects the broker default.
  */
 export function createTopics(
   context: ControlContext,
@@ -74,7 +74,6 @@ export function createTopics(
     : { records, response: { topics: results }, events }
 }
 
-/** The same refusal for every topic of the request. */
 export function refusedCreation(
   request: CreateTopicsRequest,
   error: ApiError,

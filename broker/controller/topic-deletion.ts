@@ -17,16 +17,16 @@ import {
   type Outcome,
 } from './outcome.ts'
 
-/** From this version on there is a code of its own for a cluster that deletes no topics. */
+/** First version that supports the TOPIC_DELETION_DISABLED error. */
 const DELETION_DISABLED_SINCE = 3
 
-/** One topic as the client named it: by name, or by id with a null name. */
+/** A topic in the request, identified by name, or by id with a null name. */
 interface TopicReference {
   readonly name: string | null
   readonly topicId: Uuid
 }
 
-/** Answers DeleteTopics, by name (all versions) or id (v6): each topic is deleted or refused by itself. */
+/** Handles DeleteTopics, by name or (v6+) by id. Each topic succeeds or fails independently. */
 export function deleteTopics(
   context: ControlContext,
   version: number,
@@ -59,7 +59,6 @@ export function deleteTopics(
   }
 }
 
-/** The same refusal for every topic of the request. */
 export function refusedDeletion(
   request: DeleteTopicsRequest,
   error: ApiError,

@@ -39,7 +39,7 @@ export interface LoggedBatch
   isAborted: boolean
 }
 
-/** Reads the logs of these topics that this node leads. */
+/** Reads the partitions of these topics that this node leads. */
 export function ledLogs(view: NodeView, topics: readonly string[]): readonly LedLog[] {
   const wanted = new Set(topics)
   const led = view.partitions().filter(({ isLeader, topic }) => isLeader && wanted.has(topic))

@@ -39,7 +39,7 @@ export interface ViewedParts {
 const NO_PARTITIONS: readonly Partition[] = []
 const READ_BYTES = 1024 * 1024
 
-/** Looks through to the parts of a node; nothing is kept, so every look shows the present. */
+/** Reads directly from the node's components, so every access returns the current state. */
 export class LiveNodeView implements NodeView {
   readonly nodeId: number
   readonly isBroker: boolean
@@ -146,19 +146,19 @@ class LiveQuorumView implements QuorumView {
 }
 
 /**
- * The dump that a coordinator's memory of a partition of `__consumer_offsets` must have when its log holds what
- * lies below `upTo`: a replay of it into a fresh shard (invariant G5).
+ * Replays a `__consumer_offsets` log below `upTo` into a new shard and dumps it. The coordinator's
+ * in-memory state must produce the same dump.
  */
 export function dumpOfGroupLog(log: PartitionLog, upTo: Offset): string {
   return dumpOfReplay(readerOf(log, upTo), log.logStartOffset, upTo)
 }
 
-/** The same for a partition of `__transaction_state`. */
+/** Like `dumpOfGroupLog`, for a partition of `__transaction_state`. */
 export function dumpOfTransactionLog(log: PartitionLog, upTo: Offset): string {
   return dumpOfTransactionReplay(readerOf(log, upTo), log.logStartOffset, upTo)
 }
 
-/** The same for a partition of `__share_group_state`. */
+/** Like `dumpOfGroupLog`, for a partition of `__share_group_state`. */
 export function dumpOfShareLog(log: PartitionLog, upTo: Offset): string {
   return dumpOfShareReplay(readerOf(log, upTo), log.logStartOffset, upTo)
 }
@@ -229,7 +229,7 @@ function groupViews(shard: GroupShard): readonly GroupView[] {
   }))
 }
 
-/** By `topic-partition`. */
+/** Keyed by `topic-partition`. */
 function committedOffsets(shard: GroupShard, groupId: string): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>()
   for (const [topic, partitions] of shard.offsetStore.topicsOf(groupId)) {

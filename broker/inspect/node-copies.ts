@@ -15,33 +15,34 @@ import { leaveCleanShutdownMark, readMeta } from '../storage/node-identity.ts'
 
 const BROKER_EPOCH_KEY = 'resumed-broker-epoch'
 
-/** The data of one node as it was right after its `checkpoint`, or as it ended. */
+/** A copy of a node's data, taken right after `checkpoint` or while the node was stopped. */
 export interface NodeCopy {
-  /** Those of the copy: its listeners are others. */
+  /** The properties of the copy, which has its own listeners. */
   readonly properties: Readonly<Record<string, string>>
   /** The log directories, the one with the metadata log first. */
   readonly disks: readonly Disk[]
   readonly store: Store
-  /** Whether it ran when it was copied. */
+  /** Whether the node was running when it was copied. */
   readonly isRunning: boolean
 }
 
-/** The quorum at that moment, as one of its nodes had it. */
+/** The state of the quorum when the copies were taken. */
 export interface QuorumCopy {
-  /** No other has a longer metadata log. */
+  /** The node with the longest metadata log. */
   readonly nodeId: number
-  /** No other has seen a higher one. */
+  /** The highest epoch that any node has seen. */
   readonly epoch: number
   readonly brokers: Iterable<BrokerRegistration>
 }
 
 /**
- * Makes copies of all nodes of a cluster, taken in one step, go on as a cluster of their own: as if nothing but their addresses had
- * changed. They keep their leaders and replicas in sync, and nobody waits for a session or a leader that is elsewhere.
+ * Turns simultaneous copies of all nodes into an independent cluster that differs only in its
+ * addresses. Leaders and ISRs are preserved, and no node waits for a session or election timeout.
  *
- * All begin with the metadata log of one node, and in it, behind everything else, are registrations with the new
- * addresses: a broker serves nobody before it has read its own, and so never speaks to the nodes that were copied. All have just voted
- * for that one node, as nodes may have at any time: it asks for their votes again, and leads.
+ * Every copy gets the longest metadata log, followed by broker registrations with the new
+ * addresses. A broker serves no requests until it has replayed its own registration, so it never
+ * contacts the original cluster. Every copy also stores a vote for the owner of that log in a new
+ * epoch, so that node restarts as a candidate and wins immediately.
  */
 export function resumeCopies(
   copies: ReadonlyMap<number, NodeCopy>,
@@ -64,7 +65,7 @@ export function resumeCopies(
   }
 }
 
-/** The epoch under which this copy of a broker is registered already; null for all others. Only its first life has it. */
+/** The broker epoch that `resumeCopies` registered, or null. It is returned only once. */
 export function takeResumedEpoch(store: Store): number | null {
   const epoch = store.get(BROKER_EPOCH_KEY)
   if (typeof epoch !== 'number') return null
@@ -72,7 +73,7 @@ export function takeResumedEpoch(store: Store): number | null {
   return epoch
 }
 
-/** One atomic batch. Returns the new epochs of the brokers that go on; the others will register as after any end. */
+/** Appends one batch and returns the running brokers' new epochs. Others register as usual. */
 function appendRegistrations(
   copies: ReadonlyMap<number, NodeCopy>,
   { brokers }: QuorumCopy,

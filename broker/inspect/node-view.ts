@@ -4,71 +4,67 @@ import type { RoleKind } from '../controller/quorum/quorum-state.ts'
 import type { SnapshotId } from '../controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 
-/** The quorum as one node has it. */
 export interface QuorumView {
   readonly isVoter: boolean
   readonly role: RoleKind
   readonly epoch: number
-  /** -1: unknown. */
+  /** -1 if the leader is unknown. */
   readonly leaderId: number
-  /** Whom this node voted for in `epoch`, as stored; -1: nobody. */
+  /** The stored vote for `epoch`, or -1. */
   readonly votedFor: number
   readonly highWatermark: number
   readonly logEndOffset: number
-  /** All of the metadata log below is on disk, as far as the node knows: what it may acknowledge. */
+  /** The offset below which the metadata log is durable and may be acknowledged. */
   readonly durableEndOffset: number
   /** The metadata log. Read only. */
   readonly log: PartitionLog
-  /** Its snapshots, by their end. Another array after each change. */
+  /** The snapshots, sorted by end offset. Each change produces a new array. */
   readonly snapshots: readonly SnapshotId[]
 }
 
-/**
- * A look into a node that runs, for checks and dashboards: live objects, nothing is copied. Whoever looks
- * must change nothing.
- */
+/** A view of a running node, for checks and dashboards. Its objects are live and read-only. */
 export interface NodeView {
   readonly nodeId: number
   readonly isBroker: boolean
   readonly isController: boolean
-  /** -1 until registered, and on a node that is no broker. */
+  /** -1 before registration, and on a controller-only node. */
   readonly brokerEpoch: number
   readonly isUnfenced: boolean
   readonly quorum: QuorumView
-  /** What this node has applied of the metadata. */
+  /** The metadata that this node has applied. */
   readonly image: MetadataImage
-  /** Null on a node that is no controller. */
+  /** Null on a broker-only node. */
   readonly controller: { readonly isActive: boolean; readonly epoch: number } | null
-  /** Replicas that this node hosts; empty on a node that is no broker. */
+  /** The replicas that this node hosts. */
   partitions(): readonly Partition[]
   partition(key: string): Partition | null
-  /** Which of `log.dirs` holds this replica; null when it is not hosted here. */
+  /** The entry of `log.dirs` that holds this replica; null if it is not hosted here. */
   logDirOf(key: string): string | null
-  /** Group state by partition of `__consumer_offsets` that this node coordinates; empty on others. */
+  /** The `__consumer_offsets` partitions that this node coordinates. */
   groupShards(): Iterable<GroupShardView>
-  /** Transactions by partition of `__transaction_state` that this node coordinates; empty on others. */
+  /** The `__transaction_state` partitions that this node coordinates. */
   transactionShards(): Iterable<TransactionShardView>
-  /** States of share partitions by partition of `__share_group_state` that this node coordinates; empty on others. */
+  /** The `__share_group_state` partitions that this node coordinates. */
   shareShards(): Iterable<ShareShardView>
 }
 
-/** What a coordinator holds in memory of one partition of `__share_group_state`. */
+/** A coordinator's in-memory state for one partition of `__share_group_state`. */
 export interface ShareShardView {
   readonly partition: number
   readonly leaderEpoch: number
-  /** Loaded, and in charge. */
+  /** Whether the shard is loaded and serving requests. */
   readonly isActive: boolean
-  /** Canonical text of all that its log determines: equal states, equal text. */
+  /** A canonical dump of the state that the log determines. Equal states give equal dumps. */
   dump(): string
 }
 
-/** What a coordinator holds in memory of one partition of `__transaction_state`. */
+/** A coordinator's in-memory state for one partition of `__transaction_state`. */
 export interface TransactionShardView {
   readonly partition: number
   readonly leaderEpoch: number
-  /** Loaded, and in charge. */
+  /** Whether the shard is loaded and serving requests. */
   readonly isActive: boolean
-  /** Canonical text of all it holds: equal states, equal text. */
+  /** A canonical dump of the state. Equal states give equal dumps. */
   dump(): string
   transactions(): Iterable<TransactionView>
 }
@@ -78,17 +74,17 @@ export interface TransactionView {
   readonly state: string
   readonly producerId: number
   readonly producerEpoch: number
-  /** As `topic-partition`. */
+  /** Formatted as `topic-partition`. */
   readonly partitions: readonly string[]
 }
 
-/** What a coordinator holds in memory of one partition of `__consumer_offsets`. */
+/** A coordinator's in-memory state for one partition of `__consumer_offsets`. */
 export interface GroupShardView {
   readonly partition: number
   readonly leaderEpoch: number
-  /** Loaded, and in charge. */
+  /** Whether the shard is loaded and serving requests. */
   readonly isActive: boolean
-  /** Canonical text of all it holds (groups, members, offsets): equal states, equal text. */
+  /** A canonical dump of the groups, members and offsets. Equal states give equal dumps. */
   dump(): string
   groups(): Iterable<GroupView>
 }

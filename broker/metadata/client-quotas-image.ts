@@ -1,12 +1,12 @@
 import type { ClientQuotaRecord } from '../../src/wire/records/metadata.ts'
 
-/** What a quota is for: a name for each type of entity, null for the default of the type. */
+/** Maps each entity type to a name, or to null for that type's default. */
 export type QuotaEntity = ReadonlyMap<string, string | null>
 
-/** The types that there are, in the order in which an entity is written. */
+/** The entity types, in canonical order. */
 export const QUOTA_ENTITY_TYPES: readonly string[] = ['client-id', 'user', 'ip']
 
-/** One entity with its quotas by key. Immutable: a change makes a new value. */
+/** An entity and its quotas by key. Immutable. */
 export interface ClientQuotas {
   readonly entity: QuotaEntity
   readonly values: ReadonlyMap<string, number>
@@ -18,7 +18,7 @@ const NO_VALUES: ReadonlyMap<string, number> = new Map()
 export class ClientQuotasImage {
   readonly #byKey = new Map<string, ClientQuotas>()
 
-  /** In the order in which the entities got their first quota. */
+  /** Ordered by when each entity got its first quota. */
   all(): Iterable<ClientQuotas> {
     return this.#byKey.values()
   }
@@ -46,7 +46,7 @@ export class ClientQuotasImage {
   }
 }
 
-/** The same entity with its types in the order of `QUOTA_ENTITY_TYPES`, unknown ones last. */
+/** Sorts the entity's types into canonical order, with unknown types last. */
 export function orderedEntity(entity: QuotaEntity): QuotaEntity {
   const rank = (type: string): number => {
     const index = QUOTA_ENTITY_TYPES.indexOf(type)
@@ -55,7 +55,7 @@ export function orderedEntity(entity: QuotaEntity): QuotaEntity {
   return new Map([...entity].sort(([left], [right]) => rank(left) - rank(right)))
 }
 
-/** The same for equal entities, and for no others. */
+/** A string that uniquely identifies an entity. */
 export function keyOf(entity: QuotaEntity): string {
   return JSON.stringify([...orderedEntity(entity)])
 }

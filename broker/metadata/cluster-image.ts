@@ -7,7 +7,6 @@ import type {
   RegisterControllerRecord,
 } from '../../src/wire/records/metadata.ts'
 
-/** An address under which a node can be reached. */
 export interface Endpoint {
   readonly name: string
   readonly host: string
@@ -16,14 +15,13 @@ export interface Endpoint {
   readonly securityProtocol: number
 }
 
-/** The levels of one feature that a node can work with. */
+/** The range of a feature's levels that a node supports. */
 export interface SupportedFeature {
   readonly name: string
   readonly minSupportedVersion: number
   readonly maxSupportedVersion: number
 }
 
-/** The endpoint that `listeners` have under this name; undefined when there is none. */
 export function endpointNamed(
   listeners: readonly Endpoint[] | undefined,
   listenerName: string,
@@ -31,10 +29,10 @@ export function endpointNamed(
   return listeners?.find(({ name }) => name === listenerName)
 }
 
-/** One broker as the metadata log has it. Immutable: a change makes a new value. */
+/** A broker's state in the metadata log. Immutable. */
 export interface BrokerRegistration {
   readonly id: BrokerId
-  /** The offset at which this incarnation was first registered; it grows with each incarnation. */
+  /** The broker epoch: the offset at which this incarnation first registered. */
   readonly epoch: Offset
   readonly incarnationId: Uuid
   readonly isFenced: boolean
@@ -43,13 +41,12 @@ export interface BrokerRegistration {
   readonly listeners: readonly Endpoint[]
   readonly features: readonly SupportedFeature[]
   readonly logDirs: readonly Uuid[]
-  /** Of these, the ones that are to get no new replicas (KIP-1066). */
+  /** The directories that must not receive new replicas (KIP-1066). */
   readonly cordonedLogDirs: readonly Uuid[]
-  /** The offset of its newest RegisterBrokerRecord; a broker is caught up once it has replayed it. */
+  /** The offset of the latest RegisterBrokerRecord. Replaying it means being caught up. */
   readonly registrationOffset: Offset
 }
 
-/** One controller of the quorum as it registered itself. */
 export interface ControllerRegistration {
   readonly id: BrokerId
   readonly incarnationId: Uuid
@@ -57,12 +54,12 @@ export interface ControllerRegistration {
   readonly features: readonly SupportedFeature[]
 }
 
-/** Whether the broker may lead partitions and be in their ISR: neither fenced nor shutting down. */
+/** Whether the broker may lead or join an ISR: it is neither fenced nor shutting down. */
 export function isActiveBroker(broker: BrokerRegistration | undefined): boolean {
   return broker !== undefined && !broker.isFenced && !broker.isInControlledShutdown
 }
 
-/** Whether a replica that is placed by the controller has nowhere to go on the broker. */
+/** Whether all of the broker's log directories are cordoned. */
 export function isCordoned({ logDirs, cordonedLogDirs }: BrokerRegistration): boolean {
   return logDirs.length > 0 && logDirs.every((id) => cordonedLogDirs.includes(id))
 }
@@ -95,7 +92,7 @@ export function controllerRegistrationOf(record: RegisterControllerRecord): Cont
   }
 }
 
-/** The broker after a BrokerRegistrationChangeRecord, whose flags are 1 to set, -1 to clear and 0 to keep. */
+/** Applies a BrokerRegistrationChangeRecord. Its flags are 1 to set, -1 to clear, 0 to keep. */
 export function changedRegistration(
   broker: BrokerRegistration,
   change: BrokerRegistrationChangeRecord,
@@ -109,7 +106,7 @@ export function changedRegistration(
   }
 }
 
-/** The registration that a record speaks of; throws `CorruptionError` unless id and epoch match. */
+/** The registration that a record refers to. Throws `CorruptionError` if there is none. */
 export function registrationFor(
   brokers: ReadonlyMap<BrokerId, BrokerRegistration>,
   id: BrokerId,

@@ -1,6 +1,6 @@
 import type { ConfigRecord } from '../../src/wire/records/metadata.ts'
 
-/** Kafka's codes of the resources that configs belong to. */
+/** Kafka's config resource types. */
 export const ResourceType = {
   TOPIC: 2,
   BROKER: 4,
@@ -9,7 +9,7 @@ export const ResourceType = {
   GROUP: 32,
 } as const
 
-/** One resource that has configs of its own. A broker named '' stands for all brokers. */
+/** A resource with dynamic configs. The broker name '' means the cluster default. */
 export interface ConfigResource {
   readonly resourceType: number
   readonly resourceName: string
@@ -21,12 +21,12 @@ const NONE: ReadonlyMap<string, string> = new Map()
 export class ConfigsImage {
   readonly #resources = new Map<string, Map<string, string>>()
 
-  /** The overrides of one resource; empty when it has none. Immutable: a change makes a new map. */
+  /** The overrides of a resource. The map is immutable, and empty if there are none. */
   of(resourceType: number, resourceName: string): ReadonlyMap<string, string> {
     return this.#resources.get(keyOf(resourceType, resourceName)) ?? NONE
   }
 
-  /** Every resource that has overrides, in the order in which it got its first. */
+  /** The resources with overrides, ordered by when each got its first. */
   *resources(): Iterable<ConfigResource> {
     for (const key of this.#resources.keys()) {
       const cut = key.indexOf(':')

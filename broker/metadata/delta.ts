@@ -5,23 +5,23 @@ import type { ImageObserver, MetadataImage } from './image.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { TopicImage } from './topics-image.ts'
 
-/** What one publication changed. Whoever acts on it must take the removals before the changed partitions. */
+/** The changes of one publication. Listeners must apply removals before changed partitions. */
 export interface MetadataDelta {
-  /** New and changed partitions in their newest state, in the order of their first change. */
+  /** The latest state of new and changed partitions, ordered by their first change. */
   readonly changedPartitions: readonly PartitionState[]
   readonly addedTopics: ReadonlySet<string>
-  /** Topics that are gone, with their last partitions; a topic of the same name may exist again. */
+  /** Deleted topics with their last partitions. A new topic may have the same name. */
   readonly removedTopics: readonly TopicImage[]
   /** Brokers that were registered, changed or unregistered. */
   readonly changedBrokers: ReadonlySet<BrokerId>
   readonly changedConfigs: readonly ConfigResource[]
   readonly changedFeatures: ReadonlySet<string>
-  /** First and last offset of what was published. */
+  /** The first and last offsets published. */
   readonly fromOffset: Offset
   readonly toOffset: Offset
 }
 
-/** Collects the changes of one publication from the image that applies them. */
+/** Collects the changes that an image applies during one publication. */
 export class DeltaBuilder implements ImageObserver {
   readonly #addedTopics = new Set<string>()
   readonly #partitions = new Map<string, PartitionState>()
@@ -72,8 +72,8 @@ export class DeltaBuilder implements ImageObserver {
 }
 
 /**
- * What is different after a snapshot took the place of records that were never seen. Brokers, settings and features
- * count as changed whether they are or not: whoever acts on them may do so again.
+ * The delta for loading a snapshot. All brokers, configs and features are reported as changed, so
+ * listeners must handle them idempotently.
  */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const changes = new DeltaBuilder()

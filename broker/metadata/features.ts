@@ -1,20 +1,20 @@
-/** The feature whose level says which metadata records and versions may be written. */
+/** The feature that determines which metadata records and versions may be written. */
 export const METADATA_VERSION = 'metadata.version'
-/** What a new cluster begins with. */
+/** The initial level for a new cluster. */
 export const METADATA_VERSION_LEVEL = 30
 /** The level's name in Kafka. */
 export const METADATA_VERSION_NAME = '4.3-IV0'
-/** What a broker can do that says nothing of metadata.version (3.0-IV1). */
+/** The level assumed for a broker that does not list metadata.version (3.0-IV1). */
 export const OLDEST_METADATA_VERSION_LEVEL = 1
-/** By whose level transactions go: flexible records from 1, the second protocol from 2 (KIP-890). */
+/** Level 1 enables flexible records, and level 2 the second transaction protocol (KIP-890). */
 export const TRANSACTION_VERSION = 'transaction.version'
-/** From 1 on groups may speak the consumer protocol (KIP-848). */
+/** Level 1 enables the consumer group protocol (KIP-848). */
 export const GROUP_VERSION = 'group.version'
-/** Share groups are served from 1 on (KIP-932). */
+/** Level 1 enables share groups (KIP-932). */
 export const SHARE_VERSION = 'share.version'
-/** Whether replicas outside of the ISR may be eligible leaders (KIP-966). */
+/** Level 1 enables eligible leader replicas (KIP-966). */
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
-/** Levels that a new cluster begins with besides metadata.version: of 4.3's, those that this program serves. */
+/** The other initial levels: Kafka 4.3's defaults for the features that Kafkette supports. */
 export const NEW_CLUSTER_FEATURES: ReadonlyMap<string, number> = new Map([
   [ELIGIBLE_LEADER_REPLICAS_VERSION, 1],
   [TRANSACTION_VERSION, 2],
@@ -22,8 +22,8 @@ export const NEW_CLUSTER_FEATURES: ReadonlyMap<string, number> = new Map([
   [SHARE_VERSION, 1],
 ])
 /**
- * The levels that a new cluster finalizes, given what its directory was formatted with: Kafka's storage tool also names
- * features that this program does not serve.
+ * The levels that a new cluster finalizes. Kafka's storage tool also formats a directory with
+ * features that Kafkette does not support, and those are dropped.
  */
 export function firstFeatures(
   formatted: ReadonlyMap<string, number> | null,
@@ -37,7 +37,7 @@ export function firstFeatures(
   )
 }
 
-/** What a node of this program can do; brokers register it, and a controller tells it to whoever asks. */
+/** The feature ranges that brokers register and controllers advertise. */
 export const SUPPORTED_FEATURES = [
   { name: METADATA_VERSION, minSupportedVersion: 7, maxSupportedVersion: METADATA_VERSION_LEVEL },
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, minSupportedVersion: 0, maxSupportedVersion: 1 },

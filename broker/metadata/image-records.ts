@@ -4,14 +4,14 @@ import type { BrokerRegistration } from './cluster-image.ts'
 import type { MetadataImage } from './image.ts'
 import { recordOfPartition } from './partition-state.ts'
 
-/** What Kafka 4.3 writes. */
+/** The record version that Kafka 4.3 writes. */
 const REGISTER_BROKER_VERSION = 4
-/** Nobody asks who got the last block of producer ids. */
+/** The image does not track which broker received the last block of producer ids. */
 const NO_BROKER = { brokerId: -1, brokerEpoch: -1 }
 
 /**
- * The records of a snapshot: applied to an empty image they give this one again. Features come first, since they say
- * how the rest is to be read. The image must not be within a metadata transaction.
+ * The snapshot records that rebuild this image. Features come first because they determine how the
+ * rest is read. The image must not be in a metadata transaction.
  */
 export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] {
   const records: MetadataRecord[] = []
@@ -46,7 +46,6 @@ export function recordsOfImage(image: MetadataImage): readonly MetadataRecord[] 
   return records
 }
 
-/** A broker with all that is known of it. */
 export function registerBrokerRecord(broker: BrokerRegistration): MetadataRecord {
   return metadataRecord(
     'RegisterBrokerRecord',

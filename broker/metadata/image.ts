@@ -21,7 +21,7 @@ export type { BrokerRegistration } from './cluster-image.ts'
 export type { PartitionState } from './partition-state.ts'
 export type { TopicImage } from './topics-image.ts'
 
-/** Told of each change at the moment it is applied. */
+/** Notified of each change as it is applied. */
 export interface ImageObserver {
   onTopicAdded(name: string): void
   onPartition(state: PartitionState): void
@@ -37,14 +37,14 @@ interface HeldRecord {
 }
 
 /**
- * The cluster as a prefix of the metadata log describes it: the fold of its records.
- * Records between BeginTransaction and EndTransaction (KIP-868) take effect together at the end, or never.
- * A record that contradicts the state throws `CorruptionError`.
+ * The cluster state that results from replaying a prefix of the metadata log. The records of a
+ * metadata transaction (KIP-868) take effect together when it ends, or not at all. A record that
+ * contradicts the state throws `CorruptionError`.
  */
 export class MetadataImage {
   readonly brokers = new Map<BrokerId, BrokerRegistration>()
   readonly controllers = new Map<BrokerId, ControllerRegistration>()
-  /** Finalized level by feature name; a level of 0 is not kept. */
+  /** The finalized level of each feature. Features at level 0 are omitted. */
   readonly features = new Map<string, number>()
   nextProducerId: ProducerId = 0
   /** Offset and epoch of the newest record seen; -1 before the first. */
@@ -76,7 +76,7 @@ export class MetadataImage {
     return this.#scram
   }
 
-  /** Whether a metadata transaction has begun and not ended; its records are held back. */
+  /** Whether a metadata transaction is open. Its records are buffered until it ends. */
   get isInTransaction(): boolean {
     return this.#held !== null
   }
@@ -89,7 +89,7 @@ export class MetadataImage {
     return this.#configs.of(ResourceType.TOPIC, name)
   }
 
-  /** An independent copy. Takes time by topics and partitions; registrations, partition states and configs are shared. */
+  /** An independent copy that shares immutable values. Linear in the number of partitions. */
   clone(): MetadataImage {
     const copy = new MetadataImage()
     for (const [id, broker] of this.brokers) copy.brokers.set(id, broker)
@@ -106,7 +106,7 @@ export class MetadataImage {
     return copy
   }
 
-  /** Takes over all that `other` has, which is not to be used any more. */
+  /** Takes over the contents of `other`, which must not be used afterwards. */
   become(other: MetadataImage): void {
     replace(this.brokers, other.brokers)
     replace(this.controllers, other.controllers)
@@ -121,7 +121,7 @@ export class MetadataImage {
     this.#held = other.#held
   }
 
-  /** Applies one record. Without `offset` it is taken to follow the last one. */
+  /** Applies one record. `offset` defaults to the next offset. */
   apply(
     record: MetadataRecord,
     offset: Offset = this.lastOffset + 1,
@@ -263,7 +263,7 @@ export class MetadataImage {
       case 'RemoveUserScramCredentialRecord':
         this.#scram.remove(record.data)
         return
-      // Not used yet: access control and tokens are not served, and nothing in this image depends on them.
+      // ACLs and delegation tokens are not supported, and nothing in the image depends on them.
       case 'AccessControlEntryRecord':
       case 'RemoveAccessControlEntryRecord':
       case 'DelegationTokenRecord':

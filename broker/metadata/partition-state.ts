@@ -8,17 +8,16 @@ import type {
   PartitionRecord,
 } from '../../src/wire/records/metadata.ts'
 
-/** The leader of a partition that has none. */
 export const NO_LEADER = -1
-/** Version of the partition records that Kafka 4.0 and later write; it can carry the ELR of KIP-966. */
+/** The partition record version of Kafka 4.0 and later, which includes the ELR (KIP-966). */
 export const PARTITION_RECORD_VERSION = 2
-/** The `leader` of a PartitionChangeRecord that leaves the leader as it is. */
+/** The `leader` value of a PartitionChangeRecord that does not change the leader. */
 export const NO_LEADER_CHANGE = -2
 
-/** Values of `leaderRecoveryState`; RECOVERING follows an unclean election until the leader reports otherwise. */
+/** A leader is RECOVERING from an unclean election until it reports RECOVERED. */
 export const LeaderRecoveryState = { NO_CHANGE: -1, RECOVERED: 0, RECOVERING: 1 } as const
 
-/** One partition as the metadata log has it. Immutable: a change makes a new value. */
+/** A partition's state in the metadata log. Immutable. */
 export interface PartitionState {
   readonly topic: string
   readonly topicId: Uuid
@@ -28,22 +27,22 @@ export interface PartitionState {
   readonly isr: readonly BrokerId[]
   /** `NO_LEADER` when there is none. */
   readonly leader: BrokerId
-  /** Raised by every record that names a leader. */
+  /** Incremented by every record that sets a leader. */
   readonly leaderEpoch: LeaderEpoch
-  /** Raised by every record about the partition; ISR changes are compare-and-set on it. */
+  /** Incremented by every change. ISR changes are a compare-and-set on this epoch. */
   readonly partitionEpoch: number
   readonly leaderRecoveryState: number
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** Replicas that left the ISR and are known to have all that is committed (KIP-966). */
+  /** Replicas outside the ISR that are known to have all committed records (KIP-966). */
   readonly elr: readonly BrokerId[]
-  /** Who led last, while nobody leads. */
+  /** The last leader, while the partition is leaderless. */
   readonly lastKnownElr: readonly BrokerId[]
-  /** The log directory of each replica, by the index in `replicas`. */
+  /** The log directory of each replica, indexed like `replicas`. */
   readonly directories: readonly Uuid[]
 }
 
-/** The state that a PartitionRecord begins. Throws `CorruptionError` when the record breaks a rule of partitions. */
+/** The state that a PartitionRecord creates. Throws `CorruptionError` if it is invalid. */
 export function partitionStateOf(topic: string, record: PartitionRecord): PartitionState {
   return checked({
     topic,
@@ -63,20 +62,20 @@ export function partitionStateOf(topic: string, record: PartitionRecord): Partit
   })
 }
 
-/** The PartitionRecord that `partitionStateOf` makes this state of. */
+/** The inverse of `partitionStateOf`. */
 export function recordOfPartition(state: PartitionState): MetadataRecord {
   const { topic: _, partition: partitionId, elr, lastKnownElr, ...rest } = state
   const data = {
     ...rest,
     partitionId,
-    // Left out when empty, as Kafka does.
+    // Omitted when empty, as in Kafka.
     ...(elr.length > 0 ? { eligibleLeaderReplicas: elr } : {}),
     ...(lastKnownElr.length > 0 ? { lastKnownElr } : {}),
   }
   return metadataRecord('PartitionRecord', data, PARTITION_RECORD_VERSION)
 }
 
-/** The state after a PartitionChangeRecord. Throws `CorruptionError` when the result breaks a rule of partitions. */
+/** Applies a PartitionChangeRecord. Throws `CorruptionError` if the result is invalid. */
 export function changedPartition(
   before: PartitionState,
   change: PartitionChangeRecord,
@@ -101,7 +100,7 @@ export function changedPartition(
   })
 }
 
-/** ISR within the replicas, leader within the ISR (or none): a log that says otherwise is corrupt. */
+/** The ISR must be a subset of the replicas, and the leader, if any, must be in the ISR. */
 function checked(state: PartitionState): PartitionState {
   const where = `${state.topic}-${state.partition}`
   if (!state.isr.every((id) => state.replicas.includes(id))) {

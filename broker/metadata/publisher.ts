@@ -4,7 +4,7 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { deltaBetween, DeltaBuilder, type MetadataDelta } from './delta.ts'
 import { MetadataImage } from './image.ts'
 
-/** A committed batch of the metadata log; without records when it is a control batch of the quorum. */
+/** A committed batch of the metadata log. A control batch has no records. */
 export interface PublishedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
@@ -12,7 +12,7 @@ export interface PublishedBatch {
   readonly records: readonly MetadataRecord[]
 }
 
-/** What the metadata log holds before `endOffset`, as records that make it anew. */
+/** The records that rebuild the metadata below `endOffset`. */
 export interface PublishedSnapshot {
   readonly endOffset: Offset
   readonly epoch: LeaderEpoch
@@ -21,9 +21,9 @@ export interface PublishedSnapshot {
 
 export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => void
 
-/** Applies committed batches to the node's image and tells the listeners what changed, in order of subscription. */
+/** Applies committed batches to the image and notifies listeners in subscription order. */
 export class MetadataPublisher {
-  /** The committed state. Only this class changes it; whoever wants to keep one takes a `clone()`. */
+  /** The committed state, updated in place. Use `clone()` to keep a copy. */
   readonly image = new MetadataImage()
   readonly #listeners: MetadataListener[] = []
   #isPublishing = false
@@ -32,7 +32,7 @@ export class MetadataPublisher {
     this.#listeners.push(listener)
   }
 
-  /** Batches must follow each other; what a listener throws goes to the caller. */
+  /** Batches must be published in order. A listener's exception propagates to the caller. */
   publish(batch: PublishedBatch): void {
     assert(!this.#isPublishing, 'a listener of the metadata must not publish')
     assert(
@@ -48,12 +48,12 @@ export class MetadataPublisher {
     this.#tell(changes.build(batch.baseOffset, batch.lastOffset))
   }
 
-  /** Puts a snapshot in the place of the image, which is older. */
+  /** Replaces the image with a newer snapshot. */
   publishSnapshot({ endOffset, epoch, records }: PublishedSnapshot): void {
     assert(!this.#isPublishing, 'a listener of the metadata must not publish')
     assert(endOffset - 1 > this.image.lastOffset, 'a snapshot is newer than the image')
     const next = new MetadataImage()
-    // No record of it has an offset of its own: what one says holds at the end of the snapshot.
+    // Snapshot records have no log offsets, so all are applied at the snapshot's last offset.
     for (const record of records) next.apply(record, endOffset - 1, epoch)
     next.lastOffset = endOffset - 1
     next.lastEpoch = epoch

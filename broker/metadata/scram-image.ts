@@ -4,7 +4,7 @@ import type {
   UserScramCredentialRecord,
 } from '../../src/wire/records/metadata.ts'
 
-/** By the code of the mechanism. Immutable: a change makes a new map. */
+/** Keyed by mechanism code. Immutable. */
 export type ScramCredentials = ReadonlyMap<number, UserScramCredentialRecord>
 
 const NONE: ScramCredentials = new Map()
@@ -13,7 +13,7 @@ const NONE: ScramCredentials = new Map()
 export class ScramImage {
   readonly #users = new Map<string, ScramCredentials>()
 
-  /** In the order in which the users got their first credential. */
+  /** Ordered by when each user got their first credential. */
   users(): Iterable<string> {
     return this.#users.keys()
   }

@@ -10,20 +10,20 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { decodeFromBuffer, encodeToBuffer } from '../../src/wire/schema.ts'
 
 const VERSION = 0
-/** So that a reader, Kafka's among them, need not hold a large snapshot at once. */
+/** Lets a reader, including Kafka, process a large snapshot incrementally. */
 const RECORDS_PER_BATCH = 1000
 
 export interface SnapshotContents {
-  /** Of the last record that the snapshot stands for. */
+  /** The epoch of the last record that the snapshot covers. */
   readonly epoch: LeaderEpoch
   readonly lastContainedTimestampMs: TimestampMs
   readonly nowMs: TimestampMs
-  /** What the quorum says of itself, behind the header: its version and its voters (KIP-853). */
+  /** Control records that follow the header: the KRaft version and the voters (KIP-853). */
   readonly controls?: readonly RecordInput[]
   readonly records: readonly MetadataRecord[]
 }
 
-/** A snapshot as Kafka writes it (KIP-630): a header, batches of records and a footer, with offsets of their own. */
+/** Encodes a snapshot (KIP-630): a header, record batches and a footer, starting at offset 0. */
 export function snapshotBatches(contents: SnapshotContents): readonly Buffer[] {
   const { epoch, lastContainedTimestampMs, nowMs, controls = [], records } = contents
   const batches: Buffer[] = []
@@ -53,7 +53,7 @@ export interface SnapshotVisitor {
   readonly onControl?: (record: DecodedRecord) => void
 }
 
-/** Goes through all records of a snapshot. Throws `WireError` when the bytes are damaged. */
+/** Visits every record of a snapshot. Throws `WireError` if it is corrupt. */
 export function visitSnapshot(bytes: Buffer, { onRecord, onControl }: SnapshotVisitor): void {
   forEachBatch(bytes, (header, position) => {
     if (header.isControl ? onControl === undefined : onRecord === undefined) return
@@ -64,7 +64,10 @@ export function visitSnapshot(bytes: Buffer, { onRecord, onControl }: SnapshotVi
   })
 }
 
-/** Throws `WireError` unless every batch has its CRC and the last one is the footer: half a snapshot reads as a smaller cluster. */
+/**
+ * Throws `WireError` for a bad CRC or a missing footer. Without the footer check, a truncated
+ * snapshot would load as a smaller cluster.
+ */
 export function checkSnapshot(bytes: Buffer): void {
   const ends: (number | null)[] = []
   forEachBatch(bytes, (header, position) => {
@@ -75,7 +78,7 @@ export function checkSnapshot(bytes: Buffer): void {
   if (ends.at(-1) !== ControlType.SNAPSHOT_FOOTER) throw new WireError('it ends before its footer')
 }
 
-/** What the header says, which is the first record of the first batch. Throws `WireError` when there is none. */
+/** Reads the timestamp from the snapshot header. Throws `WireError` if there is no header. */
 export function lastContainedTimestampOf(bytes: Buffer): TimestampMs {
   const [header] = readRecords(bytes, 0)
   if (header?.value === undefined || header.value === null) {

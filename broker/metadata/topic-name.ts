@@ -16,18 +16,17 @@ export function isInternalTopic(name: string): boolean {
   return INTERNAL_TOPICS.has(name)
 }
 
-/** Whether a topic may have this name. */
 export function isLegalTopicName(name: string): boolean {
   return reasonOf(name) === null
 }
 
-/** Why the name of a topic is illegal, in Kafka's words, or null. */
+/** Returns Kafka's error message for an illegal topic name, or null. */
 export function problemWithTopicName(name: string): string | null {
   const reason = reasonOf(name)
   return reason === null ? null : `Topic name is invalid: ${reason}`
 }
 
-/** Names that are equal in this form collide, because metrics write '.' as '_'. */
+/** Names with the same key collide, because metric names replace '.' with '_'. */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')
 }

@@ -8,7 +8,7 @@ import type {
 } from '../../src/wire/records/metadata.ts'
 import { changedPartition, partitionStateOf, type PartitionState } from './partition-state.ts'
 
-/** One topic. `partitions` belongs to the image and shows its later changes; the states in it are immutable. */
+/** A topic. `partitions` is a live map of immutable partition states. */
 export interface TopicImage {
   readonly id: Uuid
   readonly name: string
@@ -19,7 +19,6 @@ interface OwnTopic extends TopicImage {
   readonly partitions: Map<number, PartitionState>
 }
 
-/** The topics of an image, by id and by name. */
 export class TopicsImage {
   readonly #byId = new Map<Uuid, OwnTopic>()
   readonly #byName = new Map<string, OwnTopic>()
@@ -32,7 +31,7 @@ export class TopicsImage {
     return this.#byName
   }
 
-  /** A copy with maps of its own; the partition states are shared. */
+  /** Copies the maps and shares the partition states. */
   clone(): TopicsImage {
     const copy = new TopicsImage()
     for (const topic of this.#byId.values()) {
@@ -75,7 +74,7 @@ export class TopicsImage {
     return state
   }
 
-  /** Nobody is eligible any more, in one topic or, with the name '', in all; tells the partitions that had somebody. */
+  /** Clears the ELRs of one topic, or of all topics for ''. Returns the changed partitions. */
   clearElr(name: string): readonly PartitionState[] {
     const changed: PartitionState[] = []
     for (const topic of this.#byId.values()) {

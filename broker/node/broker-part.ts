@@ -43,9 +43,9 @@ export interface BrokerPartOptions {
   readonly plan: ListenerPlan
   readonly ports: NodePorts
   readonly quorum: QuorumPart
-  /** It has caught up with the metadata and may answer clients. Called once. */
+  /** Called once, when the broker has caught up with the metadata and can serve clients. */
   readonly onServing: () => void
-  /** Registered, unfenced, serving. Called after every time it was fenced. */
+  /** Called each time the controller unfences the broker. */
   readonly onUnfenced: () => void
   readonly onFatal: (error: Error) => void
 }
@@ -54,8 +54,8 @@ const ALTER_PARTITION_VERSION = 3
 const CHANNEL_RETRY_MS = 20
 
 /**
- * What `process.roles=broker` adds to a node: its life as the controller knows it, replicas, groups, transactions, and
- * the way to the active controller.
+ * The components of the broker role: the lifecycle manager, the replica manager, the coordinators
+ * and the channel to the active controller.
  */
 export class BrokerPart {
   readonly channel: ControllerChannel
@@ -125,26 +125,26 @@ export class BrokerPart {
     this.#serveWhenCaughtUp()
   }
 
-  /** The broker's own settings have changed: topics without their own go by them. */
+  /** Applies changed broker configs, which also provide the defaults for topic configs. */
   onConfigsChanged(): void {
     const isCordoned = this.directories.cordon(this.#options.config.list('cordoned.log.dirs'))
     if (isCordoned) this.lifecycle.directoriesCordoned()
     this.replicas.onConfigsChanged()
   }
 
-  /** Moves all leaderships away; `done` when that is allowed, which the caller need not wait for. */
+  /** Asks the controller to move all leaderships. Calls `done` if and when shutdown is allowed. */
   beginControlledShutdown(done: () => void): void {
     this.#onShutdownAllowed = done
     this.lifecycle.beginControlledShutdown()
   }
 
-  /** One of the directories, by its path in `log.dirs`, has refused a sync before it was used. */
+  /** Takes a directory of `log.dirs` offline because it failed to sync at startup. */
   failDirectory(path: string, error: DiskError): void {
     const directory = this.directories.byPath(path)
     if (directory !== null) this.replicas.failDirectory(directory, error)
   }
 
-  /** Leaves the cluster; its logs are flushed and closed when `done` is called, unless with an error. */
+  /** Stops all components. Unless `done` receives an error, the logs are flushed and closed. */
   close(done: (error: Error | null) => void): void {
     this.channel.close()
     this.#assignments.close()
@@ -225,7 +225,7 @@ export class BrokerPart {
     })
   }
 
-  /** Kafka halts a broker whose last log directory fails, or the one with its metadata log. */
+  /** Like Kafka, halts if the last log directory or the metadata log directory fails. */
   #onDirectoryFailure({ path, id }: LogDirectory, error: Error): void {
     const { config, onFatal } = this.#options
     const isLast = this.directories.online.length === 0
@@ -286,7 +286,7 @@ export class BrokerPart {
     return transactions
   }
 
-  /** A coordinator serves the partitions of its topic that this broker leads. */
+  /** Loads and unloads a coordinator's shards as the leadership of its topic changes. */
   #serveLed(topic: string, coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>): void {
     this.replicas.onLeadership((partition, kind, leaderEpoch) => {
       if (partition.topic !== topic) return
@@ -295,7 +295,7 @@ export class BrokerPart {
     })
   }
 
-  /** Partitions are taken up once the metadata holds this incarnation's registration; older states are stale. */
+  /** Starts serving once the image has this incarnation's registration. Older state is stale. */
   #serveWhenCaughtUp(): void {
     const epoch = this.lifecycle.brokerEpoch
     if (this.#isServing || epoch === -1) return

@@ -11,14 +11,13 @@ import type { QuorumPart } from './quorum-part.ts'
 export interface ControllerPartOptions {
   readonly nodeId: number
   readonly clusterId: string
-  /** The settings of now. */
   readonly config: Config
   readonly brokerConfigs: BrokerConfigSources
   readonly ports: NodePorts
   readonly quorum: () => QuorumPart
 }
 
-/** What `process.roles=controller` adds to a node: the controller, active while the node leads the quorum. */
+/** The controller role. The controller is active while this node leads the quorum. */
 export class ControllerPart {
   readonly controller: Controller
   readonly #options: ControllerPartOptions
@@ -45,7 +44,7 @@ export class ControllerPart {
     return this.controller.isActive
   }
 
-  /** Of its last term as the active controller; -1 when it never was. */
+  /** The last epoch in which this controller was active, or -1. */
   get epoch(): LeaderEpoch {
     return this.#epoch
   }

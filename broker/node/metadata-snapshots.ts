@@ -11,8 +11,8 @@ export interface MetadataSnapshotsOptions {
 }
 
 /**
- * Says when a node takes a snapshot of its metadata: after so many bytes of records, or after so long when there was any
- * (Kafka's SnapshotGenerator). Every node takes its own, whoever leads.
+ * Takes a metadata snapshot when enough bytes or time have accumulated, like Kafka's
+ * SnapshotGenerator. Each node takes its own snapshots, independently of the leader.
  */
 export class MetadataSnapshots {
   readonly #options: MetadataSnapshotsOptions
@@ -25,7 +25,7 @@ export class MetadataSnapshots {
     this.#takenAtMs = options.clock.monoMs()
   }
 
-  /** The image holds everything up to the end of the batch. */
+  /** `image` must include everything up to the end of the batch. */
   onPublished(batch: CommittedBatch, image: MetadataImage): void {
     this.#bytes += batch.sizeBytes
     if (this.#isTaking || image.isInTransaction || !this.#isDue()) return

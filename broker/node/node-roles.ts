@@ -1,13 +1,12 @@
 import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 
-/** What a node is: a broker that serves clients, a controller that votes in the quorum, or both. */
 export interface NodeRoles {
   readonly isBroker: boolean
   readonly isController: boolean
 }
 
-/** Reads `process.roles`; throws `ConfigError`. Which names there are the table of settings checks. */
+/** Reads `process.roles`, whose values the config parser has checked. Throws `ConfigError`. */
 export function nodeRoles(config: Config): NodeRoles {
   const names = config.list('process.roles')
   if (names.length === 0) {

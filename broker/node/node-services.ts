@@ -21,15 +21,15 @@ export interface NodeParts {
   readonly plan: ListenerPlan
   readonly ports: NodePorts
   readonly quorum: QuorumPart
-  /** The older release that clients of the broker's listeners are to see. */
+  /** The older Kafka release that the broker listeners imitate, if any. */
   readonly cap: ProtocolCap | null
   readonly broker: BrokerPart | null
   readonly controller: ControllerPart | null
 }
 
 /**
- * What stands behind the APIs of a node. A listener serves the APIs of its kind only, and a node has the
- * listeners of its roles only, so no request reaches a part that the node lacks: asking for one is an assertion.
+ * Builds the services that API handlers use. A listener serves only the APIs of its role, so
+ * accessing the component of a role that the node lacks is an assertion failure.
  */
 export function nodeServices(parts: NodeParts): NodeServices {
   const { nodeId, clusterId, brokerConfigs, plan, ports, quorum, cap } = parts

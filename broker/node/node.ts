@@ -27,31 +27,31 @@ import { ProtocolCap } from '../server/protocol-cap.ts'
 import { Router } from '../server/router.ts'
 
 export interface NodeOptions {
-  /** As in server.properties, by Kafka's names. */
+  /** The node's configs, as in server.properties. */
   readonly properties: Readonly<Record<string, string>>
   readonly clusterId: string
   /**
-   * A broker is registered, unfenced and serves its partitions; a controller knows the quorum's leader and
-   * has all that is committed. Called once, when both hold for a node that is both.
+   * Called once, when the node is ready. A broker is ready when it is unfenced and serving. A
+   * controller-only node is ready when it knows the leader and has applied all committed metadata.
    */
   readonly onReady: () => void
-  /** The node cannot go on; the owner drops it. */
+  /** Called when the node cannot continue. The owner must discard it. */
   readonly onFatal: (error: Error) => void
-  /** Sees every request that arrives on a listener before its handler does, and decides what becomes of it. */
+  /** Receives every request before its handler does, and decides whether it is handled. */
   readonly interceptor?: RequestInterceptor
   /** The node has applied the metadata log up to this offset. */
   readonly onPublished?: (lastOffset: number) => void
 }
 
-/** `controlled`: the cluster goes on without this node. `whole-cluster`: all nodes end now. */
+/** `controlled` leaves a running cluster. `whole-cluster` means that all nodes are stopping. */
 export type ShutdownKind = 'controlled' | 'whole-cluster'
 
 /**
- * The parts of a node, by its roles, and who hears what from whom. Metadata flows from the quorum to the
- * publisher and from there to replicas and coordinators; requests flow from the acceptors through the routers.
+ * Creates and connects the components for a node's roles. Metadata flows from the quorum through
+ * the publisher to replicas and coordinators. Requests flow from acceptors through routers.
  */
 export class BrokerNode {
-  /** The settings of now: dynamic ones change within it. */
+  /** The current configs. Dynamic changes are applied in place. */
   readonly config: Config
   readonly #configs: BrokerConfigs
   readonly #options: NodeOptions
@@ -59,9 +59,9 @@ export class BrokerNode {
   readonly #plan: ListenerPlan
   readonly #directories: NodeDirectories
   readonly #quorum: QuorumPart
-  /** Null on a node that is a controller only. */
+  /** Null on a controller-only node. */
   readonly #broker: BrokerPart | null
-  /** Null on a node that is a broker only. */
+  /** Null on a broker-only node. */
   readonly #controller: ControllerPart | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
@@ -110,21 +110,18 @@ export class BrokerNode {
     return this.config.int('node.id')
   }
 
-  /** A look into the node as it runs. Always the same object. */
+  /** A live view of the node. Always returns the same object. */
   view(): NodeView {
     return this.#view
   }
 
-  /**
-   * Compacts now every log here that may be compacted, active segments closed first; `done` is called once. A node that
-   * is no broker has none.
-   */
+  /** Rolls the active segments and compacts every compacted log now. Calls `done` once. */
   compact(done: (summary: CompactionSummary) => void): void {
     if (this.#broker === null) done({ partitions: 0, bytesBefore: 0, bytesAfter: 0 })
     else this.#broker.replicas.compactAll(done)
   }
 
-  /** Applies retention to every log here now; returns how many segments went. */
+  /** Applies retention to every log now. Returns the number of deleted segments. */
   retain(): number {
     return this.#broker?.replicas.retainAll() ?? 0
   }
@@ -142,21 +139,21 @@ export class BrokerNode {
     replicas.removeDeletedLogs()
   }
 
-  /** The active controller hands over to another voter; nothing happens on a node that is not it. */
+  /** Transfers quorum leadership to another voter. Does nothing unless this node is the leader. */
   handOverController(successorId: number): void {
     this.#quorum.raft.handOver(successorId)
   }
 
   /**
-   * Writes what only an orderly end writes else, and goes on: a copy that is taken of its disks and its store in this very step
-   * is that of a node which has ended in order (see `resumeCopies`). Throws `DiskError`.
+   * Writes the files of a clean shutdown without stopping. A synchronous copy of the disks and
+   * store then looks like a cleanly stopped node (see `resumeCopies`). Throws `DiskError`.
    */
   checkpoint(): void {
     this.#quorum.log.checkpoint()
     this.#broker?.replicas.checkpoint()
   }
 
-  /** Opens the listeners, then joins the quorum and the cluster. Errors arrive at `onFatal`. */
+  /** Opens the listeners, then joins the quorum and the cluster. Errors go to `onFatal`. */
   start(): void {
     const failed = (code: DiskErrorCode): DiskError =>
       new DiskError(code, `the log directory cannot be synced: ${code}`)
@@ -190,8 +187,8 @@ export class BrokerNode {
   }
 
   /**
-   * Ends in order: logs are flushed and closed; `done` in any case. A controlled shutdown first moves all
-   * leaderships away and leaves the quorum; when the whole cluster ends, that would be work for nothing.
+   * Flushes and closes the logs, and always calls `done`. A controlled shutdown first moves all
+   * leaderships and resigns from the quorum, which is pointless if the whole cluster is stopping.
    */
   shutdown(kind: ShutdownKind, done: () => void): void {
     if (this.#isEnding) {
@@ -235,7 +232,7 @@ export class BrokerNode {
     })
   }
 
-  /** The clean mark is left only when all files were: the next start checks what was not. */
+  /** Writes the clean shutdown files only if every log closed cleanly. */
   #closeMetadata(brokerError: Error | null): void {
     let failure = brokerError
     try {
@@ -297,7 +294,7 @@ export class BrokerNode {
     })
   }
 
-  /** A broker that is unfenced has caught up with the metadata: the controller saw its offset. */
+  /** An unfenced broker has caught up with the metadata, as the controller checked its offset. */
   #noteReady(): void {
     if (this.#wasReady || this.#isEnding) return
     const isReady =
@@ -343,7 +340,7 @@ export class BrokerNode {
         name: listener.name,
         address,
         openRoute: () => guard(router),
-        // Like Kafka's, a broker that starts lets clients wait: it would tell them what was true of an empty cluster.
+        // As in Kafka, clients wait during startup, or they would see an empty cluster.
         isHeld: kind === 'broker',
         maxFrameBytes: this.config.int('socket.request.max.bytes'),
         budget,

@@ -12,7 +12,7 @@ import type { PartitionLog } from '../log/partition-log.ts'
 import { MetadataPublisher } from '../metadata/publisher.ts'
 import { QuorumTransport } from '../server/raft-transport.ts'
 
-/** Of the fetch time-out. */
+/** The maximum fetch wait, as a fraction of the fetch timeout. */
 const LONGEST_WAIT = 0.45
 
 export interface QuorumPartOptions {
@@ -26,20 +26,19 @@ export interface QuorumPartOptions {
   readonly listener: QuorumListener
 }
 
-/** What the roles of a node hear of the quorum. */
 export interface QuorumListener {
   onLeaderChange(): void
-  /** The image holds everything up to `lastOffset`. */
+  /** The image now includes everything up to `lastOffset`. */
   onPublished(lastOffset: Offset): void
-  /** This node leads, and the image holds all of earlier leaders. */
+  /** This node is the leader, and the image includes all records of earlier epochs. */
   onActivated(epoch: LeaderEpoch): void
   onResigned(): void
   onFault(error: Error): void
 }
 
 /**
- * What every node has, whatever its roles: its replica of the metadata log and the image made of it. A
- * controller votes in the quorum, a broker alone observes it.
+ * Owns a node's replica of the metadata log and the image built from it. Every node has one:
+ * controllers are voters and broker-only nodes are observers.
  */
 export class QuorumPart {
   readonly raft: Raft
@@ -73,13 +72,13 @@ export class QuorumPart {
     return this.#publisher
   }
 
-  /** Where the active controller listens; null while nobody is known to lead. */
+  /** The address of the active controller; null while the leader is unknown. */
   leaderAddress(): Address | null {
     const leader = this.#options.voters.find(({ nodeId }) => nodeId === this.raft.leaderId)
     return leader === undefined ? null : { host: leader.host, port: leader.port }
   }
 
-  /** A leader is known, and the image holds all that is known to be committed. */
+  /** Whether the leader is known and the image has reached the high watermark. */
   get isCaughtUp(): boolean {
     const { leaderId, highWatermark } = this.raft
     const isKnown = leaderId !== -1 && highWatermark > 0
@@ -149,8 +148,9 @@ export class QuorumPart {
 }
 
 /**
- * A quarter of the fetch time-out: Kafka's half second with Kafka's time-outs. Where a setting says how long the log may be
- * silent, a fetch waits that long. After half the time-out without one the leader would announce itself again.
+ * Defaults to a quarter of the fetch timeout, which is Kafka's 500 ms with Kafka's defaults. An
+ * explicit metadata.max.idle.interval.ms overrides that. The wait stays below half the timeout, at
+ * which the leader would resend BeginQuorumEpoch.
  */
 function fetchMaxWaitMs(config: Config): number {
   const timeoutMs = config.int('controller.quorum.fetch.timeout.ms')

@@ -25,7 +25,7 @@ import type { ShareGroupSettings } from '../share/share-group-settings.ts'
 import { ShareLeader } from '../share/share-leader.ts'
 import { StateClient } from '../share/state-client.ts'
 
-/** ListOffsets from here on knows all that is asked of it. */
+/** A ListOffsets version that supports every timestamp that share groups use. */
 const LIST_OFFSETS_VERSION = 10
 
 export interface SharePartOptions {
@@ -39,13 +39,13 @@ export interface SharePartOptions {
 }
 
 /**
- * What a broker has for share groups (KIP-932) besides the group coordinator: the share partitions of the partitions that
- * it leads, the share coordinator for its part of `__share_group_state`, and the way from the ones to the others.
+ * A broker's components for share groups (KIP-932), apart from the group coordinator: the share
+ * partition leader, the share coordinator and the client that connects the two.
  */
 export class SharePart {
   readonly coordinator: ShareCoordinator
   readonly stateClient: StateClient
-  /** For the lags of share groups. */
+  /** Used to compute share group lag. */
   readonly endOffsets: EndOffsets
   readonly leader: ShareLeader
   readonly #options: SharePartOptions
@@ -111,7 +111,7 @@ export class SharePart {
     })
   }
 
-  /** The topic is made when somebody first needs it. */
+  /** Creates `__share_group_state` on first use. */
   #coordinatorOf(key: string): Address | null {
     const partition = this.coordinator.partitionFor(key)
     if (partition === -1) this.#options.topicCreation.requestTopic(SHARE_GROUP_STATE_TOPIC)
@@ -185,7 +185,7 @@ export class SharePart {
   }
 }
 
-/** A fetch that does not wait is answered at once. */
+/** A fetch without a wait completes synchronously. */
 function readNow(replicas: ReplicaManager, input: FetchInput): readonly FetchPartitionResult[] {
   let results: readonly FetchPartitionResult[] = []
   replicas.fetch(input, (read) => (results = read))

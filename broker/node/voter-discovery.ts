@@ -17,15 +17,14 @@ export interface DiscoveredVoter extends Address {
   readonly nodeId: number
 }
 
-/** A search that goes on until it finds or is told to stop. */
+/** A search that retries until it succeeds or is stopped. */
 export interface VoterSearch {
   readonly stop: () => void
 }
 
 /**
- * Asks the controllers of `controller.quorum.bootstrap.servers`, one after the other, who the voters are (KIP-919). A
- * broker knows nothing else of the quorum when `controller.quorum.voters` is not set. Throws `ConfigError` for an
- * address that cannot be read.
+ * Queries the `controller.quorum.bootstrap.servers` in turn for the voters (KIP-919), for a broker
+ * without `controller.quorum.voters`. Throws `ConfigError` for an invalid address.
  */
 export function findVoters(
   servers: readonly string[],

@@ -4,8 +4,8 @@ const ENTRY = /^\s*([\w.$]+)\s+(required|requisite|sufficient|optional)\b(.*);\s
 const OPTION = /\s*([\w.@-]+)\s*=\s*(?:(["'])((?:(?!\2)[^\\]|\\.)*)\2|([^\s;"']+))/gsy
 
 /**
- * The options of the one login module in a `sasl.jaas.config`: `LoginModule required name="value" ...;`. Throws `ConfigError`
- * without the value, which holds passwords.
+ * Parses the options of `LoginModule required name="value" ...;` in `sasl.jaas.config`. Throws a
+ * `ConfigError` that omits the value, because the value contains passwords.
  */
 export function jaasOptions(setting: string, text: string): ReadonlyMap<string, string> {
   const options = ENTRY.exec(text)?.[3]

@@ -1,9 +1,6 @@
 type Settings = Readonly<Record<string, string>>
 
-/**
- * The settings as one listener sees them: `listener.name.{name}.x` stands before `x` (KIP-103). The name is in small
- * letters, as in Kafka's files.
- */
+/** The configs for one listener: `listener.name.{lowercase name}.x` overrides `x` (KIP-103). */
 export function listenerSettings(settings: Settings, listener: string): Settings {
   const prefix = `listener.name.${listener.toLowerCase()}.`
   const own = Object.entries(settings)

@@ -1,10 +1,10 @@
 import { OTHER_IDENTITY, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
 
 const TOKENS = 3
-/** Kafka counts no further. */
+/** Kafka stops counting tokens at this number. */
 const MAX_TOKENS = 4
 
-/** PLAIN (RFC 4616): one token with the identity to act as, the user and the password. */
+/** PLAIN (RFC 4616): one message with the authorization id, username and password. */
 export function plainExchange(users: ReadonlyMap<string, string>): SaslExchange {
   return (token) => {
     const tokens = token.toString('utf8').split('\0', MAX_TOKENS)

@@ -1,10 +1,10 @@
-/** What a server says to a token of a client. `refused` has the text that Kafka tells. */
+/** The server's reply to a client token. A failure carries Kafka's error message. */
 export type SaslReply =
   | { readonly kind: 'more'; readonly token: Buffer }
   | { readonly kind: 'authenticated'; readonly token: Buffer; readonly user: string }
   | { readonly kind: 'refused'; readonly message: string }
 
-/** One authentication under way: takes the client's tokens in turn until it is over. */
+/** One authentication attempt. It is called with each client token in turn. */
 export type SaslExchange = (token: Buffer) => SaslReply
 
 export const OTHER_IDENTITY: SaslReply = {

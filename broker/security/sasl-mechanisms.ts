@@ -12,28 +12,28 @@ const USER_PREFIX = 'user_'
 const NONCE_BYTES = 20
 
 export interface SaslMechanismsOptions {
-  /** As the listener sees them. */
+  /** The configs with the listener's overrides applied. */
   readonly settings: Readonly<Record<string, string>>
-  /** Users of SCRAM, as they are now. */
+  /** The current SCRAM credentials. */
   readonly scram: () => ScramImage
   readonly random: Random
 }
 
-/** How clients of one listener may authenticate, and with which passwords. */
+/** The SASL mechanisms and credentials of one listener. */
 export class SaslMechanisms {
   /** In the order of `sasl.enabled.mechanisms`. */
   readonly names: readonly string[]
   readonly #options: SaslMechanismsOptions
   readonly #plainUsers: ReadonlyMap<string, string>
 
-  /** Throws `ConfigError` for a mechanism that is not there, and for PLAIN without users. */
+  /** Throws `ConfigError` for an unsupported mechanism, or for PLAIN without a JAAS config. */
   constructor(options: SaslMechanismsOptions) {
     this.#options = options
     this.names = enabled(options.settings)
     this.#plainUsers = this.names.includes(PLAIN) ? plainUsers(options.settings) : new Map()
   }
 
-  /** Null for a mechanism that this listener does not have. */
+  /** Returns null if the mechanism is not enabled on this listener. */
   begin(name: string): SaslExchange | null {
     if (!this.names.includes(name)) return null
     if (name === PLAIN) return plainExchange(this.#plainUsers)
@@ -59,7 +59,7 @@ function enabled(settings: Readonly<Record<string, string>>): readonly string[] 
   )
 }
 
-/** The users of PLAIN stand in the settings: `user_alice="her password"`. */
+/** PLAIN users are JAAS options, such as `user_alice="password"`. */
 function plainUsers(settings: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   const name =
     settings['plain.sasl.jaas.config'] === undefined ? 'sasl.jaas.config' : 'plain.sasl.jaas.config'

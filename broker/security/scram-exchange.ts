@@ -8,13 +8,13 @@ const CLIENT_FINAL = /^(c=[^,]*,r=([^,]+)(?:,.*)?),p=([A-Za-z0-9+/=]+)$/s
 
 export interface ScramExchangeOptions {
   readonly mechanism: ScramMechanism
-  /** What the metadata has of a user for this mechanism; null when there is none. */
+  /** The user's stored credential for this mechanism, or null. */
   readonly credentialOf: (user: string) => UserScramCredentialRecord | null
-  /** Printable, without a comma, different each time. */
+  /** The server nonce. It must be unique, printable and free of commas. */
   readonly nonce: string
 }
 
-/** SCRAM (RFC 5802) without channel binding: a challenge, then proofs of both sides. No password is ever sent. */
+/** SCRAM (RFC 5802) without channel binding: a challenge, then a proof from each side. */
 export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   const { mechanism, credentialOf, nonce } = options
   const refused: SaslReply = {

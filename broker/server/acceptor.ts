@@ -18,27 +18,27 @@ export interface AcceptorOptions {
   readonly events: EventSink
   readonly name: string
   readonly address: ListenAddress
-  /** Where the requests of a new connection go. */
+  /** Creates the request route for a new connection. */
   readonly openRoute: () => FrameRoute
   readonly maxFrameBytes: number
-  /** One for all listeners of the node. */
+  /** Shared by all listeners of the node. */
   readonly budget: RequestBudget
   readonly maxIdleMs: number
-  /** max.connections; a further one is closed at once. Asked for at each connection: it can change while the broker runs. */
+  /** max.connections, read for each new connection because it is dynamic. */
   readonly maxConnections: () => number
-  /** max.connections.per.ip, or what its overrides say of this address. */
+  /** max.connections.per.ip, or its override for this address. */
   readonly maxConnectionsOf: (host: string) => number
-  /** Whether clients may connect at once but are answered only after `serve`. */
+  /** Whether connections are accepted but their requests wait until `serve` is called. */
   readonly isHeld: boolean
 }
 
 const IGNORING: ConnectionHandler = { onData: () => undefined, onClose: () => undefined }
 
-/** One listener of a node and the connections that came through it. */
+/** One listener and its connections. */
 export class Acceptor {
   readonly #options: AcceptorOptions
   readonly #connections = new Set<ServerConnection>()
-  /** How many of them each address has. */
+  /** The number of connections from each address. */
   readonly #countOf = new Map<string, number>()
   #listener: Listener | null = null
   #isClosed = false
@@ -65,14 +65,14 @@ export class Acceptor {
     )
   }
 
-  /** Answers requests from now on. Safe to call again. */
+  /** Starts processing requests. Safe to call twice. */
   serve(): void {
     if (!this.#isHeld) return
     this.#isHeld = false
     for (const connection of this.#connections) connection.serve()
   }
 
-  /** Stops accepting and ends every connection after what was written has been sent. */
+  /** Stops accepting and closes every connection after flushing its pending writes. */
   close(): void {
     this.#isClosed = true
     this.#listener?.close(() => undefined)
@@ -82,7 +82,7 @@ export class Acceptor {
   }
 
   #accept(connection: Connection): ConnectionHandler {
-    // It was on its way when the listener closed: what stands behind it may be closed already.
+    // The connection raced with `close`, and the request handlers may already be closed.
     if (this.#isClosed) {
       this.#options.clock.after(0, 'acceptor.closed', () => connection.destroy())
       return IGNORING

@@ -17,40 +17,40 @@ import type { ControllerSender } from '../api/request-context.ts'
 export interface BrokerLifecycleOptions {
   readonly brokerId: number
   readonly incarnationId: Uuid
-  /** It is registered already, and unfenced, under this epoch; null: it is not. */
+  /** The epoch under which a copied broker is already registered and unfenced, or null. */
   readonly resumedEpoch: number | null
   readonly channel: ControllerSender
   readonly clock: Clock
   readonly events: EventSink
-  /** Cluster id, listeners, rack, log directory and last clean epoch of this broker. */
+  /** The cluster id, listeners, rack, log directories and previous broker epoch. */
   readonly registration: Input<BrokerRegistrationRequest>
   readonly heartbeatIntervalMs: number
   readonly sessionTimeoutMs: number
-  /** How long the controller may not know of a log directory that has failed: log.dir.failure.timeout.ms. */
+  /** log.dir.failure.timeout.ms: the time allowed for reporting a failed log directory. */
   readonly directoryTimeoutMs: number
   /** The last metadata offset this broker has applied; -1 when none. */
   readonly metadataOffset: () => number
-  /** Log directories that are to get no new replicas. */
+  /** The log directories that must not receive new replicas. */
   readonly cordonedDirectories: () => readonly Uuid[]
-  /** The registration was accepted: this is the broker's epoch from now on. */
+  /** Called when the controller accepts the registration. */
   readonly onRegistered: (brokerEpoch: number) => void
   readonly onUnfenced: () => void
   /** All leaderships have moved away; the broker may stop. */
   readonly onShutdownAllowed: () => void
-  /** The controller could not be told of a failed log directory in time; clients would be sent here for ever. */
+  /** Called if a failed directory was not reported in time, so its leaders cannot move. */
   readonly onFatal: (error: Error) => void
 }
 
 type HeartbeatAnswer = Pick<BrokerHeartbeatResponse, 'errorCode' | 'isFenced' | 'shouldShutDown'>
 
-/** Wait after a refused registration, and between heartbeats that hurry to become unfenced. */
+/** The delay after a failed registration, and between heartbeats awaiting a state change. */
 const RETRY_MS = 20
 const REGISTRATION_VERSION = 4
 const HEARTBEAT_VERSION = 2
 
 /**
- * A broker's life as the controller knows it (KIP-631): registered, fenced, unfenced once it has
- * caught up with the metadata, and on the way out a controlled shutdown that first moves its leaders.
+ * Registers the broker and sends heartbeats (KIP-631). The broker starts fenced and is unfenced
+ * once it has caught up with the metadata. A controlled shutdown first moves its leaderships.
  */
 export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions
@@ -60,10 +60,10 @@ export class BrokerLifecycle {
   #wantsShutdown = false
   #isStopped = false
   #isInFlight = false
-  /** Something changed while a heartbeat was under way, which could not tell it. */
+  /** Whether the state changed after the in-flight heartbeat was sent. */
   #hasNews = false
   #timer: Timer | null = null
-  /** Log directories that have failed; with a timer while the controller does not know. */
+  /** The failed log directories, each with a timer until the controller acknowledges it. */
   readonly #offlineDirectories = new Map<Uuid, Timer | null>()
 
   constructor(options: BrokerLifecycleOptions) {
@@ -84,12 +84,12 @@ export class BrokerLifecycle {
       this.#register()
       return
     }
-    // A heartbeat before it is ready would ask to be fenced.
+    // A heartbeat sent before the broker is ready would ask the controller to fence it.
     this.#brokerEpoch = resumedEpoch
     onRegistered(resumedEpoch)
   }
 
-  /** The broker serves its partitions: from now on heartbeats ask to be unfenced. */
+  /** Marks the broker as serving, so that heartbeats now ask for it to be unfenced. */
   ready(): void {
     this.#isReady = true
     this.#hurry()
@@ -101,7 +101,7 @@ export class BrokerLifecycle {
     this.#hurry()
   }
 
-  /** A log directory of the registration has failed: heartbeats tell it from now on. */
+  /** Reports a failed log directory in all later heartbeats. */
   directoryFailed(id: Uuid): void {
     if (this.#isStopped || this.#offlineDirectories.has(id)) return
     const { clock, directoryTimeoutMs, onFatal } = this.#options
@@ -116,7 +116,7 @@ export class BrokerLifecycle {
     this.#hurry()
   }
 
-  /** Other directories are cordoned: the controller is told at once. */
+  /** Reports a change in the cordoned directories immediately. */
   directoriesCordoned(): void {
     this.#hurry()
   }

@@ -1,8 +1,8 @@
 const MAPPED_IPV4 = '::ffff:'
 
 /**
- * How many connections one address may have: max.connections.per.ip, unless max.connections.per.ip.overrides
- * (`address:count,...`) names the address. Host names in the overrides are not looked up.
+ * The connection limit for an address: max.connections.per.ip, or its entry in
+ * max.connections.per.ip.overrides (`address:count,...`). Host names are not resolved.
  */
 export function connectionLimitOf(host: string, perAddress: number, overrides: string): number {
   const address = host.startsWith(MAPPED_IPV4) ? host.slice(MAPPED_IPV4.length) : host

@@ -22,15 +22,14 @@ export interface ServerConnectionOptions {
   readonly isHeld: boolean
 }
 
-/** How many complete requests, and bytes of them, may wait behind the one in progress before reading stops. */
+/** Reading pauses when more than this many requests or bytes are queued. */
 const MAX_QUEUED_FRAMES = 16
 const MAX_QUEUED_BYTES = 1024 * 1024
 const MIN_IDLE_CHECK_MS = 1000
 
 /**
- * One client's connection: cuts its bytes into requests and answers them strictly one after the
- * other, as the Java broker does; that order is what keeps pipelined idempotent producers correct.
- * A frame that cannot be read ends the connection with one event; the broker goes on.
+ * A client connection. Like Kafka, it processes requests strictly one at a time, which pipelined
+ * idempotent producers rely on. A malformed frame closes the connection and emits one event.
  */
 export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
@@ -38,18 +37,18 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #queue: Buffer[] = []
   #queuedBytes = 0
   #isHeld: boolean
-  /** A request is with its handler. */
+  /** Whether a request is being handled. */
   #isBusy = false
-  /** `#next` is at work further up the stack: what is answered at once must not call it again. */
+  /** Prevents a synchronous response from re-entering `#next`. */
   #isDispatching = false
   #isWriteBlocked = false
   #isPaused = false
-  /** The budget knows of this connection; one with small requests never asks it. */
+  /** Whether the budget tracks this connection. Small requests bypass the budget. */
   #isCounted = false
   #isClosed = false
   #lastActivityMs: number
   #idleTimer: Timer | null = null
-  /** Of the last request that wanted to know. */
+  /** The most recently registered disconnect callback. */
   #onDisconnect: (() => void) | null = null
   readonly #whenDisconnected = (end: () => void): void => {
     this.#onDisconnect = end
@@ -92,13 +91,13 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#next()
   }
 
-  /** From now on requests are answered, those that wait first. */
+  /** Starts processing requests, beginning with those already queued. */
   serve(): void {
     this.#isHeld = false
     this.#next()
   }
 
-  /** Closes after what was written has been sent. */
+  /** Closes the connection after flushing pending writes. */
   close(): void {
     this.#options.connection.close()
     this.#end()
@@ -196,14 +195,14 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     else this.#options.connection.resumeReading()
   }
 
-  /** Below zero, connections.max.idle.ms is without limit. */
+  /** A negative connections.max.idle.ms disables the idle timeout. */
   #watchIdle(delayMs: number): void {
     const { clock, maxIdleMs } = this.#options
     if (maxIdleMs < 0) return
     this.#idleTimer = clock.after(Math.max(delayMs, MIN_IDLE_CHECK_MS), 'connection.idle', () => {
       const restMs = this.#lastActivityMs + maxIdleMs - clock.monoMs()
       if (restMs > 0 || this.#isBusy) return this.#watchIdle(restMs)
-      // What a client does not read is never sent: to wait for that would keep the connection for ever.
+      // A normal close would wait forever for a client that has stopped reading.
       if (this.#isWriteBlocked) this.fail(new Error(`nothing read for ${maxIdleMs} ms`))
       else this.close()
     })

@@ -10,13 +10,13 @@ export interface ControllerChannelOptions {
   readonly network: Network
   readonly clock: Clock
   readonly clientId: string
-  /** Where the active controller listens; null while nobody leads the quorum. */
+  /** The address of the active controller; null while the leader is unknown. */
   readonly controllerAddress: () => Address | null
   readonly retryBackoffMs: number
 }
 
 interface Pending {
-  /** Wait before the next attempt; it doubles up to the backoff. A new controller is active in no time. */
+  /** The next retry delay. It starts low because failover is fast, and doubles to the backoff. */
   waitMs: number
   readonly deadlineMs: number
   readonly send: (connection: ClientConnection, remainingMs: number) => void
@@ -25,13 +25,12 @@ interface Pending {
 }
 
 const FIRST_WAIT_MS = 2
-/** Requests that may wait for a controller before new ones are refused. */
+/** Beyond this many requests waiting for a controller, further ones fail. */
 const MAX_WAITING = 1000
 
 /**
- * A broker's requests to the active controller. It follows the quorum leader: while there is none, or
- * when the answer says NOT_CONTROLLER, a request waits and is sent again until its time-out
- * (Kafka's NodeToControllerChannelManager).
+ * Sends a broker's requests to the active controller, like Kafka's NodeToControllerChannelManager.
+ * A request is retried until its timeout while there is no leader or the error is NOT_CONTROLLER.
  */
 export class ControllerChannel implements ControllerSender {
   readonly #options: ControllerChannelOptions
@@ -69,7 +68,7 @@ export class ControllerChannel implements ControllerSender {
     this.#attempt(pending)
   }
 
-  /** The quorum has a new leader: waiting requests go there at once. */
+  /** Immediately retries the waiting requests against the new leader. */
   leaderChanged(): void {
     this.#connection.close()
     if (this.#options.controllerAddress() === null) return

@@ -11,7 +11,7 @@ import type { ControllerSender } from '../api/request-context.ts'
 
 export interface DirectoryAssignmentsOptions {
   readonly brokerId: number
-  /** Of the registration; -1 while there is none. */
+  /** -1 while the broker is not registered. */
   readonly brokerEpoch: () => number
   readonly channel: ControllerSender
   readonly clock: Clock
@@ -25,10 +25,10 @@ interface Assignment {
 }
 
 const VERSION = 0
-/** As many as fit into a request, as in Kafka. */
+/** Kafka's limit for one request. */
 const MAX_ASSIGNMENTS = 2250
 const RETRY_MS = 100
-/** The controller has no such replica; the metadata will say so. */
+/** Results that need no retry: success, or a replica that the metadata no longer has. */
 const FINAL_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.NONE,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -37,8 +37,8 @@ const FINAL_ERRORS: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Tells the controller in which log directories the replicas of this broker lie (AssignReplicasToDirs, KIP-858), one
- * request at a time, until it has taken each in. Of a replica only the newest place counts.
+ * Reports the log directory of each replica to the controller (AssignReplicasToDirs, KIP-858). It
+ * sends one request at a time and retries until acknowledged. The latest assignment wins.
  */
 export class DirectoryAssignments {
   readonly #options: DirectoryAssignmentsOptions
@@ -59,7 +59,7 @@ export class DirectoryAssignments {
     this.#isClosed = true
   }
 
-  /** What comes in one step goes in one request. */
+  /** Sending from a timer batches all assignments made in the same tick. */
   #pumpLater(delayMs: number): void {
     if (this.#isBusy || this.#isClosed) return
     this.#isBusy = true
@@ -111,7 +111,7 @@ function requestOf(
   return { brokerId, brokerEpoch, directories }
 }
 
-/** `directory topic partition` of all that need not be sent again. */
+/** The `directory topic partition` keys of the assignments that need no retry. */
 function finalOf({ errorCode, directories }: AssignReplicasToDirsResponse): ReadonlySet<string> {
   const final = new Set<string>()
   if (errorCode !== ErrorCode.NONE) return final

@@ -1,16 +1,16 @@
 import type { RequestOrigin } from './router.ts'
 
-/** Frames to send and end the connection with. */
+/** Frames to send before closing the connection. */
 export interface LastWords {
   readonly last: readonly Buffer[]
 }
 
-/** Frames to send, nothing to send, or the end of the connection. */
+/** The response frames, no response, or an instruction to close the connection. */
 export type RoutedAnswer = readonly Buffer[] | 'none' | 'close'
 export type RouteOutcome = RoutedAnswer | LastWords
 
-/** Where the requests of a connection go: the router, or what stands before it until the client is known. */
+/** The destination of a connection's requests: the router or the SASL authenticator. */
 export interface FrameRoute {
-  /** Throws `WireError`, which ends the connection; otherwise `done` is called exactly once, now or later. */
+  /** Throws `WireError`, which closes the connection, or calls `done` exactly once. */
   route(frame: Buffer, origin: RequestOrigin, done: (outcome: RouteOutcome) => void): void
 }

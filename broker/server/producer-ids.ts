@@ -11,10 +11,9 @@ export interface ProducerIdsOptions {
 
 type Waiter = (errorCode: number, producerId: number) => void
 
-/** Callers that may wait for one block. */
 const MAX_WAITERS = 10_000
 
-/** Hands out producer ids from the block this broker holds and asks the controller for the next (KIP-730). */
+/** Allocates producer ids from a block, and requests a new block when it runs out (KIP-730). */
 export class ProducerIds implements ProducerIdSource {
   readonly #options: ProducerIdsOptions
   readonly #waiters: Waiter[] = []

@@ -7,24 +7,23 @@ export interface VersionRange {
   readonly maxVersion: number
 }
 
-/** What this program is a build of; without a cap it serves all that it can. */
+/** The Kafka release whose protocol Kafkette implements. Selecting it sets no cap. */
 const OWN_RELEASE = '4.4'
-/** Before it features were not told in ApiVersions: the first is metadata.version (KIP-778). */
+/** First release that advertises features in ApiVersions (KIP-778). */
 const FEATURES_SINCE = '3.3'
 /**
- * Brokers of this cluster fetch, verify transactions and write their markers on the listener that clients use, in
- * versions that a capped broker denies. A cap is there for clients to see an older broker, not for the cluster to be
- * one.
+ * Brokers fetch, verify transactions and write markers over the client listener, using versions
+ * that a cap may exclude. The cap is meant for clients only, so these client ids are exempt.
  */
 const BROKER_CLIENT_ID = /^broker-\d+-(fetcher-\d+|txn-verifier|txn-marker-sender)$/
 
-/** The releases that `kafkette.protocol.version` takes. */
+/** The valid values of `kafkette.protocol.version`. */
 export const PROTOCOL_VERSIONS: readonly string[] = [
   ...PROTOCOL_RELEASES.map(([release]) => release),
   OWN_RELEASE,
 ]
 
-/** Makes a broker look like an older release: what that had no version of is neither told nor taken. */
+/** Imitates an older Kafka release by neither advertising nor accepting newer API versions. */
 export class ProtocolCap {
   readonly release: string
   readonly #ranges: ReadonlyMap<number, VersionRange>
@@ -34,7 +33,7 @@ export class ProtocolCap {
     this.#ranges = ranges
   }
 
-  /** Null for no cap. Throws `ConfigError` for a release that is not known. */
+  /** Returns null if no cap applies. Throws `ConfigError` for an unknown release. */
   static of(release: string | null): ProtocolCap | null {
     if (release === null || release === OWN_RELEASE) return null
     const found = PROTOCOL_RELEASES.find(([name]) => name === release)
@@ -53,7 +52,7 @@ export class ProtocolCap {
     return PROTOCOL_VERSIONS.indexOf(this.release) >= PROTOCOL_VERSIONS.indexOf(FEATURES_SINCE)
   }
 
-  /** What both the release and this program have of an API; null when there is nothing. */
+  /** The versions of an API that both the release and Kafkette support, or null. */
   limit(apiKey: number, served: VersionRange): VersionRange | null {
     const released = this.#ranges.get(apiKey)
     if (released === undefined) return null
@@ -62,7 +61,7 @@ export class ProtocolCap {
     return minVersion > maxVersion ? null : { minVersion, maxVersion }
   }
 
-  /** Whether the cap holds for a client of this id. */
+  /** Whether the cap applies to this client id. */
   holdsFor(clientId: string | null): boolean {
     return clientId === null || !BROKER_CLIENT_ID.test(clientId)
   }

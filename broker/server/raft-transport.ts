@@ -13,7 +13,7 @@ export interface QuorumTransportOptions {
   readonly voters: ReadonlyMap<number, Address>
 }
 
-/** One connection from this node to each voter, opened when first needed and again after it breaks. */
+/** Keeps one connection to each voter, opened on demand and reopened after a failure. */
 export class QuorumTransport implements RaftTransport {
   readonly #options: QuorumTransportOptions
   readonly #connections = new Map<number, ClientConnection>()

@@ -1,33 +1,32 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 
 const MIB = 1024 * 1024
-/** What a connection may hold without asking: requests up to this size never wait. */
+/** A connection may buffer this much outside the budget, so small requests never wait. */
 export const FREE_BYTES = 64 * 1024
-/** Without queued.max.request.bytes. Kafka then has no limit but that of its heap, and buffers of Node are in no heap. */
+/** The default limit. Kafka is bounded by its heap, but Node.js buffers are outside the heap. */
 const DEFAULT_LIMIT_BYTES = 128 * MIB
-/** Producers with default settings stay below this, and do not stand in line with what is larger. */
+/** Requests from default producers are smaller than this and get a queue of their own. */
 const USUAL_FRAME_BYTES = 2 * MIB
-/** Whoever keeps others waiting has to send so much in so long. */
+/** The minimum upload rate for a connection that other connections are waiting on. */
 const PACE_BYTES = MIB
 const PACE_MS = 5000
 
-/** A connection, as the budget sees it. */
 export interface BudgetUser {
-  /** Something has changed: it should call `hold` again. */
+  /** Called when memory may be available. The connection should call `hold` again. */
   onRoom(): void
   fail(error: Error): void
 }
 
-/** Those who wait to finish a frame, in their order; the first is read. */
+/** The connections waiting to finish a frame. Only the first may read. */
 interface Line {
   readonly users: Set<BudgetUser>
   paceTimer: Timer | null
 }
 
 /**
- * queued.max.request.bytes: what all connections of a node have read and not yet given to a handler. Bytes count as they
- * arrive, so a size that is only announced takes nothing from anybody. Above the limit reading stops. As frames that are
- * all half read would then wait for each other for ever, one usual and one large frame at a time are read to their ends.
+ * Enforces queued.max.request.bytes on the data that a node has read but not yet dispatched. Bytes
+ * count as they arrive, so a size prefix alone reserves nothing. Reading pauses above the limit,
+ * except that one normal and one large frame may finish, so partial frames cannot deadlock.
  */
 export class RequestBudget {
   readonly #clock: Clock
@@ -48,8 +47,8 @@ export class RequestBudget {
   }
 
   /**
-   * Notes what a connection holds now, and says whether it may read on. `frameBytes` is the size of its unfinished frame;
-   * null when that would have to wait behind another request, so that finishing it would free nothing.
+   * Records the bytes that a connection buffers and returns whether it may keep reading.
+   * `frameBytes` is the size of its partial frame, or null if finishing that would free nothing.
    */
   hold(user: BudgetUser, bytes: number, frameBytes: number | null): boolean {
     this.#heldBytes += bytes - (this.#bytesOf.get(user) ?? 0)
@@ -65,7 +64,7 @@ export class RequestBudget {
     return false
   }
 
-  /** A connection has handed a request on, or has ended: its bytes and its place in line are forgotten. */
+  /** Clears a connection's bytes and queue position after it dispatches a request or closes. */
   release(user: BudgetUser): void {
     this.#heldBytes -= this.#bytesOf.get(user) ?? 0
     this.#bytesOf.delete(user)
@@ -74,12 +73,12 @@ export class RequestBudget {
     this.#leave(this.#large, user)
   }
 
-  /** Lets those read on who may by now. After `release`, and after `hold` of what that connection still has. */
+  /** Resumes paused connections. Call it after `release` and any following `hold`. */
   wake(): void {
     if (this.#stopped.size === 0) return
     const hasRoom = this.#heldBytes <= this.#limitBytes
     const users = hasRoom ? [...this.#stopped] : [this.#usual, this.#large].map(firstOf)
-    // All are taken out first: each calls this again, and thousands would fill the stack.
+    // Remove all of them first, because each re-enters `wake` and could overflow the stack.
     const woken = users.filter((user) => user !== undefined && this.#stopped.delete(user))
     for (const user of woken) user?.onRoom()
   }

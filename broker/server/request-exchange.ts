@@ -13,15 +13,15 @@ import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
 import type { ApiHandler, RequestContext, Respond } from '../api/request-context.ts'
 
-/** An API of the protocol, by its name in Kafka: `Produce`, `Fetch`, `OffsetCommit`. */
+/** The name of a Kafka API, such as `Produce`, `Fetch` or `OffsetCommit`. */
 export type ApiName = keyof ApiTypes
-/** What a client asks with; one type for all versions. */
+/** The request body of an API. One type covers all versions. */
 export type RequestOf<Name extends ApiName> =
   ApiTypes[Name] extends Api<infer Req, unknown> ? Req : never
-/** What a broker answers; one type for all versions. */
+/** The response body of an API. One type covers all versions. */
 export type AnswerOf<Name extends ApiName> =
   ApiTypes[Name] extends Api<unknown, infer Res> ? Res : never
-/** An error of the protocol, by its name in Kafka. */
+/** The name of a Kafka protocol error. */
 export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
 
 export const API_NAMES = apis.map(({ name }) => name) as readonly ApiName[]
@@ -30,17 +30,17 @@ export const ERROR_CODES: Readonly<Record<ErrorName, number>> = ErrorCode
 const NO_BATCHES: readonly SentBatch[] = []
 const NO_ERRORS: readonly ErrorName[] = []
 
-/** Client ids that the nodes of a cluster have among themselves. */
+/** The client ids that nodes use for requests to each other. */
 const NODE_CLIENT_ID = /^(broker|raft-client)-\d+/
 
-/** Whether a connection whose requests have this client id is of another node of the cluster. */
+/** Whether the client id belongs to a node of the cluster. */
 export function isNodeClient(clientId: string | null): boolean {
   return clientId !== null && NODE_CLIENT_ID.test(clientId)
 }
 
 /**
- * What a node asks about each request that has been read and not handled yet. Exactly as it pleases, it has the request
- * handled (`exchange.handle`), calls `respond` at most once, now or later, or never: then the connection waits.
+ * Receives each decoded request before its handler. It may pass the request on with
+ * `exchange.handle`, or call `respond` at most once. The connection waits until it responds.
  */
 export interface RequestInterceptor {
   intercept(exchange: RequestExchange, respond: Respond<unknown>): void
@@ -48,15 +48,15 @@ export interface RequestInterceptor {
 
 /** A request of which some topics or partitions fail. */
 export interface SplitExchange {
-  /** The part that the broker processes; null if there is none. */
+  /** The remaining request for the broker to process; null if nothing remains. */
   readonly rest: RequestExchange | null
   /** Turns the response to `rest` into the response to the whole request. */
   readonly complete: (response: unknown) => unknown
 }
 
-/** One request on its way to its handler. */
+/** A decoded request that has not been handled yet. */
 export class RequestExchange {
-  /** Decoded. The handler gets this very object, so a change of it counts. */
+  /** The decoded body. The handler receives this same object, including any changes to it. */
   readonly request: unknown
   readonly #handler: ApiHandler<unknown, unknown>
   readonly #context: RequestContext
@@ -86,7 +86,7 @@ export class RequestExchange {
     return this.#context.clientId
   }
 
-  /** Of another node of the cluster: a follower, a controller, a coordinator. */
+  /** Whether another node sent the request, such as a follower or a coordinator. */
   get isFromNode(): boolean {
     const { listener, clientId } = this.#context
     return listener === 'controller' || isNodeClient(clientId)
@@ -97,12 +97,12 @@ export class RequestExchange {
     return this.api !== 'Produce' || (this.request as RequestOf<'Produce'>).acks !== 0
   }
 
-  /** The node's: who waits must wait on it, so that nothing happens after the node has ended. */
+  /** The node's clock. Delays must use it, so that they do not fire after the node stops. */
   get clock(): Clock {
     return this.#context.services.clock
   }
 
-  /** The topics that the request names, with their names also where it has only ids; empty for an unknown id. */
+  /** The topics in the request, with ids resolved to names. An unknown id has the name ''. */
   topics(): readonly AskedTopic[] {
     const topics = askedTopics(this.#handler.api.request, this.request)
     if (!topics.some(isNameless)) return topics
@@ -112,7 +112,7 @@ export class RequestExchange {
     )
   }
 
-  /** What a Produce request brings; nothing of any other. Before it is handled: the broker changes batches in their place. */
+  /** The batches of a Produce request. Call it before `handle`, which modifies them in place. */
   sentBatches(): readonly SentBatch[] {
     if (this.api !== 'Produce') return NO_BATCHES
     const { topicsById, topicsByName } = this.#context.services.image()
@@ -178,23 +178,20 @@ export class RequestExchange {
     this.#handler.handle(this.#context, this.request, respond)
   }
 
-  /**
-   * What to respond to refuse all of the request with this error: an answer, or `close` where a producer wants no answer and
-   * loses its connection instead.
-   */
+  /** The response that fails the entire request with this error, or `close` for acks=0. */
   refusal(code: number): unknown {
     const { api } = this.#handler
     if (!this.wantsAnswer) return 'close'
     return errorAnswer(api, this.version, this.request, { code, name: errorName(code) })
   }
 
-  /** An answer as its reader has it: with every field. A copy. */
+  /** A copy of the response as the client would decode it, with every field present. */
   readable(answer: unknown): unknown {
     const { response } = this.#handler.api
     return decodeFromBuffer(response, this.version, encodeToBuffer(response, this.version, answer))
   }
 
-  /** The names of the errors in an answer, each once. */
+  /** The distinct error names in a response. */
   errorsIn(answer: unknown): readonly ErrorName[] {
     const codes = errorCodesIn(this.#handler.api.response, answer)
     return codes.length === 0 ? NO_ERRORS : codes.map((code) => errorName(code) as ErrorName)

@@ -9,11 +9,11 @@ export interface ScopedError {
   readonly topic: string | null
   readonly partition: number | null
   readonly errorCode: number
-  /** Whether the broker processes this part before its result is replaced. */
+  /** Whether the broker processes the topic or partition before its result is replaced. */
   readonly applied: boolean
 }
 
-/** The request that the broker processes when some parts fail; null if nothing is left to do. */
+/** The request without its failed topics and partitions; null if nothing is left to do. */
 export function remainingRequest(
   api: Api<unknown, unknown>,
   version: number,

@@ -22,16 +22,16 @@ export type AnyHandler = ApiHandler<unknown, unknown>
 export interface RequestOrigin {
   readonly listenerName: string
   readonly client: Address
-  /** See `RequestContext`; requests that another node passes on have no connection of their own. */
+  /** See `RequestContext`. Absent for forwarded requests, which have no connection. */
   readonly whenDisconnected?: RequestContext['whenDisconnected']
   /** A live view of the requests that wait behind this one on its connection. */
   readonly queuedFrames?: readonly Buffer[]
 }
 
 /**
- * Finds the handler of a request by API key and version. An unknown key or version, or a body that
- * cannot be read, is a WireError and ends the connection; only ApiVersions answers UNSUPPORTED_VERSION
- * in its version 0, so that a client can start again lower (KIP-511).
+ * Dispatches requests by API key and version. An unknown key or version, or a malformed body,
+ * throws `WireError` and closes the connection. The exception is ApiVersions, which returns a
+ * version 0 UNSUPPORTED_VERSION response so that the client can retry (KIP-511).
  */
 export class Router implements FrameRoute {
   readonly #handlers: ReadonlyMap<number, AnyHandler>
@@ -40,7 +40,7 @@ export class Router implements FrameRoute {
   readonly #cap: ProtocolCap | null
   readonly #interceptor: RequestInterceptor | null
 
-  /** `cap`: the older release that clients are to see. `interceptor`: stands between this router and the handlers. */
+  /** `cap` limits the versions that clients see. `interceptor` runs before each handler. */
   constructor(
     handlers: readonly AnyHandler[],
     listener: ListenerKind,
@@ -59,7 +59,7 @@ export class Router implements FrameRoute {
     this.#interceptor = interceptor
   }
 
-  /** Throws `WireError`; otherwise `done` is called exactly once, now or later. */
+  /** Throws `WireError`, or calls `done` exactly once, possibly synchronously. */
   route(frame: Buffer, origin: RequestOrigin, done: (outcome: RoutedAnswer) => void): void {
     const header = decodeRequestHeader(frame)
     const { apiKey, apiVersion, correlationId, clientId, reader } = header
@@ -101,7 +101,7 @@ export class Router implements FrameRoute {
     else this.#interceptor.intercept(exchange, respond)
   }
 
-  /** An answer that its version cannot carry is a fault of ours: it costs this connection, not the broker. */
+  /** A response that cannot be encoded is a broker bug, but it only closes this connection. */
   #encode(
     { api }: AnyHandler,
     version: number,
@@ -131,7 +131,7 @@ export class Router implements FrameRoute {
   }
 }
 
-/** The version ranges that a listener serves, by key. */
+/** The version ranges that a listener supports, sorted by API key. */
 export function servedApis(
   handlers: readonly AnyHandler[],
   listener: ListenerKind,

@@ -21,7 +21,7 @@ import type { RequestOrigin } from './router.ts'
 const SIZE_BYTES = 4
 
 export interface SaslGateOptions {
-  /** Where requests go once the client is known. */
+  /** The route for requests after authentication. */
   readonly inside: FrameRoute
   readonly mechanisms: SaslMechanisms
   readonly clock: Clock
@@ -32,12 +32,13 @@ export interface SaslGateOptions {
 
 type Done = (outcome: RouteOutcome) => void
 
-/** `new`: nothing came yet. `asked`: after ApiVersions. `tokens`, `bare-tokens`: after SaslHandshake 1 or 0. */
+/** `tokens` follows SaslHandshake v1. `bare-tokens` follows v0, which has no request headers. */
 type Stage = 'new' | 'asked' | 'tokens' | 'bare-tokens' | 'known'
 
 /**
- * Stands before the router on a connection of a SASL listener, until the client is known (KIP-43, KIP-152). Before that only
- * ApiVersions, SaslHandshake and SaslAuthenticate are answered, in this order; anything else ends the connection.
+ * Authenticates a connection on a SASL listener (KIP-43, KIP-152). Until it succeeds, only
+ * ApiVersions, SaslHandshake and SaslAuthenticate are allowed, in that order. Any other request
+ * closes the connection.
  */
 export class SaslGate implements FrameRoute {
   readonly #options: SaslGateOptions
@@ -55,7 +56,7 @@ export class SaslGate implements FrameRoute {
     const header = decodeRequestHeader(frame)
     if (this.#stage === 'tokens') return this.#takeToken(header, origin, done)
     if (header.apiKey === apiVersionsApi.key && this.#stage === 'new') {
-      // Who asked in a version that is too new is told so, and asks again.
+      // A client whose version is too new gets UNSUPPORTED_VERSION and may try again.
       if (isServed(apiVersionsApi, header.apiVersion)) this.#stage = 'asked'
       return this.#options.inside.route(frame, origin, done)
     }
@@ -104,7 +105,7 @@ export class SaslGate implements FrameRoute {
     )
   }
 
-  /** Clients of before Kafka 1.0 send tokens without a header, and are told nothing when they are refused. */
+  /** Clients older than Kafka 1.0 send tokens without a header and get no error response. */
   #takeBareToken(frame: Buffer, origin: RequestOrigin, done: Done): void {
     const reply = this.#reply(frame, origin)
     if (reply.kind === 'refused') return this.#later(() => done('close'))
@@ -140,13 +141,13 @@ export class SaslGate implements FrameRoute {
     }
   }
 
-  /** Whoever guesses passwords has to wait for each answer. */
+  /** Delays a failure to slow down password guessing. */
   #later(fn: () => void): void {
     this.#options.clock.after(this.#options.failureDelayMs, 'sasl.refusal', fn)
   }
 }
 
-/** The answer of whatever was asked, with ILLEGAL_SASL_STATE wherever it has room for an error. */
+/** A response to the request with ILLEGAL_SASL_STATE in every error field. */
 function refusalOf(header: DecodedRequestHeader): Buffer[] {
   const { apiVersion, correlationId, reader } = header
   const api = apiOf(header)
@@ -156,13 +157,12 @@ function refusalOf(header: DecodedRequestHeader): Buffer[] {
   return encodeResponse(api, apiVersion, correlationId, answer)
 }
 
-/** Of the versions that there are. */
 function isServed({ request }: Api<unknown, unknown>, version: number): boolean {
   const [first, last] = request.validVersions
   return version >= first && version <= last
 }
 
-/** Throws `WireError` when this version of it cannot be read. */
+/** Throws `WireError` for an unknown API or version. */
 function apiOf(header: DecodedRequestHeader): Api<unknown, unknown> {
   const api = apis.find(({ key }) => key === header.apiKey)
   if (api !== undefined && isServed(api, header.apiVersion)) return api

@@ -23,10 +23,10 @@ export interface AutoTopicCreationOptions {
 type Topic = NonNullable<Input<CreateTopicsRequest>['topics']>[number]
 
 const CREATE_TOPICS_VERSION = 7
-/** Topics whose creation may be under way at once; further ones wait for the client to ask again. */
+/** Beyond this many creations in flight, a request is ignored until the client retries. */
 const MAX_IN_FLIGHT = 1000
 
-/** Topics that come into being because somebody asked for them (auto.create.topics.enable, KIP-590). */
+/** Creates internal and auto-created topics on demand (auto.create.topics.enable, KIP-590). */
 export class AutoTopicCreation implements TopicCreation {
   readonly #options: AutoTopicCreationOptions
   readonly #inFlight = new Set<string>()

@@ -4,17 +4,14 @@ import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { MetadataRecord, UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import { snapshotBatches, visitSnapshot } from '../metadata/snapshot-batches.ts'
 
-/** In which Kafka's storage tool keeps the records that a new cluster begins with. */
+/** The file in which Kafka's storage tool writes the initial records of a new cluster. */
 const CHECKPOINT_FILE = 'bootstrap.checkpoint'
 const MAX_CHECKPOINT_BYTES = 1024 * 1024
 
-/** What the metadata log keeps of a user's password. */
+/** The stored form of a user's SCRAM password. */
 export type ScramCredential = UserScramCredentialRecord
 
-/**
- * Writes the feature levels (one at least) that the first controller is to finalize and the credentials that users are
- * to have, as Kafka's `storage format` does.
- */
+/** Writes the initial feature levels (at least one) and credentials, like `storage format`. */
 export function writeBootstrapCheckpoint(
   disk: Disk,
   features: ReadonlyMap<string, number>,

@@ -11,11 +11,10 @@ import {
 } from './node-identity.ts'
 import type { OpenedDirectory } from '../replica/log-manager/log-directories.ts'
 
-/** Where a node keeps its data, as its settings say. */
 export interface LogPaths {
-  /** `log.dirs`, or else `log.dir`, each once. */
+  /** `log.dirs`, or else `log.dir`, without duplicates. */
   readonly logs: readonly string[]
-  /** `metadata.log.dir`, by default the first of them. */
+  /** `metadata.log.dir`, which defaults to the first log directory. */
   readonly metadata: string
 }
 
@@ -25,7 +24,7 @@ export function logPathsOf(config: Config): LogPaths {
   return { logs, metadata: config.nullableString('metadata.log.dir') ?? logs[0] ?? '' }
 }
 
-/** Why these cannot be the directories that get no new replicas (KIP-1066), in Kafka's words, or null. */
+/** Returns Kafka's error message for an invalid cordoned.log.dirs (KIP-1066), or null. */
 export function problemWithCordoned(config: Config, cordoned: readonly string[]): string | null {
   if (cordoned.includes('*')) {
     if (cordoned.length === 1) return null
@@ -40,11 +39,11 @@ export function problemWithCordoned(config: Config, cordoned: readonly string[])
   )
 }
 
-/** The directories of a node, claimed for it. */
+/** The opened and validated directories of a node. */
 export interface NodeDirectories {
-  /** Of the directory with the metadata log. */
+  /** The id of the directory that holds the metadata log. */
   readonly metadataId: Uuid
-  /** Of the last run when it ended in order, -1 when that is not known; null after a crash. */
+  /** The broker epoch at the last clean shutdown, or -1 if unknown; null after a crash. */
   readonly previousBrokerEpoch: number | null
   /** In the order of `log.dirs`. */
   readonly logs: readonly OpenedDirectory[]
@@ -56,9 +55,9 @@ interface Wanted {
 }
 
 /**
- * Opens and claims all log directories. One that cannot be read is offline, and the node goes on with the others;
- * without the one of the metadata log it cannot. Throws `ConfigError` when one belongs to another node or cluster, or
- * two have the same id.
+ * Opens and claims all log directories. An unreadable one is marked offline, unless it holds the
+ * metadata log, which is fatal. Throws `ConfigError` if a directory belongs to another node or
+ * cluster, or if two have the same id.
  */
 export function openDirectories(config: Config, ports: NodePorts, wanted: Wanted): NodeDirectories {
   const problem = problemWithCordoned(config, config.list('cordoned.log.dirs'))
@@ -82,8 +81,8 @@ export function openDirectories(config: Config, ports: NodePorts, wanted: Wanted
 }
 
 /**
- * Makes the claims durable; a node joins nothing before. `onFailed` hears of each directory but that of the metadata log
- * that refuses, `done` of that one.
+ * Syncs each meta.properties, which must happen before the node joins the cluster. `done` receives
+ * the result for the metadata log directory, and `onFailed` the failures of the others.
  */
 export function syncClaims(
   ports: NodePorts,
@@ -111,7 +110,7 @@ export function syncClaims(
   }
 }
 
-/** Says in each of these directories that all that is in it is flushed and closed. Throws `DiskError`. */
+/** Writes the clean shutdown file to each online directory. Throws `DiskError`. */
 export function leaveMarks(
   ports: NodePorts,
   online: readonly { readonly disk: Disk }[],

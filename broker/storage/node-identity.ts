@@ -3,21 +3,20 @@ import { isUuid, randomUuid, type Uuid } from '../../src/base/uuid.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { Random } from '../../src/ports/random.ts'
 
-/** Who the data in a log directory belongs to (`meta.properties`, version 1). */
+/** The owner of a log directory (`meta.properties`, version 1). */
 export interface NodeIdentity {
   readonly clusterId: string
   readonly nodeId: number
   readonly directoryId: Uuid
 }
 
-/** Kafka's name of the file with the identity. */
 export const META_FILE = 'meta.properties'
 const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 const MAX_META_BYTES = 65_536
 
 /**
- * The identity in the log directory, written there on first use. Throws `ConfigError` when the directory
- * belongs to another node or another cluster: a swapped disk must not be served.
+ * Reads a log directory's identity, or writes it on first use. Throws `ConfigError` if the
+ * directory belongs to another node or cluster, so that a swapped disk is never served.
  */
 export function claimDirectory(
   disk: Disk,
@@ -49,7 +48,7 @@ export function claimDirectory(
   return { ...wanted, directoryId }
 }
 
-/** Makes the claim durable; a node joins nothing before. `error` says what the disk refused. */
+/** Syncs meta.properties and its directory entry. */
 export function syncClaim(disk: Disk, done: (error: DiskErrorCode | null) => void): void {
   const file = disk.open(META_FILE)
   file.fsync((error) => {
@@ -60,8 +59,8 @@ export function syncClaim(disk: Disk, done: (error: DiskErrorCode | null) => voi
 }
 
 /**
- * The broker epoch of the last run when it ended in order, -1 when that is not known; null after a crash. The
- * mark is taken away, so that a crash of this run is told from an orderly end.
+ * Returns the broker epoch in the clean shutdown file, -1 if it has none, or null after a crash.
+ * The file is deleted, so that the next start can detect a crash of this process.
  */
 export function takeCleanShutdownMark(disk: Disk): number | null {
   if (!disk.exists(CLEAN_SHUTDOWN_FILE)) return null
@@ -73,7 +72,7 @@ export function takeCleanShutdownMark(disk: Disk): number | null {
   return epoch === undefined ? -1 : Number(epoch)
 }
 
-/** Says that all logs are flushed and closed (KIP-966 reads the broker epoch in it). */
+/** Records that all logs were flushed and closed, and under which broker epoch (KIP-966). */
 export function leaveCleanShutdownMark(disk: Disk, brokerEpoch: number): void {
   const file = disk.open(CLEAN_SHUTDOWN_FILE)
   file.truncate(0)
@@ -81,7 +80,7 @@ export function leaveCleanShutdownMark(disk: Disk, brokerEpoch: number): void {
   file.close()
 }
 
-/** Gives the directory to a node, over whatever it belonged to before. */
+/** Writes meta.properties, replacing any previous identity. */
 export function writeMeta(disk: Disk, { clusterId, nodeId, directoryId }: NodeIdentity): void {
   const temporary = `${META_FILE}.tmp`
   disk.remove(temporary)
@@ -98,10 +97,10 @@ export function writeMeta(disk: Disk, { clusterId, nodeId, directoryId }: NodeId
   disk.rename(temporary, META_FILE)
 }
 
-/** What meta.properties says, by Kafka's names; null when there is none, or only the empty trace of one. */
+/** The entries of meta.properties; null if the file is missing or empty. */
 export function readMeta(disk: Disk): ReadonlyMap<string, string> | null {
   const stored = disk.exists(META_FILE) ? readProperties(disk, META_FILE) : null
-  // An empty file is a claim that a power cut took back; nothing was stored under it yet.
+  // A power loss before the first sync leaves an empty file. No data was stored by then.
   return stored === null || stored.size === 0 ? null : stored
 }
 

@@ -9,13 +9,13 @@ import { decodeFromBuffer, encodeToBuffer } from '../../src/wire/schema.ts'
 import { snapshotBatches, visitSnapshot } from '../metadata/snapshot-batches.ts'
 import { METADATA_TOPIC } from '../metadata/topic-name.ts'
 
-/** A controller of a voter set that was written when the directory was formatted (KIP-853). */
+/** A voter of the initial voter set, written when the directory was formatted (KIP-853). */
 export interface DynamicVoter extends Address {
   readonly nodeId: number
   readonly directoryId: Uuid
 }
 
-/** The snapshot at offset 0, epoch 0, in which Kafka's storage tool keeps the first voter set. */
+/** The bootstrap snapshot, in which Kafka's storage tool writes the initial voter set. */
 const CHECKPOINT_FILE = `${METADATA_TOPIC}-0/00000000000000000000-0000000000.checkpoint`
 const VERSION = 0
 const KRAFT_VERSION = 1
@@ -53,7 +53,7 @@ export function writeVotersCheckpoint(
   file.close()
 }
 
-/** The voter set of the directory; null when it was formatted without one. Throws when the file is damaged. */
+/** The initial voter set, or null if there is none. Throws if the file is corrupt. */
 export function readVotersCheckpoint(disk: Disk): readonly DynamicVoter[] | null {
   if (!disk.exists(CHECKPOINT_FILE)) return null
   const file = disk.open(CHECKPOINT_FILE)

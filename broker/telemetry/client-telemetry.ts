@@ -10,7 +10,7 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ResourceType, type ConfigsImage } from '../metadata/configs-image.ts'
 import { TelemetryInstance } from './telemetry-instance.ts'
 
-/** What of a client decides which subscriptions are for it. */
+/** The client attributes that subscriptions match on. */
 export interface TelemetryClient {
   readonly clientId: string
   readonly host: string
@@ -19,10 +19,10 @@ export interface TelemetryClient {
 
 export interface TelemetrySubscription {
   readonly clientInstanceId: Uuid
-  /** Changes with the metrics and the interval, so that a client notices. */
+  /** Changes whenever the metrics or the interval change. */
   readonly subscriptionId: number
   readonly pushIntervalMs: number
-  /** Prefixes of the names of metrics; `*` for all; empty when nothing is wanted. */
+  /** Metric name prefixes: `*` for all metrics, or empty for none. */
   readonly metrics: readonly string[]
 }
 
@@ -46,12 +46,12 @@ const DEFAULT_INTERVAL_MS = 300_000
 const ALL = '*'
 /** none, gzip, snappy, lz4, zstd. */
 const COMPRESSION_TYPES: ReadonlySet<number> = new Set([0, 1, 2, 3, 4])
-/** Clients that are remembered; one that was forgotten is taken for new. */
+/** The number of clients tracked. An evicted client is treated as new. */
 const MAX_INSTANCES = 1000
 
 /**
- * What clients are asked to tell of themselves (KIP-714): the subscriptions are the client metrics resources of the
- * metadata. Nothing consumes the metrics here: a push is checked and told as an event.
+ * Serves client metrics subscriptions (KIP-714) from the client metrics configs. Pushed metrics are
+ * not consumed: a push is only validated and reported as an event.
  */
 export class ClientTelemetry {
   readonly #options: ClientTelemetryOptions
@@ -61,7 +61,7 @@ export class ClientTelemetry {
     this.#options = options
   }
 
-  /** A client without an id gets one. Null for one that asks again before its interval is over. */
+  /** Assigns an instance id if needed. Null if the client asks again within its interval. */
   subscribe(clientInstanceId: Uuid, client: TelemetryClient): TelemetrySubscription | null {
     const { random, clock } = this.#options
     const id =
@@ -103,7 +103,7 @@ export class ClientTelemetry {
   #subscriptionOf(id: Uuid, client: TelemetryClient): TelemetrySubscription {
     const { metrics, pushIntervalMs } = this.#wanted(id, client)
     const text = JSON.stringify([id, pushIntervalMs, metrics])
-    // A signed number of 32 bits, as the protocol has it.
+    // The protocol field is a signed 32-bit integer.
     const subscriptionId = crc32c(Buffer.from(text)) | 0
     return { clientInstanceId: id, subscriptionId, pushIntervalMs, metrics }
   }
@@ -129,7 +129,7 @@ export class ClientTelemetry {
     }
   }
 
-  /** With another subscription a client begins anew. */
+  /** A changed subscription resets the client's state. */
   #instanceOf(subscription: TelemetrySubscription): TelemetryInstance {
     const { clientInstanceId, subscriptionId, pushIntervalMs } = subscription
     const known = this.#instances.get(clientInstanceId)
@@ -142,7 +142,7 @@ export class ClientTelemetry {
   }
 }
 
-/** Every pattern must match the whole of its part of the client. */
+/** Every pattern must fully match its client attribute. */
 function isFor(match: string, id: Uuid, client: TelemetryClient): boolean {
   const parts: ReadonlyMap<string, string> = new Map([
     ['client_instance_id', id],

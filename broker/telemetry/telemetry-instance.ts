@@ -1,12 +1,12 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 
-/** After these a client has to ask for its subscription again, and may do so at once. */
+/** After these errors, a client may request its subscription again immediately. */
 const OUTDATED: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNKNOWN_SUBSCRIPTION_ID,
   ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
 ])
 
-/** How often one client may ask and push under one subscription (KIP-714). Times are monotonic milliseconds. */
+/** Rate-limits one client under one subscription (KIP-714). Times are monotonic. */
 export class TelemetryInstance {
   readonly subscriptionId: number
   isTerminated = false
@@ -20,7 +20,6 @@ export class TelemetryInstance {
     this.#intervalMs = intervalMs
   }
 
-  /** Whether it may have its subscription now. */
   admitGet(nowMs: number): boolean {
     if (nowMs - this.#lastMs < this.#intervalMs) return OUTDATED.has(this.lastError)
     this.#lastMs = nowMs
@@ -28,7 +27,7 @@ export class TelemetryInstance {
     return true
   }
 
-  /** Whether it may push now. The first push may come early, since clients spread theirs over the interval. */
+  /** The first push may be early, because clients add jitter to it. */
   admitPush(nowMs: number): boolean {
     if (this.#hasPushed && nowMs - this.#lastMs < this.#intervalMs) return false
     this.#lastMs = nowMs

@@ -3,7 +3,7 @@ import { electionOf, NO_NODE, type Election } from './election.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { VoteTally } from './vote-tally.ts'
 
-/** Voted for itself in a new epoch and asks the others. Its own vote counts once it is durable. */
+/** A voter that has started a new epoch and requests votes. Its own vote counts once durable. */
 export class Candidate {
   readonly kind = 'candidate'
   readonly epoch: LeaderEpoch
@@ -24,7 +24,7 @@ export class Candidate {
     return electionOf(this.epoch, NO_NODE, this.self)
   }
 
-  /** Set once the election is lost: when to try again. */
+  /** When to retry after a lost election; null until the election is lost. */
   get backoffUntilMs(): number | null {
     return this.#backoffUntilMs
   }
@@ -33,7 +33,7 @@ export class Candidate {
     this.#backoffUntilMs = untilMs
   }
 
-  /** Its vote of this epoch is its own. */
+  /** A candidate has already voted for itself in this epoch, so it grants only pre-votes. */
   canGrant(_candidate: ReplicaKey, isLogUpToDate: boolean, isPreVote: boolean): boolean {
     return isPreVote && isLogUpToDate
   }

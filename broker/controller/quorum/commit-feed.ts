@@ -8,8 +8,8 @@ import type { RaftListener } from './raft-options.ts'
 import type { SnapshotId } from './snapshot-files.ts'
 
 /**
- * Gives every committed batch to the listener once per life of the process, in order, a bounded piece at a time; instead
- * of those that a snapshot stands for, the snapshot.
+ * Delivers each committed batch to the listener once per process, in order and in bounded chunks. A
+ * snapshot is delivered in place of the batches that it covers.
  */
 export class CommitFeed {
   readonly #log: RaftLog
@@ -22,12 +22,11 @@ export class CommitFeed {
     this.#nextOffset = 0
   }
 
-  /** All below has been delivered. */
   get nextOffset(): Offset {
     return this.#nextOffset
   }
 
-  /** Delivers what became committed. True when there was something. */
+  /** Delivers newly committed data. Returns true if there was any. */
   deliver(): boolean {
     const start = this.#nextOffset
     const { latest } = this.#log.snapshots

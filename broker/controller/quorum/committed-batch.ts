@@ -4,7 +4,7 @@ import { decodeMetadataRecord } from '../../../src/wire/metadata-record.ts'
 import { forEachBatch, readRecords } from '../../../src/wire/record-batch.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 
-/** One batch below the high watermark. A control batch comes with no records, so that offsets have no holes. */
+/** A batch below the high watermark. Control batches have no records but keep their offsets. */
 export interface CommittedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
@@ -14,7 +14,7 @@ export interface CommittedBatch {
   readonly records: readonly MetadataRecord[]
 }
 
-/** Decodes whole batches. Throws `WireError` for records that this build does not know. */
+/** Decodes complete batches. Throws `WireError` for an unknown record type. */
 export function committedBatches(bytes: Buffer): CommittedBatch[] {
   const batches: CommittedBatch[] = []
   forEachBatch(bytes, (header, position) => {

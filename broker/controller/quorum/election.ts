@@ -7,8 +7,8 @@ export const NO_NODE = -1
 const DATA_VERSION = 1
 
 /**
- * What a node must not forget across a crash: the epoch it is in, who leads it, whom it voted for
- * (Kafka's `quorum-state` file, QuorumStateData). -1 and `ZERO_UUID` stand for nobody.
+ * The election state that must survive a crash: the epoch, its leader and this node's vote (Kafka's
+ * `quorum-state` file). -1 and `ZERO_UUID` mean none.
  */
 export interface Election {
   readonly leaderId: BrokerId
@@ -44,12 +44,12 @@ export function isSameElection(a: Election, b: Election): boolean {
   )
 }
 
-/** The value kept in the store: QuorumStateData as Kafka writes it in JSON. */
+/** The stored form, which matches Kafka's QuorumStateData JSON. */
 export function toStored(election: Election): Readonly<Record<string, number | string>> {
   return { ...election, data_version: DATA_VERSION }
 }
 
-/** Reads what `toStored` gave; nothing stored means epoch 0. Throws `CorruptionError`. */
+/** Parses the stored form. A missing value means epoch 0. Throws `CorruptionError`. */
 export function fromStored(value: unknown): Election {
   if (value === undefined || value === null) return electionOf(0, NO_NODE, null)
   if (typeof value !== 'object') throw corrupt(value)

@@ -23,7 +23,7 @@ import {
 import { electionBackoffMs, type RaftContext } from './raft-context.ts'
 import type { Unattached } from './unattached.ts'
 
-/** Votes and pre-votes, asked for and given. */
+/** Sends and handles Vote requests, for both votes (KIP-595) and pre-votes (KIP-996). */
 export class Elections {
   readonly #context: RaftContext
   #requests: PeerRequests
@@ -35,7 +35,7 @@ export class Elections {
     this.#requests = new PeerRequests(context.config.retryBackoffMs)
   }
 
-  /** The answer to a Vote request; the vote is given, though not yet durable. */
+  /** Handles a Vote request. The caller must hold the response until the vote is durable. */
   handleVote(request: VoteRequest): Input<VoteResponse> {
     const { clusterId, state, voters } = this.#context
     if (request.clusterId !== null && request.clusterId !== clusterId) {
@@ -60,7 +60,7 @@ export class Elections {
     return voteResponseOf(errorCode, isGranted, known, endpoint)
   }
 
-  /** Does what is due in the role of a node without a leader; returns when to look again. */
+  /** Advances the election on a node without a leader. Returns the time of the next poll. */
   poll(role: Unattached | Prospective | Candidate, nowMs: number): number {
     switch (role.kind) {
       case 'unattached':
@@ -172,7 +172,7 @@ export class Elections {
     })
   }
 
-  /** False when the voter gave no verdict and is to be asked again. */
+  /** Records a vote. Returns false if the response has no usable vote and needs a retry. */
   #onVote(role: Prospective | Candidate, voterId: BrokerId, response: VoteResponse): boolean {
     const { state } = this.#context
     const partition = onlyPartition(response.topics)
@@ -184,7 +184,7 @@ export class Elections {
     return true
   }
 
-  /** Only voters may raise the epoch; a node that is none would disturb a quorum it cannot join. */
+  /** Only voters may raise the epoch. Otherwise any node could disrupt the quorum. */
   #refusal(partition: VoteRequestPartitionData): ErrorCode {
     const { replicaEpoch, replicaId, lastOffset, lastOffsetEpoch, preVote } = partition
     const { state, voters } = this.#context

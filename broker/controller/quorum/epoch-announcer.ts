@@ -29,7 +29,7 @@ import type { Resigned } from './resigned.ts'
 
 type EpochResponse = Input<BeginQuorumEpochResponse & EndQuorumEpochResponse>
 
-/** Tells the voters when a leader begins or ends its epoch, and hears the same from others. */
+/** Sends and handles BeginQuorumEpoch and EndQuorumEpoch requests (KIP-595). */
 export class EpochAnnouncer {
   readonly #context: RaftContext
   #requests: PeerRequests
@@ -58,7 +58,7 @@ export class EpochAnnouncer {
     return this.#response(errorCode, request.leaderEndpoints.length > 0)
   }
 
-  /** The leader leaves. The best successor stands for election at once, the others a little later. */
+  /** The leader has resigned. Its first successor starts an election now; the others wait. */
   handleEnd(request: EndQuorumEpochRequest): EpochResponse {
     const partition = onlyPartition(request.topics)
     const misplaced = this.#misplaced(request.clusterId, partition !== null)
@@ -78,7 +78,7 @@ export class EpochAnnouncer {
     return this.#response(errorCode, request.leaderEndpoints.length > 0)
   }
 
-  /** Tells voters that have not fetched for a while of the epoch; returns when to look again. */
+  /** Sends BeginQuorumEpoch to voters that are not fetching. Returns the next poll time. */
   pollLeader(role: Leader, nowMs: number): number {
     const { voters, nodeId } = this.#context
     this.#startRound(role)
@@ -94,7 +94,7 @@ export class EpochAnnouncer {
     return Math.max(role.announcementDueMs(voterId), this.#requests.readyAtMs(voterId))
   }
 
-  /** Tells voters of the end of the epoch; returns when to look again. */
+  /** Sends EndQuorumEpoch until each voter acknowledges it. Returns the next poll time. */
   pollResigned(role: Resigned, nowMs: number): number {
     this.#startRound(role)
     let nextMs = Infinity
@@ -170,7 +170,7 @@ export class EpochAnnouncer {
     return epochResponseOf(errorCode, known, knowsEndpoints ? voters.get(state.leaderId) : null)
   }
 
-  /** 0 for the first successor, then doubling, so that they do not stand at the same time (KIP-595). */
+  /** Zero for the first successor, then exponential, to avoid a split vote (KIP-595). */
   #successionDelayMs(successors: readonly BrokerId[]): number {
     const { nodeId, config } = this.#context
     const named = successors.indexOf(nodeId)

@@ -18,7 +18,7 @@ const TOPIC_ID_VERSION = 13
 const REPLICA_STATE_VERSION = 15
 const LEADER_HINT_VERSION = 12
 const ENDPOINTS_VERSION = 16
-/** Fetches that may wait; one more is answered at once. */
+/** Beyond this many waiting fetches, a fetch gets an immediate response. */
 const MAX_WAITING = 1000
 const EMPTY = Buffer.alloc(0)
 
@@ -32,20 +32,20 @@ interface Fetch {
   readonly offset: Offset
   readonly lastEpoch: LeaderEpoch
   readonly maxBytes: number
-  /** What the replica knows to be committed; `Infinity` when it does not say (before version 18, KIP-1166). */
+  /** The replica's high watermark; `Infinity` before Fetch version 18 (KIP-1166). */
   readonly highWatermark: Offset
   readonly deadlineMs: number
   readonly respond: Respond
 }
 
 /**
- * Serves the log to followers and observers. A fetch that has nothing to return waits until there are
- * records or a higher high watermark, at most one per replica.
+ * Serves the log to followers and observers. A fetch with nothing to return waits for new records
+ * or a higher high watermark. Each replica has at most one waiting fetch.
  */
 export class FetchServer {
   readonly #context: RaftContext
   readonly #waiting = new Map<BrokerId, Fetch>()
-  /** The leadership in which the waiting fetches came. */
+  /** The leader state under which the waiting fetches arrived. */
   #leader: Leader | null = null
 
   constructor(context: RaftContext) {
@@ -68,7 +68,7 @@ export class FetchServer {
     this.#serve(fetch)
   }
 
-  /** Answers the fetches that need not wait any longer; returns when to look again. */
+  /** Completes the waiting fetches that are ready or expired. Returns the next poll time. */
   poll(nowMs: number): number {
     const { state, log } = this.#context
     let nextMs = Infinity
@@ -175,7 +175,7 @@ export class FetchServer {
     return ErrorCode.NONE
   }
 
-  /** Consumers (no replica id) see committed records only. */
+  /** A consumer, which has no replica id, sees only committed records. */
   #success(
     fetch: Fetch,
     leader: Leader,

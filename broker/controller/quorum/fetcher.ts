@@ -19,16 +19,17 @@ import { SnapshotFetcher } from './snapshot-fetcher.ts'
 import type { Unattached } from './unattached.ts'
 
 const FETCH_VERSION = 18
-/** Fetches in a row that the leader failed before a voter looks for another one. */
+/** A voter starts a pre-vote after this many consecutive failed fetches. */
 const LOST_FETCHES = 2
 
 /**
- * Fetches from the leader, one request at a time, or from any voter to find out who leads. A voter asks for
- * the next offset only when all before it is durable, for asking is how it acknowledges (KIP-595).
+ * Fetches from the leader, one request at a time, or from any voter to discover the leader. The
+ * fetch offset acknowledges all earlier records, so a voter sends the next fetch only after its log
+ * is durable (KIP-595).
  */
 export class Fetcher {
   readonly #context: RaftContext
-  /** The role in which the fetch under way was sent; an answer to another role is not used. */
+  /** The role that sent the in-flight fetch. Records are ignored if the role has changed. */
   #inFlightFor: Unattached | Follower | null = null
   #readyAtMs = -Infinity
   #lastRole: Unattached | Follower | null = null
@@ -39,7 +40,7 @@ export class Fetcher {
     this.#snapshots = new SnapshotFetcher(context)
   }
 
-  /** Sends the next fetch if it is time; returns when to look again. */
+  /** Sends the next fetch if it is due. Returns the next poll time. */
   poll(role: Unattached | Follower, nowMs: number): number {
     const { log, state } = this.#context
     if (this.#lastRole !== role) {
@@ -59,7 +60,8 @@ export class Fetcher {
   }
 
   /**
-   * The leader; while it is unknown, or silent to an observer, any voter, for it may know the leader.
+   * Picks the leader, or a random voter if the leader is unknown. An observer whose fetches fail
+   * alternates between the two, because another voter may know of a newer leader.
    */
   #target(role: Unattached | Follower): BrokerId | null {
     const { voters, nodeId, state, random } = this.#context
@@ -156,8 +158,9 @@ export class Fetcher {
   }
 
   /**
-   * A leader that broke the connection or denies its office is probably gone. A second time in a row makes a
-   * voter ask for pre-votes at once instead of waiting for its fetch time-out; pre-votes disturb nobody.
+   * A leader that closes the connection or denies being leader has probably failed. After two such
+   * failures in a row, a voter starts a pre-vote without waiting for the fetch timeout. This is
+   * safe because a pre-vote does not raise the epoch.
    */
   #onFailed(role: Unattached | Follower, target: BrokerId, isGone: boolean): void {
     const { state, clock, config } = this.#context
@@ -173,7 +176,7 @@ export class Fetcher {
     }
   }
 
-  /** A node that just lost its leader leaves the others a moment for an election; an observer asks at once. */
+  /** A voter that has lost its leader waits briefly for an election. An observer does not. */
   #pauseMs(): number {
     return this.#context.state.isVoter ? this.#context.config.retryBackoffMs : 0
   }

@@ -9,7 +9,7 @@ export interface FollowerFields {
   readonly fetchDeadlineMs: number
 }
 
-/** Fetches from a known leader. A voter looks for another one at the fetch deadline. */
+/** Fetches from a known leader. A voter starts a pre-vote when the fetch deadline passes. */
 export class Follower {
   readonly kind = 'follower'
   readonly epoch: LeaderEpoch
@@ -34,12 +34,12 @@ export class Follower {
     return this.#fetchDeadlineMs
   }
 
-  /** The last fetch was answered by the leader. */
+  /** Whether the last fetch from the leader succeeded. */
   get isInTouch(): boolean {
     return this.#isInTouch
   }
 
-  /** Fetches in a row that the leader refused or whose connection broke. */
+  /** The number of consecutive fetches that were rejected or lost their connection. */
   get lostFetches(): number {
     return this.#lostFetches
   }
@@ -50,19 +50,22 @@ export class Follower {
     this.#lostFetches = 0
   }
 
-  /** The leader is probably gone: pre-votes of others are granted from now on. */
+  /** The leader has probably failed, so this node now grants pre-votes. */
   onFetchLost(): void {
     this.#isInTouch = false
     this.#lostFetches += 1
   }
 
-  /** The leader said that it leaves: the next election begins at `atMs`. */
+  /** The leader has resigned. This node starts an election at `atMs`. */
   onLeaderLeft(atMs: number): void {
     this.#isInTouch = false
     this.#fetchDeadlineMs = atMs
   }
 
-  /** Refuses pre-votes while the leader answers; real votes always, for the epoch has its leader (KIP-996). */
+  /**
+   * A follower never grants a vote, because its epoch already has a leader. It grants a pre-vote
+   * only after losing contact with that leader (KIP-996).
+   */
   canGrant(_candidate: ReplicaKey, isLogUpToDate: boolean, isPreVote: boolean): boolean {
     return isPreVote && isLogUpToDate && !this.#isInTouch
   }

@@ -16,7 +16,10 @@ export interface LeaderChange {
   readonly timestampMs: TimestampMs
 }
 
-/** The control batch that begins the epoch of a leader; once it is committed, so is all before it (KIP-595). */
+/**
+ * Builds the control batch that starts a leader's epoch. Committing it also commits all records
+ * from earlier epochs (KIP-595).
+ */
 export function leaderChangeBatch(change: LeaderChange): Buffer {
   const key = Buffer.alloc(4)
   key.writeInt16BE(CONTROL_KEY_VERSION, 0)

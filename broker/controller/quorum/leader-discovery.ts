@@ -4,8 +4,8 @@ import { NO_NODE } from './election.ts'
 import type { RaftContext } from './raft-context.ts'
 
 /**
- * Whether another node's claim about a leader can be true. Wrong claims come from a node whose disk was
- * lost or that belongs to another quorum; they change nothing here.
+ * Whether the leader reported by another node is consistent with the local state. An inconsistent
+ * report comes from a node that lost its disk or belongs to another quorum, and is not followed.
  */
 export function isConsistentLeader(
   { state, nodeId, voters }: RaftContext,
@@ -20,7 +20,7 @@ export function isConsistentLeader(
   return state.leaderId === NO_NODE || state.leaderId === leaderId
 }
 
-/** Follows what another node knows, if it is newer than what this one knows (KIP-595, `maybeTransition`). */
+/** Moves to the epoch and leader reported by another node if they are newer (KIP-595). */
 export function adoptLeader(context: RaftContext, leaderId: BrokerId, epoch: LeaderEpoch): void {
   const { state, nodeId, voters, events } = context
   if (epoch < state.epoch) return
@@ -38,8 +38,8 @@ export function adoptLeader(context: RaftContext, leaderId: BrokerId, epoch: Lea
 }
 
 /**
- * The part of every answer that is about leader and epoch (KIP-595, `maybeHandleCommonResponse`). True when
- * the answer is of no use beyond that.
+ * Handles the leader and epoch that every quorum response carries, like Kafka's
+ * `maybeHandleCommonResponse`. Returns true if the rest of the response must be ignored.
  */
 export function isSettledByEpoch(
   context: RaftContext,

@@ -14,17 +14,17 @@ export interface LeaderFields {
   readonly epoch: LeaderEpoch
   readonly self: ReplicaKey
   readonly voters: VoterSet
-  /** Voters that elected it, ascending. */
+  /** The voters that elected this leader, in ascending order. */
   readonly granting: readonly BrokerId[]
-  /** Offset of its LeaderChange record. */
+  /** The offset of this epoch's LeaderChange record. */
   readonly epochStartOffset: Offset
   readonly nowMs: number
   readonly fetchTimeoutMs: number
 }
 
 /**
- * Leads one epoch: knows how far every replica is, finds the high watermark and notices when it has lost
- * its majority.
+ * The leader of one epoch. It tracks each replica's progress, advances the high watermark and
+ * detects when a majority has stopped fetching.
  */
 export class Leader {
   readonly kind = 'leader'
@@ -37,7 +37,7 @@ export class Leader {
   readonly #fetchTimeoutMs: number
   readonly #others = new Map<BrokerId, ReplicaProgress>()
   readonly #observers = new Map<BrokerId, ReplicaProgress>()
-  /** Voters that have fetched since the deadline was set. */
+  /** The voters that have fetched since the check quorum deadline was last reset. */
   readonly #fetched = new Set<BrokerId>()
   #checkQuorumDeadlineMs: number
   #durableEnd: Offset = -1
@@ -61,12 +61,15 @@ export class Leader {
     return electionOf(this.epoch, this.leaderId, this.#self)
   }
 
-  /** -1 until a record of this epoch is on a majority: before that nothing may be concluded (Q7). */
+  /**
+   * -1 until a majority has a record of this epoch. Until then a future leader could still
+   * overwrite records of earlier epochs, even those on a majority, so they are not committed.
+   */
   get highWatermark(): Offset {
     return this.#highWatermark
   }
 
-  /** When it must have heard of a majority again; `Infinity` for a single voter. */
+  /** The leader resigns unless a majority fetches by this time. `Infinity` for a sole voter. */
   get checkQuorumDeadlineMs(): number {
     return this.#checkQuorumDeadlineMs
   }
@@ -79,13 +82,13 @@ export class Leader {
     return [...this.#observers.values()].sort((a, b) => a.key.id - b.key.id)
   }
 
-  /** Its own log is durable up to here. True when the high watermark moved. */
+  /** Records the leader's own durable end offset. Returns true if the high watermark moved. */
   onDurable(endOffset: Offset): boolean {
     this.#durableEnd = endOffset
     return this.#advance()
   }
 
-  /** A replica has fetched from an offset that its log and this one agree on. True when the high watermark moved. */
+  /** Records a fetch from a log that has not diverged. True if the high watermark moved. */
   onFetch(key: ReplicaKey, moment: FetchMoment): boolean {
     const voter = this.#others.get(key.id)
     if (voter === undefined) {
@@ -97,7 +100,7 @@ export class Leader {
     return this.#advance()
   }
 
-  /** Any fetch of a voter in this epoch shows that the two can talk (check quorum, KIP-853). */
+  /** Any fetch in this epoch shows that the voter can reach the leader (check quorum). */
   onVoterHeard(voterId: BrokerId, nowMs: number): void {
     if (!this.#others.has(voterId)) return
     this.#fetched.add(voterId)
@@ -106,7 +109,7 @@ export class Leader {
     this.#checkQuorumDeadlineMs = this.#quorumDeadline(nowMs)
   }
 
-  /** When a voter is to be told of this epoch: at once if never heard of, again when silent for long. */
+  /** BeginQuorumEpoch is due at once for a new voter, and after half a fetch timeout of silence. */
   announcementDueMs(voterId: BrokerId): number {
     const voter = present(this.#others.get(voterId), `voter ${voterId}`)
     return Math.max(voter.lastFetchMs, voter.toldAtMs) + this.#fetchTimeoutMs / 2
@@ -128,7 +131,7 @@ export class Leader {
   }
 
   #advance(): boolean {
-    // An idle quorum fetches all the time, and nearly never is there anything to count.
+    // Fast path: an idle quorum fetches continuously but rarely has anything to commit.
     if (!this.#isMajorityAhead()) return false
     const ends = [this.#durableEnd, ...this.voterProgress.map((voter) => voter.endOffset)]
     ends.sort((a, b) => b - a)
@@ -138,7 +141,6 @@ export class Leader {
     return true
   }
 
-  /** Whether a majority has more than is committed. */
   #isMajorityAhead(): boolean {
     let ahead = this.#durableEnd > this.#highWatermark ? 1 : 0
     for (const voter of this.#others.values()) if (voter.endOffset > this.#highWatermark) ahead += 1

@@ -15,22 +15,21 @@ export interface MetadataLogOptions {
   readonly isCleanStart?: boolean
 }
 
-/** The metadata log of a node with its snapshots. */
 export interface MetadataLog {
   readonly log: PartitionLog
   readonly snapshots: SnapshotFiles
 }
 
 /**
- * Opens the log. One that ends before the newest snapshot, which a crash has left so, goes on behind it. Throws
- * `CorruptionError` for a damaged snapshot.
+ * Opens the metadata log. If a crash left the log behind the latest snapshot, the log restarts at
+ * the end of that snapshot. Throws `CorruptionError` for a corrupt snapshot.
  */
 export function openMetadataLog(options: MetadataLogOptions): MetadataLog {
   const { disk, clock, events } = options.ports
   const { segmentBytes = DEFAULT_LOG_CONFIG.segmentBytes, isCleanStart = false } = options
   disk.makeDirectory(METADATA_DIRECTORY)
   const snapshots = new SnapshotFiles(disk, METADATA_DIRECTORY)
-  // Before any of them decides what becomes of the log.
+  // Validate every snapshot before one of them can cause the log to be truncated.
   for (const id of snapshots.ids) snapshots.readChecked(id)
   const log = PartitionLog.open({
     disk,
@@ -38,9 +37,9 @@ export function openMetadataLog(options: MetadataLogOptions): MetadataLog {
     topic: METADATA_TOPIC,
     partition: 0,
     topicId: METADATA_TOPIC_ID,
-    // Only a snapshot lets records go.
+    // Records may be deleted only after a snapshot covers them.
     config: { ...DEFAULT_LOG_CONFIG, segmentBytes, retentionMs: -1, retentionBytes: -1 },
-    // No recovery point is kept: after a crash the whole metadata log is checked, it is small.
+    // The metadata log is small, so recovery checks all of it and needs no recovery point.
     recoveryPoint: 0,
     logStartOffset: startOffset(disk.list(METADATA_DIRECTORY), snapshots),
     isCleanShutdown: isCleanStart,
@@ -51,18 +50,18 @@ export function openMetadataLog(options: MetadataLogOptions): MetadataLog {
   return { log, snapshots }
 }
 
-/** Makes the log go on at the newest snapshot, unless it holds what that stands for. */
+/** Restarts the log at the latest snapshot if the log is behind it or diverges from it. */
 export function followSnapshot(log: PartitionLog, { latest }: SnapshotFiles): void {
   if (latest === null) return
   const { endOffset, epoch } = latest
   const isBehind = log.logEndOffset < endOffset
   const isOther = log.logStartOffset < endOffset && log.epochAt(endOffset - 1) !== epoch
   if (isBehind || isOther) log.truncateFullyAndStartAt(endOffset)
-  // Whoever compares logs asks in which epoch the last record was.
+  // Votes and fetches compare logs by their last epoch, so an empty log needs one too.
   if (log.logEndOffset === endOffset && log.latestEpoch < epoch) log.startEpoch(epoch, endOffset)
 }
 
-/** A log that has lost its first segments begins at a snapshot, for without one it could not be read (Q9). */
+/** If the first segments were deleted, the log must start at a snapshot to be replayable. */
 function startOffset(names: readonly string[], snapshots: SnapshotFiles): Offset {
   const [first = 0] = names.flatMap((name) => SEGMENT.exec(name)?.slice(1).map(Number) ?? [])
   if (first === 0) return 0

@@ -4,9 +4,9 @@ interface Held {
 }
 
 /**
- * What this node wants to say to others, in order, each with the version of the quorum state it stands on.
- * Nothing leaves before that version is durable, so that a crash can take no vote and no epoch back (Q2, Q3).
- * Its length is bounded by the requests under way to and from the peers.
+ * Holds outgoing requests and responses, in order, until the quorum state version that each depends
+ * on is durable. A crash therefore cannot undo a vote or epoch that another node has seen. The
+ * number of in-flight requests bounds the queue.
  */
 export class Outbox {
   #held: Held[] = []

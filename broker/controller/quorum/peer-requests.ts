@@ -9,8 +9,8 @@ interface PeerState {
 }
 
 /**
- * One kind of request to several peers during one role: at most one under way to each, and a growing pause
- * after failures. The pause starts at 1 ms, for at the start of a cluster the others are up in an instant.
+ * Tracks one type of request during one role: at most one in flight per peer, with exponential
+ * backoff. The backoff starts at 1 ms because the nodes of a new cluster start almost together.
  */
 export class PeerRequests {
   readonly #retryBackoffMs: number
@@ -20,7 +20,7 @@ export class PeerRequests {
     this.#retryBackoffMs = retryBackoffMs
   }
 
-  /** When the next request may go to a peer; `Infinity` while one is under way. */
+  /** The earliest time for the next request to a peer; `Infinity` while one is in flight. */
   readyAtMs(peer: BrokerId): number {
     const state = this.#peers.get(peer)
     if (state === undefined) return -Infinity

@@ -5,7 +5,7 @@ import type { VoteTally } from './vote-tally.ts'
 
 export interface ProspectiveFields {
   readonly epoch: LeaderEpoch
-  /** Leader of this epoch that is not heard of any more, or -1. */
+  /** The leader of this epoch, which has stopped responding, or -1. */
   readonly leaderId: BrokerId
   readonly votedKey: ReplicaKey | null
   readonly electionDeadlineMs: number
@@ -13,8 +13,8 @@ export interface ProspectiveFields {
 }
 
 /**
- * Asks the voters whether they would vote for it, without raising the epoch, so that a node which was
- * merely cut off disturbs nobody (KIP-996).
+ * A voter that requests pre-votes. It does not raise its epoch until a majority would vote for it,
+ * so a node that was only partitioned cannot depose a healthy leader (KIP-996).
  */
 export class Prospective {
   readonly kind = 'prospective'
@@ -36,7 +36,7 @@ export class Prospective {
     return electionOf(this.epoch, this.leaderId, this.votedKey)
   }
 
-  /** A real vote is refused while a leader of this epoch is known, as a follower would. */
+  /** Like a follower, it rejects a standard vote if it knows the leader of this epoch. */
   canGrant(candidate: ReplicaKey, isLogUpToDate: boolean, isPreVote: boolean): boolean {
     if (isPreVote) return isLogUpToDate
     if (this.votedKey !== null) return isSameReplica(this.votedKey, candidate)

@@ -14,10 +14,10 @@ type TopicResult = DescribeQuorumResponse['topics'][number]
 type PartitionResult = TopicResult['partitions'][number]
 type ReplicaResult = PartitionResult['currentVoters'][number]
 
-/** Since when answers carry directory ids, error messages and endpoints. */
+/** First version whose response has directory ids, error messages and endpoints. */
 const ENDPOINTS_VERSION = 2
 
-/** The answer to DescribeQuorum (KIP-595, KIP-836); only the leader knows the replicas. */
+/** Handles DescribeQuorum (KIP-595, KIP-836). Only the leader knows the replicas' progress. */
 export function describeQuorum(
   context: RaftContext,
   version: number,
@@ -35,7 +35,7 @@ export function describeQuorum(
   return { topics, nodes }
 }
 
-/** Kafka describes one partition, and only when nothing else is asked for. */
+/** As in Kafka, the request must list the metadata partition and nothing else. */
 function isOfMetadata({ topics }: DescribeQuorumRequest): boolean {
   const [topic, ...others] = topics
   if (topic?.topicName !== METADATA_TOPIC || others.length > 0) return false
@@ -70,7 +70,7 @@ function describePartition(context: RaftContext, version: number): Input<Partiti
   }
 }
 
-/** Voters that the configuration names have no directory id: that comes with kraft.version 1. */
+/** Statically configured voters have no directory id. That requires kraft.version 1. */
 function voters(context: RaftContext, leader: Leader): Input<ReplicaResult>[] {
   const { clock, log, nodeId } = context
   const nowMs = Math.floor(clock.wallMs())

@@ -20,13 +20,12 @@ export const VOTE_VERSION = 2
 export const BEGIN_QUORUM_EPOCH_VERSION = 1
 export const END_QUORUM_EPOCH_VERSION = 1
 
-/** Who leads which epoch, as far as a node knows. */
 export interface LeaderAndEpoch {
   readonly leaderId: BrokerId
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** The only entry of a request or answer about the metadata partition, or null. */
+/** The metadata partition's entry, or null if the message lists anything else. */
 export function onlyPartition<P extends { readonly partitionIndex: number }>(
   topics: readonly { readonly topicName: string; readonly partitions: readonly P[] }[],
 ): P | null {
@@ -116,7 +115,6 @@ export function endQuorumEpochRequestOf(
   }
 }
 
-/** The answer to BeginQuorumEpoch and EndQuorumEpoch. */
 export function epochResponseOf(
   errorCode: ErrorCode,
   known: LeaderAndEpoch,
@@ -126,7 +124,7 @@ export function epochResponseOf(
   return { topics: inMetadataTopic(partition), ...nodeEndpoints(endpoint) }
 }
 
-/** A directory id that was sent, or null for the unknown one. */
+/** Maps the zero UUID, which means an unknown directory, to null. */
 export function directoryOf(id: Uuid): Uuid | null {
   return id === ZERO_UUID ? null : id
 }

@@ -39,11 +39,11 @@ export interface QuorumStateOptions {
   readonly random: Random
   readonly store: Store
   readonly events: EventSink
-  /** More of the state has become durable, or never will. Never called from inside a transition. */
+  /** Called when a write of the state completes or fails, but never during a transition. */
   readonly onStored: (error: Error | null) => void
 }
 
-/** Moves within an epoch; every role may also go to `unattached` or `follower` of a higher epoch. */
+/** Legal transitions within an epoch. Any role may become unattached or follower in a later one. */
 const WITHIN_EPOCH: Readonly<Record<RoleKind, readonly RoleKind[]>> = {
   unattached: ['unattached', 'prospective', 'follower'],
   prospective: ['unattached', 'prospective', 'follower'],
@@ -57,31 +57,31 @@ const TO_HIGHER_EPOCH: ReadonlySet<RoleKind> = new Set(['unattached', 'follower'
 const OBSERVER_ROLES: ReadonlySet<RoleKind> = new Set(['unattached', 'follower'])
 
 /**
- * Owns the role of this node in the quorum and every move from one to the next, and keeps what must survive
- * a crash in the store (KIP-595, KIP-996).
+ * Holds this node's role, checks every transition and persists the election state (KIP-595,
+ * KIP-996).
  *
  *   from         to           when
- *   any          unattached   a higher epoch is seen whose leader is unknown
- *   any          follower     the leader of a higher epoch is known
- *   unattached   unattached   it votes for a candidate of its epoch
- *   unattached   prospective  election time-out (voters only)
- *   unattached   follower     the leader of its epoch is known
- *   prospective  prospective  it votes for a candidate of its epoch
- *   prospective  unattached   pre-vote lost or timed out, no leader of the epoch is known
- *   prospective  follower     the same with a leader known, or the leader of its epoch is found
- *   prospective  candidate    a majority would vote for it; epoch + 1
- *   candidate    prospective  election lost or timed out
- *   candidate    leader       a majority voted for it
- *   candidate    follower     another one leads its epoch
- *   leader       resigned     shutdown, or no majority fetched for 1.5 fetch time-outs
- *   follower     prospective  fetch time-out, the leader broke the connection twice or left (voters only)
- *   resigned     unattached   election time-out; epoch + 1, so that it never returns to the epoch it led
+ *   any          unattached   it sees a higher epoch whose leader is unknown
+ *   any          follower     it learns the leader of a higher epoch
+ *   unattached   unattached   it votes for a candidate in its epoch
+ *   unattached   prospective  the election timeout expires (voters only)
+ *   unattached   follower     it learns the leader of its epoch
+ *   prospective  prospective  it votes for a candidate in its epoch
+ *   prospective  unattached   the pre-vote fails or times out and no leader is known
+ *   prospective  follower     the same with a known leader, or it learns the epoch's leader
+ *   prospective  candidate    a majority grants the pre-vote (epoch + 1)
+ *   candidate    prospective  the election fails or times out
+ *   candidate    leader       a majority grants the vote
+ *   candidate    follower     another voter wins the epoch
+ *   leader       resigned     it shuts down, or no majority fetches for 1.5 fetch timeouts
+ *   follower     prospective  fetches time out or fail twice, or the leader resigns (voters only)
+ *   resigned     unattached   the election timeout expires (epoch + 1)
  *
- * After a restart: the one that led is resigned, one that voted for itself is a candidate again, one that
- * followed is a follower, all others are unattached with their vote.
+ * After a restart, a former leader is resigned, a follower is a follower again, and a node that
+ * voted for itself is a candidate. Any other node is unattached and keeps its vote.
  *
- * A move that changes the election writes it to the store. Nothing that this node says may leave before
- * `isDurable`: the driver holds its answers and requests back until then (Q2, Q3).
+ * A transition that changes the election state writes it to the store. `Raft` holds all requests
+ * and responses until that write is durable, so a crash cannot undo a vote or lower the epoch.
  */
 export class QuorumState {
   readonly #options: QuorumStateOptions
@@ -97,7 +97,7 @@ export class QuorumState {
     const found = options.store.get(QUORUM_STATE_KEY)
     this.#stored = fromStored(found)
     this.#role = this.#restored(lastLogEpoch, isLogEmpty)
-    // What was found need not be durable: the process may have died before its sync had answered.
+    // The stored state may not be durable yet if the previous process died during a sync.
     if (found !== undefined) this.#sync()
     this.#persist(this.#role.election)
   }
@@ -110,7 +110,7 @@ export class QuorumState {
     return this.#role.epoch
   }
 
-  /** -1 when unknown. A leader that resigned knows none. */
+  /** -1 if the leader is unknown, which includes a leader that has resigned. */
   get leaderId(): BrokerId {
     return this.#role.leaderId
   }
@@ -119,7 +119,7 @@ export class QuorumState {
     return this.#options.voters.has(this.#self.id)
   }
 
-  /** Whom it voted for in its epoch, as stored; -1: nobody. */
+  /** The stored vote for the current epoch, or -1. */
   get votedFor(): BrokerId {
     return this.#stored.votedId
   }
@@ -128,7 +128,7 @@ export class QuorumState {
     return this.isVoter && this.#options.voters.size === 1
   }
 
-  /** Counts the changes that had to be stored; what is said now stands on this version. */
+  /** Incremented by each write of the state. Outgoing messages wait for it to be durable. */
   get version(): number {
     return this.#version
   }
@@ -141,21 +141,20 @@ export class QuorumState {
     return this.#durableVersion === this.#version
   }
 
-  /** A time-out in [t, 2t), so that voters seldom stand at the same time. */
+  /** The timeout is random in [t, 2t), so that voters rarely start elections together. */
   electionDeadlineMs(): number {
     const { config, clock, random } = this.#options
     const timeoutMs = config.electionTimeoutMs
     return clock.monoMs() + timeoutMs + (timeoutMs > 0 ? random.below(timeoutMs) : 0)
   }
 
-  /** `deadlineMs` says when a voter stands for election; by default what was left of the last time-out. */
+  /** `deadlineMs` is the election deadline. By default the current deadline is kept. */
   becomeUnattached(epoch: LeaderEpoch, deadlineMs?: number): void {
     const votedKey = epoch === this.epoch ? this.#votedKey() : null
     const electionDeadlineMs = deadlineMs ?? this.#remainingDeadlineMs()
     this.#move(new Unattached(epoch, votedKey, this.isVoter ? electionDeadlineMs : Infinity))
   }
 
-  /** Gives the vote of this epoch. */
   voteFor(candidate: ReplicaKey): void {
     const role = this.#role
     assert(
@@ -173,7 +172,7 @@ export class QuorumState {
     this.#options.events.emit('quorum.voted', { epoch: role.epoch, candidate: candidate.id })
   }
 
-  /** Starts a pre-vote in the present epoch; its own counts at once. */
+  /** Starts a pre-vote in the current epoch. The node's own pre-vote counts immediately. */
   becomeProspective(): void {
     const tally = new VoteTally(this.#options.voters)
     if (this.isVoter) tally.record(this.#self.id, true)
@@ -188,7 +187,7 @@ export class QuorumState {
     )
   }
 
-  /** Enters the next epoch with a vote for itself. */
+  /** Starts the next epoch with a vote for this node. */
   becomeCandidate(): void {
     const { voters, events } = this.#options
     const epoch = this.epoch + 1
@@ -198,7 +197,7 @@ export class QuorumState {
     events.emit('quorum.voted', { epoch, candidate: this.#self.id })
   }
 
-  /** `epochStartOffset` is where its LeaderChange record goes. */
+  /** `epochStartOffset` is the offset at which the LeaderChange record will be appended. */
   becomeLeader(epochStartOffset: Offset): Leader {
     const role = this.#role
     assert(role.kind === 'candidate' && role.tally.isGranted, 'only an elected candidate leads')
@@ -242,7 +241,7 @@ export class QuorumState {
     )
   }
 
-  /** `firstSuccessor`: who is to stand first for the next epoch, before those who have more of the log. */
+  /** `firstSuccessor` is listed first, ahead of voters with longer logs. */
   becomeResigned(reason: string, firstSuccessor?: BrokerId): void {
     const role = this.#role
     assert(role.kind === 'leader', `${role.kind} cannot resign`)
@@ -335,7 +334,7 @@ export class QuorumState {
     return votedKeyOf(this.#role.election)
   }
 
-  /** A higher epoch alone is no reason to wait longer: a node that keeps losing would never stand. */
+  /** A higher epoch does not reset the timer, or a losing candidate could starve this voter. */
   #remainingDeadlineMs(): number {
     const role = this.#role
     const isWaiting = role.kind !== 'leader' && role.kind !== 'follower'

@@ -1,10 +1,10 @@
-/** Timing of the quorum; Kafka's `controller.quorum.*` settings. */
+/** Quorum timing, from Kafka's `controller.quorum.*` configs. */
 export interface RaftConfig {
-  /** Least time without a leader before a voter stands for election; the real time-out lies in [t, 2t). */
+  /** A voter without a leader starts an election after a random time in [t, 2t). */
   readonly electionTimeoutMs: number
-  /** Most a voter waits after a lost election before it tries again. */
+  /** The maximum backoff after a lost election. */
   readonly electionBackoffMaxMs: number
-  /** A follower that fetched nothing for so long looks for another leader; a leader resigns after 1.5 times it. */
+  /** A follower starts a pre-vote after this long without a fetch; a leader resigns at 1.5x. */
   readonly fetchTimeoutMs: number
   readonly requestTimeoutMs: number
   readonly retryBackoffMs: number

@@ -9,7 +9,7 @@ import type { RaftConfig } from './raft-config.ts'
 import type { RaftLog } from './raft-log.ts'
 import type { VoterSet } from './voter-set.ts'
 
-/** What the parts of the driver share. */
+/** The state and operations that the components of `Raft` share. */
 export interface RaftContext {
   readonly nodeId: BrokerId
   readonly clusterId: string
@@ -21,13 +21,13 @@ export interface RaftContext {
   readonly events: EventSink
   readonly log: RaftLog
   readonly state: QuorumState
-  /** Elections lost in a row; the pause before the next one grows with it. */
+  /** The number of consecutive lost elections, which determines the election backoff. */
   lostElections: number
-  /** Says something to others at the end of the step, once the quorum state of now is durable. */
+  /** Defers `send` until the step has ended and the current quorum state is durable. */
   readonly output: (send: () => void) => void
-  /** Runs what a disk or a timer has led to as a step of its own. */
+  /** Runs a disk or timer callback as a separate step. */
   readonly step: (step: () => void) => void
-  /** Sends a request as an output; the end of it is a step of its own. */
+  /** Sends a request through the outbox. `done` runs as a separate step. */
   readonly ask: <Req, Res>(
     toNodeId: BrokerId,
     api: Api<Req, Res>,
@@ -37,7 +37,7 @@ export interface RaftContext {
   ) => void
 }
 
-/** Pause before the next election, doubling with each lost one up to `electionBackoffMaxMs`, with jitter. */
+/** Exponential backoff with jitter, based on the lost elections and `electionBackoffMaxMs`. */
 export function electionBackoffMs(context: RaftContext): number {
   const { retryBackoffMs, electionBackoffMaxMs } = context.config
   const ceilingMs = retryBackoffMs * 2 ** Math.min(context.lostElections, 20)

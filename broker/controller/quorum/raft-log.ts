@@ -8,7 +8,7 @@ import type { PartitionLog } from '../../log/partition-log.ts'
 import { followSnapshot } from './metadata-log.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
 
-/** Most bytes that one fetch or one step of the commit feed takes. */
+/** The maximum size of one read, for a fetch or for the commit feed. */
 export const MAX_READ_BYTES = 1024 * 1024
 
 export interface EpochEnd {
@@ -16,7 +16,7 @@ export interface EpochEnd {
   readonly endOffset: Offset
 }
 
-/** Kafka's metadata.max.retention.bytes and .ms; -1: without a limit. */
+/** Kafka's metadata.max.retention.bytes and metadata.max.retention.ms; -1 means unlimited. */
 export interface SnapshotRetention {
   readonly bytes: number
   readonly ms: number
@@ -27,13 +27,13 @@ export interface RaftLogOptions {
   readonly snapshots: SnapshotFiles
   readonly clock: Clock
   readonly events: EventSink
-  /** More of the log is durable, or an fsync failed. Never called from inside. */
+  /** Called asynchronously when an fsync completes or fails. */
   readonly onFlushed: (error: Error | null) => void
 }
 
 /**
- * The metadata log as Raft sees it: what is durable, what is committed, where two logs part. One fsync runs
- * at a time and takes along all that was appended before it began.
+ * The metadata log, with the durable offset, high watermark and divergence checks that Raft needs.
+ * One fsync runs at a time and covers everything appended before it started.
  */
 export class RaftLog {
   readonly snapshots: SnapshotFiles
@@ -44,7 +44,7 @@ export class RaftLog {
   #highWatermark: Offset
   #durableEnd: Offset
   #isFlushing = false
-  /** Counts truncations: an fsync that began before one says nothing of the bytes after it. */
+  /** Incremented on truncation. An earlier fsync does not cover records appended afterwards. */
   #generation = 0
 
   constructor(options: RaftLogOptions) {
@@ -65,32 +65,32 @@ export class RaftLog {
     return this.#log.logEndOffset
   }
 
-  /** Epoch of the last batch, or of the snapshot that stands for it; 0 when there was none. */
+  /** The epoch of the last batch, or of the snapshot that covers it; 0 for an empty log. */
   get lastEpoch(): LeaderEpoch {
     return Math.max(this.#log.latestEpoch, this.#startSnapshot?.epoch ?? 0)
   }
 
-  /** All below is known to be committed; it starts anew with the process. */
+  /** Not persisted: after a restart it begins at the log start offset. */
   get highWatermark(): Offset {
     return this.#highWatermark
   }
 
-  /** All below survives a crash. Bytes found at the start count only after an fsync of this process. */
+  /** Records below this offset survive a crash. Those found at startup count after an fsync. */
   get durableEnd(): Offset {
     return this.#durableEnd
   }
 
-  /** A snapshot holds only what is committed, which an earlier life may have known. */
+  /** A snapshot holds only committed records, so it can be ahead of the high watermark. */
   get #committedEnd(): Offset {
     return Math.max(this.#highWatermark, this.snapshots.latest?.endOffset ?? 0)
   }
 
-  /** The one that ends where the log begins. Older ones may still lie beside it. */
+  /** The snapshot that ends at the log start offset. Older snapshots may still exist. */
   get #startSnapshot(): SnapshotId | null {
     return this.snapshots.endingAt(this.startOffset)
   }
 
-  /** Appends one batch of the leader; returns its last offset. Throws `DiskError`. */
+  /** Appends one batch and returns its last offset. Throws `DiskError`. */
   appendAsLeader(batch: Buffer, epoch: LeaderEpoch): Offset {
     const expected = this.endOffset
     const result = this.#log.appendAsLeader(batch, {
@@ -105,7 +105,7 @@ export class RaftLog {
     return result.lastOffset
   }
 
-  /** Appends what the leader of `epoch` sent. Why it was refused: damaged, or no continuation of this log. Throws `DiskError`. */
+  /** Returns an error if the batches are corrupt or do not continue the log. Throws `DiskError`. */
   appendAsFollower(batches: Buffer, epoch: LeaderEpoch): ErrorCode {
     const { error, message } = this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch)
     if (error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(message)
@@ -113,7 +113,7 @@ export class RaftLog {
     return error
   }
 
-  /** Whole batches from `offset` on that end below `limit`: at least one, at most `maxBytes` else. Throws `DiskError`. */
+  /** Reads batches below `limit`, up to `maxBytes` but at least one. Throws `DiskError`. */
   read(offset: Offset, limit: Offset, maxBytes: number): Buffer {
     if (offset >= limit) return Buffer.alloc(0)
     const { error, records } = this.#log.read({
@@ -129,8 +129,8 @@ export class RaftLog {
   }
 
   /**
-   * The snapshot that a replica whose log ends at `offset` with `epoch` has to begin with, since this log holds no longer
-   * what it lacks; null when it can go on with records (KIP-630).
+   * The snapshot that a replica needs if its log ends at `offset` and `epoch` and the records that
+   * follow have been deleted. Null if the replica can fetch records (KIP-630).
    */
   snapshotFor(offset: Offset, epoch: LeaderEpoch): SnapshotId | null {
     const start = this.#startSnapshot
@@ -143,8 +143,8 @@ export class RaftLog {
   }
 
   /**
-   * Puts a snapshot that was fetched in the place of all records before its end. Throws `CommittedLossError` when more
-   * than it holds, or something else, is committed here, and `DiskError`.
+   * Replaces the records below a fetched snapshot's end offset with that snapshot. Throws
+   * `CommittedLossError` if it is behind or conflicts with committed data, and `DiskError`.
    */
   installSnapshot({ endOffset, epoch }: SnapshotId): void {
     const isOther = this.snapshots.ids.some(
@@ -162,8 +162,8 @@ export class RaftLog {
   }
 
   /**
-   * Lets go the records before the second oldest snapshot, and the oldest with them, as long as all together take too much
-   * room or the oldest is too old. The newest snapshot stays. Throws `DiskError`.
+   * While retention is exceeded by size or age, deletes the oldest snapshot and the records that
+   * the next one covers. The latest snapshot is always kept. Throws `DiskError`.
    */
   trim({ bytes, ms }: SnapshotRetention): void {
     for (;;) {
@@ -181,19 +181,19 @@ export class RaftLog {
   }
 
   /**
-   * Null when a replica whose log ends at `offset` with `epoch` holds a prefix of this log; else the last
-   * point where the two may agree (KIP-595, `validateOffsetAndEpoch`).
+   * Null if a log that ends at `offset` and `epoch` is a prefix of this log. Otherwise returns the
+   * last point at which the two logs may agree (KIP-595, `validateOffsetAndEpoch`).
    */
   divergenceFrom(offset: Offset, epoch: LeaderEpoch): EpochEnd | null {
     if (offset === 0 && epoch === 0 && this.startOffset === 0) return null
-    // Where this log begins, at the end of a snapshot, it may not know the epoch any more.
+    // The epoch cache may no longer cover the snapshot at which this log starts.
     const start = this.#startSnapshot
     if (offset === start?.endOffset && epoch === start.epoch) return null
     const end = this.endOfEpoch(epoch)
     return end.epoch === epoch && end.endOffset >= offset ? null : end
   }
 
-  /** End of `epoch` in this log, or of the last one before it. A newer epoch than all ends at the log end. */
+  /** The end of the latest epoch up to `epoch`. An epoch newer than the log ends at its end. */
   endOfEpoch(epoch: LeaderEpoch): EpochEnd {
     const end = this.#log.endOffsetForEpoch(epoch)
     if (end.epoch < 0) return { epoch: this.lastEpoch, endOffset: this.endOffset }
@@ -201,9 +201,9 @@ export class RaftLog {
   }
 
   /**
-   * Drops what the leader does not have, down to the point it named; the next fetch may find another one. Throws
-   * `CommittedLossError` when that is committed: a quorum that lost its disks has elected a leader without it. Kafka's
-   * raft client ends the process then, by its fatal fault handler.
+   * Truncates to the diverging epoch that the leader reported. The next fetch may reveal an earlier
+   * divergence. Throws `CommittedLossError` rather than remove committed records, which means that
+   * a majority lost its disks and elected a leader without them. Kafka also treats that as fatal.
    */
   truncateTo(leaderEnd: EpochEnd): void {
     const own = this.endOfEpoch(leaderEnd.epoch)
@@ -229,7 +229,7 @@ export class RaftLog {
     )
   }
 
-  /** True when it moved. It never goes back, and never beyond the end of this log. */
+  /** Returns true if the high watermark moved. It never decreases or passes the log end. */
   updateHighWatermark(offset: Offset): boolean {
     const next = Math.min(offset, this.endOffset)
     if (next <= this.#highWatermark) return false
@@ -239,7 +239,7 @@ export class RaftLog {
     return true
   }
 
-  /** Asks for an fsync of all that is appended, unless one is under way; then the next follows it. */
+  /** Starts an fsync. If one is in progress, the next starts when that one completes. */
   flush(): void {
     if (this.#isFlushing || this.#durableEnd >= this.endOffset) return
     this.#isFlushing = true
@@ -262,7 +262,7 @@ function diskError(code: DiskErrorCode): DiskError {
   return new DiskError(code, 'the metadata log could not be made durable')
 }
 
-/** The log says no more than that the disk failed. */
+/** The log reports only that the disk failed, so the code is always EIO. */
 function storageError(message: string | null): DiskError {
   return new DiskError('EIO', `the metadata log: ${message ?? 'its disk failed'}`)
 }

@@ -12,7 +12,7 @@ import type { RaftConfig } from './raft-config.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
 import type { Voter } from './voter-set.ts'
 
-/** Sends requests to voters. `done` is called once, never from inside `send`. */
+/** Sends requests to voters. `done` is called once, asynchronously. */
 export interface RaftTransport {
   send<Req, Res>(
     toNodeId: BrokerId,
@@ -28,22 +28,19 @@ export interface CommittedSnapshot extends SnapshotId {
   readonly records: readonly MetadataRecord[]
 }
 
-/** Called at the end of a step, when the state is settled; may call `append`, `stop` and the getters. */
+/** Called at the end of a step. A listener may call `append`, `stop` and the getters. */
 export interface RaftListener {
-  /** The epoch or its leader (-1: unknown) changed. */
+  /** The epoch or its leader changed. `leaderId` is -1 if the leader is unknown. */
   onLeaderChange(leaderId: BrokerId, epoch: LeaderEpoch): void
-  /** Committed batches in order, each once per life of the process, control batches without records. */
+  /** Receives each committed batch once per process, in order. Control batches are empty. */
   onCommit(batches: readonly CommittedBatch[]): void
-  /**
-   * What is committed before the end of the snapshot, as records that make it anew: at the start, or when this node had
-   * fallen behind what the others still have as a log.
-   */
+  /** Replaces the listener's state, at startup or after falling behind the leader's log start. */
   onSnapshot(snapshot: CommittedSnapshot): void
-  /** This node leads, and all that earlier leaders wrote is committed and was delivered. */
+  /** This node is the leader, and all records of earlier epochs are committed and delivered. */
   onActivated(epoch: LeaderEpoch): void
-  /** The leadership that `onActivated` announced is over. */
+  /** The leadership announced by `onActivated` has ended. */
   onResigned(): void
-  /** Disk or store failed, or the log cannot be read; this node has left the quorum. */
+  /** The disk or store failed, or the log is unreadable. This node has left the quorum. */
   onFault?(error: Error): void
 }
 
@@ -52,7 +49,7 @@ export interface RaftOptions {
   readonly clusterId: string
   readonly directoryId: Uuid
   readonly voters: readonly Voter[]
-  /** Of the voters' listeners, as others are told of it; Kafka's usual name unless given. */
+  /** The voters' listener name, as advertised to other nodes. Defaults to CONTROLLER. */
   readonly listenerName?: string | undefined
   readonly config: RaftConfig
   readonly clock: Clock

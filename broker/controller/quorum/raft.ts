@@ -52,11 +52,11 @@ export type { CommittedBatch } from './committed-batch.ts'
 export type { RaftConfig } from './raft-config.ts'
 export type { CommittedSnapshot, RaftListener, RaftOptions, RaftTransport } from './raft-options.ts'
 
-/** As Kafka's raft client: a larger list of records cannot be atomic. */
+/** The largest atomic batch, as in Kafka's raft client. */
 export const MAX_BATCH_BYTES = 8 * 1024 * 1024
-/** Polls within one step before it counts as a loop without end. */
+/** A step that needs more polls than this is assumed to be an infinite loop. */
 const MAX_ROUNDS = 100
-/** Timers are rounded up to it, so that a deadline has surely passed when they run. */
+/** Delays are rounded up to this, so that a timer never fires just before its deadline. */
 const TICK_MS = 0.001
 
 interface Stopping {
@@ -65,9 +65,11 @@ interface Stopping {
 }
 
 /**
- * One replica of the metadata quorum (KRaft: KIP-595 with the pre-vote of KIP-996), voter or observer. It
- * drives the role that `QuorumState` holds: every request, answer, timer and completed write is one step;
- * a step does what is due in the role, then tells the listener, then lets out what it has to say.
+ * One voter or observer of the metadata quorum (KIP-595, with the pre-vote of KIP-996).
+ *
+ * Each request, response, timer and completed write runs as one step, and steps never nest. A step
+ * applies its input, polls the current role until nothing more is due, notifies the listener, and
+ * finally sends the messages whose quorum state is durable.
  */
 export class Raft {
   readonly #options: RaftOptions
@@ -81,7 +83,7 @@ export class Raft {
   readonly #deferred: (() => void)[] = []
   #phase: 'new' | 'running' | 'stopped' = 'new'
   #isInStep = false
-  /** The disk failed outside of a step: the end of this node's part is on its way. */
+  /** The disk failed outside a step, and the step that handles the fault is scheduled. */
   #isFailing = false
   #timer: Timer | null = null
   #timerAtMs = Infinity
@@ -90,7 +92,7 @@ export class Raft {
   #toldLeaderId: BrokerId = NO_NODE
   #toldEpoch: LeaderEpoch = 0
 
-  /** Reads the stored quorum state (throws `CorruptionError`); nothing happens before `start`. */
+  /** Reads the stored quorum state and may throw `CorruptionError`. Call `start` to run. */
   constructor(options: RaftOptions) {
     const { nodeId, clusterId, directoryId, config, clock, random, events, store } = options
     this.#options = options
@@ -139,7 +141,7 @@ export class Raft {
     return this.#context.state.epoch
   }
 
-  /** All below is known here to be committed; 0 until something is. */
+  /** The offset below which this node knows records to be committed; 0 at first. */
   get highWatermark(): Offset {
     return this.#context.log.highWatermark
   }
@@ -148,7 +150,6 @@ export class Raft {
     return this.#context.log.endOffset
   }
 
-  /** All below survives a crash. */
   get durableEndOffset(): Offset {
     return this.#context.log.durableEnd
   }
@@ -157,12 +158,11 @@ export class Raft {
     return this.#context.state.role.kind === 'leader'
   }
 
-  /** False on an observer, which follows the log and has no say. */
+  /** False on an observer, which replicates the log but does not vote. */
   get isVoter(): boolean {
     return this.#context.state.isVoter
   }
 
-  /** Whom this node voted for in its epoch, as stored; -1: nobody. */
   get votedFor(): BrokerId {
     return this.#context.state.votedFor
   }
@@ -178,8 +178,9 @@ export class Raft {
   }
 
   /**
-   * Leaves the quorum. A leader first tells the voters, so that the next one stands at once, and waits for
-   * their answers up to `requestTimeoutMs`; `done` is called later, never from inside. Safe to call again.
+   * Leaves the quorum. A leader first sends EndQuorumEpoch, so that a successor starts an election
+   * immediately, and waits up to `requestTimeoutMs` for the responses. `done` is called
+   * asynchronously. Safe to call twice.
    */
   stop(done: () => void = () => {}): void {
     const { clock, config, state, voters } = this.#context
@@ -204,8 +205,8 @@ export class Raft {
   }
 
   /**
-   * A leader gives up its epoch and names this voter as the first to stand for the next one, which it wins if it has all that
-   * is committed. Nothing happens on a node that does not lead.
+   * Resigns and names this voter as the preferred successor. The successor still has to win the
+   * election, which requires an up-to-date log. Does nothing unless this node is the leader.
    */
   handOver(successorId: BrokerId): void {
     const { state } = this.#context
@@ -214,8 +215,8 @@ export class Raft {
   }
 
   /**
-   * Leaves the quorum at once and tells no other node: what a fast shutdown of the whole cluster needs. The
-   * log is not touched after it. Safe to call at any time.
+   * Leaves the quorum immediately without notifying other nodes, for a fast shutdown of the whole
+   * cluster. The log is not accessed afterwards. Safe to call at any time.
    */
   close(): void {
     if (this.#phase !== 'running') {
@@ -229,9 +230,9 @@ export class Raft {
   }
 
   /**
-   * Appends one atomic batch of the leader of `epoch`; returns the offset of its last record. It is
-   * committed when `onCommit` delivers it. Throws `KafketteError` NOT_LEADER, also when the node no longer
-   * leads that epoch, and RECORD_LIST_TOO_LARGE; `DiskError` when the disk failed, which ends its part in the quorum.
+   * Appends one atomic batch and returns its last offset. `onCommit` reports when it is committed.
+   * Throws `KafketteError` NOT_LEADER unless this node leads `epoch`, RECORD_LIST_TOO_LARGE, or
+   * `DiskError`, after which the node leaves the quorum.
    */
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset {
     const { state, log, clock } = this.#context
@@ -255,7 +256,7 @@ export class Raft {
     return lastOffset
   }
 
-  /** Answers the fetches that waited for records. One that cannot be read is a fault, and none of who appended. */
+  /** Completes waiting fetches. A failed read is a node fault and does not fail the append. */
   #onAppended(): void {
     const { state, clock } = this.#context
     try {
@@ -266,7 +267,7 @@ export class Raft {
     this.#outbox.release(state.durableVersion)
   }
 
-  /** The fault comes in a step of its own: whoever called has first to hear how the call ended. */
+  /** Handles a disk error in a later step, so that the caller sees the exception first. */
   #guarded<T>(step: () => T): T {
     try {
       return step()
@@ -280,7 +281,6 @@ export class Raft {
     }
   }
 
-  /** Vote (52), pre-votes too. */
   handleVote(request: VoteRequest, respond: (response: Input<VoteResponse>) => void): void {
     this.#handle(respond, () => {
       const response = this.#elections.handleVote(request)
@@ -288,7 +288,6 @@ export class Raft {
     })
   }
 
-  /** BeginQuorumEpoch (53). */
   handleBeginQuorumEpoch(
     request: BeginQuorumEpochRequest,
     respond: (response: Input<BeginQuorumEpochResponse>) => void,
@@ -299,7 +298,6 @@ export class Raft {
     })
   }
 
-  /** EndQuorumEpoch (54). */
   handleEndQuorumEpoch(
     request: EndQuorumEpochRequest,
     respond: (response: Input<EndQuorumEpochResponse>) => void,
@@ -310,7 +308,7 @@ export class Raft {
     })
   }
 
-  /** Fetch (1) of the metadata partition; may be answered up to `maxWaitMs` later. */
+  /** Handles a Fetch of the metadata partition. The response may take up to `maxWaitMs`. */
   handleFetch(
     version: number,
     request: FetchRequest,
@@ -319,7 +317,6 @@ export class Raft {
     this.#handle(respond, () => this.#fetchServer.handle(version, request, respond))
   }
 
-  /** FetchSnapshot (59). */
   handleFetchSnapshot(
     version: number,
     request: FetchSnapshotRequest,
@@ -331,12 +328,12 @@ export class Raft {
     })
   }
 
-  /** DescribeQuorum (55). Without a version the answer fits every one, so it lacks what version 2 added. */
+  /** Handles DescribeQuorum. The default version omits the fields added in version 2. */
   describe(request: DescribeQuorumRequest, version = 0): Input<DescribeQuorumResponse> {
     return describeQuorum(this.#context, version, request)
   }
 
-  /** Keeps what the listener made of all committed records before `id.endOffset`; `done` when it is durable, or failed. */
+  /** Writes a snapshot of the state below `id.endOffset`. `done` is also called on failure. */
   takeSnapshot(id: SnapshotId, contents: TakenSnapshot, done: () => void): void {
     takeSnapshot(this.#context, id, contents, done)
   }
@@ -346,7 +343,7 @@ export class Raft {
     else respond({ errorCode: ErrorCode.BROKER_NOT_AVAILABLE })
   }
 
-  /** Runs one step. A step that comes while another runs waits for its end. */
+  /** Runs one step. A step that arrives during another is queued behind it. */
   #enter(step: () => void): void {
     if (this.#phase !== 'running') return
     this.#deferred.push(step)
@@ -373,7 +370,7 @@ export class Raft {
     this.#outbox.release(this.#context.state.durableVersion)
   }
 
-  /** Does all that is due, and tells the listener, until nothing is left; then sets the timer. */
+  /** Polls the role and notifies the listener until nothing changes, then sets the timer. */
   #settle(): void {
     for (let round = 0; this.#phase === 'running'; round += 1) {
       if (round >= MAX_ROUNDS) assert(false, `no end of a step in role ${this.roleKind}`)
@@ -426,7 +423,7 @@ export class Raft {
     return this.#stopping?.deadlineMs ?? Infinity
   }
 
-  /** Tells the listener what changed since it was told last. True when it was called. */
+  /** Reports one pending change to the listener. Returns true if there was one. */
   #publish(): boolean {
     const { state } = this.#context
     const { listener } = this.#options
@@ -452,7 +449,7 @@ export class Raft {
     return true
   }
 
-  /** Quorum state or log got durable: the leader's own copy counts now. */
+  /** After a write completes, the leader's own durable log counts towards the majority. */
   #onDurable(): void {
     const { state, log } = this.#context
     const { role } = state
@@ -476,7 +473,7 @@ export class Raft {
     })
   }
 
-  /** Keeps an earlier timer: it finds nothing to do and sets the next one. */
+  /** An earlier timer is kept, because the poll that it triggers sets the next one. */
   #arm(atMs: number): void {
     const { clock } = this.#context
     if (atMs >= this.#timerAtMs) return
@@ -490,7 +487,7 @@ export class Raft {
     })
   }
 
-  /** What cannot be stored or kept cannot be promised: this node takes no further part (D7). */
+  /** A node that cannot persist votes or records must not acknowledge any, so it stops. */
   #fail(error: Error): void {
     const { state, events } = this.#context
     events.emit('quorum.failed', { epoch: state.epoch, error: error.message })
@@ -514,7 +511,7 @@ export class Raft {
   }
 }
 
-/** What the world does to a node, which ends its part; everything else that is thrown is a bug. */
+/** Storage and data errors stop the node. Any other exception is a bug. */
 function isFault(error: unknown): error is KafketteError {
   return (
     error instanceof DiskError ||

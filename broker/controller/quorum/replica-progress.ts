@@ -1,25 +1,24 @@
 import type { Offset, TimestampMs } from '../../../src/base/ids.ts'
 import type { ReplicaKey } from './replica-key.ts'
 
-/** When a fetch came and how far the leader's log reached then. */
 export interface FetchMoment {
   readonly fetchOffset: Offset
   readonly leaderEndOffset: Offset
-  /** Monotonic. */
+  /** Monotonic time. */
   readonly nowMs: number
-  /** Wall time, shown by DescribeQuorum. */
+  /** Wall-clock time, reported by DescribeQuorum. */
   readonly timestampMs: TimestampMs
 }
 
-/** What the leader knows of one other replica by its fetches. */
+/** The leader's view of another replica, derived from its fetches. */
 export class ReplicaProgress {
   key: ReplicaKey
-  /** All below is durable there; -1 before the first fetch. */
+  /** The replica's last fetch offset; -1 before its first fetch. */
   endOffset: Offset = -1
   lastFetchMs = -Infinity
   lastFetchTimestampMs: TimestampMs = -1
   lastCaughtUpTimestampMs: TimestampMs = -1
-  /** When it last confirmed a BeginQuorumEpoch. */
+  /** When the replica last acknowledged a BeginQuorumEpoch request. */
   toldAtMs = -Infinity
   #leaderEndAtLastFetch: Offset = -1
 
@@ -27,7 +26,7 @@ export class ReplicaProgress {
     this.key = key
   }
 
-  /** Caught up means: at the leader's end now, or past the end that the leader had at the fetch before. */
+  /** A replica that reaches the log end offset seen at its previous fetch was caught up then. */
   onFetch(key: ReplicaKey, moment: FetchMoment): void {
     if (moment.fetchOffset >= moment.leaderEndOffset) {
       this.lastCaughtUpTimestampMs = moment.timestampMs

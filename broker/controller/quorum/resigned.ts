@@ -6,18 +6,18 @@ export interface ResignedFields {
   readonly epoch: LeaderEpoch
   readonly self: ReplicaKey
   readonly electionDeadlineMs: number
-  /** Other voters, best successor first; told of the end of the epoch in this order. */
+  /** The other voters, preferred successor first. EndQuorumEpoch is sent in this order. */
   readonly successors: readonly BrokerId[]
 }
 
 /**
- * Led this epoch and does so no longer: by shutdown, by losing its majority, or by a restart. It neither
- * votes nor stands in this epoch again; at the deadline it goes on to the next one without a vote.
+ * The former leader of this epoch, after a shutdown, a restart or the loss of its majority. It
+ * cannot vote or lead in this epoch again. At the deadline it becomes unattached in the next one.
  */
 export class Resigned {
   readonly kind = 'resigned'
   readonly epoch: LeaderEpoch
-  /** Others are not sent here any more. */
+  /** A resigned leader no longer advertises itself as the leader. */
   readonly leaderId: BrokerId = NO_NODE
   readonly self: ReplicaKey
   readonly electionDeadlineMs: number
@@ -32,12 +32,12 @@ export class Resigned {
     this.#untold = new Set(fields.successors)
   }
 
-  /** The disk keeps the truth: this node led the epoch. */
+  /** The stored state still records that this node led the epoch. */
   get election(): Election {
     return electionOf(this.epoch, this.self.id, this.self)
   }
 
-  /** Voters that have not confirmed the end of the epoch, best successor first. */
+  /** The voters that have not acknowledged EndQuorumEpoch, preferred successor first. */
   get untold(): readonly BrokerId[] {
     return [...this.#untold]
   }

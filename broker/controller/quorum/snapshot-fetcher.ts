@@ -16,7 +16,7 @@ import type { SnapshotId, UnfinishedSnapshot } from './snapshot-files.ts'
 const FETCH_SNAPSHOT_VERSION = 1
 
 interface Download {
-  /** Its leader's bytes: another leader may have written the same snapshot in others. */
+  /** A download is tied to one leader, because another's snapshot may have different bytes. */
   readonly role: Follower
   readonly id: SnapshotId
   readonly file: UnfinishedSnapshot
@@ -24,13 +24,13 @@ interface Download {
 }
 
 /**
- * Fetches a snapshot from the leader, piece by piece, and puts it in the place of the log (KIP-630). When a piece fails
- * the ordinary fetch goes on, which finds out what became of the leader and is sent here again.
+ * Fetches a snapshot from the leader in chunks and installs it (KIP-630). If a chunk fails, normal
+ * fetching resumes, which either finds a new leader or returns the snapshot id again.
  */
 export class SnapshotFetcher {
   readonly #context: RaftContext
   #download: Download | null = null
-  /** A request or the disk is at work for this download. */
+  /** Whether a request or disk write for this download is in flight. */
   #isBusy = false
   #isPaused = false
 
@@ -38,13 +38,13 @@ export class SnapshotFetcher {
     this.#context = context
   }
 
-  /** Whether the follower has to ask for a snapshot, and not for records. */
+  /** Whether the follower must send FetchSnapshot instead of Fetch. */
   isFetching(role: Follower): boolean {
     if (this.#download?.isWhole === true) return true
     return this.#download?.role === role && !this.#isPaused
   }
 
-  /** The leader has no records for this replica any more. Throws `DiskError`. */
+  /** Starts or resumes the download that a Fetch response asked for. Throws `DiskError`. */
   begin(role: Follower, id: SnapshotId): void {
     const known = this.#download
     this.#isPaused = false
@@ -56,12 +56,12 @@ export class SnapshotFetcher {
     this.#context.events.emit('quorum.snapshot-fetching', { leader: role.leaderId, ...id })
   }
 
-  /** The last piece did not come: whoever is sent here again should take its time. */
+  /** Whether the last chunk failed, in which case the caller should back off. */
   get hasFailed(): boolean {
     return this.#isPaused
   }
 
-  /** Asks for the next piece, unless one is on its way. */
+  /** Requests the next chunk unless one is in flight. */
   poll(): void {
     const download = this.#download
     if (download === null || this.#isBusy) return
@@ -111,7 +111,7 @@ export class SnapshotFetcher {
     const { leaderId, leaderEpoch } = currentLeader
     const isSettled = isSettledByEpoch(this.#context, errorCode, leaderId, leaderEpoch)
     if (isSettled || state.role !== role) return this.#abandon()
-    // It is gone there: the next fetch names a newer one.
+    // The leader may have deleted this snapshot. The next Fetch returns a newer one.
     if (errorCode !== ErrorCode.NONE || position !== file.size) return this.#abandon()
     role.onFetched(clock.monoMs() + config.fetchTimeoutMs)
     file.append([unalignedRecords])
@@ -127,7 +127,7 @@ export class SnapshotFetcher {
         this.#download = null
         this.#isBusy = false
         if (error !== null) throw error
-        // All of it is committed, so it may take its place whoever leads by now.
+        // A snapshot holds only committed data, so it is valid even if the leader has changed.
         this.#context.log.installSnapshot(id)
       }),
     )

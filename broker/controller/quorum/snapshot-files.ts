@@ -9,7 +9,7 @@ import type { LeaderEpoch, Offset, TimestampMs } from '../../../src/base/ids.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
 import { checkSnapshot, lastContainedTimestampOf } from '../../metadata/snapshot-batches.ts'
 
-/** A snapshot stands for all records below `endOffset`; `epoch` is that of the last of them. */
+/** A snapshot covers the records below `endOffset`. `epoch` is the epoch of the last one. */
 export interface SnapshotId {
   readonly endOffset: Offset
   readonly epoch: LeaderEpoch
@@ -19,12 +19,13 @@ type Done = (error: DiskError | null) => void
 
 const NAME = /^(\d{20})-(\d{10})\.checkpoint$/
 const UNFINISHED = '.part'
-/** The first batch fits into it: the header, and the voters of the largest quorum. */
+/** Enough for the first batch: the header and the voters of the largest quorum. */
 const HEADER_BYTES = 64 * 1024
 
 /**
- * The snapshots of the metadata log, beside its segments and under Kafka's names (KIP-630). One has its name only when
- * it is whole and durable. The file of offset 0 is none of them: it holds the voters that the directory was formatted with.
+ * The snapshot files, stored next to the log segments under Kafka's names (KIP-630). A file gets
+ * its final name only when it is complete and durable. The checkpoint at offset 0 is excluded,
+ * because it holds only the voters that the directory was formatted with.
  */
 export class SnapshotFiles {
   readonly #disk: Disk
@@ -43,7 +44,7 @@ export class SnapshotFiles {
     })
   }
 
-  /** By their end. */
+  /** Sorted by end offset. */
   get ids(): readonly SnapshotId[] {
     return this.#ids
   }
@@ -60,12 +61,11 @@ export class SnapshotFiles {
     return this.#ids.some((id) => id.endOffset === endOffset && id.epoch === epoch)
   }
 
-  /** Of all together. */
   get sizeBytes(): number {
     return this.#ids.reduce((sum, id) => sum + this.size(id), 0)
   }
 
-  /** When the last record was written that the snapshot stands for. Throws `DiskError` and `WireError`. */
+  /** The timestamp of the last record covered. Throws `DiskError` and `WireError`. */
   lastTimestampMs(id: SnapshotId): TimestampMs {
     return lastContainedTimestampOf(this.read(id, 0, HEADER_BYTES))
   }
@@ -81,7 +81,7 @@ export class SnapshotFiles {
     )
   }
 
-  /** All of it. Throws `CorruptionError` when it is damaged, and `DiskError`. */
+  /** Reads and validates an entire snapshot. Throws `CorruptionError` and `DiskError`. */
   readChecked(id: SnapshotId): Buffer {
     const bytes = this.read(id)
     try {
@@ -93,14 +93,14 @@ export class SnapshotFiles {
     return bytes
   }
 
-  /** Begins the file of a snapshot that is not here yet. Throws `DiskError`. */
+  /** Creates the temporary file for a new snapshot. Throws `DiskError`. */
   create(id: SnapshotId): UnfinishedSnapshot {
     const path = `${this.#pathOf(id)}${UNFINISHED}`
     this.#disk.remove(path)
     return new UnfinishedSnapshot(this.#disk, path, (done) => this.#keep(id, path, done))
   }
 
-  /** Removes those that are older than `first`. Throws `DiskError`. */
+  /** Deletes the snapshots older than `first`. Throws `DiskError`. */
   removeBefore(first: SnapshotId): void {
     const isKept = (id: SnapshotId): boolean => byAge(id, first) >= 0
     const removed = this.#ids.filter((id) => !isKept(id))
@@ -133,7 +133,7 @@ export class SnapshotFiles {
   }
 }
 
-/** Two have the same end only after a quorum has lost what it had committed. */
+/** Two snapshots share an end offset only if the quorum has lost committed records. */
 function byAge(a: SnapshotId, b: SnapshotId): number {
   return a.endOffset - b.endOffset || a.epoch - b.epoch
 }
@@ -164,7 +164,7 @@ export class UnfinishedSnapshot {
     this.#file.append(chunks)
   }
 
-  /** Makes it durable and gives it its name. `done` is called later, never from inside. */
+  /** Syncs the file and renames it to its final name. `done` is called asynchronously. */
   finish(done: Done): void {
     this.#file.fsync((code) => {
       this.#file.close()

@@ -14,7 +14,7 @@ type PartitionResult = Input<FetchSnapshotResponse['topics'][number]['partitions
 
 const ENDPOINTS_VERSION = 1
 
-/** The answer to FetchSnapshot (KIP-630): a piece of a snapshot, cut anywhere, from the leader only. */
+/** Handles FetchSnapshot (KIP-630). Only the leader serves chunks, which are not batch-aligned. */
 export function fetchSnapshot(
   context: RaftContext,
   version: number,

@@ -13,8 +13,8 @@ export interface TakenSnapshot {
 }
 
 /**
- * Writes a snapshot down, then lets go what the log need not keep any more. When the disk has no room for it the node
- * goes on without; `done` is called in any case, later.
+ * Writes a snapshot and then applies retention to the log. If the write fails, the node continues
+ * without the snapshot. `done` is always called, asynchronously.
  */
 export function takeSnapshot(
   context: RaftContext,

@@ -2,7 +2,7 @@ import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { electionOf, NO_NODE, type Election } from './election.ts'
 import { isSameReplica, type ReplicaKey } from './replica-key.ts'
 
-/** Knows an epoch but no leader of it; may have voted in it. A voter stands for election at the deadline. */
+/** Knows no leader for its epoch, but may have voted. A voter starts a pre-vote at the deadline. */
 export class Unattached {
   readonly kind = 'unattached'
   readonly epoch: LeaderEpoch

@@ -2,7 +2,7 @@ import { assert } from '../../../src/base/assert.ts'
 import type { BrokerId } from '../../../src/base/ids.ts'
 import type { VoterSet } from './voter-set.ts'
 
-/** The answers to one round of votes or pre-votes. A voter may change a refusal, never a grant. */
+/** The results of one round of votes or pre-votes. A rejection may change; a grant is final. */
 export class VoteTally {
   readonly #voters: VoterSet
   readonly #answers = new Map<BrokerId, boolean>()
@@ -25,18 +25,18 @@ export class VoteTally {
     return this.granting().length >= this.#voters.majority
   }
 
-  /** No majority can be reached any more. */
+  /** Whether so many voters have rejected that a majority is impossible. */
   get isRejected(): boolean {
     const refused = this.#answers.size - this.granting().length
     return this.#voters.size - refused < this.#voters.majority
   }
 
-  /** Voters that granted, ascending. */
+  /** The voters that granted the vote, in ascending order. */
   granting(): readonly BrokerId[] {
     return this.#voters.ids.filter((id) => this.#answers.get(id) === true)
   }
 
-  /** Voters that have not answered, ascending. */
+  /** The voters that have not responded, in ascending order. */
   unanswered(): readonly BrokerId[] {
     return this.#voters.ids.filter((id) => !this.#answers.has(id))
   }

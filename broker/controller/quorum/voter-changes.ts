@@ -1,6 +1,5 @@
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 
-/** What a quorum says of itself when it is asked for other voters. */
 export interface VoterChangeTarget {
   readonly clusterId: string
   readonly isLeader: boolean
@@ -9,9 +8,9 @@ export interface VoterChangeTarget {
 
 export interface VoterChange {
   readonly what: 'adding' | 'removing'
-  /** Null: any cluster. */
+  /** Null matches any cluster. */
   readonly clusterId: string | null
-  /** What is wrong with the voter that was named; null when nothing is. */
+  /** The validation error for the voter in the request, or null. */
   readonly problem: string | null
 }
 
@@ -21,8 +20,8 @@ export interface Refusal {
 }
 
 /**
- * Why the voters stay as they are: they are those of `controller.quorum.voters`, so kraft.version is 0, at which
- * no voter can be added or removed (KIP-853). The checks come in Kafka's order.
+ * The error for AddRaftVoter and RemoveRaftVoter. The voter set is static (kraft.version 0), so
+ * both always fail (KIP-853). The checks run in Kafka's order.
  */
 export function refusedVoterChange(change: VoterChange, target: VoterChangeTarget): Refusal {
   if (change.clusterId !== null && change.clusterId !== target.clusterId) {

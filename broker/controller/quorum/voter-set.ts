@@ -7,23 +7,21 @@ export interface Voter {
   readonly port: number
 }
 
-/** A voter as requests and answers name it: by a listener, too. */
 export interface VoterEndpoint extends Voter {
   readonly listenerName: string
 }
 
-/** Kafka's usual name for the listener of the quorum. */
 const LISTENER_NAME = 'CONTROLLER'
 
-/** The voters of `controller.quorum.voters`: fixed for the life of the node (kraft.version 0). */
+/** The static voter set from `controller.quorum.voters` (kraft.version 0). */
 export class VoterSet {
-  /** Ascending. */
+  /** In ascending order. */
   readonly ids: readonly BrokerId[]
   readonly #voters: ReadonlyMap<BrokerId, VoterEndpoint>
-  /** By the id that is left out: a node asks for the others all the time. */
+  /** Precomputed results of `othersThan`, which is called on every poll. */
   readonly #others: ReadonlyMap<BrokerId, readonly BrokerId[]>
 
-  /** The listener is the same on every voter: the first of `controller.listener.names`. */
+  /** All voters use the same listener: the first of `controller.listener.names`. */
   constructor(voters: readonly Voter[], listenerName = LISTENER_NAME) {
     assert(voters.length > 0, 'a quorum has at least one voter')
     this.#voters = new Map(voters.map((voter) => [voter.nodeId, { ...voter, listenerName }]))
@@ -36,7 +34,6 @@ export class VoterSet {
     return this.ids.length
   }
 
-  /** Votes (fetches) that decide. */
   get majority(): number {
     return Math.floor(this.size / 2) + 1
   }
@@ -53,7 +50,6 @@ export class VoterSet {
     return this.#voters.get(id) ?? null
   }
 
-  /** All ids but one, ascending. */
   othersThan(id: BrokerId): readonly BrokerId[] {
     return this.#others.get(id) ?? this.ids
   }
