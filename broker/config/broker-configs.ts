@@ -4,7 +4,7 @@ import { baseSettingOf, isClusterWide, isDynamic, lacksListener } from './dynami
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { problemWithCordoned } from '../storage/node-directories.ts'
+import { validateCordonedDirs } from '../storage/node-directories.ts'
 
 /** Pool sizes that one change may at most double or halve. Kafkette has no actual threads. */
 const THREAD_POOLS: ReadonlySet<string> = new Set([
@@ -24,35 +24,35 @@ const MIN_DEDUPE_BYTES_PER_THREAD = 1_048_576
  */
 export class BrokerConfigs implements BrokerConfigSources {
   readonly live: Config
-  readonly ofFile: Readonly<Record<string, string>>
+  readonly staticProperties: Readonly<Record<string, string>>
   readonly #nodeId: string
-  #ofBroker: ReadonlyMap<string, string> = new Map()
-  #ofCluster: ReadonlyMap<string, string> = new Map()
+  #perBroker: ReadonlyMap<string, string> = new Map()
+  #clusterWide: ReadonlyMap<string, string> = new Map()
 
   constructor(properties: Readonly<Record<string, string>>) {
-    this.ofFile = properties
+    this.staticProperties = properties
     this.live = parseBrokerConfig(properties)
     this.#nodeId = String(this.live.int('node.id'))
   }
 
-  get ofBroker(): ReadonlyMap<string, string> {
-    return this.#ofBroker
+  get perBroker(): ReadonlyMap<string, string> {
+    return this.#perBroker
   }
 
-  get ofCluster(): ReadonlyMap<string, string> {
-    return this.#ofCluster
+  get clusterWide(): ReadonlyMap<string, string> {
+    return this.#clusterWide
   }
 
   /** Applies the dynamic config changes for this broker. Returns true if there were any. */
   apply(delta: MetadataDelta, image: MetadataImage): boolean {
-    const isConcerned = delta.changedConfigs.some(
+    const isAffected = delta.changedConfigs.some(
       ({ resourceType, resourceName }) =>
         resourceType === ResourceType.BROKER &&
         (resourceName === '' || resourceName === this.#nodeId),
     )
-    if (!isConcerned) return false
-    this.#ofBroker = image.configs.of(ResourceType.BROKER, this.#nodeId)
-    this.#ofCluster = image.configs.of(ResourceType.BROKER, '')
+    if (!isAffected) return false
+    this.#perBroker = image.configs.of(ResourceType.BROKER, this.#nodeId)
+    this.#clusterWide = image.configs.of(ResourceType.BROKER, '')
     this.live.become(parseBrokerConfig(this.#merged()))
     return true
   }
@@ -74,21 +74,21 @@ export class BrokerConfigs implements BrokerConfigSources {
       )
     }
     for (const [name, value] of values) {
-      const problem = problemWithValue(name, value)
+      const problem = validateValue(name, value)
       if (problem !== null) return problem
     }
-    const confined = names.filter((name) => isDynamic(name) && !isClusterWide(name))
-    if (!isPerBroker && confined.length > 0) {
+    const perBrokerOnly = names.filter((name) => isDynamic(name) && !isClusterWide(name))
+    if (!isPerBroker && perBrokerOnly.length > 0) {
       return (
         'Cannot update these configs at default cluster level, broker id must be specified: ' +
-        listed(confined)
+        listed(perBrokerOnly)
       )
     }
-    return this.#problemTogether(values)
+    return this.#validateCombination(values)
   }
 
   /** The checks that depend on other configs or on the current value. */
-  #problemTogether(values: ReadonlyMap<string, string>): string | null {
+  #validateCombination(values: ReadonlyMap<string, string>): string | null {
     const number = (name: string): number | null => {
       const text = values.get(name)
       return text === undefined ? null : Number(text)
@@ -107,47 +107,48 @@ export class BrokerConfigs implements BrokerConfigSources {
       return `requirement failed: ${dedupeName} must be at least 1MB per cleaner thread.`
     }
     const cordoned = (values.get('cordoned.log.dirs') ?? '').split(',').map((path) => path.trim())
-    const problem = problemWithCordoned(
+    const problem = validateCordonedDirs(
       this.live,
       cordoned.filter((path) => path !== ''),
     )
     if (problem !== null) return problem
     for (const name of [...THREAD_POOLS, CLEANER_THREADS]) {
-      const wanted = number(name)
-      const problem = wanted === null ? null : problemWithThreads(name, wanted, this.live.int(name))
+      const requested = number(name)
+      const problem =
+        requested === null ? null : validateThreadCount(name, requested, this.live.int(name))
       if (problem !== null) return problem
     }
     return null
   }
 
   #merged(): Readonly<Record<string, string>> {
-    const merged: Record<string, string> = { ...this.ofFile }
+    const merged: Record<string, string> = { ...this.staticProperties }
     const put = ([name, value]: readonly [string, string]): void => {
-      if (brokerConfigDef.keys.has(name) && problemWithValue(name, value) === null) {
+      if (brokerConfigDef.keys.has(name) && validateValue(name, value) === null) {
         merged[name] = value
       }
     }
-    for (const entry of this.#ofCluster) if (isClusterWide(entry[0])) put(entry)
-    for (const entry of this.#ofBroker) if (isDynamic(entry[0])) put(entry)
+    for (const entry of this.#clusterWide) if (isClusterWide(entry[0])) put(entry)
+    for (const entry of this.#perBroker) if (isDynamic(entry[0])) put(entry)
     return merged
   }
 }
 
-function problemWithValue(name: string, value: string): string | null {
+function validateValue(name: string, value: string): string | null {
   const base = baseSettingOf(name)
   return brokerConfigDef.keys.has(base) ? brokerConfigDef.problemWith(base, value) : null
 }
 
-function problemWithThreads(name: string, wanted: number, current: number): string | null {
+function validateThreadCount(name: string, requested: number, current: number): string | null {
   const isCleaner = name === CLEANER_THREADS
-  const invalid = (ofPool: string, ofCleaner: string): string => {
+  const invalid = (poolRule: string, cleanerRule: string): string => {
     const problem = isCleaner
-      ? `Log cleaner threads cannot be ${ofCleaner} the current value ${current}`
-      : `Dynamic thread count update validation failed for ${name}=${wanted}, value should ${ofPool} the current value ${current}`
+      ? `Log cleaner threads cannot be ${cleanerRule} the current value ${current}`
+      : `Dynamic thread count update validation failed for ${name}=${requested}, value should ${poolRule} the current value ${current}`
     return `Invalid value org.apache.kafka.common.config.ConfigException: ${problem} for configuration Invalid dynamic configuration`
   }
-  if (wanted < Math.floor(current / 2)) return invalid('be at least half', 'reduced below half')
-  if (wanted > current * 2) {
+  if (requested < Math.floor(current / 2)) return invalid('be at least half', 'reduced below half')
+  if (requested > current * 2) {
     return invalid('not be greater than double', 'increased to more than double')
   }
   return null

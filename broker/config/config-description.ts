@@ -70,32 +70,32 @@ export function describeTopic(
 ): readonly DescribedConfig[] {
   return publicKeys(topicConfigDef.keys.values()).map((key) => {
     const brokerName = brokerSettingOf(key.name)
-    const ofBroker = brokerName === null ? [] : synonymsOf(brokerName, broker)
+    const brokerSynonyms = brokerName === null ? [] : synonymsOf(brokerName, broker)
     const value = own.get(key.name)
     if (value === undefined) {
-      const fallback = valueGivenTo(brokerName, broker) ?? textOf(key.defaultValue)
-      return described(key, fallback, ofBroker, false)
+      const fallback = topicDefaultFromBroker(brokerName, broker) ?? textOf(key.defaultValue)
+      return described(key, fallback, brokerSynonyms, false)
     }
     const ownSynonym = { name: key.name, value, source: ConfigSource.TOPIC }
-    return described(key, value, [ownSynonym, ...ofBroker], false)
+    return described(key, value, [ownSynonym, ...brokerSynonyms], false)
   })
 }
 
 /** Describes every known broker config, followed by any unknown dynamic configs. */
 export function describeBroker(broker: BrokerConfigSources): readonly DescribedConfig[] {
   const known = publicKeys(brokerConfigDef.keys.values()).map((key) => {
-    const given = givenValues(key.name, broker)[0]?.value
-    const value = given ?? textOf(key.defaultValue)
+    const explicit = explicitValues(key.name, broker)[0]?.value
+    const value = explicit ?? textOf(key.defaultValue)
     return described(key, value, synonymsOf(key.name, broker), !isDynamic(key.name))
   })
-  const dynamicNames = new Set([...broker.ofBroker.keys(), ...broker.ofCluster.keys()])
+  const dynamicNames = new Set([...broker.perBroker.keys(), ...broker.clusterWide.keys()])
   const others = [...dynamicNames].filter((name) => !brokerConfigDef.keys.has(name))
-  return [...known, ...others.map((name) => describedOther(name, givenValues(name, broker)))]
+  return [...known, ...others.map((name) => describedOther(name, explicitValues(name, broker)))]
 }
 
 /** Describes only the cluster-wide dynamic configs. */
 export function describeClusterDefault(broker: BrokerConfigSources): readonly DescribedConfig[] {
-  return [...broker.ofCluster].map(([name, value]) => {
+  return [...broker.clusterWide].map(([name, value]) => {
     const synonyms = [{ name, value, source: ConfigSource.DYNAMIC_DEFAULT_BROKER }]
     const key = brokerConfigDef.keys.get(name)
     return key === undefined
@@ -112,15 +112,15 @@ export function describeGroup(
   return publicKeys(groupConfigDef.keys.values()).map((key) => {
     const brokerName = `group.${key.name}`
     const fallback = textOf(key.defaultValue)
-    const ofBroker = brokerConfigDef.keys.has(brokerName)
+    const brokerSynonyms = brokerConfigDef.keys.has(brokerName)
       ? synonymsOf(brokerName, broker)
       : synonymOf(key.name, fallback, ConfigSource.DEFAULT)
     const value = own.get(key.name)
     if (value === undefined) {
-      return described(key, ofBroker[0]?.value ?? fallback, ofBroker, false)
+      return described(key, brokerSynonyms[0]?.value ?? fallback, brokerSynonyms, false)
     }
     const ownSynonym = { name: key.name, value, source: ConfigSource.GROUP }
-    return described(key, value, [ownSynonym, ...ofBroker], false)
+    return described(key, value, [ownSynonym, ...brokerSynonyms], false)
   })
 }
 
@@ -176,7 +176,7 @@ function normalizeText(type: ConfigType, text: string | null): string | null {
  */
 function synonymsOf(brokerName: string, broker: BrokerConfigSources): readonly ConfigSynonym[] {
   const names = brokerSynonymsOf(brokerName).map(({ name }) => name)
-  const all = names.flatMap((name) => givenValues(name, broker))
+  const all = names.flatMap((name) => explicitValues(name, broker))
   all.sort((left, right) => left.source - right.source)
   for (const name of names) {
     const value = textOf(brokerConfigDef.keys.get(name)?.defaultValue)
@@ -187,11 +187,11 @@ function synonymsOf(brokerName: string, broker: BrokerConfigSources): readonly C
 }
 
 /** The explicit values of a broker config, highest precedence first. */
-function givenValues(name: string, broker: BrokerConfigSources): ConfigSynonym[] {
+function explicitValues(name: string, broker: BrokerConfigSources): ConfigSynonym[] {
   return [
-    ...synonymOf(name, broker.ofBroker.get(name), ConfigSource.DYNAMIC_BROKER),
-    ...synonymOf(name, broker.ofCluster.get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER),
-    ...synonymOf(name, broker.ofFile[name], ConfigSource.STATIC_BROKER),
+    ...synonymOf(name, broker.perBroker.get(name), ConfigSource.DYNAMIC_BROKER),
+    ...synonymOf(name, broker.clusterWide.get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER),
+    ...synonymOf(name, broker.staticProperties[name], ConfigSource.STATIC_BROKER),
   ]
 }
 
@@ -204,10 +204,13 @@ function synonymOf(
 }
 
 /** The broker's explicit value for a topic config, in the topic config's unit, or null. */
-function valueGivenTo(brokerName: string | null, broker: BrokerConfigSources): string | null {
+function topicDefaultFromBroker(
+  brokerName: string | null,
+  broker: BrokerConfigSources,
+): string | null {
   if (brokerName === null) return null
   for (const { name, unitMs } of brokerSynonymsOf(brokerName)) {
-    const text = givenValues(name, broker)[0]?.value ?? null
+    const text = explicitValues(name, broker)[0]?.value ?? null
     if (text !== null) {
       return unitMs === null || unitMs === 1 ? text : String(Number(text) * unitMs)
     }

@@ -30,7 +30,7 @@ const MATCH_KEYS: ReadonlySet<string> = new Set([
 /** Implements the controller's config validation with this node's definitions and values. */
 export function configRules(config: Config, sources: BrokerConfigSources): ConfigRules {
   return {
-    problemWith: (resourceType, values) => problemWith(config, resourceType, values),
+    validate: (resourceType, values) => validateResource(config, resourceType, values),
     listDefault: (resourceType, name) => {
       const key = listDefOf(resourceType)?.keys.get(name)
       if (key?.type !== 'list') return null
@@ -58,18 +58,22 @@ function listDefOf(resourceType: number): ConfigDef | null {
   return resourceType === ResourceType.BROKER ? brokerConfigDef : null
 }
 
-function problemWith(config: Config, resourceType: number, values: Values): ConfigProblem | null {
+function validateResource(
+  config: Config,
+  resourceType: number,
+  values: Values,
+): ConfigProblem | null {
   switch (resourceType) {
     case ResourceType.TOPIC:
-      return problemWithTopic(config, values)
+      return validateTopic(config, values)
     case ResourceType.BROKER:
-      return problemWithBroker(values)
+      return validateBroker(values)
     case ResourceType.GROUP:
-      return problemWithGroup(config, values)
+      return validateGroup(config, values)
     case ResourceType.CLIENT_METRICS:
-      return problemWithClientMetrics(values)
+      return validateClientMetrics(values)
     default:
-      return invalidConfig(`Settings of resource type ${resourceType} are not served`)
+      return invalidConfig(`Configs of resource type ${resourceType} are not supported`)
   }
 }
 
@@ -77,7 +81,7 @@ function invalidConfig(message: string): ConfigProblem {
   return { errorCode: ErrorCode.INVALID_CONFIG, message }
 }
 
-function problemWithEach(def: ConfigDef, values: Values): ConfigProblem | null {
+function validateEach(def: ConfigDef, values: Values): ConfigProblem | null {
   for (const [name, value] of values) {
     const problem = def.problemWith(name, value)
     if (problem !== null) return invalidConfig(problem)
@@ -85,8 +89,8 @@ function problemWithEach(def: ConfigDef, values: Values): ConfigProblem | null {
   return null
 }
 
-function problemWithTopic(config: Config, values: Values): ConfigProblem | null {
-  const problem = problemWithEach(topicConfigDef, values)
+function validateTopic(config: Config, values: Values): ConfigProblem | null {
+  const problem = validateEach(topicConfigDef, values)
   if (problem !== null) return problem
   const minLag =
     values.get('min.compaction.lag.ms') ?? String(config.long('log.cleaner.min.compaction.lag.ms'))
@@ -105,14 +109,14 @@ function problemWithTopic(config: Config, values: Values): ConfigProblem | null 
 }
 
 /** The target broker has already validated the change. Unknown names may belong to plugins. */
-function problemWithBroker(values: Values): ConfigProblem | null {
+function validateBroker(values: Values): ConfigProblem | null {
   const known = new Map([...values].filter(([name]) => brokerConfigDef.keys.has(name)))
-  return problemWithEach(brokerConfigDef, known)
+  return validateEach(brokerConfigDef, known)
 }
 
 /** Also enforces the broker's bounds, such as `group.consumer.min.session.timeout.ms`. */
-function problemWithGroup(config: Config, values: Values): ConfigProblem | null {
-  const problem = problemWithEach(groupConfigDef, values)
+function validateGroup(config: Config, values: Values): ConfigProblem | null {
+  const problem = validateEach(groupConfigDef, values)
   if (problem !== null) return problem
   for (const [name, value] of values) {
     const low = boundName(name, 'min')
@@ -137,7 +141,7 @@ function boundName(name: string, end: 'min' | 'max'): string | null {
   return candidates.find((candidate) => brokerConfigDef.keys.has(candidate)) ?? null
 }
 
-function problemWithClientMetrics(values: Values): ConfigProblem | null {
+function validateClientMetrics(values: Values): ConfigProblem | null {
   const invalidRequest = (message: string): ConfigProblem => ({
     errorCode: ErrorCode.INVALID_REQUEST,
     message,
@@ -146,7 +150,7 @@ function problemWithClientMetrics(values: Values): ConfigProblem | null {
     if (clientMetricsConfigDef.keys.has(name)) continue
     return invalidRequest(`Unknown client metrics configuration: ${name}`)
   }
-  const problem = problemWithEach(clientMetricsConfigDef, values)
+  const problem = validateEach(clientMetricsConfigDef, values)
   if (problem !== null) return problem
   const interval = values.get('interval.ms')
   const intervalMs = Number(interval ?? MIN_PUSH_INTERVAL_MS)

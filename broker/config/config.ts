@@ -25,11 +25,11 @@ export const clientMetricsConfigDef = configDefOf('client-metrics')
 /** The sources of a broker's config values, highest precedence first. */
 export interface BrokerConfigSources {
   /** Dynamic configs of this broker. */
-  readonly ofBroker: ReadonlyMap<string, string>
+  readonly perBroker: ReadonlyMap<string, string>
   /** Dynamic cluster-wide defaults. */
-  readonly ofCluster: ReadonlyMap<string, string>
+  readonly clusterWide: ReadonlyMap<string, string>
   /** The properties that the broker started with. */
-  readonly ofFile: Readonly<Record<string, string>>
+  readonly staticProperties: Readonly<Record<string, string>>
 }
 
 /** Parses a node's properties, ignoring unknown names. Throws `ConfigError`. */
@@ -43,22 +43,22 @@ function configDefOf(scope: string): ConfigDef {
 }
 
 function configKeyOf(row: ConfigRow): ConfigKey {
-  const [, name, type, given, valid, importance, isInternal] = row
+  const [, name, type, raw, valid, importance, isInternal] = row
   return {
     name,
     type: type as ConfigType,
-    defaultValue: defaultOf(type as ConfigType, given),
+    defaultValue: defaultOf(type as ConfigType, raw),
     valid,
     importance: importance as ConfigKey['importance'],
     isInternal,
   }
 }
 
-function defaultOf(type: ConfigType, given: ConfigRow[3]): ConfigValue | undefined {
-  if (given === '(required)') return undefined
-  if (given === '(max)') return Infinity
-  if (type !== 'list' || given === null) return given
-  const parsed = parseConfigValue(type, String(given))
-  assert('value' in parsed, 'the text of a list can always be read')
+function defaultOf(type: ConfigType, raw: ConfigRow[3]): ConfigValue | undefined {
+  if (raw === '(required)') return undefined
+  if (raw === '(max)') return Infinity
+  if (type !== 'list' || raw === null) return raw
+  const parsed = parseConfigValue(type, String(raw))
+  assert('value' in parsed, 'Parsing a list cannot fail')
   return parsed.value
 }

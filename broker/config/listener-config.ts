@@ -40,19 +40,19 @@ export function listenerPlan(config: Config): ListenerPlan {
   const roles = nodeRoles(config)
   const voters = parseVoters(config)
   const all = parseListeners(config, 'listeners')
-  refuseDoubles(config, all)
+  validateNoDuplicates(config, all)
   const controllerNames = config.list('controller.listener.names')
   const endpoints = {
     brokers: all.filter(({ name }) => !controllerNames.includes(name)),
     controllers: all.filter(({ name }) => controllerNames.includes(name)),
   }
-  refuseOtherVoters(config, roles, voters)
-  refuseOtherRoles(config, roles, endpoints)
+  validateVoters(config, roles, voters)
+  validateRoleListeners(config, roles, endpoints)
   const protocols = securityProtocols(config)
   const listeners = all.map((each) => ({ ...each, protocol: protocolOf(config, each, protocols) }))
   const advertised = advertisedListeners(config, roles, endpoints)
   const interBrokerName = roles.isBroker ? interBrokerListener(config, endpoints.brokers) : null
-  refuseSecuredNodes(listeners, [...controllerNames, interBrokerName])
+  validateInternalProtocols(listeners, [...controllerNames, interBrokerName])
   return {
     roles,
     brokers: listeners.filter(({ name }) => !controllerNames.includes(name)),
@@ -86,7 +86,7 @@ interface Listeners {
 }
 
 /** Enforces Kafka's rules for the listeners that each role requires or forbids. */
-function refuseOtherRoles(
+function validateRoleListeners(
   config: Config,
   { isBroker, isController }: NodeRoles,
   { brokers, controllers }: Listeners,
@@ -143,7 +143,7 @@ function advertisedListeners(
     const own = isQuorum ? controllers : brokers
     if (!own.some((listener) => listener.name === name)) {
       throw new ConfigError(
-        `advertised.listeners: "${name}" is none of the listeners ${config.list('listeners').join(', ')}`,
+        `advertised.listeners: "${name}" must be one of the configured listeners: ${config.list('listeners').join(', ')}`,
       )
     }
     // Controller addresses come from controller.quorum.voters and are not advertised.
@@ -153,7 +153,7 @@ function advertisedListeners(
 }
 
 function interBrokerListener(config: Config, brokers: readonly Endpoint[]): string {
-  const given = config.nullableString('inter.broker.listener.name')?.toUpperCase() ?? null
+  const configured = config.nullableString('inter.broker.listener.name')?.toUpperCase() ?? null
   const first = brokers.find(({ name }) => name === PLAINTEXT) ?? brokers[0]
   if (first === undefined) {
     throw new ConfigError(
@@ -161,8 +161,8 @@ function interBrokerListener(config: Config, brokers: readonly Endpoint[]): stri
         'controller.listener.names?',
     )
   }
-  if (given === null) return first.name
-  if (brokers.some(({ name }) => name === given)) return given
+  if (configured === null) return first.name
+  if (brokers.some(({ name }) => name === configured)) return configured
   throw new ConfigError(
     'inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid ' +
       `options based on currently configured listeners are ${brokers.map(({ name }) => name).join(',')}`,
@@ -170,7 +170,7 @@ function interBrokerListener(config: Config, brokers: readonly Endpoint[]): stri
 }
 
 /** With a static quorum (kraft.version 0), a node is a voter exactly if it is a controller. */
-function refuseOtherVoters(
+function validateVoters(
   config: Config,
   { isController }: NodeRoles,
   voters: ListenerPlan['voters'],
@@ -209,15 +209,16 @@ function protocolOf(
 }
 
 /** Inter-broker and controller connections support only PLAINTEXT. */
-function refuseSecuredNodes(
+function validateInternalProtocols(
   listeners: readonly NamedListener[],
   names: readonly (string | null)[],
 ): void {
   const secured = listeners.find((each) => names.includes(each.name) && each.protocol !== PLAINTEXT)
   if (secured === undefined) return
   throw new ConfigError(
-    `listener.security.protocol.map: listener ${secured.name} has ${secured.protocol}, but brokers and controllers reach ` +
-      'each other by PLAINTEXT only in this version: give them a listener of their own (inter.broker.listener.name)',
+    `listener.security.protocol.map: listener ${secured.name} uses ${secured.protocol}, but ` +
+      'inter-broker and controller listeners support only PLAINTEXT. Add a PLAINTEXT listener ' +
+      'and name it in inter.broker.listener.name or controller.listener.names.',
   )
 }
 
@@ -257,8 +258,8 @@ function isProtocol(name: string): name is SecurityProtocol {
 }
 
 function listenerError(config: Config, setting: string, problem: string): ConfigError {
-  const given = config.list(setting).join(', ')
-  return new ConfigError(`Error creating broker listeners from '[${given}]': ${problem}`)
+  const configured = config.list(setting).join(', ')
+  return new ConfigError(`Error creating broker listeners from '[${configured}]': ${problem}`)
 }
 
 function parseListeners(config: Config, setting: string): readonly Endpoint[] {
@@ -272,7 +273,7 @@ function parseListeners(config: Config, setting: string): readonly Endpoint[] {
   })
 }
 
-function refuseDoubles(config: Config, all: readonly Endpoint[]): void {
+function validateNoDuplicates(config: Config, all: readonly Endpoint[]): void {
   const names = new Set<string>()
   const addresses = new Set<string>()
   const list = `listeners: [${config.list('listeners').join(', ')}]`
@@ -303,7 +304,7 @@ function parseVoters(config: Config): ListenerPlan['voters'] {
     }
     const nodeId = Number(found[1])
     if (ids.has(nodeId)) {
-      throw new ConfigError(`controller.quorum.voters: node ${nodeId} is there twice`)
+      throw new ConfigError(`controller.quorum.voters: node ${nodeId} is listed twice`)
     }
     ids.add(nodeId)
     return { nodeId, host: unbracketed(found[2] ?? ''), port }

@@ -6,7 +6,7 @@ import type { ScramImage } from '../metadata/scram-image.ts'
 import { listenerSettings } from '../security/listener-settings.ts'
 import { SaslMechanisms } from '../security/sasl-mechanisms.ts'
 import type { FrameRoute } from '../server/frame-route.ts'
-import { SaslGate } from '../server/sasl-gate.ts'
+import { SaslAuthenticator } from '../server/sasl-gate.ts'
 
 export interface ListenerSecurityOptions {
   readonly listener: NamedListener
@@ -19,7 +19,7 @@ export interface ListenerSecurityOptions {
 export interface ListenerSecurity {
   readonly address: ListenAddress
   /** Wraps the route of one connection. */
-  readonly guard: (inside: FrameRoute) => FrameRoute
+  readonly guard: (next: FrameRoute) => FrameRoute
 }
 
 /** Throws `ConfigError` for invalid SASL configs. TLS is validated when the listener opens. */
@@ -30,12 +30,12 @@ export function listenerSecurity(options: ListenerSecurityOptions): ListenerSecu
   const hasSasl = protocol === 'SASL_PLAINTEXT' || protocol === 'SASL_SSL'
   const settings = listenerSettings(config.originals, name)
   const address = isEncrypted ? { host, port, tls: settings } : { host, port }
-  if (!hasSasl) return { address, guard: (inside) => inside }
+  if (!hasSasl) return { address, guard: (next) => next }
   const { clock, events, random } = ports
   const mechanisms = new SaslMechanisms({ settings, scram, random: random.fork(`sasl ${name}`) })
   const failureDelayMs = config.int('connection.failed.authentication.delay.ms')
   return {
     address,
-    guard: (inside) => new SaslGate({ inside, mechanisms, clock, events, failureDelayMs }),
+    guard: (next) => new SaslAuthenticator({ next, mechanisms, clock, events, failureDelayMs }),
   }
 }

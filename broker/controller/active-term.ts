@@ -17,15 +17,15 @@ import { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
 import { elrSafetyRecords } from './eligible-replicas.ts'
 import { balanceRecords, MAX_ELECTIONS_PER_RUN, uncleanElectionRecords } from './leader-election.ts'
-import { MAX_RECORDS_PER_BATCH, type Outcome, type PendingEvent } from './outcome.ts'
-import { PendingAnswers } from './pending-answers.ts'
+import { MAX_RECORDS_PER_BATCH, type ControllerResult, type PendingEvent } from './outcome.ts'
+import { DeferredResponses } from './pending-answers.ts'
 import { PeriodicTask } from './periodic-task.ts'
 import { fenceRecords } from './replica-changes.ts'
 
 /** Appends one atomic batch and returns its last offset. See `Raft.append` for the errors. */
 export type AppendRecords = (epoch: LeaderEpoch, records: readonly MetadataRecord[]) => Offset
 
-export interface ActiveTermOptions {
+export interface ActiveControllerOptions {
   readonly epoch: LeaderEpoch
   readonly context: ControlContext
   readonly clock: Clock
@@ -38,7 +38,7 @@ export interface ActiveTermOptions {
 }
 
 /** Beyond this many responses awaiting commit, requests fail with REQUEST_TIMED_OUT. */
-const MAX_PENDING_ANSWERS = 10_000
+const MAX_DEFERRED_RESPONSES = 10_000
 
 /** Maps the expected append failures to the error codes that clients receive. */
 const APPEND_ERRORS: ReadonlyMap<string, ErrorCode> = new Map([
@@ -57,19 +57,19 @@ interface Written {
  * and timers. `#write` replays each record as soon as it is appended, so that the next operation
  * sees it before it is committed (KIP-631).
  */
-export class ActiveTerm {
+export class ActiveController {
   readonly sessions: BrokerSessions
-  readonly #options: ActiveTermOptions
-  readonly #pending: PendingAnswers
+  readonly #options: ActiveControllerOptions
+  readonly #deferred: DeferredResponses
   #tasks: readonly PeriodicTask[] = []
   #sessionTimer: Timer | null = null
   #lastOffset: Offset
 
-  constructor(options: ActiveTermOptions) {
+  constructor(options: ActiveControllerOptions) {
     const { clock, context } = options
     this.#options = options
     this.#lastOffset = context.image.lastOffset
-    this.#pending = new PendingAnswers(MAX_PENDING_ANSWERS, context.image.lastOffset)
+    this.#deferred = new DeferredResponses(MAX_DEFERRED_RESPONSES, context.image.lastOffset)
     this.sessions = new BrokerSessions(
       clock.steady,
       context.config.int('broker.session.timeout.ms'),
@@ -86,12 +86,12 @@ export class ActiveTerm {
 
   /** Writes the first batch of the epoch. Returns false if this node is no longer the leader. */
   start(): boolean {
-    const { error } = this.#write(firstRecords(this.#options))
+    const { error } = this.#write(activationRecords(this.#options))
     if (error !== ErrorCode.NONE) return false
     for (const broker of this.context.image.brokers.values()) {
-      this.sessions.follow(broker.id, broker.epoch)
+      this.sessions.track(broker.id, broker.epoch)
       // Heartbeat times are not replicated, so each unfenced broker gets a full session timeout.
-      if (!broker.isFenced) this.sessions.grant(broker.id)
+      if (!broker.isFenced) this.sessions.renew(broker.id)
     }
     this.#armSessionTimer()
     this.#startTasks()
@@ -104,49 +104,49 @@ export class ActiveTerm {
     this.#tasks = []
     if (this.#sessionTimer !== null) this.#options.clock.steady.cancel(this.#sessionTimer)
     this.#sessionTimer = null
-    this.#pending.failAll()
+    this.#deferred.failAll()
   }
 
   onCommitted(offset: Offset): void {
-    this.#pending.onCommitted(offset)
+    this.#deferred.onCommitted(offset)
   }
 
   /** Runs an operation and responds once, when everything it read or wrote is committed. */
   perform<Response>(
-    operation: (term: ActiveTerm) => Outcome<Response>,
-    refuse: (error: ErrorCode) => Input<Response>,
+    operation: (active: ActiveController) => ControllerResult<Response>,
+    errorResponse: (error: ErrorCode) => Input<Response>,
     respond: (response: Input<Response>) => void,
   ): void {
-    if (this.#pending.isFull) {
-      respond(refuse(ErrorCode.REQUEST_TIMED_OUT))
+    if (this.#deferred.isFull) {
+      respond(errorResponse(ErrorCode.REQUEST_TIMED_OUT))
       return
     }
-    const outcome = operation(this)
-    const { error, events } = this.#write(outcome.records)
+    const result = operation(this)
+    const { error, events } = this.#write(result.records)
     if (error !== ErrorCode.NONE) {
-      respond(refuse(error))
+      respond(errorResponse(error))
       return
     }
-    outcome.onAppended?.(this.#lastOffset)
+    result.onAppended?.(this.#lastOffset)
     this.#armSessionTimer()
-    this.#pending.add(
+    this.#deferred.add(
       this.#lastOffset,
       () => {
-        this.#emit([...(outcome.events ?? []), ...events])
-        respond(outcome.response)
+        this.#emit([...(result.events ?? []), ...events])
+        respond(result.response)
       },
       () => {
-        respond(refuse(ErrorCode.NOT_CONTROLLER))
+        respond(errorResponse(ErrorCode.NOT_CONTROLLER))
       },
     )
   }
 
   /** Writes records that the controller generated without a request. */
-  #performOwn(records: readonly MetadataRecord[], event: PendingEvent | null): void {
+  #writeInternal(records: readonly MetadataRecord[], event: PendingEvent | null): void {
     const { error, events } = this.#write(records)
     if (error !== ErrorCode.NONE) return
     const all = event === null ? events : [event, ...events]
-    this.#pending.add(
+    this.#deferred.add(
       this.#lastOffset,
       () => {
         this.#emit(all)
@@ -222,7 +222,7 @@ export class ActiveTerm {
     const broker = this.context.image.brokers.get(id)
     if (broker === undefined || broker.isFenced) return
     const fields = { broker: id, epoch: broker.epoch, reason: 'its session has timed out' }
-    this.#performOwn(fenceRecords(this.context, broker), {
+    this.#writeInternal(fenceRecords(this.context, broker), {
       kind: 'controller.broker-fenced',
       fields,
     })
@@ -238,7 +238,7 @@ export class ActiveTerm {
     ): PeriodicTask => {
       const run = (): boolean => {
         const records = recordsOf(context)
-        if (records.length > 0) this.#performOwn(records, null)
+        if (records.length > 0) this.#writeInternal(records, null)
         return records.length >= MAX_ELECTIONS_PER_RUN
       }
       return new PeriodicTask({ clock, tag, intervalMs, run })
@@ -268,11 +268,11 @@ function appendErrorOf(error: unknown): ErrorCode | null {
  * NoOpRecord. Appending them reveals the log end offset. They also abort any metadata transaction
  * that the previous controller left open.
  */
-function firstRecords({
+function activationRecords({
   context,
   features,
   credentials,
-}: ActiveTermOptions): readonly MetadataRecord[] {
+}: ActiveControllerOptions): readonly MetadataRecord[] {
   const { image } = context
   const records: MetadataRecord[] = []
   if (image.isInTransaction) {

@@ -15,8 +15,8 @@ import {
 } from '../metadata/partition-state.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { eligibleBelow } from './eligible-replicas.ts'
-import type { Outcome, PendingEvent } from './outcome.ts'
+import { elrMinIsr } from './eligible-replicas.ts'
+import type { ControllerResult, PendingEvent } from './outcome.ts'
 import { partitionChange } from './partition-election.ts'
 import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
 
@@ -44,7 +44,7 @@ export function alterPartition(
   context: ControlContext,
   version: number,
   request: AlterPartitionRequest,
-): Outcome<AlterPartitionResponse> {
+): ControllerResult<AlterPartitionResponse> {
   if (request.topics.length === 0) return { records: [], response: {} }
   if (!isCurrentBroker(context, request.brokerId, request.brokerEpoch)) {
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH } }
@@ -55,10 +55,10 @@ export function alterPartition(
     const changes = partitions.map((partition) => {
       const key = `${topicId} ${partition.partitionIndex}`
       // A second change to the same partition would be based on stale state.
-      if (seen.has(key)) return refused(partition, ErrorCode.INVALID_UPDATE_VERSION)
+      if (seen.has(key)) return rejected(partition, ErrorCode.INVALID_UPDATE_VERSION)
       seen.add(key)
       return topic === undefined
-        ? refused(partition, ErrorCode.UNKNOWN_TOPIC_ID)
+        ? rejected(partition, ErrorCode.UNKNOWN_TOPIC_ID)
         : alterOne(context, version, request.brokerId, topic, partition)
     })
     return { topicId, changes }
@@ -85,21 +85,21 @@ function alterOne(
   request: PartitionRequest,
 ): Altered {
   const partition = topic.partitions.get(request.partitionIndex)
-  if (partition === undefined) return refused(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  if (partition === undefined) return rejected(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   const members = membersOf(version, request)
-  const error = problemWith(context, sender, partition, request, members)
-  if (error !== ErrorCode.NONE) return refused(request, error)
+  const error = validateChange(context, sender, partition, request, members)
+  if (error !== ErrorCode.NONE) return rejected(request, error)
   const change = partitionChange({
     partition,
     election: isUncleanElectionEnabled(context, topic.name) ? 'unclean' : 'online',
     isAcceptableLeader: acceptableLeaders(context, partition),
-    minIsr: eligibleBelow(context, partition),
+    minIsr: elrMinIsr(context, partition),
     targetIsr: members.map(({ brokerId }) => brokerId),
     targetLeaderRecoveryState: request.leaderRecoveryState,
   })
   if (change === null) return { result: resultOf(partition), record: null, event: null }
   const record = partitionChangeRecord(change)
-  assert(record.type === 'PartitionChangeRecord', 'an altered partition is a partition change')
+  assert(record.type === 'PartitionChangeRecord', 'Expected a PartitionChangeRecord')
   const after = changedPartition(partition, record.data)
   // The leader changes here only if a reassignment completes. It must then await new metadata.
   const result =
@@ -114,7 +114,7 @@ function membersOf(version: number, request: PartitionRequest): Members {
   return request.newIsr.map((brokerId) => ({ brokerId, brokerEpoch: ANY_EPOCH }))
 }
 
-function problemWith(
+function validateChange(
   context: ControlContext,
   sender: BrokerId,
   partition: PartitionState,
@@ -130,14 +130,14 @@ function problemWith(
   if (request.leaderEpoch < partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
   if (sender !== partition.leader) return ErrorCode.INVALID_REQUEST
   if (request.partitionEpoch < partition.partitionEpoch) return ErrorCode.INVALID_UPDATE_VERSION
-  if (!isPossibleIsr(partition, members)) return ErrorCode.INVALID_REQUEST
-  if (!isPossibleRecovery(partition, request, members)) return ErrorCode.INVALID_REQUEST
+  if (!isValidIsr(partition, members)) return ErrorCode.INVALID_REQUEST
+  if (!isValidRecoveryState(partition, request, members)) return ErrorCode.INVALID_REQUEST
   return members.every((member) => isEligible(context, member))
     ? ErrorCode.NONE
     : ErrorCode.INELIGIBLE_REPLICA
 }
 
-function isPossibleIsr(partition: PartitionState, members: Members): boolean {
+function isValidIsr(partition: PartitionState, members: Members): boolean {
   const ids = members.map(({ brokerId }) => brokerId)
   return (
     new Set(ids).size === ids.length &&
@@ -147,15 +147,15 @@ function isPossibleIsr(partition: PartitionState, members: Members): boolean {
 }
 
 /** A recovering leader must be alone in the ISR, and a recovered one cannot go back. */
-function isPossibleRecovery(
+function isValidRecoveryState(
   partition: PartitionState,
   request: PartitionRequest,
   members: Members,
 ): boolean {
   const { RECOVERED, RECOVERING } = LeaderRecoveryState
-  const wanted = request.leaderRecoveryState
-  if (wanted !== RECOVERED && wanted !== RECOVERING) return false
-  if (wanted === RECOVERED) return true
+  const requested = request.leaderRecoveryState
+  if (requested !== RECOVERED && requested !== RECOVERING) return false
+  if (requested === RECOVERED) return true
   return members.length === 1 && partition.leaderRecoveryState === RECOVERING
 }
 
@@ -176,7 +176,7 @@ function resultOf(partition: PartitionState): PartitionResult {
   }
 }
 
-function refused(request: PartitionRequest, errorCode: ErrorCode): Altered {
+function rejected(request: PartitionRequest, errorCode: ErrorCode): Altered {
   const { partitionIndex, partitionEpoch } = request
   const result = { partitionIndex, errorCode }
   const fields = { partition: partitionIndex, partitionEpoch, errorCode }

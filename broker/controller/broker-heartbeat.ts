@@ -9,7 +9,7 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { isActiveBroker, type BrokerRegistration } from '../metadata/cluster-image.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
-import type { Outcome, PendingEvent } from './outcome.ts'
+import type { ControllerResult, PendingEvent } from './outcome.ts'
 import {
   controlledShutdownRecords,
   fenceRecords,
@@ -36,7 +36,7 @@ export function heartbeat(
   context: ControlContext,
   sessions: BrokerSessions,
   request: BrokerHeartbeatRequest,
-): Outcome<BrokerHeartbeatResponse> {
+): ControllerResult<BrokerHeartbeatResponse> {
   const { brokerId, currentMetadataOffset } = request
   if (!isCurrentBroker(context, brokerId, request.brokerEpoch)) {
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH } }
@@ -50,7 +50,7 @@ export function heartbeat(
   else sessions.touch(brokerId, currentMetadataOffset)
   return {
     records: [
-      ...(phase === next ? offline : recordsInto(next, context, broker)),
+      ...(phase === next ? offline : transitionRecords(next, context, broker)),
       ...cordoningRecords(broker, request.cordonedLogDirs),
     ],
     response: {
@@ -82,7 +82,7 @@ function nextPhase(
 ): BrokerPhase {
   const phase = phaseOf(broker)
   if (phase === 'shutting-down') {
-    return mayLeave(context, sessions, broker) ? 'left' : 'shutting-down'
+    return canShutDown(context, sessions, broker) ? 'left' : 'shutting-down'
   }
   if (phase === 'fenced') {
     if (request.wantShutDown) return 'left'
@@ -99,7 +99,7 @@ function nextPhase(
  * A broker may exit once it leads no partitions and every active broker has replayed the records
  * that moved its leaderships.
  */
-function mayLeave(
+function canShutDown(
   context: ControlContext,
   sessions: BrokerSessions,
   broker: BrokerRegistration,
@@ -109,7 +109,7 @@ function mayLeave(
   return (sessions.shutdownOffset(broker.id) ?? -1) <= sessions.lowestMetadataOffset(active)
 }
 
-function recordsInto(
+function transitionRecords(
   phase: BrokerPhase,
   context: ControlContext,
   broker: BrokerRegistration,

@@ -15,7 +15,7 @@ import type { BrokerRegistration } from '../metadata/cluster-image.ts'
 import { METADATA_VERSION, OLDEST_METADATA_VERSION_LEVEL } from '../metadata/features.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
-import { apiError, type ApiError, type Outcome } from './outcome.ts'
+import { apiError, type ApiError, type ControllerResult } from './outcome.ts'
 import { replacementRecords, unregisterRecords } from './replica-changes.ts'
 
 /** The record version that Kafka 4.3 writes. */
@@ -35,13 +35,13 @@ export function registerBroker(
   sessions: BrokerSessions,
   request: BrokerRegistrationRequest,
   nextOffset: Offset,
-): Outcome<BrokerRegistrationResponse> {
-  const refusal = problemWith(context, sessions, request)
-  if (refusal !== null) {
-    const fields = { broker: request.brokerId, reason: refusal.errorMessage }
+): ControllerResult<BrokerRegistrationResponse> {
+  const error = validateRegistration(context, sessions, request)
+  if (error !== null) {
+    const fields = { broker: request.brokerId, reason: error.errorMessage }
     return {
       records: [],
-      response: { errorCode: refusal.errorCode },
+      response: { errorCode: error.errorCode },
       events: [{ kind: 'controller.registration-refused', fields }],
     }
   }
@@ -59,7 +59,7 @@ export function registerBroker(
     response: { errorCode: ErrorCode.NONE, brokerEpoch: epoch },
     events: [{ kind: 'controller.broker-registered', fields }],
     onAppended: () => {
-      sessions.follow(request.brokerId, epoch)
+      sessions.track(request.brokerId, epoch)
     },
   }
 }
@@ -69,7 +69,7 @@ export function unregisterBroker(
   context: ControlContext,
   sessions: BrokerSessions,
   request: UnregisterBrokerRequest,
-): Outcome<UnregisterBrokerResponse> {
+): ControllerResult<UnregisterBrokerResponse> {
   const broker = context.image.brokers.get(request.brokerId)
   if (broker === undefined) {
     const message = `Broker ID ${request.brokerId} is not currently registered`
@@ -80,7 +80,7 @@ export function unregisterBroker(
     response: { errorCode: ErrorCode.NONE, errorMessage: null },
     events: [{ kind: 'controller.broker-unregistered', fields: { broker: broker.id } }],
     onAppended: () => {
-      sessions.forget(broker.id)
+      sessions.remove(broker.id)
     },
   }
 }
@@ -107,7 +107,7 @@ function registrationRecord(
   )
 }
 
-function problemWith(
+function validateRegistration(
   context: ControlContext,
   sessions: BrokerSessions,
   request: BrokerRegistrationRequest,
@@ -130,10 +130,10 @@ function problemWith(
     const message = 'The controller does not register brokers that migrate from ZooKeeper.'
     return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, message)
   }
-  return problemWithDirectories(context, request) ?? problemWithFeatures(context, request)
+  return validateDirectories(context, request) ?? validateFeatures(context, request)
 }
 
-function problemWithDirectories(
+function validateDirectories(
   context: ControlContext,
   request: BrokerRegistrationRequest,
 ): ApiError | null {
@@ -157,7 +157,7 @@ function* ownersOfDirectories(context: ControlContext): Iterable<readonly [Uuid,
 }
 
 /** The broker must support every finalized feature level. */
-function problemWithFeatures(
+function validateFeatures(
   context: ControlContext,
   request: BrokerRegistrationRequest,
 ): ApiError | null {

@@ -28,12 +28,12 @@ export class BrokerSessions {
   }
 
   /** Starts tracking an incarnation, unless it is already tracked. */
-  follow(id: BrokerId, epoch: Offset): void {
+  track(id: BrokerId, epoch: Offset): void {
     if (this.#sessions.get(id)?.epoch === epoch) return
     this.#sessions.set(id, { epoch, contactMs: null, metadataOffset: -1, shutdownOffset: null })
   }
 
-  forget(id: BrokerId): void {
+  remove(id: BrokerId): void {
     this.#sessions.delete(id)
   }
 
@@ -44,7 +44,7 @@ export class BrokerSessions {
   }
 
   /** Starts a full session timeout without a heartbeat, after a controller failover. */
-  grant(id: BrokerId): void {
+  renew(id: BrokerId): void {
     this.#session(id).contactMs = this.#clock.monoMs()
   }
 

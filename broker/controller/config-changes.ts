@@ -19,7 +19,7 @@ import {
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 import { problemWithTopicName } from '../metadata/topic-name.ts'
 
@@ -42,7 +42,7 @@ interface NamedResource {
 export function incrementalAlterConfigs(
   context: ControlContext,
   request: IncrementalAlterConfigsRequest,
-): Outcome<IncrementalAlterConfigsResponse> {
+): ControllerResult<IncrementalAlterConfigsResponse> {
   return changeEach(request, (resource) => alterResource(context, resource))
 }
 
@@ -50,7 +50,7 @@ export function incrementalAlterConfigs(
 export function alterConfigs(
   context: ControlContext,
   request: AlterConfigsRequest,
-): Outcome<AlterConfigsResponse> {
+): ControllerResult<AlterConfigsResponse> {
   return changeEach(request, (resource) => replaceResource(context, resource))
 }
 
@@ -62,7 +62,7 @@ interface ConfigsRequest<Resource> {
 function changeEach<Resource extends NamedResource>(
   request: ConfigsRequest<Resource>,
   change: (resource: Resource) => readonly MetadataRecord[] | ApiError,
-): Outcome<IncrementalAlterConfigsResponse> {
+): ControllerResult<IncrementalAlterConfigsResponse> {
   const records: MetadataRecord[] = []
   const responses = distinct(request.resources).map(({ resource, isRepeated }) => {
     const changed = isRepeated
@@ -74,7 +74,7 @@ function changeEach<Resource extends NamedResource>(
   })
   if (records.length > MAX_RECORDS_PER_BATCH) {
     const error = apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE)
-    return { records: [], response: refusedConfigs(request, error) }
+    return { records: [], response: alterConfigsErrorResponse(request, error) }
   }
   return { records: request.validateOnly ? [] : records, response: { responses } }
 }
@@ -84,14 +84,14 @@ function replaceResource(
   resource: LegacyResource,
 ): readonly MetadataRecord[] | ApiError {
   const { configs } = resource
-  const problem = problemWithResource(context, resource) ?? problemWithValues(configs, configs)
+  const problem = validateResource(context, resource) ?? validateValues(configs, configs)
   if (problem !== null) return problem
-  const wanted = new Map(configs.map(({ name, value }) => [name, value ?? '']))
-  const names = [...currentOf(context, resource).keys(), ...wanted.keys()]
-  return recordsFor(context, resource, names, wanted)
+  const target = new Map(configs.map(({ name, value }) => [name, value ?? '']))
+  const names = [...currentOf(context, resource).keys(), ...target.keys()]
+  return recordsFor(context, resource, names, target)
 }
 
-export function refusedConfigs(
+export function alterConfigsErrorResponse(
   request: { readonly resources: readonly NamedResource[] },
   error: ApiError,
 ): Input<IncrementalAlterConfigsResponse> {
@@ -122,18 +122,18 @@ function alterResource(
   context: ControlContext,
   resource: ResourceRequest,
 ): readonly MetadataRecord[] | ApiError {
-  const problem = problemWithResource(context, resource) ?? problemWithChanges(resource)
+  const problem = validateResource(context, resource) ?? validateChanges(resource)
   if (problem !== null) return problem
   const current = currentOf(context, resource)
-  const wanted = new Map(current)
+  const target = new Map(current)
   for (const change of resource.configs) {
     const value = newValue(context, resource, change, current.get(change.name) ?? null)
     if (typeof value === 'object' && value !== null) return value
-    if (value === null) wanted.delete(change.name)
-    else wanted.set(change.name, value)
+    if (value === null) target.delete(change.name)
+    else target.set(change.name, value)
   }
   const names = resource.configs.map(({ name }) => name)
-  return recordsFor(context, resource, names, wanted)
+  return recordsFor(context, resource, names, target)
 }
 
 /** Validates the resulting configs and returns the records that change the named ones. */
@@ -141,22 +141,22 @@ function recordsFor(
   context: ControlContext,
   { resourceType, resourceName }: NamedResource,
   names: readonly string[],
-  wanted: ReadonlyMap<string, string>,
+  target: ReadonlyMap<string, string>,
 ): readonly MetadataRecord[] | ApiError {
-  const isTouched = isElrEnabled(context) && [...names].includes(MIN_ISR)
-  const forbidden = isTouched ? problemWithMinIsr({ resourceType, resourceName }, wanted) : null
+  const affectsElr = isElrEnabled(context) && [...names].includes(MIN_ISR)
+  const forbidden = affectsElr ? validateMinIsr({ resourceType, resourceName }, target) : null
   if (forbidden !== null) return apiError(ErrorCode.INVALID_CONFIG, forbidden)
-  const invalid = context.configRules.problemWith(resourceType, wanted)
+  const invalid = context.configRules.validate(resourceType, target)
   if (invalid !== null) return apiError(invalid.errorCode, invalid.message)
   const current = currentOf(context, { resourceType, resourceName })
   // Setting a broker config reloads the files it names, so unchanged values are written too.
-  const isTold = resourceType === ResourceType.BROKER
+  const isAlwaysWritten = resourceType === ResourceType.BROKER
   const records: MetadataRecord[] = []
   for (const name of new Set(names)) {
-    const value = wanted.get(name) ?? null
-    if (!isTold && value === (current.get(name) ?? null)) continue
+    const value = target.get(name) ?? null
+    if (!isAlwaysWritten && value === (current.get(name) ?? null)) continue
     records.push(metadataRecord('ConfigRecord', { resourceType, resourceName, name, value }))
-    if (!isTouched || name !== MIN_ISR) continue
+    if (!affectsElr || name !== MIN_ISR) continue
     // The ELR was computed for the old min.insync.replicas and may be unsafe for the new one.
     const topicName = resourceType === ResourceType.TOPIC ? resourceName : ''
     records.push(metadataRecord('ClearElrRecord', { topicName }))
@@ -165,13 +165,13 @@ function recordsFor(
 }
 
 /** While ELR is enabled, all brokers must use the same min.insync.replicas (KIP-966). */
-function problemWithMinIsr(
+function validateMinIsr(
   { resourceType, resourceName }: NamedResource,
-  wanted: ReadonlyMap<string, string>,
+  target: ReadonlyMap<string, string>,
 ): string | null {
   if (resourceType !== ResourceType.BROKER) return null
   if (resourceName !== '') return `Broker-level ${MIN_ISR} cannot be altered while ELR is enabled.`
-  if (wanted.has(MIN_ISR)) return null
+  if (target.has(MIN_ISR)) return null
   return `Cluster-level ${MIN_ISR} cannot be removed while ELR is enabled.`
 }
 
@@ -179,12 +179,12 @@ function currentOf(context: ControlContext, resource: NamedResource): ReadonlyMa
   return context.image.configs.of(resource.resourceType, resource.resourceName)
 }
 
-function problemWithResource(
+function validateResource(
   context: ControlContext,
   { resourceType, resourceName }: NamedResource,
 ): ApiError | null {
-  if (resourceType === ResourceType.TOPIC) return problemWithTopic(context, resourceName)
-  if (resourceType === ResourceType.BROKER) return problemWithBroker(context, resourceName)
+  if (resourceType === ResourceType.TOPIC) return validateTopic(context, resourceName)
+  if (resourceType === ResourceType.BROKER) return validateBroker(context, resourceName)
   const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)
   if (resourceType === ResourceType.CLIENT_METRICS) {
     return resourceName === '' ? invalid("Subscription name can't be empty") : null
@@ -195,7 +195,7 @@ function problemWithResource(
   return invalid(`Unknown resource type ${resourceType}`)
 }
 
-function problemWithTopic(context: ControlContext, name: string): ApiError | null {
+function validateTopic(context: ControlContext, name: string): ApiError | null {
   if (name === '') {
     return apiError(ErrorCode.INVALID_REQUEST, 'Default topic resources are not allowed.')
   }
@@ -206,7 +206,7 @@ function problemWithTopic(context: ControlContext, name: string): ApiError | nul
   return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
 }
 
-function problemWithBroker(context: ControlContext, name: string): ApiError | null {
+function validateBroker(context: ControlContext, name: string): ApiError | null {
   if (name === '') return null
   if (!BROKER_ID.test(name)) {
     const message = 'Unable to parse broker name as a base 10 number.'
@@ -216,19 +216,19 @@ function problemWithBroker(context: ControlContext, name: string): ApiError | nu
   return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${name} found.`)
 }
 
-function problemWithChanges({ configs }: ResourceRequest): ApiError | null {
+function validateChanges({ configs }: ResourceRequest): ApiError | null {
   const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)
   const known: readonly number[] = Object.values(Operation)
-  const strange = configs.find(({ configOperation }) => !known.includes(configOperation))
-  const problem = problemWithValues(
+  const unknown = configs.find(({ configOperation }) => !known.includes(configOperation))
+  const problem = validateValues(
     configs.filter(({ configOperation }) => configOperation !== Operation.DELETE),
     configs,
   )
-  if (problem !== null || strange === undefined) return problem
-  return invalid(`Unknown operations type ${strange.configOperation}`)
+  if (problem !== null || unknown === undefined) return problem
+  return invalid(`Unknown operations type ${unknown.configOperation}`)
 }
 
-function problemWithValues(
+function validateValues(
   valued: readonly { readonly name: string; readonly value: string | null }[],
   all: readonly { readonly name: string }[],
 ): ApiError | null {
@@ -257,11 +257,12 @@ function newValue(
     const message = `Can't ${verb} to key ${name} because its type is not LIST.`
     return apiError(ErrorCode.INVALID_CONFIG, message)
   }
-  const given = (value ?? '').split(',')
-  const parts = current === null ? listDefault : current.split(',').filter((part) => part !== '')
+  const items = (value ?? '').split(',')
+  const currentItems =
+    current === null ? listDefault : current.split(',').filter((item) => item !== '')
   const changed =
     verb === 'APPEND'
-      ? [...new Set([...parts, ...given])]
-      : parts.filter((part) => !given.includes(part))
+      ? [...new Set([...currentItems, ...items])]
+      : currentItems.filter((item) => !items.includes(item))
   return changed.join(',')
 }

@@ -6,7 +6,7 @@ import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 
 /** One effective config of a new topic. */
-export interface TopicConfigLine {
+export interface TopicConfigEntry {
   readonly name: string
   readonly value: string | null
   readonly readOnly: boolean
@@ -23,11 +23,11 @@ export interface ConfigProblem {
 /** Config validation. It is injected because the config definitions are in a higher layer. */
 export interface ConfigRules {
   /** Validates the complete configs of a resource, including their names. Null if valid. */
-  problemWith(resourceType: number, values: ReadonlyMap<string, string>): ConfigProblem | null
+  validate(resourceType: number, values: ReadonlyMap<string, string>): ConfigProblem | null
   /** The default value that APPEND and SUBTRACT start from; null if the config is not a list. */
   listDefault(resourceType: number, name: string): readonly string[] | null
   /** All configs of a new topic, sorted by name, for the CreateTopics v5+ response. */
-  describeTopic(overrides: ReadonlyMap<string, string>): readonly TopicConfigLine[]
+  describeTopic(overrides: ReadonlyMap<string, string>): readonly TopicConfigEntry[]
 }
 
 /** The input of a controller operation. An operation must not modify the image. */

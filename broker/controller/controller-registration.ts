@@ -4,7 +4,7 @@ import type {
   ControllerRegistrationResponse,
 } from '../../src/wire/messages/70-controller-registration.ts'
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
-import type { Outcome } from './outcome.ts'
+import type { ControllerResult } from './outcome.ts'
 
 /**
  * Handles ControllerRegistration (KIP-919). The latest registration wins. UpdateFeatures checks new
@@ -12,7 +12,7 @@ import type { Outcome } from './outcome.ts'
  */
 export function registerController(
   request: ControllerRegistrationRequest,
-): Outcome<ControllerRegistrationResponse> {
+): ControllerResult<ControllerRegistrationResponse> {
   const { controllerId, incarnationId, zkMigrationReady, listeners, features } = request
   const data = { controllerId, incarnationId, zkMigrationReady, endPoints: listeners, features }
   const fields = { controller: controllerId, incarnation: incarnationId }

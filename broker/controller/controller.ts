@@ -80,24 +80,28 @@ import type {
 } from '../../src/wire/messages/73-assign-replicas-to-dirs.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { ActiveTerm, type AppendRecords } from './active-term.ts'
+import { ActiveController, type AppendRecords } from './active-term.ts'
 import { alterPartition } from './alter-partition.ts'
 import { heartbeat } from './broker-heartbeat.ts'
 import { registerBroker, unregisterBroker } from './broker-registration.ts'
-import { alterConfigs, incrementalAlterConfigs, refusedConfigs } from './config-changes.ts'
+import {
+  alterConfigs,
+  incrementalAlterConfigs,
+  alterConfigsErrorResponse,
+} from './config-changes.ts'
 import type { ConfigRules } from './control-context.ts'
 import { registerController } from './controller-registration.ts'
 import { assignReplicasToDirs } from './directory-assignment.ts'
 import { updateFeatures } from './feature-changes.ts'
-import { electLeaders, refusedElection } from './leader-election.ts'
-import { apiError, type Outcome } from './outcome.ts'
-import { createPartitions, refusedPartitions } from './partition-creation.ts'
+import { electLeaders, electLeadersErrorResponse } from './leader-election.ts'
+import { apiError, type ControllerResult } from './outcome.ts'
+import { createPartitions, createPartitionsErrorResponse } from './partition-creation.ts'
 import { allocateProducerIds } from './producer-ids.ts'
-import { alterClientQuotas, refusedQuotas } from './quota-changes.ts'
+import { alterClientQuotas, alterQuotasErrorResponse } from './quota-changes.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignment.ts'
 import { alterUserScramCredentials, refusedCredentials } from './scram-changes.ts'
-import { createTopics, refusedCreation } from './topic-creation.ts'
-import { deleteTopics, refusedDeletion } from './topic-deletion.ts'
+import { createTopics, createTopicsErrorResponse } from './topic-creation.ts'
+import { deleteTopics, deleteTopicsErrorResponse } from './topic-deletion.ts'
 
 export interface ControllerOptions {
   readonly nodeId: BrokerId
@@ -128,19 +132,19 @@ export type Respond<Response> = (response: Input<Response>) => void
  */
 export class Controller {
   readonly #options: ControllerOptions
-  #term: ActiveTerm | null = null
+  #active: ActiveController | null = null
 
   constructor(options: ControllerOptions) {
     this.#options = options
   }
 
   get isActive(): boolean {
-    return this.#term !== null
+    return this.#active !== null
   }
 
   /** The active controller's image, including uncommitted records; otherwise null. Read-only. */
   get image(): MetadataImage | null {
-    return this.#term?.context.image ?? null
+    return this.#active?.context.image ?? null
   }
 
   /**
@@ -148,9 +152,9 @@ export class Controller {
    * takes ownership of `image`, which must contain all earlier records.
    */
   activate(epoch: LeaderEpoch, image: MetadataImage): void {
-    assert(this.#term === null, 'a controller resigns before it becomes active again')
+    assert(this.#active === null, 'The controller is already active')
     const { events, clock, append, nodeId, features = new Map(), credentials = [] } = this.#options
-    const term = new ActiveTerm({
+    const active = new ActiveController({
       epoch,
       context: { ...this.#options, image },
       clock,
@@ -159,9 +163,9 @@ export class Controller {
       features,
       credentials,
     })
-    this.#term = term
-    if (!term.start()) {
-      this.#term = null
+    this.#active = active
+    if (!active.start()) {
+      this.#active = null
       return
     }
     events.emit('controller.activated', { controller: nodeId, epoch })
@@ -169,16 +173,16 @@ export class Controller {
 
   /** Fails deferred responses with NOT_CONTROLLER and drops the image. Safe when inactive. */
   resign(): void {
-    const term = this.#term
-    if (term === null) return
-    this.#term = null
-    term.stop()
+    const active = this.#active
+    if (active === null) return
+    this.#active = null
+    active.stop()
     this.#options.events.emit('controller.resigned', { controller: this.#options.nodeId })
   }
 
   /** The metadata log is committed up to and including `lastOffset`. */
   onCommitted(lastOffset: Offset): void {
-    this.#term?.onCommitted(lastOffset)
+    this.#active?.onCommitted(lastOffset)
   }
 
   registerBroker(
@@ -218,7 +222,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => createTopics(context, request),
-      (errorCode) => refusedCreation(request, apiError(errorCode)),
+      (errorCode) => createTopicsErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -230,7 +234,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => deleteTopics(context, version, request),
-      (errorCode) => refusedDeletion(request, apiError(errorCode)),
+      (errorCode) => deleteTopicsErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -242,7 +246,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => createPartitions(context, request),
-      (errorCode) => refusedPartitions(request, apiError(errorCode)),
+      (errorCode) => createPartitionsErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -254,7 +258,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => incrementalAlterConfigs(context, request),
-      (errorCode) => refusedConfigs(request, apiError(errorCode)),
+      (errorCode) => alterConfigsErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -266,7 +270,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => alterConfigs(context, request),
-      (errorCode) => refusedConfigs(request, apiError(errorCode)),
+      (errorCode) => alterConfigsErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -278,7 +282,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => electLeaders(context, version, request),
-      (errorCode) => refusedElection(version, request, apiError(errorCode)),
+      (errorCode) => electLeadersErrorResponse(version, request, apiError(errorCode)),
       respond,
     )
   }
@@ -349,7 +353,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => alterClientQuotas(context, request),
-      (errorCode) => refusedQuotas(request, apiError(errorCode)),
+      (errorCode) => alterQuotasErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }
@@ -388,11 +392,11 @@ export class Controller {
   }
 
   #perform<Response>(
-    operation: (term: ActiveTerm) => Outcome<Response>,
-    refuse: (error: ErrorCode) => Input<Response>,
+    operation: (active: ActiveController) => ControllerResult<Response>,
+    errorResponse: (error: ErrorCode) => Input<Response>,
     respond: Respond<Response>,
   ): void {
-    if (this.#term === null) respond(refuse(ErrorCode.NOT_CONTROLLER))
-    else this.#term.perform(operation, refuse, respond)
+    if (this.#active === null) respond(errorResponse(ErrorCode.NOT_CONTROLLER))
+    else this.#active.perform(operation, errorResponse, respond)
   }
 }

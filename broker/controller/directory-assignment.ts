@@ -11,8 +11,8 @@ import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.t
 import type { PartitionState } from '../metadata/partition-state.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { eligibleBelow } from './eligible-replicas.ts'
-import type { Outcome } from './outcome.ts'
+import { elrMinIsr } from './eligible-replicas.ts'
+import type { ControllerResult } from './outcome.ts'
 import { partitionChange } from './partition-election.ts'
 import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
 
@@ -30,7 +30,7 @@ interface Assignment {
 export function assignReplicasToDirs(
   context: ControlContext,
   request: AssignReplicasToDirsRequest,
-): Outcome<AssignReplicasToDirsResponse> {
+): ControllerResult<AssignReplicasToDirsResponse> {
   if (!isCurrentBroker(context, request.brokerId, request.brokerEpoch)) {
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH } }
   }
@@ -80,7 +80,7 @@ function recordOf(
     partition,
     election: isUncleanElectionEnabled(context, partition.topic) ? 'unclean' : 'online',
     isAcceptableLeader: acceptableLeaders(context, { replicas: partition.replicas, directories }),
-    minIsr: eligibleBelow(context, partition),
+    minIsr: elrMinIsr(context, partition),
     targetIsr: isOnline ? partition.isr : partition.isr.filter((id) => id !== broker.id),
     targetDirectories: directories,
   })

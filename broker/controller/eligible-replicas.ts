@@ -18,7 +18,7 @@ export function isElrEnabled({ image }: Pick<ControlContext, 'image'>): boolean 
 }
 
 /** The effective min.insync.replicas, below which the ELR fills; null if ELR is disabled. */
-export function eligibleBelow(
+export function elrMinIsr(
   context: ControlContext,
   { topic, replicas }: Pick<PartitionState, 'topic' | 'replicas'>,
 ): number | null {

@@ -13,7 +13,7 @@ import {
 } from '../metadata/features.ts'
 import type { ControlContext } from './control-context.ts'
 import { elrSafetyRecords } from './eligible-replicas.ts'
-import { apiError, type Outcome } from './outcome.ts'
+import { apiError, type ControllerResult } from './outcome.ts'
 
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const
 /** Last version whose response has a result for each feature. */
@@ -26,11 +26,11 @@ export function updateFeatures(
   context: ControlContext,
   version: number,
   request: UpdateFeaturesRequest,
-): Outcome<UpdateFeaturesResponse> {
+): ControllerResult<UpdateFeaturesResponse> {
   const updates = new Map(request.featureUpdates.map((update) => [update.feature, update]))
   const records: MetadataRecord[] = []
   for (const update of updates.values()) {
-    const problem = problemWith(context, update)
+    const problem = validateUpdate(context, update)
     if (problem !== null) {
       const message =
         'The update failed for all features since the following feature had an error: ' + problem
@@ -63,33 +63,33 @@ function levelOf(context: ControlContext, feature: string): number {
 }
 
 /** Returns Kafka's error message for an invalid update, checking in Kafka's order. */
-function problemWith(context: ControlContext, update: FeatureUpdate): string | null {
-  const { feature, maxVersionLevel: wanted, upgradeType } = update
+function validateUpdate(context: ControlContext, update: FeatureUpdate): string | null {
+  const { feature, maxVersionLevel: requested, upgradeType } = update
   const invalid = (reason: string): string =>
-    `Invalid update version ${wanted} for feature ${feature}. ${reason}`
+    `Invalid update version ${requested} for feature ${feature}. ${reason}`
   const known: readonly number[] = Object.values(UpgradeType)
   if (!known.includes(upgradeType)) {
     return invalid('The controller does not support the given upgrade type.')
   }
-  if (wanted < 0) return invalid('A feature version cannot be less than 0.')
-  const unsupported = reasonNotSupported(context, feature, wanted)
+  if (requested < 0) return invalid('A feature version cannot be less than 0.')
+  const unsupported = reasonNotSupported(context, feature, requested)
   if (unsupported !== null) return invalid(unsupported)
   const current = levelOf(context, feature)
-  if (wanted < current && upgradeType === UpgradeType.UPGRADE) {
+  if (requested < current && upgradeType === UpgradeType.UPGRADE) {
     return invalid(
       "Can't downgrade the version of this feature without setting the upgrade type to " +
         'either safe or unsafe downgrade.',
     )
   }
-  if (wanted > current && upgradeType !== UpgradeType.UPGRADE) {
+  if (requested > current && upgradeType !== UpgradeType.UPGRADE) {
     return invalid("Can't downgrade to a newer version.")
   }
-  if (feature !== METADATA_VERSION || wanted >= current) return null
+  if (feature !== METADATA_VERSION || requested >= current) return null
   const reason =
     upgradeType === UpgradeType.SAFE_DOWNGRADE
       ? 'Refusing to perform the requested downgrade because it might delete metadata information.'
       : 'Unsafe metadata downgrade is not supported in this version.'
-  return `Unsupported metadata.version downgrade from ${current} to ${wanted}. ${reason}`
+  return `Unsupported metadata.version downgrade from ${current} to ${requested}. ${reason}`
 }
 
 /** Every node must support the level. A node supports an unlisted feature only at level 0. */
@@ -116,18 +116,18 @@ function reasonNotSupported(
 }
 
 function reasonOf(
-  who: string,
+  node: string,
   features: readonly SupportedFeature[],
   name: string,
   level: number,
 ): string | null {
   const supported = features.find((feature) => feature.name === name)
   if (supported === undefined) {
-    return level === 0 ? null : `${who} does not support this feature.`
+    return level === 0 ? null : `${node} does not support this feature.`
   }
   const { minSupportedVersion: min, maxSupportedVersion: max } = supported
   if (level >= min && level <= max) return null
   return min === max
-    ? `${who} only supports version ${min}`
-    : `${who} only supports versions ${min}-${max}`
+    ? `${node} only supports version ${min}`
+    : `${node} only supports versions ${min}-${max}`
 }

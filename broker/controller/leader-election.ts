@@ -8,14 +8,14 @@ import type {
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { NO_LEADER, type PartitionState } from '../metadata/partition-state.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { eligibleBelow } from './eligible-replicas.ts'
+import { elrMinIsr } from './eligible-replicas.ts'
 import {
   apiError,
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 import { partitionChange, type ElectionKind } from './partition-election.ts'
 import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
@@ -40,43 +40,45 @@ export function electLeaders(
   context: ControlContext,
   version: number,
   request: ElectLeadersRequest,
-): Outcome<ElectLeadersResponse> {
-  const refuse = (error: ApiError): Outcome<ElectLeadersResponse> => ({
+): ControllerResult<ElectLeadersResponse> {
+  const reject = (error: ApiError): ControllerResult<ElectLeadersResponse> => ({
     records: [],
-    response: refusedElection(version, request, error),
+    response: electLeadersErrorResponse(version, request, error),
   })
   const { PREFERRED, UNCLEAN } = ElectionType
   if (request.electionType !== PREFERRED && request.electionType !== UNCLEAN) {
     const message = `Unknown election type ${request.electionType}`
-    return refuse(apiError(ErrorCode.INVALID_REQUEST, message))
+    return reject(apiError(ErrorCode.INVALID_REQUEST, message))
   }
   const kind = request.electionType === UNCLEAN ? 'unclean' : 'preferred'
   const isForAll = request.topicPartitions === null
   const records: MetadataRecord[] = []
   /** A partition that is listed twice gets one election and two results. */
   const elections = new Map<string, Election>()
-  const results = (request.topicPartitions ?? allPartitions(context)).map((asked): TopicResult => {
-    const partitionResult: PartitionResult[] = []
-    for (const partitionId of asked.partitions) {
-      const key = topicPartitionKey(asked.topic, partitionId)
-      const isRepeated = elections.has(key)
-      const election = elections.get(key) ?? electOne(context, kind, asked.topic, partitionId)
-      elections.set(key, election)
-      const { error, record } = election
-      if (record !== null && !isRepeated) records.push(record)
-      if (isForAll && error.errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue
-      partitionResult.push({ partitionId, ...error })
-    }
-    return { topic: asked.topic, partitionResult }
-  })
+  const results = (request.topicPartitions ?? allPartitions(context)).map(
+    (requested): TopicResult => {
+      const partitionResult: PartitionResult[] = []
+      for (const partitionId of requested.partitions) {
+        const key = topicPartitionKey(requested.topic, partitionId)
+        const isRepeated = elections.has(key)
+        const election = elections.get(key) ?? electOne(context, kind, requested.topic, partitionId)
+        elections.set(key, election)
+        const { error, record } = election
+        if (record !== null && !isRepeated) records.push(record)
+        if (isForAll && error.errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue
+        partitionResult.push({ partitionId, ...error })
+      }
+      return { topic: requested.topic, partitionResult }
+    },
+  )
   if (records.length > MAX_RECORDS_PER_BATCH) {
-    return refuse(apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE))
+    return reject(apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE))
   }
   return { records, response: { errorCode: ErrorCode.NONE, replicaElectionResults: results } }
 }
 
 /** Sets the error on every partition and, from version 1, at the top level. */
-export function refusedElection(
+export function electLeadersErrorResponse(
   version: number,
   request: ElectLeadersRequest,
   error: ApiError,
@@ -126,25 +128,25 @@ function electOne(
   topic: string,
   index: number,
 ): Election {
-  const refuse = (code: ErrorCode, message?: string): Election => ({
+  const reject = (code: ErrorCode, message?: string): Election => ({
     error: apiError(code, message),
     record: null,
   })
   if (!context.image.topicsByName.has(topic)) {
-    return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${topic}`)
+    return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${topic}`)
   }
   const partition = context.image.partition(topic, index)
   if (partition === null) {
-    return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${topic}-${index}`)
+    return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${topic}-${index}`)
   }
   const isNeeded =
     kind === 'preferred'
       ? partition.leader !== partition.replicas[0]
       : partition.leader === NO_LEADER
-  if (!isNeeded) return refuse(ErrorCode.ELECTION_NOT_NEEDED)
+  if (!isNeeded) return reject(ErrorCode.ELECTION_NOT_NEEDED)
   const record = electionRecord(context, partition, kind)
   if (record !== null) return { error: NO_ERROR, record }
-  return refuse(
+  return reject(
     kind === 'preferred'
       ? ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE
       : ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
@@ -157,7 +159,7 @@ function electionRecord(
   election: ElectionKind,
 ): MetadataRecord | null {
   const isAcceptableLeader = acceptableLeaders(context, partition)
-  const minIsr = eligibleBelow(context, partition)
+  const minIsr = elrMinIsr(context, partition)
   const change = partitionChange({ partition, election, isAcceptableLeader, minIsr })
   return change === null ? null : partitionChangeRecord(change)
 }

@@ -16,7 +16,7 @@ export interface PendingEvent {
 }
 
 /** The records to append as one batch, and the response to send once they are committed. */
-export interface Outcome<Response> {
+export interface ControllerResult<Response> {
   readonly records: readonly MetadataRecord[]
   readonly response: Input<Response>
   readonly events?: readonly PendingEvent[]

@@ -13,13 +13,13 @@ import {
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 import {
   initialIsr,
   partitionRecord,
   placeOnCluster,
-  problemWithReplicas,
+  validateAssignment,
 } from './replica-assignment.ts'
 
 type TopicRequest = CreatePartitionsRequest['topics'][number]
@@ -29,7 +29,7 @@ type TopicResult = Input<CreatePartitionsResponse['results'][number]>
 export function createPartitions(
   context: ControlContext,
   request: CreatePartitionsRequest,
-): Outcome<CreatePartitionsResponse> {
+): ControllerResult<CreatePartitionsResponse> {
   const requested = new Map(request.topics.map((topic) => [topic.name, topic]))
   const records: MetadataRecord[] = []
   const results: TopicResult[] = []
@@ -47,12 +47,12 @@ export function createPartitions(
   }
   if (records.length > MAX_RECORDS_PER_BATCH) {
     const error = apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE)
-    return { records: [], response: refusedPartitions(request, error) }
+    return { records: [], response: createPartitionsErrorResponse(request, error) }
   }
   return { records: request.validateOnly ? [] : records, response: { results } }
 }
 
-export function refusedPartitions(
+export function createPartitionsErrorResponse(
   request: CreatePartitionsRequest,
   error: ApiError,
 ): Input<CreatePartitionsResponse> {
@@ -71,7 +71,7 @@ function addPartitions(
   const topic = context.image.topicsByName.get(request.name)
   if (topic === undefined)
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null }
-  const problem = problemWithCount(topic, request)
+  const problem = validateCount(topic, request)
   if (problem !== null) return problem
   const replicas = replicasOf(context, topic, request)
   if ('errorCode' in replicas) return replicas
@@ -87,10 +87,7 @@ function addPartitions(
   return records
 }
 
-function problemWithCount(
-  topic: TopicImage,
-  { count, assignments }: TopicRequest,
-): ApiError | null {
+function validateCount(topic: TopicImage, { count, assignments }: TopicRequest): ApiError | null {
   const current = topic.partitions.size
   const additional = count - current
   if (additional === 0) {
@@ -128,7 +125,7 @@ function replicasOf(
   }
   const replicas = request.assignments.map(({ brokerIds }) => brokerIds)
   for (const assigned of replicas) {
-    const problem = problemWithReplicas(context, assigned, replicationFactor)
+    const problem = validateAssignment(context, assigned, replicationFactor)
     if (problem !== null) return problem
   }
   return replicas

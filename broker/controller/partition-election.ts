@@ -67,7 +67,7 @@ interface Target {
  */
 export function partitionChange(request: ElectionRequest): Input<PartitionChangeRecord> | null {
   const { partition } = request
-  const target = withEligible(request, targetOf(request))
+  const target = withElr(request, targetOf(request))
   const change: Change = { topicId: partition.topicId, partitionId: partition.partition }
   const { isr, elr } = elect(request, target, change)
   if (
@@ -79,7 +79,7 @@ export function partitionChange(request: ElectionRequest): Input<PartitionChange
   if (!areEqual(elr, partition.elr)) change.eligibleLeaderReplicas = elr
   const mayBeSet = isr.length > 0 || request.minIsr !== null
   if (change.isr === undefined && mayBeSet && !areEqual(isr, partition.isr)) change.isr = isr
-  if (request.minIsr !== null) noteLastLeader(partition, change)
+  if (request.minIsr !== null) updateLastKnownLeader(partition, change)
   changeAssignment(request, target, change)
   const { targetDirectories } = request
   if (targetDirectories !== undefined && change.directories === undefined) {
@@ -141,14 +141,14 @@ function electLeader(
 }
 
 /** Stores the last leader in `lastKnownElr` for as long as the partition is leaderless. */
-function noteLastLeader(partition: PartitionState, change: Change): void {
+function updateLastKnownLeader(partition: PartitionState, change: Change): void {
   const { leader = NO_LEADER_CHANGE } = change
-  const isNoted = partition.lastKnownElr.length > 0
-  if (leader === NO_LEADER && !isNoted) change.lastKnownElr = [partition.leader]
-  else if (leader >= 0 && isNoted) change.lastKnownElr = []
+  const isRecorded = partition.lastKnownElr.length > 0
+  if (leader === NO_LEADER && !isRecorded) change.lastKnownElr = [partition.leader]
+  else if (leader >= 0 && isRecorded) change.lastKnownElr = []
 }
 
-function withEligible(request: ElectionRequest, target: Omit<Target, 'elr'>): Target {
+function withElr(request: ElectionRequest, target: Omit<Target, 'elr'>): Target {
   const { partition, minIsr, uncleanReplica = null } = request
   return { ...target, elr: eligibleReplicas(partition, target.isr, minIsr, uncleanReplica) }
 }

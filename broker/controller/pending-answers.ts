@@ -1,7 +1,7 @@
 import { assert } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 
-interface PendingAnswer {
+interface DeferredResponse {
   /** The response may be sent once this offset is committed. */
   readonly offset: Offset
   readonly commit: () => void
@@ -12,9 +12,9 @@ interface PendingAnswer {
  * Responses that wait for the records they depend on to be committed, like Kafka's
  * DeferredEventQueue. Offsets never decrease, so responses are sent in request order.
  */
-export class PendingAnswers {
+export class DeferredResponses {
   readonly #limit: number
-  #queue: PendingAnswer[] = []
+  #queue: DeferredResponse[] = []
   #committedOffset: Offset
 
   constructor(limit: number, committedOffset: Offset) {
@@ -29,7 +29,7 @@ export class PendingAnswers {
   /** Calls `commit` once `offset` is committed, or `fail` if the controller resigns first. */
   add(offset: Offset, commit: () => void, fail: () => void): void {
     const last = this.#queue.at(-1)
-    assert(last === undefined || last.offset <= offset, 'answers wait in the order of the log')
+    assert(last === undefined || last.offset <= offset, 'Responses must be deferred in log order')
     if (last === undefined && offset <= this.#committedOffset) commit()
     else this.#queue.push({ offset, commit, fail })
   }
@@ -50,6 +50,6 @@ export class PendingAnswers {
   failAll(): void {
     const failed = this.#queue
     this.#queue = []
-    for (const answer of failed) answer.fail()
+    for (const response of failed) response.fail()
   }
 }

@@ -6,7 +6,7 @@ import type {
 } from '../../src/wire/messages/67-allocate-producer-ids.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import type { ControlContext } from './control-context.ts'
-import type { Outcome } from './outcome.ts'
+import type { ControllerResult } from './outcome.ts'
 
 export const PRODUCER_ID_BLOCK_SIZE = 1000
 
@@ -14,7 +14,7 @@ export const PRODUCER_ID_BLOCK_SIZE = 1000
 export function allocateProducerIds(
   context: ControlContext,
   request: AllocateProducerIdsRequest,
-): Outcome<AllocateProducerIdsResponse> {
+): ControllerResult<AllocateProducerIdsResponse> {
   const { brokerId, brokerEpoch } = request
   if (!isCurrentBroker(context, brokerId, brokerEpoch)) {
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH } }

@@ -20,7 +20,7 @@ import {
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 
 type Entry = AlterClientQuotasRequest['entries'][number]
@@ -44,11 +44,11 @@ const EPSILON = 1e-6
 export function alterClientQuotas(
   context: ControlContext,
   request: AlterClientQuotasRequest,
-): Outcome<AlterClientQuotasResponse> {
+): ControllerResult<AlterClientQuotasResponse> {
   const records: MetadataRecord[] = []
   const results = new Map<string, EntryResult>()
-  for (const { entity: given, ops } of request.entries) {
-    const entity = entityOf(given)
+  for (const { entity: raw, ops } of request.entries) {
+    const entity = entityOf(raw)
     const key = keyOf(entity)
     const changed = results.has(key) ? duplicate(entity) : alterEntity(context, entity, ops)
     if ('errorCode' in changed) {
@@ -60,7 +60,7 @@ export function alterClientQuotas(
   }
   if (records.length > MAX_RECORDS_PER_BATCH) {
     const error = apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE)
-    return { records: [], response: refusedQuotas(request, error) }
+    return { records: [], response: alterQuotasErrorResponse(request, error) }
   }
   return {
     records: request.validateOnly ? [] : records,
@@ -68,7 +68,7 @@ export function alterClientQuotas(
   }
 }
 
-export function refusedQuotas(
+export function alterQuotasErrorResponse(
   request: AlterClientQuotasRequest,
   error: ApiError,
 ): Input<AlterClientQuotasResponse> {
@@ -76,18 +76,18 @@ export function refusedQuotas(
 }
 
 /** If an entity type is listed twice, the last name wins. */
-function entityOf(given: Entry['entity']): QuotaEntity {
-  return orderedEntity(new Map(given.map(({ entityType, entityName }) => [entityType, entityName])))
+function entityOf(raw: Entry['entity']): QuotaEntity {
+  return orderedEntity(new Map(raw.map(({ entityType, entityName }) => [entityType, entityName])))
 }
 
 function resultOf(entity: QuotaEntity, error: ApiError): EntryResult {
-  const parts = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
-  return { ...error, entity: parts }
+  const components = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
+  return { ...error, entity: components }
 }
 
 function duplicate(entity: QuotaEntity): ApiError {
-  const parts = [...entity].map(([type, name]) => `${type}=${name ?? 'null'}`).join(', ')
-  const message = `Ignoring duplicate entity ClientQuotaEntity(entries={${parts}})`
+  const components = [...entity].map(([type, name]) => `${type}=${name ?? 'null'}`).join(', ')
+  const message = `Ignoring duplicate entity ClientQuotaEntity(entries={${components}})`
   return apiError(ErrorCode.INVALID_REQUEST, message)
 }
 
@@ -101,24 +101,24 @@ function alterEntity(
   const current = context.image.clientQuotas.of(entity)
   // A stored quota can always be removed, even if its entity would be rejected today.
   const isRemoval = current.size > 0 && operations.every(({ remove }) => remove)
-  const problem = isRemoval ? null : problemWithEntity(entity)
+  const problem = isRemoval ? null : validateEntity(entity)
   if (problem !== null) return apiError(ErrorCode.INVALID_REQUEST, problem)
   const keys = entity.has('ip') ? IP_KEYS : USER_KEYS
-  const parts = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
+  const components = [...entity].map(([entityType, entityName]) => ({ entityType, entityName }))
   const records: MetadataRecord[] = []
   for (const { key, value, remove } of operations) {
-    const invalid = remove ? null : problemWithValue(keys.get(key), key, value)
+    const invalid = remove ? null : validateValue(keys.get(key), key, value)
     if (invalid !== null) return apiError(ErrorCode.INVALID_REQUEST, invalid)
     const isSame = remove ? !current.has(key) : Object.is(current.get(key), value)
     if (isSame) continue
-    const data = { entity: parts, key, value: remove ? 0 : value, remove }
+    const data = { entity: components, key, value: remove ? 0 : value, remove }
     records.push(metadataRecord('ClientQuotaRecord', data))
   }
   return records
 }
 
 /** Returns Kafka's error message for an invalid entity, or null. */
-function problemWithEntity(entity: QuotaEntity): string | null {
+function validateEntity(entity: QuotaEntity): string | null {
   if (entity.size === 0) return 'Invalid empty client quota entity'
   for (const [type, name] of entity) {
     if (!QUOTA_ENTITY_TYPES.includes(type)) return `Unhandled client quota entity type: ${type}`
@@ -133,7 +133,7 @@ function problemWithEntity(entity: QuotaEntity): string | null {
   return `${ip} is not a valid IP or resolvable host.`
 }
 
-function problemWithValue(type: NumberType | undefined, key: string, value: number): string | null {
+function validateValue(type: NumberType | undefined, key: string, value: number): string | null {
   if (type === undefined) return `Invalid configuration key ${key}`
   if (value <= 0) return `Quota ${key} must be greater than 0`
   if (type === 'double') return null
@@ -141,6 +141,6 @@ function problemWithValue(type: NumberType | undefined, key: string, value: numb
     const article = type === 'int' ? 'an' : 'a'
     return `Proposed value for ${key} is too large for ${article} ${type.toUpperCase()}.`
   }
-  const isWhole = Math.abs(Math.floor(value + EPSILON) - value) <= EPSILON
-  return isWhole ? null : `${key} cannot be a fractional value.`
+  const isInteger = Math.abs(Math.floor(value + EPSILON) - value) <= EPSILON
+  return isInteger ? null : `${key} cannot be a fractional value.`
 }

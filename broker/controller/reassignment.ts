@@ -13,21 +13,21 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { LeaderRecoveryState, type PartitionState } from '../metadata/partition-state.ts'
 import type { TopicImage } from '../metadata/topics-image.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { eligibleBelow } from './eligible-replicas.ts'
+import { elrMinIsr } from './eligible-replicas.ts'
 import {
   apiError,
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 import {
   partitionChange,
   type ElectionRequest,
   type TargetAssignment,
 } from './partition-election.ts'
-import { defaultDirectory, problemWithReplicas } from './replica-assignment.ts'
+import { defaultDirectory, validateAssignment } from './replica-assignment.ts'
 import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
 
 type PartitionRequest = AlterPartitionReassignmentsRequest['topics'][number]['partitions'][number]
@@ -40,16 +40,16 @@ type OngoingTopic = Input<ListPartitionReassignmentsResponse['topics'][number]>
 export function alterPartitionReassignments(
   context: ControlContext,
   request: AlterPartitionReassignmentsRequest,
-): Outcome<AlterPartitionReassignmentsResponse> {
+): ControllerResult<AlterPartitionReassignmentsResponse> {
   const records: MetadataRecord[] = []
   const { allowReplicationFactorChange } = request
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map((asked) => {
-      const changed = reassign(context, name, asked, allowReplicationFactorChange)
+    partitions: partitions.map((requested) => {
+      const changed = reassign(context, name, requested, allowReplicationFactorChange)
       if (!('errorCode' in changed)) records.push(...changed)
       const error = 'errorCode' in changed ? changed : NO_ERROR
-      return { partitionIndex: asked.partitionIndex, ...error }
+      return { partitionIndex: requested.partitionIndex, ...error }
     }),
   }))
   if (records.length > MAX_RECORDS_PER_BATCH) {
@@ -72,7 +72,7 @@ export function alterPartitionReassignments(
 export function listPartitionReassignments(
   context: ControlContext,
   request: ListPartitionReassignmentsRequest,
-): Outcome<ListPartitionReassignmentsResponse> {
+): ControllerResult<ListPartitionReassignmentsResponse> {
   const { topicsByName } = context.image
   const topics =
     request.topics === null
@@ -109,26 +109,26 @@ function isBeingReassigned({ addingReplicas, removingReplicas }: PartitionState)
 function reassign(
   context: ControlContext,
   topicName: string,
-  asked: PartitionRequest,
+  requested: PartitionRequest,
   mayChangeFactor: boolean,
 ): readonly MetadataRecord[] | ApiError {
   const topic = context.image.topicsByName.get(topicName)
   const unknown = (message: string): ApiError =>
     apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
   if (topic === undefined) return unknown(`Unable to find a topic named ${topicName}.`)
-  const partition = topic.partitions.get(asked.partitionIndex)
+  const partition = topic.partitions.get(requested.partitionIndex)
   if (partition === undefined) {
-    return unknown(`Unable to find partition ${topicName}:${asked.partitionIndex}.`)
+    return unknown(`Unable to find partition ${topicName}:${requested.partitionIndex}.`)
   }
-  if (asked.replicas === null) return cancel(context, partition)
+  if (requested.replicas === null) return cancel(context, partition)
   const problem =
-    problemWithReplicas(context, asked.replicas, null) ??
-    (mayChangeFactor ? null : problemWithFactor(partition, asked.replicas))
-  return problem ?? begin(context, partition, asked.replicas)
+    validateAssignment(context, requested.replicas, null) ??
+    (mayChangeFactor ? null : validateReplicationFactor(partition, requested.replicas))
+  return problem ?? begin(context, partition, requested.replicas)
 }
 
 /** The replication factor excludes replicas that a reassignment is removing. */
-function problemWithFactor(
+function validateReplicationFactor(
   { replicas, removingReplicas }: PartitionState,
   target: readonly BrokerId[],
 ): ApiError | null {
@@ -195,7 +195,7 @@ function recordsOf(
   request: Omit<ElectionRequest, 'election' | 'isAcceptableLeader' | 'minIsr'>,
 ): readonly MetadataRecord[] {
   const isAcceptableLeader = acceptableLeaders(context, request.partition)
-  const minIsr = eligibleBelow(context, request.partition)
+  const minIsr = elrMinIsr(context, request.partition)
   const change = partitionChange({ ...request, election: 'online', isAcceptableLeader, minIsr })
   return change === null ? [] : [partitionChangeRecord(change)]
 }

@@ -24,7 +24,7 @@ export function placeOnCluster(
 }
 
 /** Validates a manual assignment. A null `replicationFactor` accepts any replica count. */
-export function problemWithReplicas(
+export function validateAssignment(
   context: ControlContext,
   replicas: readonly BrokerId[],
   replicationFactor: number | null,

@@ -11,7 +11,7 @@ import {
   type PartitionState,
 } from '../metadata/partition-state.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
-import { eligibleBelow, isElrEnabled } from './eligible-replicas.ts'
+import { elrMinIsr, isElrEnabled } from './eligible-replicas.ts'
 import { partitionChange } from './partition-election.ts'
 
 const FENCED_CHANGE_VERSION = 0
@@ -126,14 +126,14 @@ export function offlineDirectoryRecords(
   if (failed.length === 0) return []
   const logDirs = broker.logDirs.filter((id) => !failed.includes(id))
   const isActive = activeBrokers(context)
-  const isHit = (partition: PartitionState): boolean =>
+  const isAffected = (partition: PartitionState): boolean =>
     failed.includes(assignedDirectory(partition, broker.id))
   const changes = changesOf(
     context,
     // Only partitions in the failed directories get here, and the broker cannot lead those.
     (id) => id !== broker.id && isActive(id),
     (partition) =>
-      partition.isr.includes(broker.id) && isHit(partition)
+      partition.isr.includes(broker.id) && isAffected(partition)
         ? partition.isr.filter((id) => id !== broker.id)
         : null,
   )
@@ -217,7 +217,7 @@ function changesOf(
       const target = targetIsr(partition)
       if (target === null) continue
       const isAcceptableLeader = withOnlineDirectory(context, partition, isAlive)
-      const minIsr = eligibleBelow(context, partition)
+      const minIsr = elrMinIsr(context, partition)
       const request = {
         partition,
         election,

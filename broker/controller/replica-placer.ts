@@ -139,7 +139,7 @@ class RackRing {
       const id = this.#rack(rack).unfenced.next(this.#round)
       if (id !== null) return { id, rack }
     }
-    throw new AssertionError('more partitions start in a round than there are unfenced brokers')
+    throw new AssertionError('No unfenced broker is left to lead the partition')
   }
 
   #shuffle(): void {

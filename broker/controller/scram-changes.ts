@@ -14,7 +14,7 @@ import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { ControlContext } from './control-context.ts'
-import { apiError, NO_ERROR, type ApiError, type Outcome } from './outcome.ts'
+import { apiError, NO_ERROR, type ApiError, type ControllerResult } from './outcome.ts'
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]
@@ -33,14 +33,14 @@ const ALTERED_TWICE = apiError(
 export function alterUserScramCredentials(
   context: ControlContext,
   request: AlterUserScramCredentialsRequest,
-): Outcome<AlterUserScramCredentialsResponse> {
+): ControllerResult<AlterUserScramCredentialsResponse> {
   const changes = new Map<string, Change>()
-  const add = <C extends { readonly name: string }>(given: C, changeOf: (given: C) => Change) => {
-    const earlier = changes.get(given.name)
-    if (earlier === undefined) changes.set(given.name, changeOf(given))
-    else if (!isError(earlier)) changes.set(given.name, ALTERED_TWICE)
+  const add = <C extends { readonly name: string }>(entry: C, changeOf: (entry: C) => Change) => {
+    const earlier = changes.get(entry.name)
+    if (earlier === undefined) changes.set(entry.name, changeOf(entry))
+    else if (!isError(earlier)) changes.set(entry.name, ALTERED_TWICE)
   }
-  for (const deletion of request.deletions) add(deletion, (given) => removal(context, given))
+  for (const deletion of request.deletions) add(deletion, (entry) => removal(context, entry))
   for (const upsertion of request.upsertions) add(upsertion, credential)
   return {
     records: [...changes.values()].flatMap((change) => (isError(change) ? [] : change)),

@@ -15,13 +15,13 @@ import {
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 import {
   initialIsr,
   partitionRecord,
   placeOnCluster,
-  problemWithReplicas,
+  validateAssignment,
   type NewPartition,
 } from './replica-assignment.ts'
 import { collisionKey, problemWithTopicName } from '../metadata/topic-name.ts'
@@ -43,9 +43,9 @@ interface CreatedTopic {
 export function createTopics(
   context: ControlContext,
   request: CreateTopicsRequest,
-): Outcome<CreateTopicsResponse> {
-  if (partitionsAsked(context, request) > MAX_RECORDS_PER_BATCH) {
-    return refusedTopics(request, 'Excessively large number of partitions per request.')
+): ControllerResult<CreateTopicsResponse> {
+  if (countPartitions(context, request) > MAX_RECORDS_PER_BATCH) {
+    return policyViolation(request, 'Excessively large number of partitions per request.')
   }
   const requested = new Map(request.topics.map((topic) => [topic.name, topic]))
   const collisions = collidingNames(context)
@@ -58,7 +58,7 @@ export function createTopics(
       ? apiError(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')
       : createTopic(context, topic, collisions)
     if ('errorCode' in outcome) {
-      results.push(refusedTopic(topic.name, outcome))
+      results.push(topicError(topic.name, outcome))
       continue
     }
     results.push(outcome.result)
@@ -66,7 +66,7 @@ export function createTopics(
     created.push(topic.name)
   }
   if (records.length > MAX_RECORDS_PER_BATCH) {
-    return refusedTopics(request, BATCH_TOO_LARGE)
+    return policyViolation(request, BATCH_TOO_LARGE)
   }
   const events = created.map((topic) => ({ kind: 'controller.topic-created', fields: { topic } }))
   return request.validateOnly
@@ -74,27 +74,27 @@ export function createTopics(
     : { records, response: { topics: results }, events }
 }
 
-export function refusedCreation(
+export function createTopicsErrorResponse(
   request: CreateTopicsRequest,
   error: ApiError,
 ): Input<CreateTopicsResponse> {
   const names = new Set(request.topics.map((topic) => topic.name))
-  return { topics: [...names].map((name) => refusedTopic(name, error)) }
+  return { topics: [...names].map((name) => topicError(name, error)) }
 }
 
-function refusedTopic(name: string, error: ApiError): TopicResult {
+function topicError(name: string, error: ApiError): TopicResult {
   return { name, ...error }
 }
 
-function refusedTopics(
+function policyViolation(
   request: CreateTopicsRequest,
   message: string,
-): Outcome<CreateTopicsResponse> {
+): ControllerResult<CreateTopicsResponse> {
   const error = apiError(ErrorCode.POLICY_VIOLATION, message)
-  return { records: [], response: refusedCreation(request, error) }
+  return { records: [], response: createTopicsErrorResponse(request, error) }
 }
 
-function partitionsAsked(context: ControlContext, request: CreateTopicsRequest): number {
+function countPartitions(context: ControlContext, request: CreateTopicsRequest): number {
   return request.topics.reduce((total, topic) => {
     const byDefault =
       topic.numPartitions === -1 ? context.config.int('num.partitions') : topic.numPartitions
@@ -113,8 +113,7 @@ function createTopic(
   topic: TopicRequest,
   collisions: ReadonlyMap<string, string>,
 ): CreatedTopic | ApiError {
-  const problem =
-    problemWithName(context, topic.name, collisions) ?? problemWithConfigs(context, topic)
+  const problem = validateName(context, topic.name, collisions) ?? validateConfigs(context, topic)
   if (problem !== null) return problem
   const layout =
     topic.assignments.length > 0 ? manualLayout(context, topic) : placedLayout(context, topic)
@@ -131,7 +130,7 @@ function createTopic(
   }
 }
 
-function problemWithName(
+function validateName(
   context: ControlContext,
   name: string,
   collisions: ReadonlyMap<string, string>,
@@ -151,7 +150,7 @@ function problemWithName(
   return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, message)
 }
 
-function problemWithConfigs(context: ControlContext, topic: TopicRequest): ApiError | null {
+function validateConfigs(context: ControlContext, topic: TopicRequest): ApiError | null {
   const withoutValue = topic.configs.filter((config) => config.value === null)
   if (withoutValue.length > 0) {
     const names = withoutValue.map((config) => config.name).join(',')
@@ -160,7 +159,7 @@ function problemWithConfigs(context: ControlContext, topic: TopicRequest): ApiEr
       `Null value not supported for topic configs: ${names}`,
     )
   }
-  const problem = context.configRules.problemWith(ResourceType.TOPIC, overridesOf(topic))
+  const problem = context.configRules.validate(ResourceType.TOPIC, overridesOf(topic))
   return problem === null ? null : apiError(problem.errorCode, problem.message)
 }
 
@@ -181,7 +180,7 @@ function manualLayout(context: ControlContext, topic: TopicRequest): Layout {
     if (partitions.has(partition)) {
       return invalid(`Found multiple manual partition assignments for partition ${partition}`)
     }
-    const problem = problemWithReplicas(context, replicas, replicationFactor)
+    const problem = validateAssignment(context, replicas, replicationFactor)
     if (problem !== null) return problem
     replicationFactor = replicas.length
     const isr = initialIsr(context, replicas)

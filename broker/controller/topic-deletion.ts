@@ -14,7 +14,7 @@ import {
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
   type ApiError,
-  type Outcome,
+  type ControllerResult,
 } from './outcome.ts'
 
 /** First version that supports the TOPIC_DELETION_DISABLED error. */
@@ -31,15 +31,15 @@ export function deleteTopics(
   context: ControlContext,
   version: number,
   request: DeleteTopicsRequest,
-): Outcome<DeleteTopicsResponse> {
-  const refuse = (error: ApiError): Outcome<DeleteTopicsResponse> => ({
+): ControllerResult<DeleteTopicsResponse> {
+  const reject = (error: ApiError): ControllerResult<DeleteTopicsResponse> => ({
     records: [],
-    response: refusedDeletion(request, error),
+    response: deleteTopicsErrorResponse(request, error),
   })
-  if (!context.config.boolean('delete.topic.enable')) return refuse(deletionDisabled(version))
+  if (!context.config.boolean('delete.topic.enable')) return reject(deletionDisabled(version))
   const references = referencesOf(request)
   if (references.length > MAX_RECORDS_PER_BATCH) {
-    return refuse(apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE))
+    return reject(apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE))
   }
   const deleted = new Map<Uuid, TopicImage>()
   const responses = distinct(references).map(({ reference, isRepeated }) => {
@@ -59,7 +59,7 @@ export function deleteTopics(
   }
 }
 
-export function refusedDeletion(
+export function deleteTopicsErrorResponse(
   request: DeleteTopicsRequest,
   error: ApiError,
 ): Input<DeleteTopicsResponse> {

@@ -2,8 +2,8 @@ import { assert } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { BrokerPart } from '../node/broker-part.ts'
-import type { ControllerPart } from '../node/controller-part.ts'
+import type { BrokerServer } from '../node/broker-part.ts'
+import type { ControllerServer } from '../node/controller-part.ts'
 import type { RoleKind } from '../controller/quorum/quorum-state.ts'
 import { ClassicGroup } from '../group/classic-group.ts'
 import { dumpOfGroups } from '../group/group-dump.ts'
@@ -21,7 +21,7 @@ import type {
   TransactionShardView,
   TransactionView,
 } from './node-view.ts'
-import type { QuorumPart } from '../node/quorum-part.ts'
+import type { RaftManager } from '../node/quorum-part.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
 import { dumpOfShareReplay, dumpOfShares } from '../share-coordinator/share-dump.ts'
@@ -29,11 +29,11 @@ import type { TransactionCoordinator } from '../transaction/transaction-coordina
 import { dumpOfTransactionReplay, dumpOfTransactions } from '../transaction/transaction-dump.ts'
 import type { TransactionShard } from '../transaction/transaction-shard.ts'
 
-export interface ViewedParts {
+export interface NodeComponents {
   readonly nodeId: number
-  readonly quorum: QuorumPart
-  readonly broker: BrokerPart | null
-  readonly controller: ControllerPart | null
+  readonly quorum: RaftManager
+  readonly broker: BrokerServer | null
+  readonly controller: ControllerServer | null
 }
 
 const NO_PARTITIONS: readonly Partition[] = []
@@ -45,11 +45,11 @@ export class LiveNodeView implements NodeView {
   readonly isBroker: boolean
   readonly isController: boolean
   readonly quorum: QuorumView
-  readonly controller: ControllerPart | null
-  readonly #quorum: QuorumPart
-  readonly #broker: BrokerPart | null
+  readonly controller: ControllerServer | null
+  readonly #quorum: RaftManager
+  readonly #broker: BrokerServer | null
 
-  constructor({ nodeId, quorum, broker, controller }: ViewedParts) {
+  constructor({ nodeId, quorum, broker, controller }: NodeComponents) {
     this.nodeId = nodeId
     this.isBroker = broker !== null
     this.isController = controller !== null
@@ -98,9 +98,9 @@ export class LiveNodeView implements NodeView {
 }
 
 class LiveQuorumView implements QuorumView {
-  readonly #quorum: QuorumPart
+  readonly #quorum: RaftManager
 
-  constructor(quorum: QuorumPart) {
+  constructor(quorum: RaftManager) {
     this.#quorum = quorum
   }
 

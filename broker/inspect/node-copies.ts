@@ -11,7 +11,7 @@ import { QUORUM_STATE_KEY } from '../controller/quorum/quorum-state.ts'
 import { advertisedEndpoints, listenerPlan } from '../config/listener-config.ts'
 import type { BrokerRegistration } from '../metadata/cluster-image.ts'
 import { registerBrokerRecord } from '../metadata/image-records.ts'
-import { leaveCleanShutdownMark, readMeta } from '../storage/node-identity.ts'
+import { writeCleanShutdownFile, readMeta } from '../storage/node-identity.ts'
 
 const BROKER_EPOCH_KEY = 'resumed-broker-epoch'
 
@@ -60,7 +60,7 @@ export function resumeCopies(
     if (other !== undefined && other !== disk) replaceDirectory(METADATA_DIRECTORY, disk, other)
     const brokerEpoch = epochs.get(id)
     if (brokerEpoch === undefined) continue
-    for (const each of copy.disks) leaveCleanShutdownMark(each, brokerEpoch)
+    for (const each of copy.disks) writeCleanShutdownFile(each, brokerEpoch)
     copy.store.put(BROKER_EPOCH_KEY, brokerEpoch)
   }
 }

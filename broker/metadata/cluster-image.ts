@@ -119,7 +119,7 @@ export function registrationFor(
   }
   if (broker.epoch !== epoch) {
     throw new CorruptionError(
-      `${recordType} for broker ${id} has epoch ${epoch}, its registration ${broker.epoch}`,
+      `${recordType} for broker ${id} has epoch ${epoch}, but the registered epoch is ${broker.epoch}`,
     )
   }
   return broker

@@ -29,8 +29,8 @@ export class ConfigsImage {
   /** The resources with overrides, ordered by when each got its first. */
   *resources(): Iterable<ConfigResource> {
     for (const key of this.#resources.keys()) {
-      const cut = key.indexOf(':')
-      yield { resourceType: Number(key.slice(0, cut)), resourceName: key.slice(cut + 1) }
+      const colon = key.indexOf(':')
+      yield { resourceType: Number(key.slice(0, colon)), resourceName: key.slice(colon + 1) }
     }
   }
 

@@ -13,10 +13,10 @@ export const DirectoryId = {
   LOST: 'AAAAAAAAAAAAAAAAAAAAAg',
 } as const satisfies Readonly<Record<string, Uuid>>
 
-const PSEUDO_IDS: ReadonlySet<Uuid> = new Set(Object.values(DirectoryId))
+const RESERVED_IDS: ReadonlySet<Uuid> = new Set(Object.values(DirectoryId))
 
 export function isPseudoDirectory(directory: Uuid): boolean {
-  return PSEUDO_IDS.has(directory)
+  return RESERVED_IDS.has(directory)
 }
 
 /** The directory of the broker's replica in the metadata; MIGRATING if none is recorded. */

@@ -25,7 +25,7 @@ export const NEW_CLUSTER_FEATURES: ReadonlyMap<string, number> = new Map([
  * The levels that a new cluster finalizes. Kafka's storage tool also formats a directory with
  * features that Kafkette does not support, and those are dropped.
  */
-export function firstFeatures(
+export function initialFeatures(
   formatted: ReadonlyMap<string, number> | null,
 ): ReadonlyMap<string, number> {
   if (formatted === null) return NEW_CLUSTER_FEATURES

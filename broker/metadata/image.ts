@@ -31,7 +31,7 @@ export interface ImageObserver {
   onFeature(name: string): void
 }
 
-interface HeldRecord {
+interface BufferedRecord {
   readonly record: MetadataRecord
   readonly offset: Offset
 }
@@ -54,7 +54,7 @@ export class MetadataImage {
   #configs = new ConfigsImage()
   #clientQuotas = new ClientQuotasImage()
   #scram = new ScramImage()
-  #held: HeldRecord[] | null = null
+  #buffered: BufferedRecord[] | null = null
 
   get topicsById(): ReadonlyMap<Uuid, TopicImage> {
     return this.#topics.byId
@@ -78,7 +78,7 @@ export class MetadataImage {
 
   /** Whether a metadata transaction is open. Its records are buffered until it ends. */
   get isInTransaction(): boolean {
-    return this.#held !== null
+    return this.#buffered !== null
   }
 
   partition(topic: string, index: number): PartitionState | null {
@@ -102,12 +102,12 @@ export class MetadataImage {
     copy.#configs = this.#configs.clone()
     copy.#clientQuotas = this.#clientQuotas.clone()
     copy.#scram = this.#scram.clone()
-    copy.#held = this.#held === null ? null : [...this.#held]
+    copy.#buffered = this.#buffered === null ? null : [...this.#buffered]
     return copy
   }
 
   /** Takes over the contents of `other`, which must not be used afterwards. */
-  become(other: MetadataImage): void {
+  replaceWith(other: MetadataImage): void {
     replace(this.brokers, other.brokers)
     replace(this.controllers, other.controllers)
     replace(this.features, other.features)
@@ -118,7 +118,7 @@ export class MetadataImage {
     this.#configs = other.#configs
     this.#clientQuotas = other.#clientQuotas
     this.#scram = other.#scram
-    this.#held = other.#held
+    this.#buffered = other.#buffered
   }
 
   /** Applies one record. `offset` defaults to the next offset. */
@@ -133,27 +133,27 @@ export class MetadataImage {
     if (record.type === 'BeginTransactionRecord') this.#begin()
     else if (record.type === 'EndTransactionRecord') this.#end(observer)
     else if (record.type === 'AbortTransactionRecord') this.#abort()
-    else if (this.#held !== null) this.#held.push({ record, offset })
+    else if (this.#buffered !== null) this.#buffered.push({ record, offset })
     else this.#replay(record, offset, observer)
   }
 
   #begin(): void {
-    if (this.#held !== null) throw new CorruptionError('a metadata transaction begins within one')
-    this.#held = []
+    if (this.#buffered !== null) throw new CorruptionError('Metadata transactions cannot be nested')
+    this.#buffered = []
   }
 
   #end(observer: ImageObserver | null): void {
-    const held = this.#held
-    if (held === null) throw new CorruptionError('a metadata transaction ends that did not begin')
-    this.#held = null
-    for (const { record, offset } of held) this.#replay(record, offset, observer)
+    const buffered = this.#buffered
+    if (buffered === null) throw new CorruptionError('No metadata transaction to end')
+    this.#buffered = null
+    for (const { record, offset } of buffered) this.#replay(record, offset, observer)
   }
 
   #abort(): void {
-    if (this.#held === null) {
-      throw new CorruptionError('a metadata transaction is aborted that did not begin')
+    if (this.#buffered === null) {
+      throw new CorruptionError('No metadata transaction to abort')
     }
-    this.#held = null
+    this.#buffered = null
   }
 
   #replay(record: MetadataRecord, offset: Offset, observer: ImageObserver | null): void {
@@ -271,7 +271,7 @@ export class MetadataImage {
       case 'ZkMigrationStateRecord':
         return
       default:
-        throw new CorruptionError(`metadata record of type ${record.type} cannot be replayed`)
+        throw new CorruptionError(`A metadata record of type ${record.type} cannot be replayed`)
     }
   }
 }

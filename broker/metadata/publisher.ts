@@ -34,10 +34,10 @@ export class MetadataPublisher {
 
   /** Batches must be published in order. A listener's exception propagates to the caller. */
   publish(batch: PublishedBatch): void {
-    assert(!this.#isPublishing, 'a listener of the metadata must not publish')
+    assert(!this.#isPublishing, 'A metadata listener must not publish')
     assert(
       batch.baseOffset > this.image.lastOffset,
-      `batch at ${batch.baseOffset} was published before (image is at ${this.image.lastOffset})`,
+      `The batch at ${batch.baseOffset} was already published (the image is at ${this.image.lastOffset})`,
     )
     const changes = new DeltaBuilder()
     batch.records.forEach((record, index) => {
@@ -45,24 +45,24 @@ export class MetadataPublisher {
     })
     this.image.lastOffset = batch.lastOffset
     this.image.lastEpoch = batch.epoch
-    this.#tell(changes.build(batch.baseOffset, batch.lastOffset))
+    this.#notify(changes.build(batch.baseOffset, batch.lastOffset))
   }
 
   /** Replaces the image with a newer snapshot. */
   publishSnapshot({ endOffset, epoch, records }: PublishedSnapshot): void {
-    assert(!this.#isPublishing, 'a listener of the metadata must not publish')
-    assert(endOffset - 1 > this.image.lastOffset, 'a snapshot is newer than the image')
+    assert(!this.#isPublishing, 'A metadata listener must not publish')
+    assert(endOffset - 1 > this.image.lastOffset, 'A snapshot must be newer than the image')
     const next = new MetadataImage()
     // Snapshot records have no log offsets, so all are applied at the snapshot's last offset.
     for (const record of records) next.apply(record, endOffset - 1, epoch)
     next.lastOffset = endOffset - 1
     next.lastEpoch = epoch
     const delta = deltaBetween(this.image, next)
-    this.image.become(next)
-    this.#tell(delta)
+    this.image.replaceWith(next)
+    this.#notify(delta)
   }
 
-  #tell(delta: MetadataDelta): void {
+  #notify(delta: MetadataDelta): void {
     this.#isPublishing = true
     try {
       for (const listener of this.#listeners) listener(delta, this.image)

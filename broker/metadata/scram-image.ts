@@ -36,7 +36,7 @@ export class ScramImage {
   remove({ name, mechanism }: RemoveUserScramCredentialRecord): void {
     const left = new Map(this.of(name))
     if (!left.delete(mechanism)) {
-      throw new CorruptionError(`${name} has no SCRAM credential of mechanism ${mechanism}`)
+      throw new CorruptionError(`User ${name} has no SCRAM credential for mechanism ${mechanism}`)
     }
     if (left.size === 0) this.#users.delete(name)
     else this.#users.set(name, left)

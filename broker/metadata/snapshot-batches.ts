@@ -71,18 +71,18 @@ export function visitSnapshot(bytes: Buffer, { onRecord, onControl }: SnapshotVi
 export function checkSnapshot(bytes: Buffer): void {
   const ends: (number | null)[] = []
   forEachBatch(bytes, (header, position) => {
-    if (!isBatchCrcValid(bytes, position)) throw new WireError(`wrong CRC at byte ${position}`)
+    if (!isBatchCrcValid(bytes, position)) throw new WireError(`Invalid CRC at byte ${position}`)
     const last = header.isControl ? readRecords(bytes, position).at(-1) : undefined
     ends.push(last === undefined ? null : controlTypeOf(last))
   })
-  if (ends.at(-1) !== ControlType.SNAPSHOT_FOOTER) throw new WireError('it ends before its footer')
+  if (ends.at(-1) !== ControlType.SNAPSHOT_FOOTER) throw new WireError('The footer is missing')
 }
 
 /** Reads the timestamp from the snapshot header. Throws `WireError` if there is no header. */
 export function lastContainedTimestampOf(bytes: Buffer): TimestampMs {
   const [header] = readRecords(bytes, 0)
   if (header?.value === undefined || header.value === null) {
-    throw new WireError('a snapshot without a header')
+    throw new WireError('The snapshot has no header')
   }
   return decodeFromBuffer(snapshotHeaderRecord, VERSION, header.value).lastContainedLogTimestamp
 }

@@ -42,7 +42,7 @@ export class TopicsImage {
 
   addTopic(record: TopicRecord): void {
     if (this.#byName.has(record.name)) {
-      throw new CorruptionError(`TopicRecord for ${record.name}, which exists`)
+      throw new CorruptionError(`TopicRecord for ${record.name}, which already exists`)
     }
     this.#put({ id: record.topicId, name: record.name, partitions: new Map() })
   }

@@ -20,7 +20,7 @@ import {
 } from '../metadata/topic-name.ts'
 import { logPathsOf, type NodeDirectories } from '../storage/node-directories.ts'
 import { takeResumedEpoch } from '../inspect/node-copies.ts'
-import type { QuorumPart } from './quorum-part.ts'
+import type { RaftManager } from './quorum-part.ts'
 import { partitionLogAccess } from '../replica/partition-log-access.ts'
 import { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
 import { LogDirectories, type LogDirectory } from '../replica/log-manager/log-directories.ts'
@@ -30,19 +30,19 @@ import { ControllerChannel } from '../server/controller-channel.ts'
 import { DirectoryAssignments } from '../server/directory-assignments.ts'
 import { ProducerIds } from '../server/producer-ids.ts'
 import { AutoTopicCreation } from '../server/topic-creation.ts'
-import { SharePart } from './share-part.ts'
+import { ShareServices } from './share-part.ts'
 import { MarkerSender } from '../transaction/marker-sender.ts'
 import { transactionConfigFrom } from '../transaction/transaction-config.ts'
 import { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
 
-export interface BrokerPartOptions {
+export interface BrokerServerOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly directories: NodeDirectories
   readonly config: Config
   readonly plan: ListenerPlan
   readonly ports: NodePorts
-  readonly quorum: QuorumPart
+  readonly quorum: RaftManager
   /** Called once, when the broker has caught up with the metadata and can serve clients. */
   readonly onServing: () => void
   /** Called each time the controller unfences the broker. */
@@ -57,7 +57,7 @@ const CHANNEL_RETRY_MS = 20
  * The components of the broker role: the lifecycle manager, the replica manager, the coordinators
  * and the channel to the active controller.
  */
-export class BrokerPart {
+export class BrokerServer {
   readonly channel: ControllerChannel
   readonly lifecycle: BrokerLifecycle
   readonly directories: LogDirectories
@@ -66,14 +66,14 @@ export class BrokerPart {
   readonly groups: GroupCoordinator
   readonly producerIds: ProducerIds
   readonly transactions: TransactionCoordinator
-  readonly shares: SharePart
+  readonly shares: ShareServices
   readonly topicCreation: AutoTopicCreation
-  readonly #options: BrokerPartOptions
+  readonly #options: BrokerServerOptions
   readonly #assignments: DirectoryAssignments
   #isServing = false
   #onShutdownAllowed: () => void = () => undefined
 
-  constructor(options: BrokerPartOptions) {
+  constructor(options: BrokerServerOptions) {
     this.#options = options
     const { config, ports, quorum } = options
     this.channel = this.#createChannel()
@@ -109,8 +109,8 @@ export class BrokerPart {
         [...quorum.publisher.image.brokers.values()].filter(({ isFenced }) => !isFenced).length,
     })
     const { replicas, topicCreation } = this
-    this.shares = new SharePart({ ...options, replicas, topicCreation })
-    this.#serveLed(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
+    this.shares = new ShareServices({ ...options, replicas, topicCreation })
+    this.#attachCoordinator(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
   }
 
   start(): void {
@@ -217,7 +217,7 @@ export class BrokerPart {
       alterPartition: (request, done) => {
         this.channel.send(alterPartitionApi, ALTER_PARTITION_VERSION, request, timeoutMs, done)
       },
-      interBrokerListenerName: present(plan.interBrokerName, 'the listener between brokers'),
+      interBrokerListenerName: present(plan.interBrokerName, 'the inter-broker listener'),
       onDirectoryFailure: (directory, error) => this.#onDirectoryFailure(directory, error),
       assignDirectory: ({ topicId, partition }, directoryId) => {
         this.#assignments.assign(topicId, partition, directoryId)
@@ -250,11 +250,11 @@ export class BrokerPart {
       },
       topics: topicsOf(image),
       shareStates: {
-        ask: (...question) => this.shares.stateClient.ask(...question),
-        endOffset: (...question) => this.shares.endOffsets.ask(...question),
+        ask: (...args) => this.shares.stateClient.ask(...args),
+        endOffset: (...args) => this.shares.endOffsets.ask(...args),
       },
     })
-    this.#serveLed(OFFSETS_TOPIC, groups)
+    this.#attachCoordinator(OFFSETS_TOPIC, groups)
     return groups
   }
 
@@ -275,19 +275,22 @@ export class BrokerPart {
         events,
         clientId: `broker-${nodeId}-txn-marker-sender`,
         requestTimeoutMs: config.int('request.timeout.ms'),
-        interBrokerListenerName: present(plan.interBrokerName, 'the listener between brokers'),
+        interBrokerListenerName: present(plan.interBrokerName, 'the inter-broker listener'),
         image: () => quorum.publisher.image,
       }),
       producerIds: this.producerIds,
       level: () => image.features.get(TRANSACTION_VERSION) ?? 0,
       partitionCount: () => image.topicsByName.get(topic)?.partitions.size ?? 0,
     })
-    this.#serveLed(topic, transactions)
+    this.#attachCoordinator(topic, transactions)
     return transactions
   }
 
   /** Loads and unloads a coordinator's shards as the leadership of its topic changes. */
-  #serveLed(topic: string, coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>): void {
+  #attachCoordinator(
+    topic: string,
+    coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>,
+  ): void {
     this.replicas.onLeadership((partition, kind, leaderEpoch) => {
       if (partition.topic !== topic) return
       if (kind === 'leader') coordinator.onElected(partition.partition, leaderEpoch)

@@ -5,25 +5,25 @@ import { readBootstrapCredentials, readBootstrapFeatures } from '../storage/boot
 import type { BrokerConfigSources } from '../config/config.ts'
 import { configRules } from '../config/config-rules.ts'
 import { Controller } from '../controller/controller.ts'
-import { firstFeatures } from '../metadata/features.ts'
-import type { QuorumPart } from './quorum-part.ts'
+import { initialFeatures } from '../metadata/features.ts'
+import type { RaftManager } from './quorum-part.ts'
 
-export interface ControllerPartOptions {
+export interface ControllerServerOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly config: Config
   readonly brokerConfigs: BrokerConfigSources
   readonly ports: NodePorts
-  readonly quorum: () => QuorumPart
+  readonly quorum: () => RaftManager
 }
 
 /** The controller role. The controller is active while this node leads the quorum. */
-export class ControllerPart {
+export class ControllerServer {
   readonly controller: Controller
-  readonly #options: ControllerPartOptions
+  readonly #options: ControllerServerOptions
   #epoch: LeaderEpoch = -1
 
-  constructor(options: ControllerPartOptions) {
+  constructor(options: ControllerServerOptions) {
     const { nodeId, clusterId, config, ports } = options
     this.#options = options
     this.controller = new Controller({
@@ -35,7 +35,7 @@ export class ControllerPart {
       random: ports.random.fork('controller'),
       events: ports.events,
       append: (epoch, records) => options.quorum().raft.append(epoch, records),
-      features: firstFeatures(readBootstrapFeatures(ports.disk)),
+      features: initialFeatures(readBootstrapFeatures(ports.disk)),
       credentials: readBootstrapCredentials(ports.disk),
     })
   }

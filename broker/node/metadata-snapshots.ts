@@ -4,7 +4,7 @@ import type { CommittedBatch, Raft } from '../controller/quorum/raft.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { recordsOfImage } from '../metadata/image-records.ts'
 
-export interface MetadataSnapshotsOptions {
+export interface SnapshotGeneratorOptions {
   readonly config: Config
   readonly clock: Clock
   readonly raft: () => Pick<Raft, 'takeSnapshot'>
@@ -14,13 +14,13 @@ export interface MetadataSnapshotsOptions {
  * Takes a metadata snapshot when enough bytes or time have accumulated, like Kafka's
  * SnapshotGenerator. Each node takes its own snapshots, independently of the leader.
  */
-export class MetadataSnapshots {
-  readonly #options: MetadataSnapshotsOptions
+export class SnapshotGenerator {
+  readonly #options: SnapshotGeneratorOptions
   #bytes = 0
   #takenAtMs: number
   #isTaking = false
 
-  constructor(options: MetadataSnapshotsOptions) {
+  constructor(options: SnapshotGeneratorOptions) {
     this.#options = options
     this.#takenAtMs = options.clock.monoMs()
   }
@@ -48,9 +48,10 @@ export class MetadataSnapshots {
   #isDue(): boolean {
     const { config, clock } = this.#options
     const intervalMs = config.long('metadata.log.max.snapshot.interval.ms')
-    const isLongAgo = intervalMs > 0 && clock.monoMs() - this.#takenAtMs >= intervalMs
+    const isIntervalOver = intervalMs > 0 && clock.monoMs() - this.#takenAtMs >= intervalMs
     return (
-      isLongAgo || this.#bytes >= config.long('metadata.log.max.record.bytes.between.snapshots')
+      isIntervalOver ||
+      this.#bytes >= config.long('metadata.log.max.record.bytes.between.snapshots')
     )
   }
 }

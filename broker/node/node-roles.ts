@@ -15,7 +15,7 @@ export function nodeRoles(config: Config): NodeRoles {
     )
   }
   if (new Set(names).size < names.length) {
-    throw new ConfigError(`process.roles: a role is there twice in "${names.join(',')}"`)
+    throw new ConfigError(`process.roles: a role is listed twice in "${names.join(',')}"`)
   }
   return { isBroker: names.includes('broker'), isController: names.includes('controller') }
 }

@@ -2,10 +2,10 @@ import { present } from '../../src/base/assert.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { API_HANDLERS } from '../api/index.ts'
 import type { BrokerConfigs } from '../config/broker-configs.ts'
-import type { BrokerPart } from './broker-part.ts'
-import type { ControllerPart } from './controller-part.ts'
+import type { BrokerServer } from './broker-part.ts'
+import type { ControllerServer } from './controller-part.ts'
 import type { ListenerPlan } from '../config/listener-config.ts'
-import type { QuorumPart } from './quorum-part.ts'
+import type { RaftManager } from './quorum-part.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { BrokerLoggers } from '../telemetry/broker-loggers.ts'
 import type { ProtocolCap } from '../server/protocol-cap.ts'
@@ -14,26 +14,26 @@ import { Router, servedApis } from '../server/router.ts'
 
 const SIZE_PREFIX_BYTES = 4
 
-export interface NodeParts {
+export interface NodeServicesOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly brokerConfigs: BrokerConfigs
   readonly plan: ListenerPlan
   readonly ports: NodePorts
-  readonly quorum: QuorumPart
+  readonly quorum: RaftManager
   /** The older Kafka release that the broker listeners imitate, if any. */
   readonly cap: ProtocolCap | null
-  readonly broker: BrokerPart | null
-  readonly controller: ControllerPart | null
+  readonly broker: BrokerServer | null
+  readonly controller: ControllerServer | null
 }
 
 /**
  * Builds the services that API handlers use. A listener serves only the APIs of its role, so
  * accessing the component of a role that the node lacks is an assertion failure.
  */
-export function nodeServices(parts: NodeParts): NodeServices {
-  const { nodeId, clusterId, brokerConfigs, plan, ports, quorum, cap } = parts
-  const broker = (): BrokerPart => present(parts.broker, 'the broker of a controller')
+export function nodeServices(options: NodeServicesOptions): NodeServices {
+  const { nodeId, clusterId, brokerConfigs, plan, ports, quorum, cap } = options
+  const broker = (): BrokerServer => present(options.broker, 'the broker role')
   const served: Record<ListenerKind, readonly ServedApi[]> = {
     broker: servedApis(API_HANDLERS, 'broker', cap),
     controller: servedApis(API_HANDLERS, 'controller'),
@@ -78,7 +78,7 @@ export function nodeServices(parts: NodeParts): NodeServices {
       return broker().topicCreation
     },
     get controller() {
-      return present(parts.controller, 'the controller of a broker').controller
+      return present(options.controller, 'the controller role').controller
     },
     telemetry: new ClientTelemetry({
       config: brokerConfigs.live,
@@ -92,8 +92,8 @@ export function nodeServices(parts: NodeParts): NodeServices {
     handleForwarded: (frame, origin, done) => {
       forwarded ??= new Router(API_HANDLERS, 'controller', services)
       forwarded.route(frame, origin, (outcome) => {
-        const isAnswer = outcome !== 'none' && outcome !== 'close'
-        done(isAnswer ? Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES) : null)
+        const hasResponse = outcome !== 'none' && outcome !== 'close'
+        done(hasResponse ? Buffer.concat(outcome).subarray(SIZE_PREFIX_BYTES) : null)
       })
     },
   }

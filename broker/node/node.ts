@@ -3,20 +3,20 @@ import { DiskError, messageOf, type DiskErrorCode } from '../../src/base/errors.
 import type { NodePorts } from '../../src/ports/ports.ts'
 import { API_HANDLERS } from '../api/index.ts'
 import { BrokerConfigs } from '../config/broker-configs.ts'
-import { BrokerPart } from './broker-part.ts'
-import { ControllerPart } from './controller-part.ts'
+import { BrokerServer } from './broker-part.ts'
+import { ControllerServer } from './controller-part.ts'
 import { listenerPlan, type ListenerPlan, type NamedListener } from '../config/listener-config.ts'
 import { listenerSecurity } from '../config/listener-security.ts'
 import { LiveNodeView } from '../inspect/live-node-view.ts'
 import {
-  leaveMarks,
+  writeCleanShutdownFiles,
   openDirectories,
   syncClaims,
   type NodeDirectories,
 } from '../storage/node-directories.ts'
 import { nodeServices } from './node-services.ts'
 import type { NodeView } from '../inspect/node-view.ts'
-import { QuorumPart } from './quorum-part.ts'
+import { RaftManager } from './quorum-part.ts'
 import type { CompactionSummary } from '../replica/log-manager/log-cleaner.ts'
 import { Acceptor } from '../server/acceptor.ts'
 import { connectionLimitOf } from '../server/connection-limit.ts'
@@ -58,14 +58,14 @@ export class BrokerNode {
   readonly #ports: NodePorts
   readonly #plan: ListenerPlan
   readonly #directories: NodeDirectories
-  readonly #quorum: QuorumPart
+  readonly #quorum: RaftManager
   /** Null on a controller-only node. */
-  readonly #broker: BrokerPart | null
+  readonly #broker: BrokerServer | null
   /** Null on a broker-only node. */
-  readonly #controller: ControllerPart | null
+  readonly #controller: ControllerServer | null
   readonly #acceptors: readonly Acceptor[]
   readonly #view: NodeView
-  #isEnding = false
+  #isStopping = false
   #wasReady = false
 
   constructor(options: NodeOptions, ports: NodePorts) {
@@ -79,7 +79,7 @@ export class BrokerNode {
     this.#directories = openDirectories(config, ports, { clusterId, nodeId })
     const { metadataId: directoryId, previousBrokerEpoch } = this.#directories
     const common = { nodeId, clusterId, directoryId, config, ports }
-    this.#quorum = new QuorumPart({
+    this.#quorum = new RaftManager({
       ...common,
       voters: this.#plan.voters,
       isCleanStart: previousBrokerEpoch !== null,
@@ -90,7 +90,7 @@ export class BrokerNode {
     })
     const { isBroker, isController } = this.#plan.roles
     this.#controller = isController
-      ? new ControllerPart({
+      ? new ControllerServer({
           ...common,
           brokerConfigs: this.#configs,
           quorum: () => this.#quorum,
@@ -156,13 +156,13 @@ export class BrokerNode {
   /** Opens the listeners, then joins the quorum and the cluster. Errors go to `onFatal`. */
   start(): void {
     const failed = (code: DiskErrorCode): DiskError =>
-      new DiskError(code, `the log directory cannot be synced: ${code}`)
+      new DiskError(code, `Failed to sync the log directory: ${code}`)
     syncClaims(
       this.#ports,
       this.#directories,
       (path, code) => this.#broker?.failDirectory(path, failed(code)),
       (code) => {
-        if (this.#isEnding) return
+        if (this.#isStopping) return
         if (code === null) this.#listen()
         else this.#fail(failed(code))
       },
@@ -173,7 +173,7 @@ export class BrokerNode {
     let left = this.#acceptors.length
     for (const acceptor of this.#acceptors) {
       acceptor.listen((error) => {
-        if (this.#isEnding) return
+        if (this.#isStopping) return
         if (error !== null) {
           this.#fail(error)
           return
@@ -191,11 +191,11 @@ export class BrokerNode {
    * leaderships and resigns from the quorum, which is pointless if the whole cluster is stopping.
    */
   shutdown(kind: ShutdownKind, done: () => void): void {
-    if (this.#isEnding) {
+    if (this.#isStopping) {
       this.#ports.clock.after(0, 'node.shutdown-again', done)
       return
     }
-    this.#isEnding = true
+    this.#isStopping = true
     let isClosing = false
     const close = (): void => {
       if (isClosing) return
@@ -208,8 +208,8 @@ export class BrokerNode {
       close()
       return
     }
-    const patienceMs = this.config.int('broker.session.timeout.ms')
-    this.#ports.clock.steady.after(patienceMs, 'node.shutdown', close)
+    const timeoutMs = this.config.int('broker.session.timeout.ms')
+    this.#ports.clock.steady.after(timeoutMs, 'node.shutdown', close)
     broker.beginControlledShutdown(close)
   }
 
@@ -239,7 +239,7 @@ export class BrokerNode {
       this.#quorum.close()
       const brokerEpoch = this.#broker?.lifecycle.brokerEpoch ?? -1
       const online = this.#broker?.directories.online ?? []
-      if (failure === null) leaveMarks(this.#ports, online, brokerEpoch)
+      if (failure === null) writeCleanShutdownFiles(this.#ports, online, brokerEpoch)
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       failure ??= error
@@ -253,23 +253,23 @@ export class BrokerNode {
   }
 
   #fail(error: Error): void {
-    if (this.#isEnding) return
-    this.#isEnding = true
+    if (this.#isStopping) return
+    this.#isStopping = true
     this.#ports.events.emit('node.failed', { reason: messageOf(error) })
     this.#options.onFatal(error)
   }
 
-  #quorumListener(): ConstructorParameters<typeof QuorumPart>[0]['listener'] {
+  #quorumListener(): ConstructorParameters<typeof RaftManager>[0]['listener'] {
     return {
       onLeaderChange: () => {
         this.#broker?.onLeaderChange()
-        this.#noteReady()
+        this.#maybeSignalReady()
       },
       onPublished: (lastOffset) => {
         this.#options.onPublished?.(lastOffset)
         this.#controller?.onPublished(lastOffset)
         this.#broker?.onPublished()
-        this.#noteReady()
+        this.#maybeSignalReady()
       },
       onActivated: (epoch) => this.#controller?.activate(epoch),
       onResigned: () => this.#controller?.resign(),
@@ -277,8 +277,8 @@ export class BrokerNode {
     }
   }
 
-  #createBroker(): BrokerPart {
-    return new BrokerPart({
+  #createBroker(): BrokerServer {
+    return new BrokerServer({
       nodeId: this.nodeId,
       clusterId: this.#options.clusterId,
       directories: this.#directories,
@@ -289,14 +289,14 @@ export class BrokerNode {
       onServing: () => {
         for (const acceptor of this.#acceptors) acceptor.serve()
       },
-      onUnfenced: () => this.#noteReady(),
+      onUnfenced: () => this.#maybeSignalReady(),
       onFatal: (error) => this.#fail(error),
     })
   }
 
   /** An unfenced broker has caught up with the metadata, as the controller checked its offset. */
-  #noteReady(): void {
-    if (this.#wasReady || this.#isEnding) return
+  #maybeSignalReady(): void {
+    if (this.#wasReady || this.#isStopping) return
     const isReady =
       this.#broker === null ? this.#quorum.isCaughtUp : this.#broker.lifecycle.isUnfenced
     if (!isReady) return

@@ -6,16 +6,16 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import { openMetadataLog, type MetadataLog } from '../controller/quorum/metadata-log.ts'
 import { Raft, type CommittedBatch, type CommittedSnapshot } from '../controller/quorum/raft.ts'
 import type { ListenerPlan } from '../config/listener-config.ts'
-import { MetadataSnapshots } from './metadata-snapshots.ts'
+import { SnapshotGenerator } from './metadata-snapshots.ts'
 import type { SnapshotId } from '../controller/quorum/snapshot-files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { MetadataPublisher } from '../metadata/publisher.ts'
 import { QuorumTransport } from '../server/raft-transport.ts'
 
 /** The maximum fetch wait, as a fraction of the fetch timeout. */
-const LONGEST_WAIT = 0.45
+const MAX_WAIT_FRACTION = 0.45
 
-export interface QuorumPartOptions {
+export interface RaftManagerOptions {
   readonly nodeId: number
   readonly clusterId: string
   readonly directoryId: Uuid
@@ -40,22 +40,22 @@ export interface QuorumListener {
  * Owns a node's replica of the metadata log and the image built from it. Every node has one:
  * controllers are voters and broker-only nodes are observers.
  */
-export class QuorumPart {
+export class RaftManager {
   readonly raft: Raft
-  readonly #options: QuorumPartOptions
+  readonly #options: RaftManagerOptions
   readonly #metadataLog: MetadataLog
-  readonly #snapshots: MetadataSnapshots
+  readonly #snapshots: SnapshotGenerator
   readonly #publisher = new MetadataPublisher()
   readonly #transport: QuorumTransport
 
-  constructor(options: QuorumPartOptions) {
+  constructor(options: RaftManagerOptions) {
     this.#options = options
     const { config, isCleanStart, ports } = options
     const segmentBytes =
       config.nullableNumber('internal.metadata.log.segment.bytes') ??
       config.int('metadata.log.segment.bytes')
     this.#metadataLog = openMetadataLog({ ports, segmentBytes, isCleanStart })
-    this.#snapshots = new MetadataSnapshots({ config, clock: ports.clock, raft: () => this.raft })
+    this.#snapshots = new SnapshotGenerator({ config, clock: ports.clock, raft: () => this.raft })
     this.#transport = this.#createTransport()
     this.raft = this.#createRaft()
   }
@@ -155,6 +155,6 @@ export class QuorumPart {
 function fetchMaxWaitMs(config: Config): number {
   const timeoutMs = config.int('controller.quorum.fetch.timeout.ms')
   const isSet = config.isSet('metadata.max.idle.interval.ms')
-  const wantedMs = isSet ? config.int('metadata.max.idle.interval.ms') : timeoutMs / 4
-  return Math.floor(Math.min(wantedMs, LONGEST_WAIT * timeoutMs))
+  const preferredMs = isSet ? config.int('metadata.max.idle.interval.ms') : timeoutMs / 4
+  return Math.floor(Math.min(preferredMs, MAX_WAIT_FRACTION * timeoutMs))
 }

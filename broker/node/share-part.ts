@@ -11,7 +11,7 @@ import { endpointNamed } from '../metadata/cluster-image.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
 import { SHARE_GROUP_STATE_TOPIC } from '../metadata/topic-name.ts'
-import type { QuorumPart } from './quorum-part.ts'
+import type { RaftManager } from './quorum-part.ts'
 import type { FetchInput, FetchPartitionResult } from '../replica/fetch/fetch-result.ts'
 import { partitionLogAccess } from '../replica/partition-log-access.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
@@ -28,12 +28,12 @@ import { StateClient } from '../share/state-client.ts'
 /** A ListOffsets version that supports every timestamp that share groups use. */
 const LIST_OFFSETS_VERSION = 10
 
-export interface SharePartOptions {
+export interface ShareServicesOptions {
   readonly nodeId: number
   readonly config: Config
   readonly plan: ListenerPlan
   readonly ports: NodePorts
-  readonly quorum: QuorumPart
+  readonly quorum: RaftManager
   readonly replicas: ReplicaManager
   readonly topicCreation: TopicCreation
 }
@@ -42,15 +42,15 @@ export interface SharePartOptions {
  * A broker's components for share groups (KIP-932), apart from the group coordinator: the share
  * partition leader, the share coordinator and the client that connects the two.
  */
-export class SharePart {
+export class ShareServices {
   readonly coordinator: ShareCoordinator
   readonly stateClient: StateClient
   /** Used to compute share group lag. */
   readonly endOffsets: EndOffsets
   readonly leader: ShareLeader
-  readonly #options: SharePartOptions
+  readonly #options: ShareServicesOptions
 
-  constructor(options: SharePartOptions) {
+  constructor(options: ShareServicesOptions) {
     this.#options = options
     this.coordinator = this.#createCoordinator()
     this.stateClient = this.#createStateClient()
@@ -124,7 +124,7 @@ export class SharePart {
     const leader = image.partition(topic, partition)?.leader ?? -1
     const broker = image.brokers.get(leader)
     if (broker === undefined || broker.isFenced) return null
-    const name = present(plan.interBrokerName, 'the listener between brokers')
+    const name = present(plan.interBrokerName, 'the inter-broker listener')
     const listener = endpointNamed(broker.listeners, name)
     return listener === undefined ? null : { host: listener.host, port: listener.port }
   }
@@ -143,7 +143,7 @@ export class SharePart {
         const error = partition.isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER
         return { error, leaderEpoch: partition.leaderEpoch }
       },
-      initialOffset: (asked, reset) => this.#initialOffset(asked, reset),
+      initialOffset: (requested, reset) => this.#initialOffset(requested, reset),
       read: (input) => readNow(replicas, input),
       maxSessions: () => config.int('group.share.max.share.sessions'),
     })

@@ -33,36 +33,36 @@ export function findVoters(
   found: (voters: readonly DiscoveredVoter[]) => void,
 ): VoterSearch {
   const addresses = parseAddresses(servers)
-  let isOver = false
+  let isDone = false
   let connection: ClientConnection | null = null
-  const ask = (index: number): void => {
+  const query = (index: number): void => {
     const address = addresses[index % addresses.length]
-    if (isOver || address === undefined) return
-    const asked = new ClientConnection({ ...ports, address, clientId })
-    connection = asked
+    if (isDone || address === undefined) return
+    const current = new ClientConnection({ ...ports, address, clientId })
+    connection = current
     const body = { endpointType: CONTROLLERS }
-    asked.request(describeClusterApi, VERSION, body, TIMEOUT_MS, (_, answer) => {
-      asked.close()
-      if (isOver) return
-      const voters = answer === null ? [] : votersOf(answer)
+    current.request(describeClusterApi, VERSION, body, TIMEOUT_MS, (_, response) => {
+      current.close()
+      if (isDone) return
+      const voters = response === null ? [] : votersOf(response)
       if (voters.length === 0) {
-        ports.clock.after(RETRY_MS, 'voters.search', () => ask(index + 1))
+        ports.clock.after(RETRY_MS, 'voters.search', () => query(index + 1))
         return
       }
-      isOver = true
+      isDone = true
       found(voters)
     })
   }
-  ask(0)
+  query(0)
   return {
     stop: () => {
-      isOver = true
+      isDone = true
       connection?.close()
     },
   }
 }
 
-function votersOf(answer: DescribeClusterResponse): readonly DiscoveredVoter[] {
-  if (answer.errorCode !== ErrorCode.NONE) return []
-  return answer.brokers.map(({ brokerId, host, port }) => ({ nodeId: brokerId, host, port }))
+function votersOf(response: DescribeClusterResponse): readonly DiscoveredVoter[] {
+  if (response.errorCode !== ErrorCode.NONE) return []
+  return response.brokers.map(({ brokerId, host, port }) => ({ nodeId: brokerId, host, port }))
 }

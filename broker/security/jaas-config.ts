@@ -17,7 +17,7 @@ export function jaasOptions(setting: string, text: string): ReadonlyMap<string, 
   }
   if (options !== undefined && options.slice(end).trim() === '') return found
   throw new ConfigError(
-    `${setting} cannot be read; expected: org.apache.kafka.common.security.plain.PlainLoginModule required ` +
+    `${setting} cannot be parsed. Expected: org.apache.kafka.common.security.plain.PlainLoginModule required ` +
       'user_NAME="PASSWORD";',
   )
 }

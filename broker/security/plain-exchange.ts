@@ -1,4 +1,4 @@
-import { OTHER_IDENTITY, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
+import { AUTHORIZATION_ID_MISMATCH, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
 
 const TOKENS = 3
 /** Kafka stops counting tokens at this number. */
@@ -10,18 +10,18 @@ export function plainExchange(users: ReadonlyMap<string, string>): SaslExchange 
     const tokens = token.toString('utf8').split('\0', MAX_TOKENS)
     const [identity = '', user = '', password = ''] = tokens
     if (tokens.length !== TOKENS) {
-      return refused(`Invalid SASL/PLAIN response: expected ${TOKENS} tokens, got ${tokens.length}`)
+      return failure(`Invalid SASL/PLAIN response: expected ${TOKENS} tokens, got ${tokens.length}`)
     }
-    if (user === '') return refused('Authentication failed: username not specified')
-    if (password === '') return refused('Authentication failed: password not specified')
+    if (user === '') return failure('Authentication failed: username not specified')
+    if (password === '') return failure('Authentication failed: password not specified')
     if (users.get(user) !== password) {
-      return refused('Authentication failed: Invalid username or password')
+      return failure('Authentication failed: Invalid username or password')
     }
-    if (identity !== '' && identity !== user) return OTHER_IDENTITY
+    if (identity !== '' && identity !== user) return AUTHORIZATION_ID_MISMATCH
     return { kind: 'authenticated', token: Buffer.alloc(0), user }
   }
 }
 
-function refused(message: string): SaslReply {
-  return { kind: 'refused', message }
+function failure(message: string): SaslReply {
+  return { kind: 'failed', message }
 }

@@ -2,13 +2,13 @@
 export type SaslReply =
   | { readonly kind: 'more'; readonly token: Buffer }
   | { readonly kind: 'authenticated'; readonly token: Buffer; readonly user: string }
-  | { readonly kind: 'refused'; readonly message: string }
+  | { readonly kind: 'failed'; readonly message: string }
 
 /** One authentication attempt. It is called with each client token in turn. */
 export type SaslExchange = (token: Buffer) => SaslReply
 
-export const OTHER_IDENTITY: SaslReply = {
-  kind: 'refused',
+export const AUTHORIZATION_ID_MISMATCH: SaslReply = {
+  kind: 'failed',
   message:
     'Authentication failed: Client requested an authorization id that is different from username',
 }

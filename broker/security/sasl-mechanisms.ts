@@ -49,13 +49,13 @@ export class SaslMechanisms {
 }
 
 function enabled(settings: Readonly<Record<string, string>>): readonly string[] {
-  const given = (settings['sasl.enabled.mechanisms'] ?? 'GSSAPI').split(',')
-  const names = given.map((name) => name.trim()).filter((name) => name !== '')
+  const configured = (settings['sasl.enabled.mechanisms'] ?? 'GSSAPI').split(',')
+  const names = configured.map((name) => name.trim()).filter((name) => name !== '')
   const known = [PLAIN, ...SCRAM_MECHANISMS.map(({ name }) => name)]
   const unknown = names.find((name) => !known.includes(name))
   if (unknown === undefined && names.length > 0) return names
   throw new ConfigError(
-    `sasl.enabled.mechanisms is "${names.join(',')}", but this version has ${known.join(', ')} only`,
+    `sasl.enabled.mechanisms is "${names.join(',')}", but only ${known.join(', ')} are supported`,
   )
 }
 

@@ -1,6 +1,6 @@
 import { isScramProof, serverSignatureOf, type ScramMechanism } from '../../src/base/scram.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
-import { OTHER_IDENTITY, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
+import { AUTHORIZATION_ID_MISMATCH, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
 
 const CLIENT_FIRST =
   /^n,(?:a=([^,]*))?,((?:m=[^,]*,)?n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,.*)?)$/s
@@ -17,34 +17,35 @@ export interface ScramExchangeOptions {
 /** SCRAM (RFC 5802) without channel binding: a challenge, then a proof from each side. */
 export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   const { mechanism, credentialOf, nonce } = options
-  const refused: SaslReply = {
-    kind: 'refused',
+  const failure: SaslReply = {
+    kind: 'failed',
     message: `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism.name}`,
   }
-  let answer: SaslExchange = (token) => {
+  let nextStep: SaslExchange = (token) => {
     const [, identity = '', bare, name = '', clientNonce] =
       CLIENT_FIRST.exec(token.toString('utf8')) ?? []
-    if (bare === undefined) return refused
+    if (bare === undefined) return failure
     const user = unescaped(name)
-    if (identity !== '' && unescaped(identity) !== user) return OTHER_IDENTITY
+    if (identity !== '' && unescaped(identity) !== user) return AUTHORIZATION_ID_MISMATCH
     const credential = credentialOf(user)
-    if (credential === null) return refused
+    if (credential === null) return failure
     const { salt, iterations } = credential
-    const wholeNonce = `${clientNonce}${nonce}`
-    const first = `r=${wholeNonce},s=${salt.toString('base64')},i=${iterations}`
-    answer = (last) => {
-      const [, unproven, nonceAgain, proof = ''] = CLIENT_FINAL.exec(last.toString('utf8')) ?? []
-      const said = `${bare},${first},${unproven}`
+    const combinedNonce = `${clientNonce}${nonce}`
+    const first = `r=${combinedNonce},s=${salt.toString('base64')},i=${iterations}`
+    nextStep = (last) => {
+      const [, withoutProof, finalNonce, proof = ''] =
+        CLIENT_FINAL.exec(last.toString('utf8')) ?? []
+      const authMessage = `${bare},${first},${withoutProof}`
       const isProven =
-        nonceAgain === wholeNonce &&
-        isScramProof(mechanism, credential, Buffer.from(proof, 'base64'), said)
-      if (!isProven) return refused
-      const signature = serverSignatureOf(mechanism, credential, said).toString('base64')
+        finalNonce === combinedNonce &&
+        isScramProof(mechanism, credential, Buffer.from(proof, 'base64'), authMessage)
+      if (!isProven) return failure
+      const signature = serverSignatureOf(mechanism, credential, authMessage).toString('base64')
       return { kind: 'authenticated', token: Buffer.from(`v=${signature}`), user }
     }
     return { kind: 'more', token: Buffer.from(first) }
   }
-  return (token) => answer(token)
+  return (token) => nextStep(token)
 }
 
 /** A comma and an equals sign in a name are written as `=2C` and `=3D`. */

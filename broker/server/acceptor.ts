@@ -109,9 +109,9 @@ export class Acceptor {
     const maxOfHost = this.#options.maxConnectionsOf(host)
     const problem =
       this.#connections.size > maxConnections
-        ? `more than max.connections=${maxConnections} connections`
+        ? `The listener has reached max.connections=${maxConnections}`
         : (this.#countOf.get(host) ?? 0) > maxOfHost
-          ? `more than max.connections.per.ip=${maxOfHost} connections of ${host}`
+          ? `${host} has reached max.connections.per.ip=${maxOfHost}`
           : null
     if (problem !== null) clock.after(0, 'acceptor.full', () => server.fail(new Error(problem)))
     return server

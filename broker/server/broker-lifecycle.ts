@@ -41,7 +41,7 @@ export interface BrokerLifecycleOptions {
   readonly onFatal: (error: Error) => void
 }
 
-type HeartbeatAnswer = Pick<BrokerHeartbeatResponse, 'errorCode' | 'isFenced' | 'shouldShutDown'>
+type HeartbeatResult = Pick<BrokerHeartbeatResponse, 'errorCode' | 'isFenced' | 'shouldShutDown'>
 
 /** The delay after a failed registration, and between heartbeats awaiting a state change. */
 const RETRY_MS = 20
@@ -61,7 +61,7 @@ export class BrokerLifecycle {
   #isStopped = false
   #isInFlight = false
   /** Whether the state changed after the in-flight heartbeat was sent. */
-  #hasNews = false
+  #hasPendingChange = false
   #timer: Timer | null = null
   /** The failed log directories, each with a timer until the controller acknowledges it. */
   readonly #offlineDirectories = new Map<Uuid, Timer | null>()
@@ -92,13 +92,13 @@ export class BrokerLifecycle {
   /** Marks the broker as serving, so that heartbeats now ask for it to be unfenced. */
   ready(): void {
     this.#isReady = true
-    this.#hurry()
+    this.#heartbeatNow()
   }
 
   /** Asks the controller to move all leaderships away, then calls `onShutdownAllowed`. */
   beginControlledShutdown(): void {
     this.#wantsShutdown = true
-    this.#hurry()
+    this.#heartbeatNow()
   }
 
   /** Reports a failed log directory in all later heartbeats. */
@@ -108,17 +108,15 @@ export class BrokerLifecycle {
     const timer = clock.after(directoryTimeoutMs, 'broker-lifecycle.directory', () => {
       this.#offlineDirectories.set(id, null)
       if (this.#isStopped) return
-      onFatal(
-        new TimeoutError(`the controller could not be told of the offline log directory ${id}`),
-      )
+      onFatal(new TimeoutError(`Timed out reporting offline log directory ${id} to the controller`))
     })
     this.#offlineDirectories.set(id, timer)
-    this.#hurry()
+    this.#heartbeatNow()
   }
 
   /** Reports a change in the cordoned directories immediately. */
   directoriesCordoned(): void {
-    this.#hurry()
+    this.#heartbeatNow()
   }
 
   stop(): void {
@@ -140,7 +138,7 @@ export class BrokerLifecycle {
       (error, response) => {
         if (this.#isStopped) return
         if (error !== null || response === null || response.errorCode !== ErrorCode.NONE) {
-          this.#reportRefusal('registration', response?.errorCode)
+          this.#emitRejection('registration', response?.errorCode)
           this.#after(RETRY_MS, () => {
             this.#register()
           })
@@ -156,33 +154,39 @@ export class BrokerLifecycle {
   #heartbeat(): void {
     const { channel, brokerId, sessionTimeoutMs, metadataOffset } = this.#options
     this.#isInFlight = true
-    this.#hasNews = false
-    const told = [...this.#offlineDirectories.keys()]
+    this.#hasPendingChange = false
+    const reported = [...this.#offlineDirectories.keys()]
     const body = {
       brokerId,
       brokerEpoch: this.#brokerEpoch,
       currentMetadataOffset: metadataOffset(),
       wantFence: !this.#isReady,
       wantShutDown: this.#wantsShutdown,
-      offlineLogDirs: told,
+      offlineLogDirs: reported,
       cordonedLogDirs: this.#options.cordonedDirectories(),
     }
-    channel.send(brokerHeartbeatApi, HEARTBEAT_VERSION, body, sessionTimeoutMs, (error, answer) => {
-      this.#isInFlight = false
-      if (this.#isStopped) return
-      if (error === null && answer !== null) this.#accept(answer, told)
-      if (this.#isStopped || this.#brokerEpoch === -1) return
-      if (this.#hasNews) this.#hurry()
-      else this.#scheduleHeartbeat()
-    })
+    channel.send(
+      brokerHeartbeatApi,
+      HEARTBEAT_VERSION,
+      body,
+      sessionTimeoutMs,
+      (error, response) => {
+        this.#isInFlight = false
+        if (this.#isStopped) return
+        if (error === null && response !== null) this.#onHeartbeatResponse(response, reported)
+        if (this.#isStopped || this.#brokerEpoch === -1) return
+        if (this.#hasPendingChange) this.#heartbeatNow()
+        else this.#scheduleHeartbeat()
+      },
+    )
   }
 
-  #accept(answer: HeartbeatAnswer, toldDirectories: readonly Uuid[]): void {
+  #onHeartbeatResponse(response: HeartbeatResult, reportedDirectories: readonly Uuid[]): void {
     if (
-      answer.errorCode === ErrorCode.STALE_BROKER_EPOCH ||
-      answer.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
+      response.errorCode === ErrorCode.STALE_BROKER_EPOCH ||
+      response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
     ) {
-      this.#reportRefusal('heartbeat', answer.errorCode)
+      this.#emitRejection('heartbeat', response.errorCode)
       this.#brokerEpoch = -1
       this.#isUnfenced = false
       this.#after(RETRY_MS, () => {
@@ -190,19 +194,19 @@ export class BrokerLifecycle {
       })
       return
     }
-    if (answer.errorCode !== ErrorCode.NONE) return
-    for (const id of toldDirectories) this.#settleDirectory(id)
-    if (answer.shouldShutDown) {
+    if (response.errorCode !== ErrorCode.NONE) return
+    for (const id of reportedDirectories) this.#onDirectoryReported(id)
+    if (response.shouldShutDown) {
       this.stop()
       this.#options.onShutdownAllowed()
       return
     }
     const wasUnfenced = this.#isUnfenced
-    this.#isUnfenced = !answer.isFenced
+    this.#isUnfenced = !response.isFenced
     if (this.#isUnfenced && !wasUnfenced) this.#options.onUnfenced()
   }
 
-  #settleDirectory(id: Uuid): void {
+  #onDirectoryReported(id: Uuid): void {
     const timer = this.#offlineDirectories.get(id) ?? null
     if (timer === null) return
     this.#options.clock.cancel(timer)
@@ -217,10 +221,10 @@ export class BrokerLifecycle {
     })
   }
 
-  #hurry(): void {
+  #heartbeatNow(): void {
     if (this.#isStopped || this.#brokerEpoch === -1) return
     if (this.#isInFlight) {
-      this.#hasNews = true
+      this.#hasPendingChange = true
       return
     }
     this.#after(0, () => {
@@ -233,8 +237,8 @@ export class BrokerLifecycle {
     this.#timer = this.#options.clock.after(delayMs, 'broker-lifecycle', fn)
   }
 
-  #reportRefusal(what: string, code: number | undefined): void {
+  #emitRejection(request: string, code: number | undefined): void {
     if (code === undefined || code === ErrorCode.NONE) return
-    this.#options.events.emit('broker.refused', { request: what, error: errorName(code) })
+    this.#options.events.emit('broker.refused', { request, error: errorName(code) })
   }
 }

@@ -33,7 +33,7 @@ const MIN_IDLE_CHECK_MS = 1000
  */
 export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
-  readonly #cutter: FrameCutter
+  readonly #decoder: FrameCutter
   readonly #queue: Buffer[] = []
   #queuedBytes = 0
   #isHeld: boolean
@@ -57,7 +57,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   constructor(options: ServerConnectionOptions) {
     this.#options = options
     this.#isHeld = options.isHeld
-    this.#cutter = new FrameCutter(options.maxFrameBytes, (frame) => {
+    this.#decoder = new FrameCutter(options.maxFrameBytes, (frame) => {
       this.#queue.push(frame)
       this.#queuedBytes += frame.length
     })
@@ -69,7 +69,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     if (this.#isClosed) return
     this.#lastActivityMs = this.#options.clock.monoMs()
     try {
-      this.#cutter.push(bytes)
+      this.#decoder.push(bytes)
     } catch (error) {
       this.fail(error)
       return
@@ -136,7 +136,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   #dispatch(frame: Buffer): void {
     const { connection, route, listenerName } = this.#options
     this.#isBusy = true
-    let isAnswered = false
+    let hasResponded = false
     try {
       const whenDisconnected = this.#whenDisconnected
       const origin = {
@@ -146,8 +146,8 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
         queuedFrames: this.#queue,
       }
       route.route(frame, origin, (outcome) => {
-        if (isAnswered) return
-        isAnswered = true
+        if (hasResponded) return
+        hasResponded = true
         this.#finish(outcome)
       })
     } catch (error) {
@@ -177,11 +177,11 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     if (this.#isClosed) return
     const { budget } = this.#options
     const wasCounted = this.#isCounted
-    const heldBytes = this.#queuedBytes + this.#cutter.heldBytes
+    const heldBytes = this.#queuedBytes + this.#decoder.heldBytes
     this.#isCounted = heldBytes > FREE_BYTES
     const isReady = !this.#isBusy && !this.#isWriteBlocked && !this.#isHeld
     const hasRoom =
-      !this.#isCounted || budget.hold(this, heldBytes, isReady ? this.#cutter.frameBytes : null)
+      !this.#isCounted || budget.hold(this, heldBytes, isReady ? this.#decoder.frameBytes : null)
     this.#setPaused(
       !hasRoom || this.#queue.length > MAX_QUEUED_FRAMES || this.#queuedBytes > MAX_QUEUED_BYTES,
     )
@@ -203,7 +203,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
       const restMs = this.#lastActivityMs + maxIdleMs - clock.monoMs()
       if (restMs > 0 || this.#isBusy) return this.#watchIdle(restMs)
       // A normal close would wait forever for a client that has stopped reading.
-      if (this.#isWriteBlocked) this.fail(new Error(`nothing read for ${maxIdleMs} ms`))
+      if (this.#isWriteBlocked) this.fail(new Error(`The client read nothing for ${maxIdleMs} ms`))
       else this.close()
     })
   }
@@ -214,7 +214,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#queue.length = 0
     this.#queuedBytes = 0
     if (this.#idleTimer !== null) this.#options.clock.cancel(this.#idleTimer)
-    this.#cutter.discard()
+    this.#decoder.discard()
     this.#options.budget.release(this)
     this.#options.budget.wake()
     this.#options.onClosed()

@@ -21,7 +21,7 @@ interface Pending {
   readonly deadlineMs: number
   readonly send: (connection: ClientConnection, remainingMs: number) => void
   readonly fail: (error: Error) => void
-  readonly what: string
+  readonly apiName: string
 }
 
 const FIRST_WAIT_MS = 2
@@ -53,13 +53,13 @@ export class ControllerChannel implements ControllerSender {
     const pending: Pending = {
       waitMs: this.#firstWaitMs,
       deadlineMs: this.#options.clock.monoMs() + timeoutMs,
-      what: api.name,
+      apiName: api.name,
       fail: (error) => {
         done(error, null)
       },
       send: (connection, remainingMs) => {
         connection.request(api, version, body, remainingMs, (error, response) => {
-          if (this.#isClosed) done(new ConnectionError('the node is closing'), null)
+          if (this.#isClosed) done(new ConnectionError('The node is shutting down'), null)
           else if (error !== null || saysNotController(response)) this.#retryLater(pending)
           else done(null, response)
         })
@@ -82,7 +82,7 @@ export class ControllerChannel implements ControllerSender {
     this.#isClosed = true
     this.#connection.close()
     for (const pending of this.#takeWaiting()) {
-      pending.fail(new ConnectionError('the node is closing'))
+      pending.fail(new ConnectionError('The node is shutting down'))
     }
   }
 
@@ -93,7 +93,7 @@ export class ControllerChannel implements ControllerSender {
   #attempt(pending: Pending): void {
     const remainingMs = pending.deadlineMs - this.#options.clock.monoMs()
     if (this.#isClosed || remainingMs <= 0) {
-      pending.fail(new TimeoutError(`${pending.what}: no controller answered in time`))
+      pending.fail(new TimeoutError(`${pending.apiName} timed out waiting for the controller`))
       return
     }
     const connection = this.#connection.to(this.#options.controllerAddress())
@@ -104,7 +104,9 @@ export class ControllerChannel implements ControllerSender {
   #retryLater(pending: Pending): void {
     if (this.#waiting.size >= MAX_WAITING) {
       pending.fail(
-        new ConnectionError(`${pending.what}: ${MAX_WAITING} requests wait for a controller`),
+        new ConnectionError(
+          `${pending.apiName} failed: ${MAX_WAITING} requests are already waiting for the controller`,
+        ),
       )
       return
     }

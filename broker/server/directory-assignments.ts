@@ -52,7 +52,7 @@ export class DirectoryAssignments {
 
   assign(topicId: Uuid, partition: number, directoryId: Uuid): void {
     this.#pending.set(`${topicId} ${partition}`, { topicId, partition, directoryId })
-    this.#pumpLater(0)
+    this.#scheduleSend(0)
   }
 
   close(): void {
@@ -60,7 +60,7 @@ export class DirectoryAssignments {
   }
 
   /** Sending from a timer batches all assignments made in the same tick. */
-  #pumpLater(delayMs: number): void {
+  #scheduleSend(delayMs: number): void {
     if (this.#isBusy || this.#isClosed) return
     this.#isBusy = true
     this.#options.clock.after(delayMs, 'directory-assignments', () => this.#send())
@@ -70,7 +70,7 @@ export class DirectoryAssignments {
     this.#isBusy = false
     const { brokerId, brokerEpoch, channel, timeoutMs } = this.#options
     if (this.#isClosed || this.#pending.size === 0) return
-    if (brokerEpoch() === -1) return this.#pumpLater(RETRY_MS)
+    if (brokerEpoch() === -1) return this.#scheduleSend(RETRY_MS)
     const sent = [...this.#pending].slice(0, MAX_ASSIGNMENTS)
     const request = requestOf(
       brokerId,
@@ -81,12 +81,13 @@ export class DirectoryAssignments {
     channel.send(assignReplicasToDirsApi, VERSION, request, timeoutMs, (error, response) => {
       this.#isBusy = false
       if (this.#isClosed) return
-      const answered = error === null && response !== null ? finalOf(response) : new Set<string>()
+      const completed =
+        error === null && response !== null ? completedAssignments(response) : new Set<string>()
       for (const [key, assignment] of sent) {
-        const isFinal = answered.has(`${assignment.directoryId} ${key}`)
+        const isFinal = completed.has(`${assignment.directoryId} ${key}`)
         if (isFinal && this.#pending.get(key) === assignment) this.#pending.delete(key)
       }
-      if (this.#pending.size > 0) this.#pumpLater(answered.size === 0 ? RETRY_MS : 0)
+      if (this.#pending.size > 0) this.#scheduleSend(completed.size === 0 ? RETRY_MS : 0)
     })
   }
 }
@@ -112,7 +113,10 @@ function requestOf(
 }
 
 /** The `directory topic partition` keys of the assignments that need no retry. */
-function finalOf({ errorCode, directories }: AssignReplicasToDirsResponse): ReadonlySet<string> {
+function completedAssignments({
+  errorCode,
+  directories,
+}: AssignReplicasToDirsResponse): ReadonlySet<string> {
   const final = new Set<string>()
   if (errorCode !== ErrorCode.NONE) return final
   for (const { id, topics } of directories) {

@@ -19,7 +19,7 @@ export class ProducerIds implements ProducerIdSource {
   readonly #waiters: Waiter[] = []
   #nextId = 0
   #endId = 0
-  #isAsking = false
+  #isRequestInFlight = false
 
   constructor(options: ProducerIdsOptions) {
     this.#options = options
@@ -36,15 +36,15 @@ export class ProducerIds implements ProducerIdSource {
       return
     }
     this.#waiters.push(done)
-    if (!this.#isAsking) this.#ask()
+    if (!this.#isRequestInFlight) this.#requestBlock()
   }
 
-  #ask(): void {
+  #requestBlock(): void {
     const { brokerId, brokerEpoch, channel, timeoutMs } = this.#options
-    this.#isAsking = true
+    this.#isRequestInFlight = true
     const body = { brokerId, brokerEpoch: brokerEpoch() }
     channel.send(allocateProducerIdsApi, 0, body, timeoutMs, (error, response) => {
-      this.#isAsking = false
+      this.#isRequestInFlight = false
       if (error === null && response !== null && response.errorCode === ErrorCode.NONE) {
         this.#nextId = response.producerIdStart
         this.#endId = response.producerIdStart + response.producerIdLen

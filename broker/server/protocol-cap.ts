@@ -62,7 +62,7 @@ export class ProtocolCap {
   }
 
   /** Whether the cap applies to this client id. */
-  holdsFor(clientId: string | null): boolean {
+  appliesTo(clientId: string | null): boolean {
     return clientId === null || !BROKER_CLIENT_ID.test(clientId)
   }
 }

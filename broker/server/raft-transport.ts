@@ -34,7 +34,7 @@ export class QuorumTransport implements RaftTransport {
     const address = this.#options.voters.get(toNodeId)
     if (address === undefined || this.#isClosed) {
       this.#options.clock.after(0, 'quorum-transport.unknown', () => {
-        done(new ConnectionError(`node ${toNodeId} is no voter that can be reached`), null)
+        done(new ConnectionError(`Node ${toNodeId} is not a reachable voter`), null)
       })
       return
     }

@@ -6,7 +6,7 @@ export const FREE_BYTES = 64 * 1024
 /** The default limit. Kafka is bounded by its heap, but Node.js buffers are outside the heap. */
 const DEFAULT_LIMIT_BYTES = 128 * MIB
 /** Requests from default producers are smaller than this and get a queue of their own. */
-const USUAL_FRAME_BYTES = 2 * MIB
+const NORMAL_FRAME_BYTES = 2 * MIB
 /** The minimum upload rate for a connection that other connections are waiting on. */
 const PACE_BYTES = MIB
 const PACE_MS = 5000
@@ -18,7 +18,7 @@ export interface BudgetUser {
 }
 
 /** The connections waiting to finish a frame. Only the first may read. */
-interface Line {
+interface WaitQueue {
   readonly users: Set<BudgetUser>
   paceTimer: Timer | null
 }
@@ -32,9 +32,9 @@ export class RequestBudget {
   readonly #clock: Clock
   readonly #limitBytes: number
   readonly #bytesOf = new Map<BudgetUser, number>()
-  readonly #stopped = new Set<BudgetUser>()
-  readonly #usual: Line = { users: new Set(), paceTimer: null }
-  readonly #large: Line = { users: new Set(), paceTimer: null }
+  readonly #paused = new Set<BudgetUser>()
+  readonly #normal: WaitQueue = { users: new Set(), paceTimer: null }
+  readonly #large: WaitQueue = { users: new Set(), paceTimer: null }
   #heldBytes = 0
 
   constructor(clock: Clock, limitBytes: number) {
@@ -55,12 +55,12 @@ export class RequestBudget {
     this.#bytesOf.set(user, bytes)
     if (this.#heldBytes <= this.#limitBytes) return true
     if (frameBytes !== null) {
-      const line = frameBytes <= USUAL_FRAME_BYTES ? this.#usual : this.#large
-      line.users.add(user)
-      this.#watchPace(line)
-      if (firstOf(line) === user) return true
+      const queue = frameBytes <= NORMAL_FRAME_BYTES ? this.#normal : this.#large
+      queue.users.add(user)
+      this.#watchPace(queue)
+      if (firstOf(queue) === user) return true
     }
-    this.#stopped.add(user)
+    this.#paused.add(user)
     return false
   }
 
@@ -68,47 +68,47 @@ export class RequestBudget {
   release(user: BudgetUser): void {
     this.#heldBytes -= this.#bytesOf.get(user) ?? 0
     this.#bytesOf.delete(user)
-    this.#stopped.delete(user)
-    this.#leave(this.#usual, user)
+    this.#paused.delete(user)
+    this.#leave(this.#normal, user)
     this.#leave(this.#large, user)
   }
 
   /** Resumes paused connections. Call it after `release` and any following `hold`. */
   wake(): void {
-    if (this.#stopped.size === 0) return
+    if (this.#paused.size === 0) return
     const hasRoom = this.#heldBytes <= this.#limitBytes
-    const users = hasRoom ? [...this.#stopped] : [this.#usual, this.#large].map(firstOf)
+    const users = hasRoom ? [...this.#paused] : [this.#normal, this.#large].map(firstOf)
     // Remove all of them first, because each re-enters `wake` and could overflow the stack.
-    const woken = users.filter((user) => user !== undefined && this.#stopped.delete(user))
+    const woken = users.filter((user) => user !== undefined && this.#paused.delete(user))
     for (const user of woken) user?.onRoom()
   }
 
-  #leave(line: Line, user: BudgetUser): void {
-    if (line.paceTimer !== null && firstOf(line) === user) {
-      this.#clock.cancel(line.paceTimer)
-      line.paceTimer = null
+  #leave(queue: WaitQueue, user: BudgetUser): void {
+    if (queue.paceTimer !== null && firstOf(queue) === user) {
+      this.#clock.cancel(queue.paceTimer)
+      queue.paceTimer = null
     }
-    if (line.users.delete(user)) this.#watchPace(line)
+    if (queue.users.delete(user)) this.#watchPace(queue)
   }
 
-  #watchPace(line: Line): void {
-    const first = firstOf(line)
-    if (first === undefined || line.paceTimer !== null || !this.#isWaitedFor(line)) return
+  #watchPace(queue: WaitQueue): void {
+    const first = firstOf(queue)
+    if (first === undefined || queue.paceTimer !== null || !this.#hasWaiters(queue)) return
     const dueBytes = (this.#bytesOf.get(first) ?? 0) + PACE_BYTES
-    line.paceTimer = this.#clock.after(PACE_MS, 'connection.pace', () => {
-      line.paceTimer = null
+    queue.paceTimer = this.#clock.after(PACE_MS, 'connection.pace', () => {
+      queue.paceTimer = null
       const isSlow = (this.#bytesOf.get(first) ?? 0) < dueBytes
-      if (!isSlow || !this.#isWaitedFor(line)) return this.#watchPace(line)
-      const pace = `less than ${PACE_BYTES} bytes of a request in ${PACE_MS} ms`
-      first.fail(new Error(`${pace} while others wait for memory (queued.max.request.bytes)`))
+      if (!isSlow || !this.#hasWaiters(queue)) return this.#watchPace(queue)
+      const pace = `The client sent less than ${PACE_BYTES} bytes in ${PACE_MS} ms`
+      first.fail(new Error(`${pace} while others waited for memory (queued.max.request.bytes)`))
     })
   }
 
-  #isWaitedFor(line: Line): boolean {
-    return line.users.size > 1 && this.#heldBytes > this.#limitBytes
+  #hasWaiters(queue: WaitQueue): boolean {
+    return queue.users.size > 1 && this.#heldBytes > this.#limitBytes
   }
 }
 
-function firstOf({ users }: Line): BudgetUser | undefined {
+function firstOf({ users }: WaitQueue): BudgetUser | undefined {
   return users.values().next().value
 }

@@ -186,14 +186,14 @@ export class RequestExchange {
   }
 
   /** A copy of the response as the client would decode it, with every field present. */
-  readable(answer: unknown): unknown {
+  readable(body: unknown): unknown {
     const { response } = this.#handler.api
-    return decodeFromBuffer(response, this.version, encodeToBuffer(response, this.version, answer))
+    return decodeFromBuffer(response, this.version, encodeToBuffer(response, this.version, body))
   }
 
   /** The distinct error names in a response. */
-  errorsIn(answer: unknown): readonly ErrorName[] {
-    const codes = errorCodesIn(this.#handler.api.response, answer)
+  errorsIn(body: unknown): readonly ErrorName[] {
+    const codes = errorCodesIn(this.#handler.api.response, body)
     return codes.length === 0 ? NO_ERRORS : codes.map((code) => errorName(code) as ErrorName)
   }
 }

@@ -38,16 +38,16 @@ export function remainingRequest(
  * that the client never gets. So this request only acknowledges, and the next one fetches.
  */
 function remainingShareFetch(request: ShareFetchRequest, errorFor: ErrorFor): ShareFetchRequest {
-  let isWhole = true
+  let isUnchanged = true
   const topics = request.topics.map(({ topicId, partitions }) => ({
     topicId,
     partitions: partitions.map((each) => {
       const topic = { name: '', id: topicId, partitions: [] }
       if (errorFor(topic, each.partitionIndex) === undefined) return each
-      isWhole = false
+      isUnchanged = false
       return { ...each, acknowledgementBatches: [] }
     }),
   }))
   const noFetch = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 0, maxWaitMs: 0 }
-  return isWhole ? request : { ...request, ...noFetch, topics }
+  return isUnchanged ? request : { ...request, ...noFetch, topics }
 }

@@ -1,10 +1,9 @@
 import { WireError, messageOf } from '../../src/base/errors.ts'
-import type { Address } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { decodeRequestHeader, encodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Input } from '../../src/wire/schema.ts'
-import type { FrameRoute, RoutedAnswer } from './frame-route.ts'
+import type { FrameRoute, RequestOrigin, RoutedResponse } from './frame-route.ts'
 import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
 import { RequestExchange, type RequestInterceptor } from './request-exchange.ts'
@@ -12,21 +11,11 @@ import type {
   ApiHandler,
   ListenerKind,
   NodeServices,
-  RequestContext,
   Respond,
   ServedApi,
 } from '../api/request-context.ts'
 
 export type AnyHandler = ApiHandler<unknown, unknown>
-
-export interface RequestOrigin {
-  readonly listenerName: string
-  readonly client: Address
-  /** See `RequestContext`. Absent for forwarded requests, which have no connection. */
-  readonly whenDisconnected?: RequestContext['whenDisconnected']
-  /** A live view of the requests that wait behind this one on its connection. */
-  readonly queuedFrames?: readonly Buffer[]
-}
 
 /**
  * Dispatches requests by API key and version. An unknown key or version, or a malformed body,
@@ -60,17 +49,17 @@ export class Router implements FrameRoute {
   }
 
   /** Throws `WireError`, or calls `done` exactly once, possibly synchronously. */
-  route(frame: Buffer, origin: RequestOrigin, done: (outcome: RoutedAnswer) => void): void {
+  route(frame: Buffer, origin: RequestOrigin, done: (outcome: RoutedResponse) => void): void {
     const header = decodeRequestHeader(frame)
     const { apiKey, apiVersion, correlationId, clientId, reader } = header
     const handler = this.#handlers.get(apiKey)
     const range = handler === undefined ? null : this.#rangeOf(handler, clientId)
     if (handler === undefined || range === null) {
-      throw new WireError(`API key ${apiKey} is not served on listener ${origin.listenerName}`)
+      throw new WireError(`API key ${apiKey} is not supported on listener ${origin.listenerName}`)
     }
     if (apiVersion < range.minVersion || apiVersion > range.maxVersion) {
       if (apiKey !== apiVersionsApi.key) throw unsupportedVersion(handler, range, apiVersion)
-      done(this.#refuseApiVersions(range, correlationId))
+      done(this.#rejectApiVersions(range, correlationId))
       return
     }
     const request = decodeMessage(handler.api.request, apiVersion, reader)
@@ -90,7 +79,7 @@ export class Router implements FrameRoute {
     })
     const exchange = new RequestExchange(handler, context, request, origin.queuedFrames)
     const respond: Respond<unknown> = (response) => {
-      let outcome: RoutedAnswer = 'none'
+      let outcome: RoutedResponse = 'none'
       if (response === 'close') outcome = 'close'
       else if (response !== null)
         outcome = this.#encode(handler, apiVersion, correlationId, response)
@@ -107,7 +96,7 @@ export class Router implements FrameRoute {
     version: number,
     correlationId: number,
     response: Input<unknown>,
-  ): RoutedAnswer {
+  ): RoutedResponse {
     try {
       return encodeResponse(api, version, correlationId, response)
     } catch (error) {
@@ -119,10 +108,10 @@ export class Router implements FrameRoute {
 
   #rangeOf(handler: AnyHandler, clientId: string | null): VersionRange | null {
     const cap = this.#cap
-    return cap?.holdsFor(clientId) === true ? cap.limit(handler.api.key, handler) : handler
+    return cap?.appliesTo(clientId) === true ? cap.limit(handler.api.key, handler) : handler
   }
 
-  #refuseApiVersions(range: VersionRange, correlationId: number): readonly Buffer[] {
+  #rejectApiVersions(range: VersionRange, correlationId: number): readonly Buffer[] {
     const { minVersion, maxVersion } = range
     return encodeResponse(apiVersionsApi, 0, correlationId, {
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
@@ -154,6 +143,6 @@ function unsupportedVersion(
   version: number,
 ): WireError {
   return new WireError(
-    `${api.name} v${version} is not served; this broker serves v${minVersion} to v${maxVersion}`,
+    `${api.name} v${version} is not supported; this broker supports v${minVersion} to v${maxVersion}`,
   )
 }

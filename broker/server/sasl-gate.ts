@@ -15,14 +15,13 @@ import {
 import { decodeMessage, type Api } from '../../src/wire/schema.ts'
 import type { SaslExchange, SaslReply } from '../security/sasl-exchange.ts'
 import type { SaslMechanisms } from '../security/sasl-mechanisms.ts'
-import type { FrameRoute, RouteOutcome } from './frame-route.ts'
-import type { RequestOrigin } from './router.ts'
+import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
 
 const SIZE_BYTES = 4
 
-export interface SaslGateOptions {
+export interface SaslAuthenticatorOptions {
   /** The route for requests after authentication. */
-  readonly inside: FrameRoute
+  readonly next: FrameRoute
   readonly mechanisms: SaslMechanisms
   readonly clock: Clock
   readonly events: EventSink
@@ -33,59 +32,59 @@ export interface SaslGateOptions {
 type Done = (outcome: RouteOutcome) => void
 
 /** `tokens` follows SaslHandshake v1. `bare-tokens` follows v0, which has no request headers. */
-type Stage = 'new' | 'asked' | 'tokens' | 'bare-tokens' | 'known'
+type AuthState = 'new' | 'handshake' | 'tokens' | 'bare-tokens' | 'authenticated'
 
 /**
  * Authenticates a connection on a SASL listener (KIP-43, KIP-152). Until it succeeds, only
  * ApiVersions, SaslHandshake and SaslAuthenticate are allowed, in that order. Any other request
  * closes the connection.
  */
-export class SaslGate implements FrameRoute {
-  readonly #options: SaslGateOptions
-  #stage: Stage = 'new'
+export class SaslAuthenticator implements FrameRoute {
+  readonly #options: SaslAuthenticatorOptions
+  #state: AuthState = 'new'
   #mechanism = ''
   #exchange: SaslExchange | null = null
 
-  constructor(options: SaslGateOptions) {
+  constructor(options: SaslAuthenticatorOptions) {
     this.#options = options
   }
 
   route(frame: Buffer, origin: RequestOrigin, done: Done): void {
-    if (this.#stage === 'known') return this.#options.inside.route(frame, origin, done)
-    if (this.#stage === 'bare-tokens') return this.#takeBareToken(frame, origin, done)
+    if (this.#state === 'authenticated') return this.#options.next.route(frame, origin, done)
+    if (this.#state === 'bare-tokens') return this.#handleBareToken(frame, origin, done)
     const header = decodeRequestHeader(frame)
-    if (this.#stage === 'tokens') return this.#takeToken(header, origin, done)
-    if (header.apiKey === apiVersionsApi.key && this.#stage === 'new') {
+    if (this.#state === 'tokens') return this.#handleToken(header, origin, done)
+    if (header.apiKey === apiVersionsApi.key && this.#state === 'new') {
       // A client whose version is too new gets UNSUPPORTED_VERSION and may try again.
-      if (isServed(apiVersionsApi, header.apiVersion)) this.#stage = 'asked'
-      return this.#options.inside.route(frame, origin, done)
+      if (isSupported(apiVersionsApi, header.apiVersion)) this.#state = 'handshake'
+      return this.#options.next.route(frame, origin, done)
     }
-    if (header.apiKey === saslHandshakeApi.key) return this.#shakeHands(header, origin, done)
-    throw new WireError(`${nameOf(header)} came before SaslHandshake on a SASL listener`)
+    if (header.apiKey === saslHandshakeApi.key) return this.#handleHandshake(header, origin, done)
+    throw new WireError(`Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`)
   }
 
-  #shakeHands(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
+  #handleHandshake(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
     const { apiVersion, correlationId, reader } = header
     apiOf(header)
     const { mechanism } = decodeMessage(saslHandshakeApi.request, apiVersion, reader)
     const { names } = this.#options.mechanisms
     this.#exchange = this.#options.mechanisms.begin(mechanism)
     this.#mechanism = mechanism
-    this.#stage = apiVersion === 0 ? 'bare-tokens' : 'tokens'
+    this.#state = apiVersion === 0 ? 'bare-tokens' : 'tokens'
     const errorCode =
       this.#exchange === null ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE
     if (this.#exchange === null) {
       this.#emitFailure(origin, `Unsupported SASL mechanism; enabled: ${names.join(', ')}`)
     }
-    const answer = { errorCode, mechanisms: names }
-    const frames = encodeResponse(saslHandshakeApi, apiVersion, correlationId, answer)
+    const response = { errorCode, mechanisms: names }
+    const frames = encodeResponse(saslHandshakeApi, apiVersion, correlationId, response)
     done(this.#exchange === null ? { last: frames } : frames)
   }
 
-  #takeToken(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
+  #handleToken(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
     const { apiVersion, correlationId, reader } = header
     if (header.apiKey !== saslAuthenticateApi.key) {
-      const last = refusalOf(header)
+      const last = illegalStateResponse(header)
       this.#emitFailure(origin, `Expected SaslAuthenticate, but received ${nameOf(header)}`)
       return done({ last })
     }
@@ -98,32 +97,32 @@ export class SaslGate implements FrameRoute {
         errorMessage,
         authBytes: token,
       })
-    if (reply.kind !== 'refused') return done(encoded(ErrorCode.NONE, '', reply.token))
+    if (reply.kind !== 'failed') return done(encoded(ErrorCode.NONE, '', reply.token))
     const { message } = reply
-    this.#later(() =>
+    this.#afterFailureDelay(() =>
       done({ last: encoded(ErrorCode.SASL_AUTHENTICATION_FAILED, message, Buffer.alloc(0)) }),
     )
   }
 
   /** Clients older than Kafka 1.0 send tokens without a header and get no error response. */
-  #takeBareToken(frame: Buffer, origin: RequestOrigin, done: Done): void {
+  #handleBareToken(frame: Buffer, origin: RequestOrigin, done: Done): void {
     const reply = this.#reply(frame, origin)
-    if (reply.kind === 'refused') return this.#later(() => done('close'))
+    if (reply.kind === 'failed') return this.#afterFailureDelay(() => done('close'))
     const size = Buffer.alloc(SIZE_BYTES)
     size.writeInt32BE(reply.token.length)
     done([size, reply.token])
   }
 
   #reply(token: Buffer, origin: RequestOrigin): SaslReply {
-    const reply: SaslReply = this.#exchange?.(token) ?? { kind: 'refused', message: '' }
+    const reply: SaslReply = this.#exchange?.(token) ?? { kind: 'failed', message: '' }
     if (reply.kind === 'authenticated') {
-      this.#stage = 'known'
+      this.#state = 'authenticated'
       this.#exchange = null
       this.#options.events.emit('connection.authenticated', {
         ...this.#describe(origin),
         user: reply.user,
       })
-    } else if (reply.kind === 'refused') {
+    } else if (reply.kind === 'failed') {
       this.#emitFailure(origin, reply.message)
     }
     return reply
@@ -142,22 +141,22 @@ export class SaslGate implements FrameRoute {
   }
 
   /** Delays a failure to slow down password guessing. */
-  #later(fn: () => void): void {
+  #afterFailureDelay(fn: () => void): void {
     this.#options.clock.after(this.#options.failureDelayMs, 'sasl.refusal', fn)
   }
 }
 
 /** A response to the request with ILLEGAL_SASL_STATE in every error field. */
-function refusalOf(header: DecodedRequestHeader): Buffer[] {
+function illegalStateResponse(header: DecodedRequestHeader): Buffer[] {
   const { apiVersion, correlationId, reader } = header
   const api = apiOf(header)
   const code = ErrorCode.ILLEGAL_SASL_STATE
   const request = decodeMessage(api.request, apiVersion, reader)
-  const answer = errorAnswer(api, apiVersion, request, { code, name: errorName(code) })
-  return encodeResponse(api, apiVersion, correlationId, answer)
+  const response = errorAnswer(api, apiVersion, request, { code, name: errorName(code) })
+  return encodeResponse(api, apiVersion, correlationId, response)
 }
 
-function isServed({ request }: Api<unknown, unknown>, version: number): boolean {
+function isSupported({ request }: Api<unknown, unknown>, version: number): boolean {
   const [first, last] = request.validVersions
   return version >= first && version <= last
 }
@@ -165,8 +164,8 @@ function isServed({ request }: Api<unknown, unknown>, version: number): boolean 
 /** Throws `WireError` for an unknown API or version. */
 function apiOf(header: DecodedRequestHeader): Api<unknown, unknown> {
   const api = apis.find(({ key }) => key === header.apiKey)
-  if (api !== undefined && isServed(api, header.apiVersion)) return api
-  throw new WireError(`${nameOf(header)} v${header.apiVersion} is not served`)
+  if (api !== undefined && isSupported(api, header.apiVersion)) return api
+  throw new WireError(`${nameOf(header)} v${header.apiVersion} is not supported`)
 }
 
 function nameOf({ apiKey }: DecodedRequestHeader): string {

@@ -5,9 +5,9 @@ import type { Disk } from '../../src/ports/disk.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import {
   claimDirectory,
-  leaveCleanShutdownMark,
+  writeCleanShutdownFile,
   syncClaim,
-  takeCleanShutdownMark,
+  takeCleanShutdownFile,
 } from './node-identity.ts'
 import type { OpenedDirectory } from '../replica/log-manager/log-directories.ts'
 
@@ -19,13 +19,13 @@ export interface LogPaths {
 }
 
 export function logPathsOf(config: Config): LogPaths {
-  const given = config.list('log.dirs')
-  const logs = [...new Set(given.length > 0 ? given : config.list('log.dir'))]
+  const configured = config.list('log.dirs')
+  const logs = [...new Set(configured.length > 0 ? configured : config.list('log.dir'))]
   return { logs, metadata: config.nullableString('metadata.log.dir') ?? logs[0] ?? '' }
 }
 
 /** Returns Kafka's error message for an invalid cordoned.log.dirs (KIP-1066), or null. */
-export function problemWithCordoned(config: Config, cordoned: readonly string[]): string | null {
+export function validateCordonedDirs(config: Config, cordoned: readonly string[]): string | null {
   if (cordoned.includes('*')) {
     if (cordoned.length === 1) return null
     return 'requirement failed: When cordoned.log.dirs is set to *, it must not contain other values'
@@ -49,7 +49,7 @@ export interface NodeDirectories {
   readonly logs: readonly OpenedDirectory[]
 }
 
-interface Wanted {
+interface ExpectedIdentity {
   readonly clusterId: string
   readonly nodeId: number
 }
@@ -59,15 +59,19 @@ interface Wanted {
  * metadata log, which is fatal. Throws `ConfigError` if a directory belongs to another node or
  * cluster, or if two have the same id.
  */
-export function openDirectories(config: Config, ports: NodePorts, wanted: Wanted): NodeDirectories {
-  const problem = problemWithCordoned(config, config.list('cordoned.log.dirs'))
+export function openDirectories(
+  config: Config,
+  ports: NodePorts,
+  expected: ExpectedIdentity,
+): NodeDirectories {
+  const problem = validateCordonedDirs(config, config.list('cordoned.log.dirs'))
   if (problem !== null) throw new ConfigError(problem)
   const paths = logPathsOf(config)
-  const metadata = claim(ports.disk, ports, wanted)
+  const metadata = claim(ports.disk, ports, expected)
   const logs = paths.logs.map((path): OpenedDirectory => {
     if (path === paths.metadata) return { path, opened: metadata }
     try {
-      return { path, opened: claim(openDisk(ports, path), ports, wanted) }
+      return { path, opened: claim(openDisk(ports, path), ports, expected) }
     } catch (error) {
       if (error instanceof ConfigError) throw new ConfigError(`${path}: ${error.message}`)
       if (!(error instanceof DiskError)) throw error
@@ -75,7 +79,7 @@ export function openDirectories(config: Config, ports: NodePorts, wanted: Wanted
       return { path, opened: null }
     }
   })
-  refuseSameIds([{ path: paths.metadata, opened: metadata }, ...logs])
+  validateUniqueIds([{ path: paths.metadata, opened: metadata }, ...logs])
   const { id, previousBrokerEpoch } = metadata
   return { metadataId: id, previousBrokerEpoch, logs }
 }
@@ -111,14 +115,14 @@ export function syncClaims(
 }
 
 /** Writes the clean shutdown file to each online directory. Throws `DiskError`. */
-export function leaveMarks(
+export function writeCleanShutdownFiles(
   ports: NodePorts,
   online: readonly { readonly disk: Disk }[],
   brokerEpoch: number,
 ): void {
-  leaveCleanShutdownMark(ports.disk, brokerEpoch)
+  writeCleanShutdownFile(ports.disk, brokerEpoch)
   for (const { disk } of online) {
-    if (disk !== ports.disk) leaveCleanShutdownMark(disk, brokerEpoch)
+    if (disk !== ports.disk) writeCleanShutdownFile(disk, brokerEpoch)
   }
 }
 
@@ -126,18 +130,18 @@ type Claimed = NonNullable<OpenedDirectory['opened']> & {
   readonly previousBrokerEpoch: number | null
 }
 
-function claim(disk: Disk, { random }: NodePorts, wanted: Wanted): Claimed {
-  const { directoryId: id } = claimDirectory(disk, random, wanted)
-  const previousBrokerEpoch = takeCleanShutdownMark(disk)
+function claim(disk: Disk, { random }: NodePorts, expected: ExpectedIdentity): Claimed {
+  const { directoryId: id } = claimDirectory(disk, random, expected)
+  const previousBrokerEpoch = takeCleanShutdownFile(disk)
   return { id, disk, isCleanStart: previousBrokerEpoch !== null, previousBrokerEpoch }
 }
 
 function openDisk({ logDisk }: NodePorts, path: string): Disk {
   if (logDisk !== undefined) return logDisk(path)
-  throw new ConfigError(`log.dirs: this node has one directory, ${path} is not it`)
+  throw new ConfigError(`log.dirs: this node supports only one directory and cannot open ${path}`)
 }
 
-function refuseSameIds(directories: readonly OpenedDirectory[]): void {
+function validateUniqueIds(directories: readonly OpenedDirectory[]): void {
   const paths = new Map<Uuid, string>()
   for (const { path, opened } of directories) {
     if (opened === null) continue

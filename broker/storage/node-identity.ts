@@ -21,31 +21,31 @@ const MAX_META_BYTES = 65_536
 export function claimDirectory(
   disk: Disk,
   random: Random,
-  wanted: { readonly clusterId: string; readonly nodeId: number },
+  expected: { readonly clusterId: string; readonly nodeId: number },
 ): NodeIdentity {
   const stored = readMeta(disk)
   if (stored === null) {
-    const identity = { ...wanted, directoryId: randomUuid((count) => random.bytes(count)) }
+    const identity = { ...expected, directoryId: randomUuid((count) => random.bytes(count)) }
     writeMeta(disk, identity)
     return identity
   }
   const clusterId = stored.get('cluster.id') ?? ''
   const nodeId = stored.get('node.id') ?? ''
-  if (clusterId !== wanted.clusterId) {
+  if (clusterId !== expected.clusterId) {
     throw new ConfigError(
-      `the data directory belongs to cluster ${clusterId}, this node is of cluster ${wanted.clusterId}`,
+      `The data directory belongs to cluster ${clusterId}, but this node is in cluster ${expected.clusterId}`,
     )
   }
-  if (nodeId !== String(wanted.nodeId)) {
+  if (nodeId !== String(expected.nodeId)) {
     throw new ConfigError(
-      `the data directory belongs to node ${nodeId}, this node's node.id is ${wanted.nodeId}`,
+      `The data directory belongs to node ${nodeId}, but node.id is ${expected.nodeId}`,
     )
   }
   const directoryId = stored.get('directory.id') ?? ''
   if (!isUuid(directoryId)) {
-    throw new ConfigError(`${META_FILE}: directory.id "${directoryId}" is not an id`)
+    throw new ConfigError(`${META_FILE}: directory.id "${directoryId}" is not a valid UUID`)
   }
-  return { ...wanted, directoryId }
+  return { ...expected, directoryId }
 }
 
 /** Syncs meta.properties and its directory entry. */
@@ -62,7 +62,7 @@ export function syncClaim(disk: Disk, done: (error: DiskErrorCode | null) => voi
  * Returns the broker epoch in the clean shutdown file, -1 if it has none, or null after a crash.
  * The file is deleted, so that the next start can detect a crash of this process.
  */
-export function takeCleanShutdownMark(disk: Disk): number | null {
+export function takeCleanShutdownFile(disk: Disk): number | null {
   if (!disk.exists(CLEAN_SHUTDOWN_FILE)) return null
   const file = disk.open(CLEAN_SHUTDOWN_FILE)
   const text = file.read(0, Math.min(file.size(), MAX_META_BYTES)).toString('utf8')
@@ -73,7 +73,7 @@ export function takeCleanShutdownMark(disk: Disk): number | null {
 }
 
 /** Records that all logs were flushed and closed, and under which broker epoch (KIP-966). */
-export function leaveCleanShutdownMark(disk: Disk, brokerEpoch: number): void {
+export function writeCleanShutdownFile(disk: Disk, brokerEpoch: number): void {
   const file = disk.open(CLEAN_SHUTDOWN_FILE)
   file.truncate(0)
   file.append([Buffer.from(JSON.stringify({ version: 0, brokerEpoch }))])

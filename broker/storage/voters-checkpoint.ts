@@ -21,7 +21,7 @@ const VERSION = 0
 const KRAFT_VERSION = 1
 const MAX_CHECKPOINT_BYTES = 1024 * 1024
 
-/** Writes the voter set as Kafka's `storage format --standalone` or `--initial-controllers` does. */
+/** Writes the voter set, like `storage format --standalone` or `--initial-controllers`. */
 export function writeVotersCheckpoint(
   disk: Disk,
   options: {
@@ -65,7 +65,7 @@ export function readVotersCheckpoint(disk: Disk): readonly DynamicVoter[] | null
       if (controlTypeOf(record) === ControlType.KRAFT_VOTERS) voters = votersOf(record.value)
     },
   })
-  if (voters === null) throw new ConfigError(`${CHECKPOINT_FILE} names no voters`)
+  if (voters === null) throw new ConfigError(`${CHECKPOINT_FILE} contains no voters`)
   return voters
 }
 

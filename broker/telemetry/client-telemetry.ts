@@ -101,14 +101,14 @@ export class ClientTelemetry {
   }
 
   #subscriptionOf(id: Uuid, client: TelemetryClient): TelemetrySubscription {
-    const { metrics, pushIntervalMs } = this.#wanted(id, client)
+    const { metrics, pushIntervalMs } = this.#matchSubscriptions(id, client)
     const text = JSON.stringify([id, pushIntervalMs, metrics])
     // The protocol field is a signed 32-bit integer.
     const subscriptionId = crc32c(Buffer.from(text)) | 0
     return { clientInstanceId: id, subscriptionId, pushIntervalMs, metrics }
   }
 
-  #wanted(
+  #matchSubscriptions(
     id: Uuid,
     client: TelemetryClient,
   ): { readonly metrics: readonly string[]; readonly pushIntervalMs: number } {
@@ -118,7 +118,7 @@ export class ClientTelemetry {
     for (const { resourceType, resourceName } of configs.resources()) {
       if (resourceType !== ResourceType.CLIENT_METRICS) continue
       const own = configs.of(resourceType, resourceName)
-      if (!isFor(own.get('match') ?? '', id, client)) continue
+      if (!matchesClient(own.get('match') ?? '', id, client)) continue
       for (const name of listed(own.get('metrics') ?? '')) metrics.add(name)
       const intervalMs = Number(own.get('interval.ms') ?? DEFAULT_INTERVAL_MS)
       pushIntervalMs = Math.min(pushIntervalMs, intervalMs)
@@ -143,8 +143,8 @@ export class ClientTelemetry {
 }
 
 /** Every pattern must fully match its client attribute. */
-function isFor(match: string, id: Uuid, client: TelemetryClient): boolean {
-  const parts: ReadonlyMap<string, string> = new Map([
+function matchesClient(match: string, id: Uuid, client: TelemetryClient): boolean {
+  const attributes: ReadonlyMap<string, string> = new Map([
     ['client_instance_id', id],
     ['client_id', client.clientId],
     ['client_source_address', client.host],
@@ -152,13 +152,13 @@ function isFor(match: string, id: Uuid, client: TelemetryClient): boolean {
   ])
   return listed(match).every((pattern) => {
     const at = pattern.indexOf('=')
-    const part = parts.get(pattern.slice(0, at).trim())
-    return part !== undefined && isWhole(pattern.slice(at + 1).trim(), part)
+    const attribute = attributes.get(pattern.slice(0, at).trim())
+    return attribute !== undefined && matchesFully(pattern.slice(at + 1).trim(), attribute)
   })
 }
 
 /** A stored pattern that is unsupported here, or exceeds the step limit, matches no client. */
-function isWhole(expression: string, text: string): boolean {
+function matchesFully(expression: string, text: string): boolean {
   return catchPatternError(() => new JavaPattern(expression).test(text)) === true
 }
 

@@ -128,7 +128,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
     this.#log.truncateTo(offset)
     this.#generation += 1
     const to = this.endOffset
-    assert(to >= this.#highWatermark, \`a batch at \${to} holds the high watermark\`)`,
+    assert(to >= this.#highWatermark, \`Truncated to \${to}, below the high watermark\`)`,
     replace: `    const from = this.endOffset
     this.#log.truncateTo(0)
     this.#generation += 1

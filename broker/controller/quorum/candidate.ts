@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, NO_NODE, type Election } from './election.ts'
+import { electionOf, NO_NODE, type ElectionState } from './election.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { VoteTally } from './vote-tally.ts'
 
@@ -20,7 +20,7 @@ export class Candidate {
     this.tally = tally
   }
 
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, NO_NODE, this.self)
   }
 

@@ -37,7 +37,7 @@ export class CommitFeed {
       const batches = committedBatches(bytes)
       const first = present(batches[0], `a committed batch at ${this.#nextOffset}`)
       const last = present(batches.at(-1), 'the last batch')
-      assert(first.baseOffset === this.#nextOffset, 'committed batches have no gap')
+      assert(first.baseOffset === this.#nextOffset, 'Committed batches must be contiguous')
       this.#nextOffset = last.lastOffset + 1
       this.#listener.onCommit(batches)
     }

@@ -10,7 +10,7 @@ const DATA_VERSION = 1
  * The election state that must survive a crash: the epoch, its leader and this node's vote (Kafka's
  * `quorum-state` file). -1 and `ZERO_UUID` mean none.
  */
-export interface Election {
+export interface ElectionState {
   readonly leaderId: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly votedId: BrokerId
@@ -21,7 +21,7 @@ export function electionOf(
   leaderEpoch: LeaderEpoch,
   leaderId: BrokerId,
   voted: ReplicaKey | null,
-): Election {
+): ElectionState {
   return {
     leaderId,
     leaderEpoch,
@@ -30,12 +30,12 @@ export function electionOf(
   }
 }
 
-export function votedKeyOf(election: Election): ReplicaKey | null {
+export function votedKeyOf(election: ElectionState): ReplicaKey | null {
   if (election.votedId === NO_NODE) return null
   return { id: election.votedId, directoryId: election.votedDirectoryId }
 }
 
-export function isSameElection(a: Election, b: Election): boolean {
+export function isSameElection(a: ElectionState, b: ElectionState): boolean {
   return (
     a.leaderId === b.leaderId &&
     a.leaderEpoch === b.leaderEpoch &&
@@ -45,12 +45,12 @@ export function isSameElection(a: Election, b: Election): boolean {
 }
 
 /** The stored form, which matches Kafka's QuorumStateData JSON. */
-export function toStored(election: Election): Readonly<Record<string, number | string>> {
+export function toStored(election: ElectionState): Readonly<Record<string, number | string>> {
   return { ...election, data_version: DATA_VERSION }
 }
 
 /** Parses the stored form. A missing value means epoch 0. Throws `CorruptionError`. */
-export function fromStored(value: unknown): Election {
+export function fromStored(value: unknown): ElectionState {
   if (value === undefined || value === null) return electionOf(0, NO_NODE, null)
   if (typeof value !== 'object') throw corrupt(value)
   const fields = new Map<string, unknown>(Object.entries(value))
@@ -71,5 +71,5 @@ function idField(field: unknown, value: unknown): number {
 }
 
 function corrupt(value: unknown): CorruptionError {
-  return new CorruptionError(`the stored quorum state is not one: ${JSON.stringify(value)}`)
+  return new CorruptionError(`The stored quorum state is invalid: ${JSON.stringify(value)}`)
 }

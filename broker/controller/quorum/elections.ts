@@ -10,7 +10,7 @@ import type { Input } from '../../../src/wire/schema.ts'
 import type { Candidate } from './candidate.ts'
 import { NO_NODE } from './election.ts'
 import { leaderChangeBatch } from './leader-change.ts'
-import { isSettledByEpoch } from './leader-discovery.ts'
+import { handleCommonResponse } from './leader-discovery.ts'
 import { PeerRequests } from './peer-requests.ts'
 import type { Prospective } from './prospective.ts'
 import {
@@ -43,16 +43,16 @@ export class Elections {
     }
     const partition = onlyPartition(request.topics)
     if (partition === null) return { errorCode: ErrorCode.INVALID_REQUEST }
-    let errorCode = this.#refusal(partition)
+    let errorCode = this.#validateVote(partition)
     let isGranted = false
     if (errorCode !== ErrorCode.NONE) {
       this.#context.events.emit('quorum.vote-invalid', { epoch: state.epoch, errorCode })
     } else {
       if (partition.replicaEpoch > state.epoch) state.becomeUnattached(partition.replicaEpoch)
-      errorCode = this.#isForUs(request.voterId, partition)
+      errorCode = this.#isAddressedToSelf(request.voterId, partition)
         ? ErrorCode.NONE
         : ErrorCode.INVALID_VOTER_KEY
-      if (errorCode === ErrorCode.NONE) isGranted = this.#decide(partition)
+      if (errorCode === ErrorCode.NONE) isGranted = this.#decideVote(partition)
     }
     const known = { leaderId: state.leaderId, leaderEpoch: state.epoch }
     const knowsEndpoints = request.voterId !== NO_NODE
@@ -79,14 +79,14 @@ export class Elections {
       state.becomeCandidate()
     } else if (role.tally.isRejected || nowMs >= role.electionDeadlineMs) {
       this.#context.lostElections += 1
-      this.#tellLost(role)
+      this.#emitElectionLost(role)
       if (role.leaderId === NO_NODE) {
         state.becomeUnattached(role.epoch, nowMs + electionBackoffMs(this.#context))
       } else {
         state.becomeFollower(role.epoch, role.leaderId)
       }
     } else {
-      return Math.min(role.electionDeadlineMs, this.#askForVotes(role, nowMs))
+      return Math.min(role.electionDeadlineMs, this.#requestVotes(role, nowMs))
     }
     return nowMs
   }
@@ -95,34 +95,34 @@ export class Elections {
     const { state, nodeId } = this.#context
     if (state.isDurable) role.tally.record(nodeId, true)
     if (role.tally.isGranted && state.isDurable) {
-      this.#lead(role)
+      this.#becomeLeader(role)
       return nowMs
     }
     if (nowMs >= Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)) {
       if (role.backoffUntilMs === null) {
         this.#context.lostElections += 1
-        this.#tellLost(role)
+        this.#emitElectionLost(role)
       }
       state.becomeProspective()
       return nowMs
     }
     if (!role.tally.isRejected) {
-      return Math.min(role.electionDeadlineMs, this.#askForVotes(role, nowMs))
+      return Math.min(role.electionDeadlineMs, this.#requestVotes(role, nowMs))
     }
     if (role.backoffUntilMs === null) {
       this.#context.lostElections += 1
-      this.#tellLost(role)
+      this.#emitElectionLost(role)
       role.backOff(nowMs + electionBackoffMs(this.#context))
     }
     return Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)
   }
 
-  #tellLost({ kind, epoch, tally }: Prospective | Candidate): void {
+  #emitElectionLost({ kind, epoch, tally }: Prospective | Candidate): void {
     const { isRejected } = tally
     this.#context.events.emit('quorum.election-lost', { role: kind, epoch, isRejected })
   }
 
-  #lead(role: Candidate): void {
+  #becomeLeader(role: Candidate): void {
     const { state, log, clock, voters, nodeId } = this.#context
     this.#context.lostElections = 0
     const leader = state.becomeLeader(log.endOffset)
@@ -138,22 +138,22 @@ export class Elections {
     )
   }
 
-  #askForVotes(role: Prospective | Candidate, nowMs: number): number {
+  #requestVotes(role: Prospective | Candidate, nowMs: number): number {
     if (this.#round !== role) {
       this.#round = role
       this.#requests = new PeerRequests(this.#context.config.retryBackoffMs)
     }
     let nextMs = Infinity
-    for (const voterId of role.tally.unanswered()) {
+    for (const voterId of role.tally.pendingVoters()) {
       if (voterId === this.#context.nodeId) continue
-      if (nowMs >= this.#requests.readyAtMs(voterId)) this.#ask(role, voterId)
+      if (nowMs >= this.#requests.readyAtMs(voterId)) this.#sendVote(role, voterId)
       nextMs = Math.min(nextMs, this.#requests.readyAtMs(voterId))
     }
     return nextMs
   }
 
-  #ask(role: Prospective | Candidate, voterId: BrokerId): void {
-    const { clusterId, nodeId, directoryId, log, clock, ask } = this.#context
+  #sendVote(role: Prospective | Candidate, voterId: BrokerId): void {
+    const { clusterId, nodeId, directoryId, log, clock, sendRequest } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const body = voteRequestOf({
@@ -165,27 +165,31 @@ export class Elections {
       lastOffset: log.endOffset,
       isPreVote: role.kind === 'prospective',
     })
-    ask(voterId, voteApi, VOTE_VERSION, body, (error, response) => {
-      const isAnswered = error === null && response !== null
-      if (isAnswered && this.#onVote(role, voterId, response)) requests.onAnswered(voterId)
+    sendRequest(voterId, voteApi, VOTE_VERSION, body, (error, response) => {
+      const hasResponse = error === null && response !== null
+      if (hasResponse && this.#onVoteResponse(role, voterId, response)) requests.onResponse(voterId)
       else requests.onFailed(voterId, clock.monoMs())
     })
   }
 
   /** Records a vote. Returns false if the response has no usable vote and needs a retry. */
-  #onVote(role: Prospective | Candidate, voterId: BrokerId, response: VoteResponse): boolean {
+  #onVoteResponse(
+    role: Prospective | Candidate,
+    voterId: BrokerId,
+    response: VoteResponse,
+  ): boolean {
     const { state } = this.#context
     const partition = onlyPartition(response.topics)
     if (response.errorCode !== ErrorCode.NONE || partition === null) return false
     const { errorCode, leaderId, leaderEpoch, voteGranted } = partition
-    if (isSettledByEpoch(this.#context, errorCode, leaderId, leaderEpoch)) return false
+    if (handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)) return false
     if (errorCode !== ErrorCode.NONE || state.role !== role) return false
     role.tally.record(voterId, voteGranted)
     return true
   }
 
   /** Only voters may raise the epoch. Otherwise any node could disrupt the quorum. */
-  #refusal(partition: VoteRequestPartitionData): ErrorCode {
+  #validateVote(partition: VoteRequestPartitionData): ErrorCode {
     const { replicaEpoch, replicaId, lastOffset, lastOffsetEpoch, preVote } = partition
     const { state, voters } = this.#context
     const isLogAhead = preVote ? lastOffsetEpoch > replicaEpoch : lastOffsetEpoch >= replicaEpoch
@@ -199,14 +203,14 @@ export class Elections {
     return ErrorCode.NONE
   }
 
-  #isForUs(voterId: BrokerId, partition: VoteRequestPartitionData): boolean {
+  #isAddressedToSelf(voterId: BrokerId, partition: VoteRequestPartitionData): boolean {
     const { nodeId, directoryId } = this.#context
     if (voterId !== NO_NODE && voterId !== nodeId) return false
-    const wanted = directoryOf(partition.voterDirectoryId)
-    return wanted === null || wanted === directoryId
+    const expected = directoryOf(partition.voterDirectoryId)
+    return expected === null || expected === directoryId
   }
 
-  #decide(partition: VoteRequestPartitionData): boolean {
+  #decideVote(partition: VoteRequestPartitionData): boolean {
     const { state, log } = this.#context
     const { lastOffset, lastOffsetEpoch, preVote, replicaId, replicaDirectoryId } = partition
     const isLogUpToDate =

@@ -12,7 +12,7 @@ import {
 } from '../../../src/wire/messages/54-end-quorum-epoch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { NO_NODE } from './election.ts'
-import { adoptLeader, isConsistentLeader, isSettledByEpoch } from './leader-discovery.ts'
+import { maybeTransition, isConsistentLeader, handleCommonResponse } from './leader-discovery.ts'
 import type { Leader } from './leader.ts'
 import { PeerRequests } from './peer-requests.ts'
 import {
@@ -43,17 +43,17 @@ export class EpochAnnouncer {
 
   handleBegin(request: BeginQuorumEpochRequest): EpochResponse {
     const partition = onlyPartition(request.topics)
-    const misplaced = this.#misplaced(request.clusterId, partition !== null)
-    if (misplaced !== null || partition === null) return { errorCode: misplaced ?? 0 }
+    const targetError = this.#validateTarget(request.clusterId, partition !== null)
+    if (targetError !== null || partition === null) return { errorCode: targetError ?? 0 }
     const { leaderId, leaderEpoch, voterDirectoryId } = partition
-    let errorCode = this.#refusal(leaderId, leaderEpoch)
+    let errorCode = this.#validateLeader(leaderId, leaderEpoch)
     if (errorCode === ErrorCode.NONE) {
-      adoptLeader(this.#context, leaderId, leaderEpoch)
-      const wanted = directoryOf(voterDirectoryId)
-      const isForUs =
+      maybeTransition(this.#context, leaderId, leaderEpoch)
+      const expected = directoryOf(voterDirectoryId)
+      const isAddressedToSelf =
         (request.voterId === NO_NODE || request.voterId === this.#context.nodeId) &&
-        (wanted === null || wanted === this.#context.directoryId)
-      if (!isForUs) errorCode = ErrorCode.INVALID_VOTER_KEY
+        (expected === null || expected === this.#context.directoryId)
+      if (!isAddressedToSelf) errorCode = ErrorCode.INVALID_VOTER_KEY
     }
     return this.#response(errorCode, request.leaderEndpoints.length > 0)
   }
@@ -61,18 +61,18 @@ export class EpochAnnouncer {
   /** The leader has resigned. Its first successor starts an election now; the others wait. */
   handleEnd(request: EndQuorumEpochRequest): EpochResponse {
     const partition = onlyPartition(request.topics)
-    const misplaced = this.#misplaced(request.clusterId, partition !== null)
-    if (misplaced !== null || partition === null) return { errorCode: misplaced ?? 0 }
+    const targetError = this.#validateTarget(request.clusterId, partition !== null)
+    if (targetError !== null || partition === null) return { errorCode: targetError ?? 0 }
     const { leaderId, leaderEpoch, preferredCandidates, preferredSuccessors } = partition
-    const errorCode = this.#refusal(leaderId, leaderEpoch)
+    const errorCode = this.#validateLeader(leaderId, leaderEpoch)
     if (errorCode === ErrorCode.NONE) {
       const { state, clock } = this.#context
-      adoptLeader(this.#context, leaderId, leaderEpoch)
+      maybeTransition(this.#context, leaderId, leaderEpoch)
       const { role } = state
       if (role.kind === 'follower' && role.leaderId === leaderId) {
         const named = preferredCandidates.map((candidate) => candidate.candidateId)
         const successors = named.length > 0 ? named : preferredSuccessors
-        role.onLeaderLeft(clock.monoMs() + this.#successionDelayMs(successors))
+        role.onLeaderResigned(clock.monoMs() + this.#successionDelayMs(successors))
       }
     }
     return this.#response(errorCode, request.leaderEndpoints.length > 0)
@@ -98,7 +98,7 @@ export class EpochAnnouncer {
   pollResigned(role: Resigned, nowMs: number): number {
     this.#startRound(role)
     let nextMs = Infinity
-    for (const voterId of role.untold) {
+    for (const voterId of role.unackedVoters) {
       if (nowMs >= this.#requests.readyAtMs(voterId)) this.#sendEnd(role, voterId)
       nextMs = Math.min(nextMs, this.#requests.readyAtMs(voterId))
     }
@@ -106,31 +106,37 @@ export class EpochAnnouncer {
   }
 
   #sendBegin(role: Leader, voterId: BrokerId): void {
-    const { clusterId, voters, ask, clock, state } = this.#context
+    const { clusterId, voters, sendRequest, clock, state } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const leader = { leaderId: role.leaderId, leaderEpoch: role.epoch }
     const endpoint = voters.get(role.leaderId)
     const body = beginQuorumEpochRequestOf(clusterId, voterId, leader, endpoint)
-    ask(voterId, beginQuorumEpochApi, BEGIN_QUORUM_EPOCH_VERSION, body, (error, response) => {
-      const isHeard = error === null && response !== null && this.#isAccepted(response)
-      if (!isHeard) return requests.onFailed(voterId, clock.monoMs())
-      requests.onAnswered(voterId)
-      if (state.role === role) role.onAnnounced(voterId, clock.monoMs())
-    })
+    sendRequest(
+      voterId,
+      beginQuorumEpochApi,
+      BEGIN_QUORUM_EPOCH_VERSION,
+      body,
+      (error, response) => {
+        const isAcknowledged = error === null && response !== null && this.#isAccepted(response)
+        if (!isAcknowledged) return requests.onFailed(voterId, clock.monoMs())
+        requests.onResponse(voterId)
+        if (state.role === role) role.onAnnounced(voterId, clock.monoMs())
+      },
+    )
   }
 
   #sendEnd(role: Resigned, voterId: BrokerId): void {
-    const { clusterId, nodeId, voters, ask, clock } = this.#context
+    const { clusterId, nodeId, voters, sendRequest, clock } = this.#context
     const requests = this.#requests
     requests.onSent(voterId)
     const leader = { leaderId: nodeId, leaderEpoch: role.epoch }
     const body = endQuorumEpochRequestOf(clusterId, leader, role.successors, voters.get(nodeId))
-    ask(voterId, endQuorumEpochApi, END_QUORUM_EPOCH_VERSION, body, (error, response) => {
-      const isHeard = error === null && response !== null && this.#isAccepted(response)
-      if (!isHeard) return requests.onFailed(voterId, clock.monoMs())
-      requests.onAnswered(voterId)
-      role.onTold(voterId)
+    sendRequest(voterId, endQuorumEpochApi, END_QUORUM_EPOCH_VERSION, body, (error, response) => {
+      const isAcknowledged = error === null && response !== null && this.#isAccepted(response)
+      if (!isAcknowledged) return requests.onFailed(voterId, clock.monoMs())
+      requests.onResponse(voterId)
+      role.onAcknowledged(voterId)
     })
   }
 
@@ -138,8 +144,8 @@ export class EpochAnnouncer {
     const partition = onlyPartition<EpochPartition>(response.topics)
     if (response.errorCode !== ErrorCode.NONE || partition === null) return false
     const { errorCode, leaderId, leaderEpoch } = partition
-    const isSettled = isSettledByEpoch(this.#context, errorCode, leaderId, leaderEpoch)
-    return !isSettled && errorCode === ErrorCode.NONE
+    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
+    return !isHandled && errorCode === ErrorCode.NONE
   }
 
   #startRound(role: Leader | Resigned): void {
@@ -148,20 +154,20 @@ export class EpochAnnouncer {
     this.#requests = new PeerRequests(this.#context.config.retryBackoffMs)
   }
 
-  #misplaced(clusterId: string | null, isForMetadata: boolean): ErrorCode | null {
+  #validateTarget(clusterId: string | null, isForMetadata: boolean): ErrorCode | null {
     if (clusterId !== null && clusterId !== this.#context.clusterId) {
       return ErrorCode.INCONSISTENT_CLUSTER_ID
     }
     return isForMetadata ? null : ErrorCode.INVALID_REQUEST
   }
 
-  #refusal(leaderId: BrokerId, epoch: LeaderEpoch): ErrorCode {
+  #validateLeader(leaderId: BrokerId, epoch: LeaderEpoch): ErrorCode {
     const { state, voters } = this.#context
     if (leaderId < 0 || epoch < 0) return ErrorCode.INVALID_REQUEST
     if (epoch < state.epoch) return ErrorCode.FENCED_LEADER_EPOCH
     if (!voters.has(leaderId)) return ErrorCode.INCONSISTENT_VOTER_SET
-    const isPossible = isConsistentLeader(this.#context, leaderId, epoch)
-    return isPossible ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
+    const isConsistent = isConsistentLeader(this.#context, leaderId, epoch)
+    return isConsistent ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
   }
 
   #response(errorCode: ErrorCode, knowsEndpoints: boolean): EpochResponse {

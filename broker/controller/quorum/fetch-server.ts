@@ -55,15 +55,15 @@ export class FetchServer {
   handle(version: number, request: FetchRequest, respond: Respond): void {
     const { clusterId } = this.#context
     if (request.clusterId !== null && request.clusterId !== clusterId) {
-      return this.#answer(respond, { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
+      return this.#respond(respond, { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
     }
     const partition = metadataPartition(version, request)
-    if (partition === null) return this.#answer(respond, { errorCode: ErrorCode.INVALID_REQUEST })
+    if (partition === null) return this.#respond(respond, { errorCode: ErrorCode.INVALID_REQUEST })
     const fetch = this.#fetchOf(version, request, partition, respond)
-    const errorCode = this.#refusal(fetch, request.maxWaitMs)
+    const errorCode = this.#validate(fetch, request.maxWaitMs)
     if (errorCode !== ErrorCode.NONE) {
       this.#context.events.emit('quorum.fetch-refused', { replica: fetch.replicaId, errorCode })
-      return this.#answer(respond, this.#failure(fetch, errorCode))
+      return this.#respond(respond, this.#failure(fetch, errorCode))
     }
     this.#serve(fetch)
   }
@@ -77,14 +77,14 @@ export class FetchServer {
       const leader = state.role === this.#leader ? this.#leader : null
       if (leader === null) {
         this.#waiting.delete(replicaId)
-        this.#answer(fetch.respond, this.#failure(fetch, ErrorCode.NOT_LEADER_OR_FOLLOWER))
+        this.#respond(fetch.respond, this.#failure(fetch, ErrorCode.NOT_LEADER_OR_FOLLOWER))
       } else if (
         log.endOffset > fetch.offset ||
         leader.highWatermark > fetch.highWatermark ||
         nowMs >= fetch.deadlineMs
       ) {
         this.#waiting.delete(replicaId)
-        this.#answer(fetch.respond, this.#success(fetch, leader))
+        this.#respond(fetch.respond, this.#success(fetch, leader))
       } else {
         nextMs = Math.min(nextMs, fetch.deadlineMs)
       }
@@ -96,50 +96,53 @@ export class FetchServer {
     const { state, log, clock } = this.#context
     const { role } = state
     if (role.kind !== 'leader') {
-      return this.#answer(fetch.respond, this.#failure(fetch, ErrorCode.NOT_LEADER_OR_FOLLOWER))
+      return this.#respond(fetch.respond, this.#failure(fetch, ErrorCode.NOT_LEADER_OR_FOLLOWER))
     }
     const { replicaId, directoryId, offset } = fetch
     const nowMs = clock.monoMs()
     const snapshotId = log.snapshotFor(offset, fetch.lastEpoch)
     if (snapshotId !== null) {
-      role.onVoterHeard(replicaId, nowMs)
+      role.onVoterContact(replicaId, nowMs)
       this.#context.events.emit('quorum.fetch-behind', {
         replica: replicaId,
         offset,
         ...snapshotId,
       })
-      return this.#answer(fetch.respond, this.#success(fetch, role, { snapshotId }))
+      return this.#respond(fetch.respond, this.#success(fetch, role, { snapshotId }))
     }
     const divergence = log.divergenceFrom(offset, fetch.lastEpoch)
     if (divergence !== null) {
-      role.onVoterHeard(replicaId, nowMs)
+      role.onVoterContact(replicaId, nowMs)
       this.#context.events.emit('quorum.fetch-diverging', { replica: replicaId, ...divergence })
-      return this.#answer(fetch.respond, this.#success(fetch, role, { divergingEpoch: divergence }))
+      return this.#respond(
+        fetch.respond,
+        this.#success(fetch, role, { divergingEpoch: divergence }),
+      )
     }
     if (replicaId >= 0) {
-      const moment = {
+      const progress = {
         fetchOffset: offset,
         leaderEndOffset: log.endOffset,
         nowMs,
         timestampMs: Math.floor(clock.wallMs()),
       }
-      const isAdvanced = role.onFetch({ id: replicaId, directoryId }, moment)
+      const isAdvanced = role.onFetch({ id: replicaId, directoryId }, progress)
       if (isAdvanced) log.updateHighWatermark(role.highWatermark)
     }
-    const hasNews = log.endOffset > offset || role.highWatermark > fetch.highWatermark
-    const isRoom = this.#waiting.size < MAX_WAITING || this.#waiting.has(replicaId)
-    const mayWait = replicaId >= 0 && fetch.deadlineMs > nowMs && isRoom
-    if (hasNews || !mayWait) return this.#answer(fetch.respond, this.#success(fetch, role))
-    this.#hold(fetch, role)
+    const hasUpdate = log.endOffset > offset || role.highWatermark > fetch.highWatermark
+    const hasCapacity = this.#waiting.size < MAX_WAITING || this.#waiting.has(replicaId)
+    const mayWait = replicaId >= 0 && fetch.deadlineMs > nowMs && hasCapacity
+    if (hasUpdate || !mayWait) return this.#respond(fetch.respond, this.#success(fetch, role))
+    this.#delay(fetch, role)
   }
 
-  #hold(fetch: Fetch, leader: Leader): void {
+  #delay(fetch: Fetch, leader: Leader): void {
     this.#leader = leader
     const replaced = this.#waiting.get(fetch.replicaId)
     this.#waiting.delete(fetch.replicaId)
     this.#waiting.set(fetch.replicaId, fetch)
     if (replaced !== undefined) {
-      this.#answer(replaced.respond, this.#success(replaced, leader))
+      this.#respond(replaced.respond, this.#success(replaced, leader))
     }
   }
 
@@ -165,7 +168,7 @@ export class FetchServer {
     }
   }
 
-  #refusal(fetch: Fetch, maxWaitMs: number): ErrorCode {
+  #validate(fetch: Fetch, maxWaitMs: number): ErrorCode {
     const { state, nodeId } = this.#context
     const isNegative = fetch.offset < 0 || fetch.lastEpoch < 0 || fetch.epoch < 0 || maxWaitMs < 0
     if (isNegative || fetch.replicaId === nodeId) return ErrorCode.INVALID_REQUEST
@@ -179,17 +182,17 @@ export class FetchServer {
   #success(
     fetch: Fetch,
     leader: Leader,
-    instead: { divergingEpoch: EpochEnd } | { snapshotId: SnapshotId } | null = null,
+    redirect: { divergingEpoch: EpochEnd } | { snapshotId: SnapshotId } | null = null,
   ): Input<FetchResponse> {
     const { log } = this.#context
     const limit = fetch.replicaId >= 0 ? log.endOffset : log.highWatermark
-    const records = instead === null ? log.read(fetch.offset, limit, fetch.maxBytes) : EMPTY
+    const records = redirect === null ? log.read(fetch.offset, limit, fetch.maxBytes) : EMPTY
     return this.#response(fetch, {
       errorCode: ErrorCode.NONE,
       highWatermark: leader.highWatermark,
       lastStableOffset: leader.highWatermark,
       logStartOffset: log.startOffset,
-      ...instead,
+      ...redirect,
       records,
     })
   }
@@ -220,7 +223,7 @@ export class FetchServer {
     return { responses: [topic], nodeEndpoints: [{ nodeId, host, port, rack: null }] }
   }
 
-  #answer(respond: Respond, response: Input<FetchResponse>): void {
+  #respond(respond: Respond, response: Input<FetchResponse>): void {
     this.#context.output(() => respond(response))
   }
 }
@@ -228,11 +231,11 @@ export class FetchServer {
 function metadataPartition(version: number, request: FetchRequest): FetchPartition | null {
   const [topic, ...otherTopics] = request.topics
   if (topic === undefined || otherTopics.length > 0) return null
-  const isOurs =
+  const isMetadataTopic =
     version >= TOPIC_ID_VERSION
       ? topic.topicId === METADATA_TOPIC_ID
       : topic.topic === METADATA_TOPIC
   const [partition, ...otherPartitions] = topic.partitions
-  if (!isOurs || partition === undefined || otherPartitions.length > 0) return null
+  if (!isMetadataTopic || partition === undefined || otherPartitions.length > 0) return null
   return partition.partition === METADATA_PARTITION ? partition : null
 }

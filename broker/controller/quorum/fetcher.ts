@@ -11,7 +11,7 @@ import {
 } from '../../../src/wire/messages/01-fetch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Follower } from './follower.ts'
-import { isSettledByEpoch } from './leader-discovery.ts'
+import { handleCommonResponse } from './leader-discovery.ts'
 import { METADATA_PARTITION } from './quorum-messages.ts'
 import { electionBackoffMs, type RaftContext } from './raft-context.ts'
 import { MAX_READ_BYTES } from './raft-log.ts'
@@ -20,7 +20,7 @@ import type { Unattached } from './unattached.ts'
 
 const FETCH_VERSION = 18
 /** A voter starts a pre-vote after this many consecutive failed fetches. */
-const LOST_FETCHES = 2
+const MAX_FAILED_FETCHES = 2
 
 /**
  * Fetches from the leader, one request at a time, or from any voter to discover the leader. The
@@ -45,7 +45,7 @@ export class Fetcher {
     const { log, state } = this.#context
     if (this.#lastRole !== role) {
       this.#lastRole = role
-      this.#readyAtMs = role.kind === 'unattached' ? nowMs + this.#pauseMs() : nowMs
+      this.#readyAtMs = role.kind === 'unattached' ? nowMs + this.#initialDelayMs() : nowMs
     }
     if (this.#inFlightFor === role) return Infinity
     if (state.isVoter && log.durableEnd < log.endOffset) return Infinity
@@ -65,25 +65,32 @@ export class Fetcher {
    */
   #target(role: Unattached | Follower): BrokerId | null {
     const { voters, nodeId, state, random } = this.#context
-    const isLost = role.kind === 'follower' && !state.isVoter && role.lostFetches % 2 === 1
-    if (role.kind === 'follower' && !isLost) return role.leaderId
+    const isLeaderSuspect =
+      role.kind === 'follower' && !state.isVoter && role.failedFetches % 2 === 1
+    if (role.kind === 'follower' && !isLeaderSuspect) return role.leaderId
     const others = voters.othersThan(nodeId).filter((id) => id !== role.leaderId)
     if (others.length === 0) return role.kind === 'follower' ? role.leaderId : null
-    return present(others[random.below(others.length)], 'a voter to ask')
+    return present(others[random.below(others.length)], 'a voter to fetch from')
   }
 
   #fetch(role: Unattached | Follower, target: BrokerId): void {
     this.#inFlightFor = role
-    this.#context.ask(target, fetchApi, FETCH_VERSION, this.#request(), (error, response) => {
-      const isCurrent = this.#inFlightFor === role
-      if (isCurrent) this.#inFlightFor = null
-      if (error !== null || response === null) {
-        const isTimeout = error instanceof TimeoutError
-        if (isCurrent) this.#onFailed(role, target, !isTimeout)
-      } else {
-        this.#onAnswer(role, target, response)
-      }
-    })
+    this.#context.sendRequest(
+      target,
+      fetchApi,
+      FETCH_VERSION,
+      this.#request(),
+      (error, response) => {
+        const isCurrent = this.#inFlightFor === role
+        if (isCurrent) this.#inFlightFor = null
+        if (error !== null || response === null) {
+          const isTimeout = error instanceof TimeoutError
+          if (isCurrent) this.#onFailed(role, target, !isTimeout)
+        } else {
+          this.#onResponse(role, target, response)
+        }
+      },
+    )
   }
 
   #request(): Input<FetchRequest> {
@@ -109,22 +116,22 @@ export class Fetcher {
     }
   }
 
-  #onAnswer(sentBy: Unattached | Follower, target: BrokerId, response: FetchResponse): void {
+  #onResponse(sentBy: Unattached | Follower, target: BrokerId, response: FetchResponse): void {
     const { state } = this.#context
     const isCurrent = state.role === sentBy
     const partition = response.responses[0]?.partitions[0]
     if (response.errorCode !== ErrorCode.NONE || partition === undefined) {
-      const isGone = response.errorCode === ErrorCode.BROKER_NOT_AVAILABLE
-      if (isCurrent) this.#onFailed(sentBy, target, isGone)
+      const isLeaderDown = response.errorCode === ErrorCode.BROKER_NOT_AVAILABLE
+      if (isCurrent) this.#onFailed(sentBy, target, isLeaderDown)
       return
     }
     const { errorCode, currentLeader } = partition
     const { leaderId, leaderEpoch } = currentLeader
-    const isSettled = isSettledByEpoch(this.#context, errorCode, leaderId, leaderEpoch)
+    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
     const { role } = state
-    if (isSettled || errorCode !== ErrorCode.NONE) {
-      const isGone = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
-      if (role === sentBy) this.#onFailed(sentBy, target, isGone)
+    if (isHandled || errorCode !== ErrorCode.NONE) {
+      const isLeaderDown = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
+      if (role === sentBy) this.#onFailed(sentBy, target, isLeaderDown)
       return
     }
     const isFromLeader = role.kind === 'follower' && role.leaderId === target
@@ -162,22 +169,22 @@ export class Fetcher {
    * failures in a row, a voter starts a pre-vote without waiting for the fetch timeout. This is
    * safe because a pre-vote does not raise the epoch.
    */
-  #onFailed(role: Unattached | Follower, target: BrokerId, isGone: boolean): void {
+  #onFailed(role: Unattached | Follower, target: BrokerId, isLeaderDown: boolean): void {
     const { state, clock, config } = this.#context
     const nowMs = clock.monoMs()
     this.#readyAtMs = nowMs + config.retryBackoffMs
     if (state.role !== role || role.kind !== 'follower') return
     if (!state.isVoter) {
-      role.onFetchLost()
-    } else if (isGone && role.leaderId === target) {
-      role.onFetchLost()
-      if (role.lostFetches >= LOST_FETCHES) state.becomeProspective()
+      role.onFetchFailed()
+    } else if (isLeaderDown && role.leaderId === target) {
+      role.onFetchFailed()
+      if (role.failedFetches >= MAX_FAILED_FETCHES) state.becomeProspective()
       else this.#readyAtMs = nowMs + electionBackoffMs(this.#context)
     }
   }
 
   /** A voter that has lost its leader waits briefly for an election. An observer does not. */
-  #pauseMs(): number {
+  #initialDelayMs(): number {
     return this.#context.state.isVoter ? this.#context.config.retryBackoffMs : 0
   }
 }

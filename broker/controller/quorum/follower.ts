@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, type Election } from './election.ts'
+import { electionOf, type ElectionState } from './election.ts'
 import type { ReplicaKey } from './replica-key.ts'
 
 export interface FollowerFields {
@@ -16,8 +16,8 @@ export class Follower {
   readonly leaderId: BrokerId
   readonly votedKey: ReplicaKey | null
   #fetchDeadlineMs: number
-  #isInTouch = false
-  #lostFetches = 0
+  #hasLeaderContact = false
+  #failedFetches = 0
 
   constructor(fields: FollowerFields) {
     this.epoch = fields.epoch
@@ -26,7 +26,7 @@ export class Follower {
     this.#fetchDeadlineMs = fields.fetchDeadlineMs
   }
 
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, this.leaderId, this.votedKey)
   }
 
@@ -35,30 +35,30 @@ export class Follower {
   }
 
   /** Whether the last fetch from the leader succeeded. */
-  get isInTouch(): boolean {
-    return this.#isInTouch
+  get hasLeaderContact(): boolean {
+    return this.#hasLeaderContact
   }
 
   /** The number of consecutive fetches that were rejected or lost their connection. */
-  get lostFetches(): number {
-    return this.#lostFetches
+  get failedFetches(): number {
+    return this.#failedFetches
   }
 
   onFetched(fetchDeadlineMs: number): void {
     this.#fetchDeadlineMs = fetchDeadlineMs
-    this.#isInTouch = true
-    this.#lostFetches = 0
+    this.#hasLeaderContact = true
+    this.#failedFetches = 0
   }
 
   /** The leader has probably failed, so this node now grants pre-votes. */
-  onFetchLost(): void {
-    this.#isInTouch = false
-    this.#lostFetches += 1
+  onFetchFailed(): void {
+    this.#hasLeaderContact = false
+    this.#failedFetches += 1
   }
 
   /** The leader has resigned. This node starts an election at `atMs`. */
-  onLeaderLeft(atMs: number): void {
-    this.#isInTouch = false
+  onLeaderResigned(atMs: number): void {
+    this.#hasLeaderContact = false
     this.#fetchDeadlineMs = atMs
   }
 
@@ -67,6 +67,6 @@ export class Follower {
    * only after losing contact with that leader (KIP-996).
    */
   canGrant(_candidate: ReplicaKey, isLogUpToDate: boolean, isPreVote: boolean): boolean {
-    return isPreVote && isLogUpToDate && !this.#isInTouch
+    return isPreVote && isLogUpToDate && !this.#hasLeaderContact
   }
 }

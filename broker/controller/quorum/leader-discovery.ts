@@ -21,7 +21,11 @@ export function isConsistentLeader(
 }
 
 /** Moves to the epoch and leader reported by another node if they are newer (KIP-595). */
-export function adoptLeader(context: RaftContext, leaderId: BrokerId, epoch: LeaderEpoch): void {
+export function maybeTransition(
+  context: RaftContext,
+  leaderId: BrokerId,
+  epoch: LeaderEpoch,
+): void {
   const { state, nodeId, voters, events } = context
   if (epoch < state.epoch) return
   const isConsistent = isConsistentLeader(context, leaderId, epoch)
@@ -41,7 +45,7 @@ export function adoptLeader(context: RaftContext, leaderId: BrokerId, epoch: Lea
  * Handles the leader and epoch that every quorum response carries, like Kafka's
  * `maybeHandleCommonResponse`. Returns true if the rest of the response must be ignored.
  */
-export function isSettledByEpoch(
+export function handleCommonResponse(
   context: RaftContext,
   errorCode: number,
   leaderId: BrokerId,
@@ -49,7 +53,7 @@ export function isSettledByEpoch(
 ): boolean {
   if (epoch < context.state.epoch || errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH) return true
   const isNewer = epoch > context.state.epoch
-  adoptLeader(context, leaderId, epoch)
+  maybeTransition(context, leaderId, epoch)
   return (
     isNewer ||
     errorCode === ErrorCode.FENCED_LEADER_EPOCH ||

@@ -1,9 +1,9 @@
 import { assert, present } from '../../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import { electionOf, type Election } from './election.ts'
+import { electionOf, type ElectionState } from './election.ts'
 import type { ReplicaKey } from './replica-key.ts'
-import { ReplicaProgress, type FetchMoment } from './replica-progress.ts'
+import { ReplicaProgress, type FetchObservation } from './replica-progress.ts'
 import type { VoterSet } from './voter-set.ts'
 
 const MAX_OBSERVERS = 1000
@@ -57,7 +57,7 @@ export class Leader {
     this.#checkQuorumDeadlineMs = this.#quorumDeadline(fields.nowMs)
   }
 
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, this.leaderId, this.#self)
   }
 
@@ -89,19 +89,19 @@ export class Leader {
   }
 
   /** Records a fetch from a log that has not diverged. True if the high watermark moved. */
-  onFetch(key: ReplicaKey, moment: FetchMoment): boolean {
+  onFetch(key: ReplicaKey, fetch: FetchObservation): boolean {
     const voter = this.#others.get(key.id)
     if (voter === undefined) {
-      this.#observer(key, moment.nowMs).onFetch(key, moment)
+      this.#observer(key, fetch.nowMs).onFetch(key, fetch)
       return false
     }
-    voter.onFetch(key, moment)
-    this.onVoterHeard(key.id, moment.nowMs)
+    voter.onFetch(key, fetch)
+    this.onVoterContact(key.id, fetch.nowMs)
     return this.#advance()
   }
 
   /** Any fetch in this epoch shows that the voter can reach the leader (check quorum). */
-  onVoterHeard(voterId: BrokerId, nowMs: number): void {
+  onVoterContact(voterId: BrokerId, nowMs: number): void {
     if (!this.#others.has(voterId)) return
     this.#fetched.add(voterId)
     if (this.#fetched.size < this.#voters.majority - 1) return
@@ -109,14 +109,14 @@ export class Leader {
     this.#checkQuorumDeadlineMs = this.#quorumDeadline(nowMs)
   }
 
-  /** BeginQuorumEpoch is due at once for a new voter, and after half a fetch timeout of silence. */
+  /** BeginQuorumEpoch is due for a new voter, and again after half a fetch timeout of silence. */
   announcementDueMs(voterId: BrokerId): number {
     const voter = present(this.#others.get(voterId), `voter ${voterId}`)
-    return Math.max(voter.lastFetchMs, voter.toldAtMs) + this.#fetchTimeoutMs / 2
+    return Math.max(voter.lastFetchMs, voter.announcedAtMs) + this.#fetchTimeoutMs / 2
   }
 
   onAnnounced(voterId: BrokerId, nowMs: number): void {
-    present(this.#others.get(voterId), `voter ${voterId}`).toldAtMs = nowMs
+    present(this.#others.get(voterId), `voter ${voterId}`).announcedAtMs = nowMs
   }
 
   /** The other voters, longest log first. */
@@ -160,7 +160,7 @@ export class Leader {
     }
     if (this.#observers.size >= MAX_OBSERVERS) {
       const oldest = this.#observers.keys().next().value
-      assert(oldest !== undefined, 'a full map has a first key')
+      assert(oldest !== undefined, 'A full map must have a first key')
       this.#observers.delete(oldest)
     }
     const added = new ReplicaProgress(key)

@@ -46,17 +46,17 @@ export function openMetadataLog(options: MetadataLogOptions): MetadataLog {
     nowMs: clock.wallMs(),
     events,
   })
-  followSnapshot(log, snapshots)
+  truncateToLatestSnapshot(log, snapshots)
   return { log, snapshots }
 }
 
 /** Restarts the log at the latest snapshot if the log is behind it or diverges from it. */
-export function followSnapshot(log: PartitionLog, { latest }: SnapshotFiles): void {
+export function truncateToLatestSnapshot(log: PartitionLog, { latest }: SnapshotFiles): void {
   if (latest === null) return
   const { endOffset, epoch } = latest
   const isBehind = log.logEndOffset < endOffset
-  const isOther = log.logStartOffset < endOffset && log.epochAt(endOffset - 1) !== epoch
-  if (isBehind || isOther) log.truncateFullyAndStartAt(endOffset)
+  const isDiverged = log.logStartOffset < endOffset && log.epochAt(endOffset - 1) !== epoch
+  if (isBehind || isDiverged) log.truncateFullyAndStartAt(endOffset)
   // Votes and fetches compare logs by their last epoch, so an empty log needs one too.
   if (log.logEndOffset === endOffset && log.latestEpoch < epoch) log.startEpoch(epoch, endOffset)
 }

@@ -31,7 +31,7 @@ export class PeerRequests {
     this.#state(peer).isInFlight = true
   }
 
-  onAnswered(peer: BrokerId): void {
+  onResponse(peer: BrokerId): void {
     const state = this.#state(peer)
     state.isInFlight = false
     state.failures = 0

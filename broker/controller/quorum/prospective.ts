@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, NO_NODE, type Election } from './election.ts'
+import { electionOf, NO_NODE, type ElectionState } from './election.ts'
 import { isSameReplica, type ReplicaKey } from './replica-key.ts'
 import type { VoteTally } from './vote-tally.ts'
 
@@ -32,7 +32,7 @@ export class Prospective {
     this.tally = fields.tally
   }
 
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, this.leaderId, this.votedKey)
   }
 

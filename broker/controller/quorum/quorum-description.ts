@@ -23,7 +23,7 @@ export function describeQuorum(
   version: number,
   request: DescribeQuorumRequest,
 ): Input<DescribeQuorumResponse> {
-  if (!isOfMetadata(request)) return refusal(request, version)
+  if (!isForMetadataPartition(request)) return errorResponse(request, version)
   const topics = [{ topicName: METADATA_TOPIC, partitions: [describePartition(context, version)] }]
   if (version < ENDPOINTS_VERSION) return { topics }
   const nodes = context.voters.ids.flatMap((nodeId) => {
@@ -36,19 +36,22 @@ export function describeQuorum(
 }
 
 /** As in Kafka, the request must list the metadata partition and nothing else. */
-function isOfMetadata({ topics }: DescribeQuorumRequest): boolean {
+function isForMetadataPartition({ topics }: DescribeQuorumRequest): boolean {
   const [topic, ...others] = topics
   if (topic?.topicName !== METADATA_TOPIC || others.length > 0) return false
   const [partition, ...more] = topic.partitions
   return partition?.partitionIndex === METADATA_PARTITION && more.length === 0
 }
 
-function refusal(request: DescribeQuorumRequest, version: number): Input<DescribeQuorumResponse> {
+function errorResponse(
+  request: DescribeQuorumRequest,
+  version: number,
+): Input<DescribeQuorumResponse> {
   const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  const told = version < ENDPOINTS_VERSION ? {} : { errorMessage: errorMessage(errorCode) }
+  const message = version < ENDPOINTS_VERSION ? {} : { errorMessage: errorMessage(errorCode) }
   const topics = request.topics.map(({ topicName, partitions }) => ({
     topicName,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, ...told })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, ...message })),
   }))
   return { topics }
 }

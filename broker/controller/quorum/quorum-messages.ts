@@ -33,9 +33,9 @@ export function onlyPartition<P extends { readonly partitionIndex: number }>(
   if (topic === undefined || otherTopics.length > 0) return null
   const [partition, ...otherPartitions] = topic.partitions
   if (partition === undefined || otherPartitions.length > 0) return null
-  const isOurs =
+  const isMetadataPartition =
     topic.topicName === METADATA_TOPIC && partition.partitionIndex === METADATA_PARTITION
-  return isOurs ? partition : null
+  return isMetadataPartition ? partition : null
 }
 
 export interface VoteFields {

@@ -12,7 +12,7 @@ import {
   NO_NODE,
   toStored,
   votedKeyOf,
-  type Election,
+  type ElectionState,
 } from './election.ts'
 import { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
@@ -87,7 +87,7 @@ export class QuorumState {
   readonly #options: QuorumStateOptions
   readonly #self: ReplicaKey
   #role: Role
-  #stored: Election
+  #stored: ElectionState
   #version = 0
   #durableVersion = 0
 
@@ -152,19 +152,21 @@ export class QuorumState {
   becomeUnattached(epoch: LeaderEpoch, deadlineMs?: number): void {
     const votedKey = epoch === this.epoch ? this.#votedKey() : null
     const electionDeadlineMs = deadlineMs ?? this.#remainingDeadlineMs()
-    this.#move(new Unattached(epoch, votedKey, this.isVoter ? electionDeadlineMs : Infinity))
+    this.#transitionTo(
+      new Unattached(epoch, votedKey, this.isVoter ? electionDeadlineMs : Infinity),
+    )
   }
 
   voteFor(candidate: ReplicaKey): void {
     const role = this.#role
     assert(
       role.kind === 'unattached' || role.kind === 'prospective',
-      `${role.kind} has no vote to give`,
+      `A node cannot vote in the ${role.kind} role`,
     )
-    assert(role.votedKey === null, 'one vote per epoch')
-    assert(role.leaderId === NO_NODE, 'no vote in an epoch whose leader is known')
+    assert(role.votedKey === null, 'A node can vote only once per epoch')
+    assert(role.leaderId === NO_NODE, 'A node cannot vote once the leader is known')
     const deadlineMs = this.isVoter ? this.electionDeadlineMs() : Infinity
-    this.#move(
+    this.#transitionTo(
       role.kind === 'unattached'
         ? new Unattached(role.epoch, candidate, deadlineMs)
         : new Prospective({ ...fieldsOf(role), votedKey: candidate }),
@@ -176,7 +178,7 @@ export class QuorumState {
   becomeProspective(): void {
     const tally = new VoteTally(this.#options.voters)
     if (this.isVoter) tally.record(this.#self.id, true)
-    this.#move(
+    this.#transitionTo(
       new Prospective({
         epoch: this.epoch,
         leaderId: this.leaderId,
@@ -191,17 +193,17 @@ export class QuorumState {
   becomeCandidate(): void {
     const { voters, events } = this.#options
     const epoch = this.epoch + 1
-    assert(epoch <= MAX_EPOCH, 'epochs are used up')
+    assert(epoch <= MAX_EPOCH, 'The quorum epoch has overflowed')
     const tally = new VoteTally(voters)
-    this.#move(new Candidate(epoch, this.#self, this.electionDeadlineMs(), tally))
+    this.#transitionTo(new Candidate(epoch, this.#self, this.electionDeadlineMs(), tally))
     events.emit('quorum.voted', { epoch, candidate: this.#self.id })
   }
 
   /** `epochStartOffset` is the offset at which the LeaderChange record will be appended. */
   becomeLeader(epochStartOffset: Offset): Leader {
     const role = this.#role
-    assert(role.kind === 'candidate' && role.tally.isGranted, 'only an elected candidate leads')
-    assert(this.isDurable, 'its own vote is durable before it leads')
+    assert(role.kind === 'candidate' && role.tally.isGranted, 'Only an elected candidate can lead')
+    assert(this.isDurable, 'A candidate cannot lead before its own vote is durable')
     const { voters, clock, config, events } = this.#options
     const leader = new Leader({
       epoch: role.epoch,
@@ -218,20 +220,20 @@ export class QuorumState {
       granting: leader.granting,
       startOffset: epochStartOffset,
     })
-    this.#move(leader)
+    this.#transitionTo(leader)
     return leader
   }
 
   becomeFollower(epoch: LeaderEpoch, leaderId: BrokerId): void {
-    assert(leaderId !== this.#self.id, 'a node does not follow itself')
-    assert(this.#options.voters.has(leaderId), `leader ${leaderId} is no voter`)
+    assert(leaderId !== this.#self.id, 'A node cannot follow itself')
+    assert(this.#options.voters.has(leaderId), `Leader ${leaderId} is not a voter`)
     const isSameEpoch = epoch === this.epoch
     assert(
       !isSameEpoch || this.leaderId === NO_NODE || this.leaderId === leaderId,
-      `epoch ${epoch} has two leaders, ${this.leaderId} and ${leaderId}`,
+      `Epoch ${epoch} has two leaders: ${this.leaderId} and ${leaderId}`,
     )
     const { clock, config } = this.#options
-    this.#move(
+    this.#transitionTo(
       new Follower({
         epoch,
         leaderId,
@@ -244,7 +246,7 @@ export class QuorumState {
   /** `firstSuccessor` is listed first, ahead of voters with longer logs. */
   becomeResigned(reason: string, firstSuccessor?: BrokerId): void {
     const role = this.#role
-    assert(role.kind === 'leader', `${role.kind} cannot resign`)
+    assert(role.kind === 'leader', `A node cannot resign in the ${role.kind} role`)
     this.#options.events.emit('quorum.resigned', {
       epoch: role.epoch,
       leader: this.#self.id,
@@ -252,7 +254,7 @@ export class QuorumState {
     })
     const successors = role.successors()
     const isFirst = (id: BrokerId): boolean => id === firstSuccessor
-    this.#move(
+    this.#transitionTo(
       new Resigned({
         epoch: role.epoch,
         self: this.#self,
@@ -286,7 +288,7 @@ export class QuorumState {
     return new Unattached(epoch, votedKey, isNew ? clock.monoMs() : deadlineMs)
   }
 
-  #move(next: Role): void {
+  #transitionTo(next: Role): void {
     const last = this.#role
     this.#assertLegal(last, next)
     this.#role = next
@@ -302,18 +304,21 @@ export class QuorumState {
   }
 
   #assertLegal(last: Role, next: Role): void {
-    const move = `${last.kind} of epoch ${last.epoch} to ${next.kind} of epoch ${next.epoch}`
-    assert(next.epoch >= last.epoch, `the epoch went back: ${move}`)
-    assert(this.isVoter || OBSERVER_ROLES.has(next.kind), `an observer cannot go from ${move}`)
+    const transition = `${last.kind} of epoch ${last.epoch} to ${next.kind} of epoch ${next.epoch}`
+    assert(next.epoch >= last.epoch, `The epoch must not decrease: ${transition}`)
+    assert(
+      this.isVoter || OBSERVER_ROLES.has(next.kind),
+      `An observer cannot transition from ${transition}`,
+    )
     const isCandidacy = last.kind === 'prospective' && next.kind === 'candidate'
     const isLegal =
       next.epoch === last.epoch
         ? WITHIN_EPOCH[last.kind].includes(next.kind)
         : TO_HIGHER_EPOCH.has(next.kind) || isCandidacy
-    assert(isLegal, `no move from ${move}`)
+    assert(isLegal, `Illegal transition from ${transition}`)
   }
 
-  #persist(election: Election): void {
+  #persist(election: ElectionState): void {
     if (isSameElection(election, this.#stored)) return
     this.#stored = election
     this.#options.store.put(QUORUM_STATE_KEY, toStored(election))

@@ -28,7 +28,7 @@ export interface RaftContext {
   /** Runs a disk or timer callback as a separate step. */
   readonly step: (step: () => void) => void
   /** Sends a request through the outbox. `done` runs as a separate step. */
-  readonly ask: <Req, Res>(
+  readonly sendRequest: <Req, Res>(
     toNodeId: BrokerId,
     api: Api<Req, Res>,
     version: number,

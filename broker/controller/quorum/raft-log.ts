@@ -5,7 +5,7 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
 import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
-import { followSnapshot } from './metadata-log.ts'
+import { truncateToLatestSnapshot } from './metadata-log.ts'
 import type { SnapshotFiles, SnapshotId } from './snapshot-files.ts'
 
 /** The maximum size of one read, for a fetch or for the commit feed. */
@@ -99,8 +99,8 @@ export class RaftLog {
       origin: 'raft',
     })
     if (result.error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(result.message)
-    assert(result.error === ErrorCode.NONE, `own append refused: ${errorName(result.error)}`)
-    assert(result.baseOffset === expected, 'the leader appends at its end')
+    assert(result.error === ErrorCode.NONE, `The leader append failed: ${errorName(result.error)}`)
+    assert(result.baseOffset === expected, 'The leader must append at the log end offset')
     this.flush()
     return result.lastOffset
   }
@@ -122,9 +122,8 @@ export class RaftLog {
       minOneBatch: true,
       endOffset: limit,
     })
-    if (error === ErrorCode.KAFKA_STORAGE_ERROR)
-      throw storageError(`it cannot be read at ${offset}`)
-    assert(error === ErrorCode.NONE, `read at ${offset}: ${errorName(error)}`)
+    if (error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(`cannot read offset ${offset}`)
+    assert(error === ErrorCode.NONE, `Cannot read offset ${offset}: ${errorName(error)}`)
     return records
   }
 
@@ -147,12 +146,12 @@ export class RaftLog {
    * `CommittedLossError` if it is behind or conflicts with committed data, and `DiskError`.
    */
   installSnapshot({ endOffset, epoch }: SnapshotId): void {
-    const isOther = this.snapshots.ids.some(
+    const isConflicting = this.snapshots.ids.some(
       (id) => id.endOffset === endOffset && id.epoch !== epoch,
     )
-    if (isOther || endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
+    if (isConflicting || endOffset < this.#committedEnd) throw this.#committedLoss(endOffset, epoch)
     const from = this.endOffset
-    followSnapshot(this.#log, this.snapshots)
+    truncateToLatestSnapshot(this.#log, this.snapshots)
     if (this.startOffset !== endOffset) return
     this.snapshots.removeBefore({ endOffset, epoch })
     this.#generation += 1
@@ -216,7 +215,7 @@ export class RaftLog {
     this.#log.truncateTo(offset)
     this.#generation += 1
     const to = this.endOffset
-    assert(to >= this.#highWatermark, `a batch at ${to} holds the high watermark`)
+    assert(to >= this.#highWatermark, `Truncated to ${to}, below the high watermark`)
     this.#durableEnd = Math.min(this.#durableEnd, to)
     this.#events.emit('quorum.truncated', { from, to, epoch: leaderEnd.epoch })
   }
@@ -225,7 +224,8 @@ export class RaftLog {
     const highWatermark = this.#committedEnd
     this.#events.emit('quorum.committed-lost', { to, highWatermark, epoch })
     return new CommittedLossError(
-      `the metadata log is to be cut at ${to}, and is committed up to ${highWatermark}: the leader has lost the rest`,
+      `Cannot truncate the metadata log to offset ${to}, because it is committed up to ` +
+        `${highWatermark}. The leader has lost committed records.`,
     )
   }
 
@@ -259,10 +259,10 @@ export class RaftLog {
 }
 
 function diskError(code: DiskErrorCode): DiskError {
-  return new DiskError(code, 'the metadata log could not be made durable')
+  return new DiskError(code, 'Failed to sync the metadata log')
 }
 
 /** The log reports only that the disk failed, so the code is always EIO. */
 function storageError(message: string | null): DiskError {
-  return new DiskError('EIO', `the metadata log: ${message ?? 'its disk failed'}`)
+  return new DiskError('EIO', `Metadata log I/O failed: ${message ?? 'disk error'}`)
 }

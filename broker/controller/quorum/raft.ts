@@ -38,7 +38,7 @@ import { EpochAnnouncer } from './epoch-announcer.ts'
 import { FetchServer } from './fetch-server.ts'
 import type { SnapshotId } from './snapshot-files.ts'
 import { fetchSnapshot } from './snapshot-server.ts'
-import { takeSnapshot, type TakenSnapshot } from './snapshot-taking.ts'
+import { takeSnapshot, type SnapshotInput } from './snapshot-taking.ts'
 import { Fetcher } from './fetcher.ts'
 import { Outbox } from './outbox.ts'
 import { describeQuorum } from './quorum-description.ts'
@@ -89,8 +89,8 @@ export class Raft {
   #timerAtMs = Infinity
   #stopping: Stopping | null = null
   #activatedEpoch: LeaderEpoch | null = null
-  #toldLeaderId: BrokerId = NO_NODE
-  #toldEpoch: LeaderEpoch = 0
+  #notifiedLeaderId: BrokerId = NO_NODE
+  #notifiedEpoch: LeaderEpoch = 0
 
   /** Reads the stored quorum state and may throw `CorruptionError`. Call `start` to run. */
   constructor(options: RaftOptions) {
@@ -98,7 +98,7 @@ export class Raft {
     this.#options = options
     const voters = new VoterSet(options.voters, options.listenerName)
     const onWritten = (error: Error | null): void =>
-      this.#enter(() => {
+      this.#runStep(() => {
         if (error !== null) this.#fail(error)
         else this.#onDurable()
       })
@@ -122,8 +122,9 @@ export class Raft {
       state,
       lostElections: 0,
       output: (send) => this.#outbox.add(state.version, send),
-      step: (step) => this.#enter(step),
-      ask: (toNodeId, api, version, body, done) => this.#ask(toNodeId, api, version, body, done),
+      step: (step) => this.#runStep(step),
+      sendRequest: (toNodeId, api, version, body, done) =>
+        this.#sendRequest(toNodeId, api, version, body, done),
     }
     this.#elections = new Elections(this.#context)
     this.#announcer = new EpochAnnouncer(this.#context)
@@ -172,9 +173,9 @@ export class Raft {
   }
 
   start(): void {
-    assert(this.#phase === 'new', 'a raft node starts once')
+    assert(this.#phase === 'new', 'A Raft node can be started only once')
     this.#phase = 'running'
-    this.#enter(() => this.#context.log.flush())
+    this.#runStep(() => this.#context.log.flush())
   }
 
   /**
@@ -198,7 +199,7 @@ export class Raft {
         done()
       },
     }
-    this.#enter(() => {
+    this.#runStep(() => {
       if (state.role.kind === 'leader') state.becomeResigned('shutdown')
       if (state.role.kind !== 'resigned' || voters.size === 1) this.#halt()
     })
@@ -211,7 +212,7 @@ export class Raft {
   handOver(successorId: BrokerId): void {
     const { state } = this.#context
     if (this.#phase !== 'running' || state.role.kind !== 'leader') return
-    this.#enter(() => state.becomeResigned(`handed over to ${successorId}`, successorId))
+    this.#runStep(() => state.becomeResigned(`handed over to ${successorId}`, successorId))
   }
 
   /**
@@ -223,7 +224,7 @@ export class Raft {
       this.#phase = 'stopped'
       return
     }
-    this.#enter(() => {
+    this.#runStep(() => {
       if (this.isLeader) this.#context.state.becomeResigned('closed')
       this.#halt()
     })
@@ -238,17 +239,20 @@ export class Raft {
     const { state, log, clock } = this.#context
     const isLeading = state.role.kind === 'leader' && !this.#isFailing
     if (this.#phase !== 'running' || !isLeading || epoch !== state.epoch) {
-      const what = `${state.role.kind} of epoch ${state.epoch}`
-      throw new KafketteError('NOT_LEADER', `node ${this.#context.nodeId} is ${what}, not ${epoch}`)
+      const actual = `${state.role.kind} in epoch ${state.epoch}`
+      throw new KafketteError(
+        'NOT_LEADER',
+        `Node ${this.#context.nodeId} is ${actual}, not the leader of epoch ${epoch}`,
+      )
     }
-    assert(records.length > 0, 'a batch has records')
+    assert(records.length > 0, 'A batch must not be empty')
     const batch = writeBatch({
       records: records.map((record) => ({ key: null, value: encodeMetadataRecord(record) })),
       timestampMs: Math.floor(clock.wallMs()),
       partitionLeaderEpoch: epoch,
     })
     if (batch.length > MAX_BATCH_BYTES) {
-      const message = `${records.length} records take ${batch.length} bytes, at most ${MAX_BATCH_BYTES} fit`
+      const message = `A batch of ${records.length} records has ${batch.length} bytes; the limit is ${MAX_BATCH_BYTES}`
       throw new KafketteError('RECORD_LIST_TOO_LARGE', message)
     }
     const lastOffset = this.#guarded(() => log.appendAsLeader(batch, epoch))
@@ -260,7 +264,7 @@ export class Raft {
   #onAppended(): void {
     const { state, clock } = this.#context
     try {
-      this.#guarded(() => this.#arm(this.#fetchServer.poll(clock.monoMs())))
+      this.#guarded(() => this.#scheduleTimer(this.#fetchServer.poll(clock.monoMs())))
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
     }
@@ -274,7 +278,7 @@ export class Raft {
     } catch (error) {
       if (error instanceof DiskError) {
         this.#isFailing = true
-        const fail = (): void => this.#enter(() => this.#fail(error))
+        const fail = (): void => this.#runStep(() => this.#fail(error))
         this.#context.clock.after(0, 'raft.fault', fail)
       }
       throw error
@@ -334,17 +338,17 @@ export class Raft {
   }
 
   /** Writes a snapshot of the state below `id.endOffset`. `done` is also called on failure. */
-  takeSnapshot(id: SnapshotId, contents: TakenSnapshot, done: () => void): void {
+  takeSnapshot(id: SnapshotId, contents: SnapshotInput, done: () => void): void {
     takeSnapshot(this.#context, id, contents, done)
   }
 
   #handle(respond: (response: { errorCode: ErrorCode }) => void, step: () => void): void {
-    if (this.#phase === 'running') this.#enter(step)
+    if (this.#phase === 'running') this.#runStep(step)
     else respond({ errorCode: ErrorCode.BROKER_NOT_AVAILABLE })
   }
 
   /** Runs one step. A step that arrives during another is queued behind it. */
-  #enter(step: () => void): void {
+  #runStep(step: () => void): void {
     if (this.#phase !== 'running') return
     this.#deferred.push(step)
     if (this.#isInStep) return
@@ -361,23 +365,23 @@ export class Raft {
   #step(step: () => void): void {
     try {
       step()
-      this.#settle()
+      this.#pollUntilIdle()
     } catch (error) {
       if (!isFault(error)) throw error
       this.#fail(error)
     }
-    while (this.#publish()) continue
+    while (this.#notifyListener()) continue
     this.#outbox.release(this.#context.state.durableVersion)
   }
 
   /** Polls the role and notifies the listener until nothing changes, then sets the timer. */
-  #settle(): void {
+  #pollUntilIdle(): void {
     for (let round = 0; this.#phase === 'running'; round += 1) {
-      if (round >= MAX_ROUNDS) assert(false, `no end of a step in role ${this.roleKind}`)
+      if (round >= MAX_ROUNDS) assert(false, `A step does not terminate in role ${this.roleKind}`)
       const { role } = this.#context.state
       const nextMs = this.#poll(role, this.#context.clock.monoMs())
-      if (this.#context.state.role !== role || this.#publish()) continue
-      this.#arm(nextMs)
+      if (this.#context.state.role !== role || this.#notifyListener()) continue
+      this.#scheduleTimer(nextMs)
       return
     }
   }
@@ -418,13 +422,13 @@ export class Raft {
 
   #pollStopping(role: Role, nowMs: number): number {
     if (this.#stopping === null) return Infinity
-    const isOver = role.kind !== 'resigned' || role.untold.length === 0
-    if (isOver || nowMs >= this.#stopping.deadlineMs) this.#halt()
+    const isDone = role.kind !== 'resigned' || role.unackedVoters.length === 0
+    if (isDone || nowMs >= this.#stopping.deadlineMs) this.#halt()
     return this.#stopping?.deadlineMs ?? Infinity
   }
 
   /** Reports one pending change to the listener. Returns true if there was one. */
-  #publish(): boolean {
+  #notifyListener(): boolean {
     const { state } = this.#context
     const { listener } = this.#options
     const { role } = state
@@ -434,9 +438,9 @@ export class Raft {
       listener.onResigned()
       return true
     }
-    if (this.#toldLeaderId !== state.leaderId || this.#toldEpoch !== state.epoch) {
-      this.#toldLeaderId = state.leaderId
-      this.#toldEpoch = state.epoch
+    if (this.#notifiedLeaderId !== state.leaderId || this.#notifiedEpoch !== state.epoch) {
+      this.#notifiedLeaderId = state.leaderId
+      this.#notifiedEpoch = state.epoch
       listener.onLeaderChange(state.leaderId, state.epoch)
       return true
     }
@@ -458,7 +462,7 @@ export class Raft {
     }
   }
 
-  #ask<Req, Res>(
+  #sendRequest<Req, Res>(
     toNodeId: BrokerId,
     api: Api<Req, Res>,
     version: number,
@@ -468,13 +472,13 @@ export class Raft {
     const { transport, config } = this.#options
     this.#context.output(() => {
       transport.send(toNodeId, api, version, body, config.requestTimeoutMs, (error, response) =>
-        this.#enter(() => done(error, response)),
+        this.#runStep(() => done(error, response)),
       )
     })
   }
 
   /** An earlier timer is kept, because the poll that it triggers sets the next one. */
-  #arm(atMs: number): void {
+  #scheduleTimer(atMs: number): void {
     const { clock } = this.#context
     if (atMs >= this.#timerAtMs) return
     if (this.#timer !== null) clock.cancel(this.#timer)
@@ -483,7 +487,7 @@ export class Raft {
     this.#timer = clock.after(delayMs, 'raft.poll', () => {
       this.#timer = null
       this.#timerAtMs = Infinity
-      this.#enter(() => {})
+      this.#runStep(() => {})
     })
   }
 

@@ -1,7 +1,7 @@
 import type { Offset, TimestampMs } from '../../../src/base/ids.ts'
 import type { ReplicaKey } from './replica-key.ts'
 
-export interface FetchMoment {
+export interface FetchObservation {
   readonly fetchOffset: Offset
   readonly leaderEndOffset: Offset
   /** Monotonic time. */
@@ -19,7 +19,7 @@ export class ReplicaProgress {
   lastFetchTimestampMs: TimestampMs = -1
   lastCaughtUpTimestampMs: TimestampMs = -1
   /** When the replica last acknowledged a BeginQuorumEpoch request. */
-  toldAtMs = -Infinity
+  announcedAtMs = -Infinity
   #leaderEndAtLastFetch: Offset = -1
 
   constructor(key: ReplicaKey) {
@@ -27,19 +27,19 @@ export class ReplicaProgress {
   }
 
   /** A replica that reaches the log end offset seen at its previous fetch was caught up then. */
-  onFetch(key: ReplicaKey, moment: FetchMoment): void {
-    if (moment.fetchOffset >= moment.leaderEndOffset) {
-      this.lastCaughtUpTimestampMs = moment.timestampMs
-    } else if (this.lastFetchTimestampMs >= 0 && moment.fetchOffset >= this.#leaderEndAtLastFetch) {
+  onFetch(key: ReplicaKey, fetch: FetchObservation): void {
+    if (fetch.fetchOffset >= fetch.leaderEndOffset) {
+      this.lastCaughtUpTimestampMs = fetch.timestampMs
+    } else if (this.lastFetchTimestampMs >= 0 && fetch.fetchOffset >= this.#leaderEndAtLastFetch) {
       this.lastCaughtUpTimestampMs = Math.max(
         this.lastCaughtUpTimestampMs,
         this.lastFetchTimestampMs,
       )
     }
     this.key = key
-    this.endOffset = moment.fetchOffset
-    this.lastFetchMs = moment.nowMs
-    this.lastFetchTimestampMs = moment.timestampMs
-    this.#leaderEndAtLastFetch = moment.leaderEndOffset
+    this.endOffset = fetch.fetchOffset
+    this.lastFetchMs = fetch.nowMs
+    this.lastFetchTimestampMs = fetch.timestampMs
+    this.#leaderEndAtLastFetch = fetch.leaderEndOffset
   }
 }

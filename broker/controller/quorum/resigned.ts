@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, NO_NODE, type Election } from './election.ts'
+import { electionOf, NO_NODE, type ElectionState } from './election.ts'
 import type { ReplicaKey } from './replica-key.ts'
 
 export interface ResignedFields {
@@ -22,28 +22,28 @@ export class Resigned {
   readonly self: ReplicaKey
   readonly electionDeadlineMs: number
   readonly successors: readonly BrokerId[]
-  readonly #untold: Set<BrokerId>
+  readonly #unackedVoters: Set<BrokerId>
 
   constructor(fields: ResignedFields) {
     this.epoch = fields.epoch
     this.self = fields.self
     this.electionDeadlineMs = fields.electionDeadlineMs
     this.successors = fields.successors
-    this.#untold = new Set(fields.successors)
+    this.#unackedVoters = new Set(fields.successors)
   }
 
   /** The stored state still records that this node led the epoch. */
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, this.self.id, this.self)
   }
 
   /** The voters that have not acknowledged EndQuorumEpoch, preferred successor first. */
-  get untold(): readonly BrokerId[] {
-    return [...this.#untold]
+  get unackedVoters(): readonly BrokerId[] {
+    return [...this.#unackedVoters]
   }
 
-  onTold(voterId: BrokerId): void {
-    this.#untold.delete(voterId)
+  onAcknowledged(voterId: BrokerId): void {
+    this.#unackedVoters.delete(voterId)
   }
 
   canGrant(_candidate: ReplicaKey, isLogUpToDate: boolean, isPreVote: boolean): boolean {

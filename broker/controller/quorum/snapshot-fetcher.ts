@@ -7,11 +7,11 @@ import {
 import type { Input } from '../../../src/wire/schema.ts'
 import { METADATA_TOPIC } from '../../metadata/topic-name.ts'
 import type { Follower } from './follower.ts'
-import { isSettledByEpoch } from './leader-discovery.ts'
+import { handleCommonResponse } from './leader-discovery.ts'
 import { METADATA_PARTITION } from './quorum-messages.ts'
 import type { RaftContext } from './raft-context.ts'
 import { MAX_READ_BYTES } from './raft-log.ts'
-import type { SnapshotId, UnfinishedSnapshot } from './snapshot-files.ts'
+import type { SnapshotId, SnapshotWriter } from './snapshot-files.ts'
 
 const FETCH_SNAPSHOT_VERSION = 1
 
@@ -19,8 +19,8 @@ interface Download {
   /** A download is tied to one leader, because another's snapshot may have different bytes. */
   readonly role: Follower
   readonly id: SnapshotId
-  readonly file: UnfinishedSnapshot
-  isWhole: boolean
+  readonly file: SnapshotWriter
+  isComplete: boolean
 }
 
 /**
@@ -40,7 +40,7 @@ export class SnapshotFetcher {
 
   /** Whether the follower must send FetchSnapshot instead of Fetch. */
   isFetching(role: Follower): boolean {
-    if (this.#download?.isWhole === true) return true
+    if (this.#download?.isComplete === true) return true
     return this.#download?.role === role && !this.#isPaused
   }
 
@@ -48,11 +48,11 @@ export class SnapshotFetcher {
   begin(role: Follower, id: SnapshotId): void {
     const known = this.#download
     this.#isPaused = false
-    if (known?.isWhole === true) return
+    if (known?.isComplete === true) return
     if (known?.role === role && known.id.endOffset === id.endOffset) return
     known?.file.abandon()
     this.#isBusy = false
-    this.#download = { role, id, file: this.#context.log.snapshots.create(id), isWhole: false }
+    this.#download = { role, id, file: this.#context.log.snapshots.create(id), isComplete: false }
     this.#context.events.emit('quorum.snapshot-fetching', { leader: role.leaderId, ...id })
   }
 
@@ -68,7 +68,7 @@ export class SnapshotFetcher {
     this.#isBusy = true
     const { leaderId } = download.role
     const request = this.#requestOf(download)
-    this.#context.ask(
+    this.#context.sendRequest(
       leaderId,
       fetchSnapshotApi,
       FETCH_SNAPSHOT_VERSION,
@@ -77,7 +77,7 @@ export class SnapshotFetcher {
         if (this.#download !== download) return
         this.#isBusy = false
         if (error !== null || response === null) this.#isPaused = true
-        else this.#onPiece(download, response)
+        else this.#onChunk(download, response)
       },
     )
   }
@@ -99,7 +99,7 @@ export class SnapshotFetcher {
     }
   }
 
-  #onPiece(download: Download, response: FetchSnapshotResponse): void {
+  #onChunk(download: Download, response: FetchSnapshotResponse): void {
     const { state, clock, config } = this.#context
     const { role, file } = download
     const partition = response.topics[0]?.partitions[0]
@@ -109,8 +109,8 @@ export class SnapshotFetcher {
     }
     const { errorCode, currentLeader, unalignedRecords, position, size } = partition
     const { leaderId, leaderEpoch } = currentLeader
-    const isSettled = isSettledByEpoch(this.#context, errorCode, leaderId, leaderEpoch)
-    if (isSettled || state.role !== role) return this.#abandon()
+    const isHandled = handleCommonResponse(this.#context, errorCode, leaderId, leaderEpoch)
+    if (isHandled || state.role !== role) return this.#abandon()
     // The leader may have deleted this snapshot. The next Fetch returns a newer one.
     if (errorCode !== ErrorCode.NONE || position !== file.size) return this.#abandon()
     role.onFetched(clock.monoMs() + config.fetchTimeoutMs)
@@ -120,7 +120,7 @@ export class SnapshotFetcher {
 
   #finish(download: Download): void {
     const { id, file } = download
-    download.isWhole = true
+    download.isComplete = true
     this.#isBusy = true
     file.finish((error) =>
       this.#context.step(() => {

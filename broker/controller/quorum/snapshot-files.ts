@@ -18,7 +18,7 @@ export interface SnapshotId {
 type Done = (error: DiskError | null) => void
 
 const NAME = /^(\d{20})-(\d{10})\.checkpoint$/
-const UNFINISHED = '.part'
+const PARTIAL_SUFFIX = '.part'
 /** Enough for the first batch: the header and the voters of the largest quorum. */
 const HEADER_BYTES = 64 * 1024
 
@@ -36,7 +36,7 @@ export class SnapshotFiles {
     this.#disk = disk
     this.#directory = directory
     const names = disk.list(directory)
-    for (const name of names) if (name.endsWith(UNFINISHED)) disk.remove(`${directory}/${name}`)
+    for (const name of names) if (name.endsWith(PARTIAL_SUFFIX)) disk.remove(`${directory}/${name}`)
     this.#ids = names.flatMap((name) => {
       const [, endOffset, epoch] = NAME.exec(name) ?? []
       const id = { endOffset: Number(endOffset), epoch: Number(epoch) }
@@ -71,12 +71,12 @@ export class SnapshotFiles {
   }
 
   size(id: SnapshotId): number {
-    return this.#reading(id, (file) => file.size())
+    return this.#withFile(id, (file) => file.size())
   }
 
   /** Throws `DiskError`. */
   read(id: SnapshotId, position = 0, maxBytes = Infinity): Buffer {
-    return this.#reading(id, (file) =>
+    return this.#withFile(id, (file) =>
       file.read(position, Math.min(maxBytes, file.size() - position)),
     )
   }
@@ -88,16 +88,16 @@ export class SnapshotFiles {
       checkSnapshot(bytes)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      throw new CorruptionError(`the snapshot ${this.#pathOf(id)} is damaged: ${error.message}`)
+      throw new CorruptionError(`Snapshot ${this.#pathOf(id)} is corrupt: ${error.message}`)
     }
     return bytes
   }
 
   /** Creates the temporary file for a new snapshot. Throws `DiskError`. */
-  create(id: SnapshotId): UnfinishedSnapshot {
-    const path = `${this.#pathOf(id)}${UNFINISHED}`
+  create(id: SnapshotId): SnapshotWriter {
+    const path = `${this.#pathOf(id)}${PARTIAL_SUFFIX}`
     this.#disk.remove(path)
-    return new UnfinishedSnapshot(this.#disk, path, (done) => this.#keep(id, path, done))
+    return new SnapshotWriter(this.#disk, path, (done) => this.#keep(id, path, done))
   }
 
   /** Deletes the snapshots older than `first`. Throws `DiskError`. */
@@ -118,8 +118,8 @@ export class SnapshotFiles {
     })
   }
 
-  #reading<T>(id: SnapshotId, use: (file: ReturnType<Disk['open']>) => T): T {
-    assert(this.has(id), `there is a snapshot at ${id.endOffset}`)
+  #withFile<T>(id: SnapshotId, use: (file: ReturnType<Disk['open']>) => T): T {
+    assert(this.has(id), `There is no snapshot at offset ${id.endOffset}`)
     const file = this.#disk.open(this.#pathOf(id))
     try {
       return use(file)
@@ -143,17 +143,17 @@ export function snapshotFileName({ endOffset, epoch }: SnapshotId): string {
 }
 
 /** A snapshot that is being written or fetched. */
-export class UnfinishedSnapshot {
+export class SnapshotWriter {
   readonly #disk: Disk
   readonly #path: string
   readonly #file: ReturnType<Disk['open']>
-  readonly #keep: (done: Done) => void
+  readonly #promote: (done: Done) => void
 
-  constructor(disk: Disk, path: string, keep: (done: Done) => void) {
+  constructor(disk: Disk, path: string, promote: (done: Done) => void) {
     this.#disk = disk
     this.#path = path
     this.#file = disk.open(path)
-    this.#keep = keep
+    this.#promote = promote
   }
 
   get size(): number {
@@ -173,7 +173,7 @@ export class UnfinishedSnapshot {
         return
       }
       try {
-        this.#keep(done)
+        this.#promote(done)
       } catch (error) {
         if (!(error instanceof DiskError)) throw error
         done(error)
@@ -188,5 +188,5 @@ export class UnfinishedSnapshot {
 }
 
 function errorOf(code: DiskErrorCode | null): DiskError | null {
-  return code === null ? null : new DiskError(code, 'a snapshot of the metadata cannot be kept')
+  return code === null ? null : new DiskError(code, 'Failed to write a metadata snapshot')
 }

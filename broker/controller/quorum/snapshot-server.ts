@@ -28,20 +28,21 @@ export function fetchSnapshot(
   const [partition, ...otherPartitions] = topic?.partitions ?? []
   if (topic === undefined || partition === undefined) return invalid()
   if (otherTopics.length > 0 || otherPartitions.length > 0) return invalid()
-  const isOurs = topic.name === METADATA_TOPIC && partition.partition === METADATA_PARTITION
-  const result = isOurs
-    ? pieceOf(context, request, partition)
+  const isMetadataPartition =
+    topic.name === METADATA_TOPIC && partition.partition === METADATA_PARTITION
+  const result = isMetadataPartition
+    ? readChunk(context, request, partition)
     : { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
   const currentLeader = { leaderId: state.leaderId, leaderEpoch: state.epoch }
-  const told = { index: partition.partition, currentLeader, unalignedRecords: Buffer.alloc(0) }
-  const topics = [{ name: topic.name, partitions: [{ ...told, ...result }] }]
+  const common = { index: partition.partition, currentLeader, unalignedRecords: Buffer.alloc(0) }
+  const topics = [{ name: topic.name, partitions: [{ ...common, ...result }] }]
   const leader = voters.get(state.leaderId)
   if (leader === null || version < ENDPOINTS_VERSION) return { topics }
   const { nodeId, host, port } = leader
   return { topics, nodeEndpoints: [{ nodeId, host, port }] }
 }
 
-function pieceOf(
+function readChunk(
   { state, log, clock }: RaftContext,
   { replicaId, maxBytes }: FetchSnapshotRequest,
   { currentLeaderEpoch, snapshotId, position }: Partition,
@@ -53,7 +54,7 @@ function pieceOf(
   if (!log.snapshots.has(snapshotId)) return { errorCode: ErrorCode.SNAPSHOT_NOT_FOUND }
   const size = log.snapshots.size(snapshotId)
   if (position < 0 || position >= size) return { errorCode: ErrorCode.POSITION_OUT_OF_RANGE }
-  role.onVoterHeard(replicaId, clock.monoMs())
+  role.onVoterContact(replicaId, clock.monoMs())
   const length = Math.max(0, Math.min(maxBytes, MAX_READ_BYTES))
   const unalignedRecords = log.snapshots.read(snapshotId, position, length)
   return { errorCode: ErrorCode.NONE, snapshotId, size, position, unalignedRecords }

@@ -6,7 +6,7 @@ import type { RaftContext } from './raft-context.ts'
 import type { SnapshotRetention } from './raft-log.ts'
 import type { SnapshotId } from './snapshot-files.ts'
 
-export interface TakenSnapshot {
+export interface SnapshotInput {
   readonly lastContainedTimestampMs: TimestampMs
   readonly records: readonly MetadataRecord[]
   readonly retention: SnapshotRetention
@@ -19,7 +19,7 @@ export interface TakenSnapshot {
 export function takeSnapshot(
   context: RaftContext,
   id: SnapshotId,
-  contents: TakenSnapshot,
+  contents: SnapshotInput,
   done: () => void,
 ): void {
   const { log, clock, events, step } = context

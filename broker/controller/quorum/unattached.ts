@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, NO_NODE, type Election } from './election.ts'
+import { electionOf, NO_NODE, type ElectionState } from './election.ts'
 import { isSameReplica, type ReplicaKey } from './replica-key.ts'
 
 /** Knows no leader for its epoch, but may have voted. A voter starts a pre-vote at the deadline. */
@@ -17,7 +17,7 @@ export class Unattached {
     this.electionDeadlineMs = electionDeadlineMs
   }
 
-  get election(): Election {
+  get election(): ElectionState {
     return electionOf(this.epoch, NO_NODE, this.votedKey)
   }
 

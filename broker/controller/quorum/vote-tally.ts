@@ -5,20 +5,20 @@ import type { VoterSet } from './voter-set.ts'
 /** The results of one round of votes or pre-votes. A rejection may change; a grant is final. */
 export class VoteTally {
   readonly #voters: VoterSet
-  readonly #answers = new Map<BrokerId, boolean>()
+  readonly #votes = new Map<BrokerId, boolean>()
 
   constructor(voters: VoterSet) {
     this.#voters = voters
   }
 
   record(voterId: BrokerId, isGranted: boolean): void {
-    assert(this.#voters.has(voterId), `${voterId} is no voter`)
-    if (this.#answers.get(voterId) === true) return
-    this.#answers.set(voterId, isGranted)
+    assert(this.#voters.has(voterId), `Node ${voterId} is not a voter`)
+    if (this.#votes.get(voterId) === true) return
+    this.#votes.set(voterId, isGranted)
   }
 
   has(voterId: BrokerId): boolean {
-    return this.#answers.has(voterId)
+    return this.#votes.has(voterId)
   }
 
   get isGranted(): boolean {
@@ -27,17 +27,17 @@ export class VoteTally {
 
   /** Whether so many voters have rejected that a majority is impossible. */
   get isRejected(): boolean {
-    const refused = this.#answers.size - this.granting().length
-    return this.#voters.size - refused < this.#voters.majority
+    const rejections = this.#votes.size - this.granting().length
+    return this.#voters.size - rejections < this.#voters.majority
   }
 
   /** The voters that granted the vote, in ascending order. */
   granting(): readonly BrokerId[] {
-    return this.#voters.ids.filter((id) => this.#answers.get(id) === true)
+    return this.#voters.ids.filter((id) => this.#votes.get(id) === true)
   }
 
   /** The voters that have not responded, in ascending order. */
-  unanswered(): readonly BrokerId[] {
-    return this.#voters.ids.filter((id) => !this.#answers.has(id))
+  pendingVoters(): readonly BrokerId[] {
+    return this.#voters.ids.filter((id) => !this.#votes.has(id))
   }
 }

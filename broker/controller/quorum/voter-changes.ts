@@ -14,7 +14,7 @@ export interface VoterChange {
   readonly problem: string | null
 }
 
-export interface Refusal {
+export interface VoterChangeError {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
@@ -23,20 +23,26 @@ export interface Refusal {
  * The error for AddRaftVoter and RemoveRaftVoter. The voter set is static (kraft.version 0), so
  * both always fail (KIP-853). The checks run in Kafka's order.
  */
-export function refusedVoterChange(change: VoterChange, target: VoterChangeTarget): Refusal {
+export function refusedVoterChange(
+  change: VoterChange,
+  target: VoterChangeTarget,
+): VoterChangeError {
   if (change.clusterId !== null && change.clusterId !== target.clusterId) {
     const message = `The given id "${change.clusterId}" doesn't match the cluster id "${target.clusterId}"`
-    return refusal(ErrorCode.INCONSISTENT_CLUSTER_ID, message)
+    return errorOf(ErrorCode.INCONSISTENT_CLUSTER_ID, message)
   }
-  if (!target.isLeader) return refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-  if (change.problem !== null) return refusal(ErrorCode.INVALID_REQUEST, change.problem)
-  if (target.highWatermark === 0) return refusal(ErrorCode.REQUEST_TIMED_OUT)
-  return refusal(
+  if (!target.isLeader) return errorOf(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  if (change.problem !== null) return errorOf(ErrorCode.INVALID_REQUEST, change.problem)
+  if (target.highWatermark === 0) return errorOf(ErrorCode.REQUEST_TIMED_OUT)
+  return errorOf(
     ErrorCode.UNSUPPORTED_VERSION,
     `Cluster doesn't support ${change.what} voter because the kraft.version feature is 0`,
   )
 }
 
-function refusal(errorCode: number, message: string | null = errorMessage(errorCode)): Refusal {
+function errorOf(
+  errorCode: number,
+  message: string | null = errorMessage(errorCode),
+): VoterChangeError {
   return { errorCode, errorMessage: message }
 }

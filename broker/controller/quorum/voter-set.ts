@@ -23,9 +23,9 @@ export class VoterSet {
 
   /** All voters use the same listener: the first of `controller.listener.names`. */
   constructor(voters: readonly Voter[], listenerName = LISTENER_NAME) {
-    assert(voters.length > 0, 'a quorum has at least one voter')
+    assert(voters.length > 0, 'A quorum needs at least one voter')
     this.#voters = new Map(voters.map((voter) => [voter.nodeId, { ...voter, listenerName }]))
-    assert(this.#voters.size === voters.length, 'each voter is listed once')
+    assert(this.#voters.size === voters.length, 'Voter ids must be unique')
     this.ids = [...this.#voters.keys()].sort((a, b) => a - b)
     this.#others = new Map(this.ids.map((id) => [id, this.ids.filter((other) => other !== id)]))
   }

@@ -60,7 +60,7 @@ export interface ControlWorldOptions {
 
 /** What tests need to know of the configs: the topic settings of Kafka and one list of brokers. */
 export const testConfigRules: ConfigRules = {
-  problemWith: (resourceType, values) => {
+  validate: (resourceType, values) => {
     for (const [name, value] of resourceType === ResourceType.TOPIC ? values : []) {
       const message = topicConfigDef.problemWith(name, value)
       if (message !== null) return { errorCode: ErrorCode.INVALID_CONFIG, message }

@@ -13,7 +13,7 @@ const configs = new BrokerConfigs({
 const rules = configRules(configs.live, configs)
 
 function problemWith(type: number, values: Readonly<Record<string, string>>) {
-  return rules.problemWith(type, new Map(Object.entries(values)))
+  return rules.validate(type, new Map(Object.entries(values)))
 }
 
 describe('what cannot be set', () => {

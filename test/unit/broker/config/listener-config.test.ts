@@ -70,7 +70,7 @@ describe('listenerPlan', () => {
     ],
     [
       'SSL://a:1,CONTROLLER://c:3',
-      'listener SSL has SSL, but brokers and controllers reach each other by PLAINTEXT only',
+      'listener SSL uses SSL, but inter-broker and controller listeners support only PLAINTEXT',
     ],
   ])('refuses listeners=%s', (listeners, message) => {
     expect(() => plan({ listeners })).toThrow(message)
@@ -89,7 +89,7 @@ describe('listenerPlan', () => {
       { 'inter.broker.listener.name': 'SSL' },
       'The valid options based on currently configured listeners are PLAINTEXT',
     ],
-    [{ 'advertised.listeners': 'OUTER://a:1' }, '"OUTER" is none of the listeners'],
+    [{ 'advertised.listeners': 'OUTER://a:1' }, '"OUTER" must be one of the configured listeners'],
     [{ 'advertised.listeners': 'PLAINTEXT://0.0.0.0:1' }, 'nonroutable meta-address 0.0.0.0'],
     [
       { 'listener.security.protocol.map': 'PLAINTEXT:FOO' },
@@ -102,7 +102,7 @@ describe('listenerPlan', () => {
     ],
     [
       { 'controller.quorum.voters': '1@a:1,1@b:2' },
-      'controller.quorum.voters: node 1 is there twice',
+      'controller.quorum.voters: node 1 is listed twice',
     ],
   ])('refuses %o', (properties, message) => {
     expect(() => plan(properties)).toThrow(message)
@@ -153,7 +153,7 @@ describe('listenerPlan by roles', () => {
 
   it.each([
     [{ 'process.roles': '' }, "Configuration 'process.roles' must not be empty."],
-    [{ 'process.roles': 'broker,broker' }, 'process.roles: a role is there twice'],
+    [{ 'process.roles': 'broker,broker' }, 'process.roles: a role is listed twice'],
     [{ 'process.roles': 'zookeeper' }, 'String must be one of: broker, controller'],
     [{ 'controller.quorum.voters': '' }, 'controller.quorum.voters'],
     [

@@ -10,7 +10,7 @@ function fixture(): { readonly sessions: BrokerSessions; readonly world: SimWorl
 describe('BrokerSessions', () => {
   it('keeps a session alive for the time-out after each heartbeat', () => {
     const { sessions, world } = fixture()
-    sessions.follow(1, 10)
+    sessions.track(1, 10)
     expect(sessions.isAlive(1, 10)).toBe(false)
     sessions.touch(1, 0)
     world.runFor(8999)
@@ -26,12 +26,12 @@ describe('BrokerSessions', () => {
 
   it('belongs to one incarnation', () => {
     const { sessions } = fixture()
-    sessions.follow(1, 10)
+    sessions.track(1, 10)
     sessions.touch(1, 5)
-    sessions.follow(1, 10)
+    sessions.track(1, 10)
     expect(sessions.isAlive(1, 10)).toBe(true)
     expect(sessions.isAlive(1, 11)).toBe(false)
-    sessions.follow(1, 11)
+    sessions.track(1, 11)
     expect(sessions.isAlive(1, 11)).toBe(false)
     expect(sessions.lowestMetadataOffset([1])).toBe(-1)
   })
@@ -39,14 +39,14 @@ describe('BrokerSessions', () => {
   it('knows the earliest of all deadlines', () => {
     const { sessions, world } = fixture()
     expect(sessions.nextExpiryMs()).toBeNull()
-    sessions.follow(1, 1)
+    sessions.track(1, 1)
     expect(sessions.nextExpiryMs()).toBeNull()
     sessions.touch(1, 0)
     world.runFor(100)
-    sessions.follow(2, 2)
-    sessions.grant(2)
+    sessions.track(2, 2)
+    sessions.renew(2)
     expect(sessions.nextExpiryMs()).toBe(8900)
-    sessions.forget(1)
+    sessions.remove(1)
     expect(sessions.nextExpiryMs()).toBe(9000)
     world.runFor(20_000)
     expect(sessions.nextExpiryMs()).toBe(0)
@@ -54,7 +54,7 @@ describe('BrokerSessions', () => {
 
   it('keeps the first shutdown offset of a session', () => {
     const { sessions } = fixture()
-    sessions.follow(1, 1)
+    sessions.track(1, 1)
     expect(sessions.shutdownOffset(1)).toBeNull()
     sessions.beginShutdown(1, 40)
     sessions.beginShutdown(1, 50)
@@ -70,7 +70,7 @@ describe('BrokerSessions', () => {
       [2, 20],
       [3, 10],
     ] as const) {
-      sessions.follow(id, id)
+      sessions.track(id, id)
       sessions.touch(id, offset)
     }
     expect(sessions.lowestMetadataOffset([1, 2])).toBe(20)

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { PendingAnswers } from '../../../../broker/controller/pending-answers.ts'
+import { DeferredResponses } from '../../../../broker/controller/pending-answers.ts'
 import { AssertionError } from '../../../../src/base/assert.ts'
 
 class Fixture {
-  readonly pending = new PendingAnswers(3, 10)
+  readonly pending = new DeferredResponses(3, 10)
   readonly told: string[] = []
 
   add(name: string, offset: number, onCommit: () => void = () => {}): void {

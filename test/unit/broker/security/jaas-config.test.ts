@@ -28,7 +28,7 @@ describe('a login line', () => {
     `${MODULE} user_a="1";`,
     '',
   ])('is refused: %s', (line) => {
-    expect(() => read(line)).toThrow('sasl.jaas.config cannot be read; expected:')
+    expect(() => read(line)).toThrow('sasl.jaas.config cannot be parsed. Expected:')
   })
 
   it('is not repeated in the error: it holds passwords', () => {

@@ -224,7 +224,7 @@ describe('a log directory that fails', () => {
     world.run(INTERVAL_MS)
     expect(world.heartbeats().at(-1)?.offlineLogDirs).toEqual(['DirectoryAAAAAAAAAAAAA'])
     world.run(10_000)
-    expect(world.calls).not.toContainEqual(expect.stringContaining('could not be told'))
+    expect(world.calls).not.toContainEqual(expect.stringContaining('Timed out reporting'))
   })
 
   it('ends a broker that cannot tell it in time', () => {
@@ -239,6 +239,6 @@ describe('a log directory that fails', () => {
     world.run(4900)
     expect(world.calls.at(-1)).toBe('unfenced')
     world.run(200)
-    expect(world.calls.at(-1)).toContain('could not be told of the offline log directory Dir')
+    expect(world.calls.at(-1)).toContain('Timed out reporting offline log directory Dir')
   })
 })

@@ -153,7 +153,7 @@ describe('ServerConnection, bounds', () => {
     server.run(4000)
     expect(server.eventsOf('connection.refused')).toEqual([])
     server.run(3000)
-    expect(server.eventsOf('connection.refused')[0]!.fields['reason']).toMatch(/nothing read for/)
+    expect(server.eventsOf('connection.refused')[0]!.fields['reason']).toMatch(/read nothing for/)
   })
 
   it('stops reading when few but large requests wait', () => {

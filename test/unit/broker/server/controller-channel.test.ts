@@ -96,7 +96,9 @@ describe('ControllerChannel', () => {
     world.world.runFor(5000)
     expect(world.ended).toHaveLength(1)
     expect(world.ended[0]!.error).toBeInstanceOf(TimeoutError)
-    expect(world.ended[0]!.error!.message).toBe('BrokerHeartbeat: no controller answered in time')
+    expect(world.ended[0]!.error!.message).toBe(
+      'BrokerHeartbeat timed out waiting for the controller',
+    )
     expect(world.ended[0]!.atMs - startMs).toBeGreaterThanOrEqual(1000)
     expect(world.ended[0]!.atMs - startMs).toBeLessThan(1100)
   })
@@ -204,7 +206,7 @@ describe('ControllerChannel', () => {
     world.world.runFor(5)
     expect(world.ended).toHaveLength(1)
     expect(world.ended[0]!.error).toBeInstanceOf(ConnectionError)
-    expect(world.ended[0]!.error!.message).toMatch(/1000 requests wait/)
+    expect(world.ended[0]!.error!.message).toMatch(/1000 requests are already waiting/)
   })
 
   it('ends everything when it closes, waiting or under way, once', () => {

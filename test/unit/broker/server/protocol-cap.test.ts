@@ -56,9 +56,9 @@ describe('ProtocolCap', () => {
 
   it('does not hold for the brokers of this cluster, which are known by their client ids', () => {
     const cap = ProtocolCap.of('2.8')!
-    for (const id of [null, 'app', 'broker-1']) expect(cap.holdsFor(id)).toBe(true)
+    for (const id of [null, 'app', 'broker-1']) expect(cap.appliesTo(id)).toBe(true)
     const own = ['broker-12-fetcher-0', 'broker-1-txn-verifier', 'broker-1-txn-marker-sender']
-    for (const id of own) expect(cap.holdsFor(id)).toBe(false)
+    for (const id of own) expect(cap.appliesTo(id)).toBe(false)
   })
 
   it('refuses a release that it does not know', () => {

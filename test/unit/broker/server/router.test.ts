@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { apiVersionsHandler } from '../../../../broker/api/18-api-versions.ts'
 import type { ApiHandler, NodeServices } from '../../../../broker/api/request-context.ts'
-import type { RoutedAnswer } from '../../../../broker/server/frame-route.ts'
+import type { RoutedResponse } from '../../../../broker/server/frame-route.ts'
 import { BrokerLoggers } from '../../../../broker/telemetry/broker-loggers.ts'
 import { Router, servedApis, type AnyHandler } from '../../../../broker/server/router.ts'
 import { WireError } from '../../../../src/base/errors.ts'
@@ -39,7 +39,7 @@ function heartbeats(seen: Seen[], answer: unknown = {}): AnyHandler {
 class RouterWorld {
   readonly seen: Seen[] = []
   readonly events: string[] = []
-  readonly outcomes: RoutedAnswer[] = []
+  readonly outcomes: RoutedResponse[] = []
   readonly router: Router
 
   constructor(answer?: unknown, listener: 'broker' | 'controller' = 'broker') {
@@ -84,13 +84,13 @@ describe('Router', () => {
   it.each([0, 4])('refuses a version that is not served: %i', (version) => {
     const world = new RouterWorld()
     expect(() => world.route(heartbeat(version))).toThrow(WireError)
-    expect(() => world.route(heartbeat(version))).toThrow(/this broker serves v1 to v3/)
+    expect(() => world.route(heartbeat(version))).toThrow(/this broker supports v1 to v3/)
     expect(world.seen).toEqual([])
   })
 
   it('refuses an API of another listener', () => {
     const world = new RouterWorld({}, 'controller')
-    expect(() => world.route(heartbeat(2))).toThrow(/API key 12 is not served/)
+    expect(() => world.route(heartbeat(2))).toThrow(/API key 12 is not supported/)
   })
 
   it('refuses a body that ends too early', () => {

@@ -4,7 +4,7 @@ import {
   readBootstrapFeatures,
   writeBootstrapCheckpoint,
 } from '../../../../broker/storage/bootstrap-checkpoint.ts'
-import { firstFeatures } from '../../../../broker/metadata/features.ts'
+import { initialFeatures } from '../../../../broker/metadata/features.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 
 const FILE = 'bootstrap.checkpoint'
@@ -90,7 +90,7 @@ describe('the checkpoint of the first features', () => {
   })
 
   it('names levels of which a new cluster takes those that this program serves', () => {
-    expect([...firstFeatures(null)]).toEqual([
+    expect([...initialFeatures(null)]).toEqual([
       ['eligible.leader.replicas.version', 1],
       ['transaction.version', 2],
       ['group.version', 1],
@@ -100,7 +100,7 @@ describe('the checkpoint of the first features', () => {
       ['streams.version', 1],
       ['transaction.version', 1],
     ])
-    expect([...firstFeatures(formatted)]).toEqual([['transaction.version', 1]])
-    expect([...firstFeatures(new Map())]).toEqual([])
+    expect([...initialFeatures(formatted)]).toEqual([['transaction.version', 1]])
+    expect([...initialFeatures(new Map())]).toEqual([])
   })
 })

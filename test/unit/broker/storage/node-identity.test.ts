@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import {
   claimDirectory,
-  leaveCleanShutdownMark,
+  writeCleanShutdownFile,
   syncClaim,
-  takeCleanShutdownMark,
+  takeCleanShutdownFile,
 } from '../../../../broker/storage/node-identity.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { NodeRandom } from '../../../../src/real/node-random.ts'
@@ -56,10 +56,10 @@ describe('claimDirectory', () => {
     const { directoryId } = claimDirectory(disk, random, WANTED)
     const other = 'EBESExQVFhcYGRobHB0eHw'
     expect(() => claimDirectory(disk, random, { ...WANTED, clusterId: other })).toThrow(
-      `the data directory belongs to cluster ${WANTED.clusterId}, this node is of cluster ${other}`,
+      `The data directory belongs to cluster ${WANTED.clusterId}, but this node is in cluster ${other}`,
     )
     expect(() => claimDirectory(disk, random, { ...WANTED, nodeId: 3 })).toThrow(
-      "the data directory belongs to node 2, this node's node.id is 3",
+      'The data directory belongs to node 2, but node.id is 3',
     )
     write(disk, META, textOf(disk, META).replace(directoryId, 'nonsense'))
     expect(() => claimDirectory(disk, random, WANTED)).toThrow('directory.id "nonsense" is not')
@@ -80,19 +80,19 @@ describe('claimDirectory', () => {
 describe('the mark of a clean shutdown', () => {
   it('is read once, with the epoch of the broker that left it', () => {
     const disk = new MemoryDisk()
-    expect(takeCleanShutdownMark(disk)).toBeNull()
-    leaveCleanShutdownMark(disk, 17)
+    expect(takeCleanShutdownFile(disk)).toBeNull()
+    writeCleanShutdownFile(disk, 17)
     expect(JSON.parse(textOf(disk, '.kafka_cleanshutdown'))).toEqual({
       version: 0,
       brokerEpoch: 17,
     })
-    expect(takeCleanShutdownMark(disk)).toBe(17)
-    expect(takeCleanShutdownMark(disk)).toBeNull()
+    expect(takeCleanShutdownFile(disk)).toBe(17)
+    expect(takeCleanShutdownFile(disk)).toBeNull()
   })
 
   it('counts without an epoch that can be read', () => {
     const disk = new MemoryDisk()
     write(disk, '.kafka_cleanshutdown', '')
-    expect(takeCleanShutdownMark(disk)).toBe(-1)
+    expect(takeCleanShutdownFile(disk)).toBe(-1)
   })
 })

@@ -49,7 +49,7 @@ describe('the checkpoint of the first voters', () => {
   it('does not take a damaged file for an empty one', () => {
     const disk = new MemoryDisk()
     disk.open(FILE).close()
-    expect(() => readVotersCheckpoint(disk)).toThrow('names no voters')
+    expect(() => readVotersCheckpoint(disk)).toThrow('contains no voters')
   })
 })
 

@@ -98,14 +98,14 @@ describe('the check quorum of a leader', () => {
     leader.onFetch(key(2), at(0, 100))
     leader.onFetch(key(2), at(0, 200))
     expect(leader.checkQuorumDeadlineMs).toBe(1500)
-    leader.onVoterHeard(4, 300)
+    leader.onVoterContact(4, 300)
     expect(leader.checkQuorumDeadlineMs).toBe(1800)
   })
 
   it('does not mind observers', () => {
     const leader = leaderOf(3)
     leader.onFetch(key(101), at(0, 100))
-    leader.onVoterHeard(102, 200)
+    leader.onVoterContact(102, 200)
     expect(leader.checkQuorumDeadlineMs).toBe(1500)
   })
 })

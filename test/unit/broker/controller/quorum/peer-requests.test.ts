@@ -8,7 +8,7 @@ describe('requests to peers', () => {
     requests.onSent(1)
     expect(requests.readyAtMs(1)).toBe(Infinity)
     expect(requests.readyAtMs(2)).toBe(-Infinity)
-    requests.onAnswered(1)
+    requests.onResponse(1)
     expect(requests.readyAtMs(1)).toBe(-Infinity)
   })
 
@@ -20,7 +20,7 @@ describe('requests to peers', () => {
       return requests.readyAtMs(1) - 100
     })
     expect(pauses).toEqual([1, 2, 4, 8, 16, 20, 20])
-    requests.onAnswered(1)
+    requests.onResponse(1)
     requests.onFailed(1, 100)
     expect(requests.readyAtMs(1)).toBe(101)
   })

@@ -267,7 +267,7 @@ describe('a metadata log that begins at a snapshot', () => {
     (_, damage) => {
       const world = new SimWorld({ seed: 1 })
       keep(world, logOf(world, 'a', [1]), INSTALLED, damage(BATCHES))
-      expect(() => open(world, 'a')).toThrow(/0005-0000000002\.checkpoint is damaged/)
+      expect(() => open(world, 'a')).toThrow(/0005-0000000002\.checkpoint is corrupt/)
     },
   )
 

@@ -109,7 +109,7 @@ describe('appending', () => {
         metadataRecord('TopicRecord', { name: 'n'.repeat(10_000) }),
       )
     const tooMany = Math.ceil(MAX_BATCH_BYTES / 10_000)
-    expect(() => leader.raft.append(1, many(tooMany))).toThrow(/at most/)
+    expect(() => leader.raft.append(1, many(tooMany))).toThrow(/the limit is/)
     expect(leader.raft.append(1, many(300))).toBe(300)
     cluster.runUntilConverged()
     expect(namesOf(cluster.node(3))).toHaveLength(300)
@@ -296,7 +296,7 @@ describe('a disk or store that fails', () => {
     cluster.world.node(nameOf(leader.id)).disk.failNext('fsync', 'EIO')
     cluster.proposeTo(leader)
     cluster.world.runUntil(() => leader.fault !== null, 100)
-    expect(leader.fault?.message).toMatch(/durable/)
+    expect(leader.fault?.message).toMatch(/Failed to sync/)
     expect(leader.calls.slice(-2)).toEqual(['resigned', 'leader -1 @1'])
     expect(cluster.runUntilLeader().id).not.toBe(leader.id)
   })
@@ -304,7 +304,7 @@ describe('a disk or store that fails', () => {
   it('on append does the same, and the append throws', () => {
     const { cluster, leader } = started()
     cluster.world.node(nameOf(leader.id)).disk.failNext('append', 'ENOSPC')
-    expect(() => cluster.proposeTo(leader)).toThrow(/metadata log/)
+    expect(() => cluster.proposeTo(leader)).toThrow(/Metadata log I\/O failed/)
     expect(leader.fault).toBeNull()
     // The disk would take it now, and it would be a record of a term that is over.
     const { logEndOffset } = leader.raft
@@ -320,7 +320,7 @@ describe('a disk or store that fails', () => {
     cluster.world.node(nameOf(leader.id)).disk.failNext('read', 'EIO')
     expect(() => cluster.proposeTo(leader)).not.toThrow()
     cluster.world.runUntil(() => leader.fault !== null, 100)
-    expect(leader.fault?.message).toMatch(/cannot be read/)
+    expect(leader.fault?.message).toMatch(/cannot read offset/)
     expect(leader.activeEpoch).toBeNull()
     expect(cluster.runUntilLeader().id).not.toBe(leader.id)
   })

@@ -22,9 +22,9 @@ describe('a leader that resigned', () => {
   it('remembers whom it has yet to tell, best successor first', () => {
     const fields = { epoch: 8, self: SELF, electionDeadlineMs: 50, successors: [3, 2, 4] }
     const role = new Resigned(fields)
-    role.onTold(2)
-    role.onTold(2)
-    expect(role.untold).toEqual([3, 4])
+    role.onAcknowledged(2)
+    role.onAcknowledged(2)
+    expect(role.unackedVoters).toEqual([3, 4])
     expect(role.successors).toEqual([3, 2, 4])
   })
 })

@@ -17,7 +17,7 @@ describe('a vote tally', () => {
     tally.record(3, true)
     tally.record(4, false)
     expect([tally.isGranted, tally.isRejected]).toEqual([false, false])
-    expect(tally.unanswered()).toEqual([5])
+    expect(tally.pendingVoters()).toEqual([5])
     tally.record(5, true)
     expect([tally.isGranted, tally.isRejected]).toEqual([true, false])
     expect(tally.granting()).toEqual([1, 3, 5])
