@@ -15,6 +15,7 @@ import type { ControlContext } from './control-context.ts'
 import { isElrEnabled, MIN_ISR } from './eligible-replicas.ts'
 import {
   apiError,
+  dedupe,
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
@@ -64,7 +65,8 @@ function changeEach<Resource extends NamedResource>(
   change: (resource: Resource) => readonly MetadataRecord[] | ApiError,
 ): ControllerResult<IncrementalAlterConfigsResponse> {
   const records: MetadataRecord[] = []
-  const responses = distinct(request.resources).map(({ resource, isRepeated }) => {
+  const resources = dedupe(request.resources, (each) => `${each.resourceType}:${each.resourceName}`)
+  const responses = resources.map(({ entry: resource, isRepeated }) => {
     const changed = isRepeated
       ? apiError(ErrorCode.INVALID_REQUEST, 'Duplicate resource.')
       : change(resource)
@@ -103,19 +105,6 @@ function responseFor(
   error: ApiError,
 ): Input<IncrementalAlterConfigsResponse['responses'][number]> {
   return { resourceType, resourceName, ...error }
-}
-
-function distinct<Resource extends NamedResource>(
-  resources: readonly Resource[],
-): readonly { readonly resource: Resource; readonly isRepeated: boolean }[] {
-  const seen = new Map<string, { readonly resource: Resource; isRepeated: boolean }>()
-  for (const resource of resources) {
-    const key = `${resource.resourceType}:${resource.resourceName}`
-    const earlier = seen.get(key)
-    if (earlier === undefined) seen.set(key, { resource, isRepeated: false })
-    else earlier.isRepeated = true
-  }
-  return [...seen.values()]
 }
 
 function alterResource(

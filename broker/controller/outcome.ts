@@ -36,3 +36,14 @@ export const NO_ERROR: ApiError = { errorCode: ErrorCode.NONE, errorMessage: nul
 export function apiError(errorCode: ErrorCode, message?: string): ApiError {
   return { errorCode, errorMessage: message ?? errorMessage(errorCode) }
 }
+
+/** Keeps the first request entry for each key, and flags the keys that were repeated. */
+export function dedupe<T>(entries: readonly T[], keyOf: (entry: T) => string) {
+  const seen = new Map<string, { readonly entry: T; isRepeated: boolean }>()
+  for (const entry of entries) {
+    const earlier = seen.get(keyOf(entry))
+    if (earlier === undefined) seen.set(keyOf(entry), { entry, isRepeated: false })
+    else earlier.isRepeated = true
+  }
+  return [...seen.values()]
+}

@@ -10,6 +10,7 @@ import type { TopicImage } from '../metadata/image.ts'
 import type { ControlContext } from './control-context.ts'
 import {
   apiError,
+  dedupe,
   BATCH_TOO_LARGE,
   MAX_RECORDS_PER_BATCH,
   NO_ERROR,
@@ -42,7 +43,8 @@ export function deleteTopics(
     return reject(apiError(ErrorCode.POLICY_VIOLATION, BATCH_TOO_LARGE))
   }
   const deleted = new Map<Uuid, TopicImage>()
-  const responses = distinct(references).map(({ reference, isRepeated }) => {
+  const unique = dedupe(references, ({ topicId, name }) => `${topicId} ${name ?? ''}`)
+  const responses = unique.map(({ entry: reference, isRepeated }) => {
     const found = isRepeated ? repeated(reference) : find(context, reference, deleted)
     if ('errorCode' in found) return resultFor(reference, found)
     deleted.set(found.id, found)
@@ -84,19 +86,6 @@ function deletionDisabled(version: number): ApiError {
 function referencesOf(request: DeleteTopicsRequest): readonly TopicReference[] {
   const byName = request.topicNames.map((name) => ({ name, topicId: ZERO_UUID }))
   return [...byName, ...request.topics]
-}
-
-function distinct(
-  references: readonly TopicReference[],
-): readonly { readonly reference: TopicReference; readonly isRepeated: boolean }[] {
-  const seen = new Map<string, { readonly reference: TopicReference; isRepeated: boolean }>()
-  for (const reference of references) {
-    const key = `${reference.topicId} ${reference.name ?? ''}`
-    const earlier = seen.get(key)
-    if (earlier === undefined) seen.set(key, { reference, isRepeated: false })
-    else earlier.isRepeated = true
-  }
-  return [...seen.values()]
 }
 
 function repeated(reference: TopicReference): ApiError {

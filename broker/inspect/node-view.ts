@@ -48,8 +48,8 @@ export interface NodeView {
   shareShards(): Iterable<ShareShardView>
 }
 
-/** A coordinator's in-memory state for one partition of `__share_group_state`. */
-export interface ShareShardView {
+/** A coordinator's in-memory state for one partition of its internal topic. */
+interface ShardView {
   readonly partition: number
   readonly leaderEpoch: number
   /** Whether the shard is loaded and serving requests. */
@@ -58,14 +58,9 @@ export interface ShareShardView {
   dump(): string
 }
 
-/** A coordinator's in-memory state for one partition of `__transaction_state`. */
-export interface TransactionShardView {
-  readonly partition: number
-  readonly leaderEpoch: number
-  /** Whether the shard is loaded and serving requests. */
-  readonly isActive: boolean
-  /** A canonical dump of the state. Equal states give equal dumps. */
-  dump(): string
+export type ShareShardView = ShardView
+
+export interface TransactionShardView extends ShardView {
   transactions(): Iterable<TransactionView>
 }
 
@@ -78,14 +73,7 @@ export interface TransactionView {
   readonly partitions: readonly string[]
 }
 
-/** A coordinator's in-memory state for one partition of `__consumer_offsets`. */
-export interface GroupShardView {
-  readonly partition: number
-  readonly leaderEpoch: number
-  /** Whether the shard is loaded and serving requests. */
-  readonly isActive: boolean
-  /** A canonical dump of the groups, members and offsets. Equal states give equal dumps. */
-  dump(): string
+export interface GroupShardView extends ShardView {
   groups(): Iterable<GroupView>
 }
 

@@ -14,16 +14,11 @@ import type { SnapshotId } from './snapshot-files.ts'
 export class CommitFeed {
   readonly #log: RaftLog
   readonly #listener: Pick<RaftListener, 'onCommit' | 'onSnapshot'>
-  #nextOffset: Offset
+  #nextOffset: Offset = 0
 
   constructor(log: RaftLog, listener: Pick<RaftListener, 'onCommit' | 'onSnapshot'>) {
     this.#log = log
     this.#listener = listener
-    this.#nextOffset = 0
-  }
-
-  get nextOffset(): Offset {
-    return this.#nextOffset
   }
 
   /** Delivers newly committed data. Returns true if there was any. */

@@ -78,8 +78,7 @@ export class Elections {
     if (role.tally.isGranted) {
       state.becomeCandidate()
     } else if (role.tally.isRejected || nowMs >= role.electionDeadlineMs) {
-      this.#context.lostElections += 1
-      this.#emitElectionLost(role)
+      this.#onElectionLost(role)
       if (role.leaderId === NO_NODE) {
         state.becomeUnattached(role.epoch, nowMs + electionBackoffMs(this.#context))
       } else {
@@ -99,10 +98,7 @@ export class Elections {
       return nowMs
     }
     if (nowMs >= Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)) {
-      if (role.backoffUntilMs === null) {
-        this.#context.lostElections += 1
-        this.#emitElectionLost(role)
-      }
+      if (role.backoffUntilMs === null) this.#onElectionLost(role)
       state.becomeProspective()
       return nowMs
     }
@@ -110,14 +106,14 @@ export class Elections {
       return Math.min(role.electionDeadlineMs, this.#requestVotes(role, nowMs))
     }
     if (role.backoffUntilMs === null) {
-      this.#context.lostElections += 1
-      this.#emitElectionLost(role)
+      this.#onElectionLost(role)
       role.backOff(nowMs + electionBackoffMs(this.#context))
     }
     return Math.min(role.electionDeadlineMs, role.backoffUntilMs ?? Infinity)
   }
 
-  #emitElectionLost({ kind, epoch, tally }: Prospective | Candidate): void {
+  #onElectionLost({ kind, epoch, tally }: Prospective | Candidate): void {
+    this.#context.lostElections += 1
     const { isRejected } = tally
     this.#context.events.emit('quorum.election-lost', { role: kind, epoch, isRejected })
   }
