@@ -36,8 +36,8 @@ class Bench {
   }
 }
 
-describe('the settings of a running broker', () => {
-  it('are those of its file, then of all brokers, then its own; removals undo them', () => {
+describe('the configs of a running broker', () => {
+  it('apply static, cluster-wide and per-broker values in order, and revert on removal', () => {
     const bench = new Bench()
     const { live } = bench.configs
     const seen = [live.int('num.io.threads')]
@@ -54,7 +54,7 @@ describe('the settings of a running broker', () => {
     expect(seen).toEqual([6, 7, 8, 8, 8, 6])
   })
 
-  it('do not change by what is for other brokers, cannot be used, or may not change', () => {
+  it('ignore values that are for other brokers, invalid or read-only', () => {
     const bench = new Bench()
     expect(bench.set('2', 'num.io.threads', '9')).toBe(false)
     bench.set('1', 'num.io.threads', 'many')
@@ -66,7 +66,7 @@ describe('the settings of a running broker', () => {
     expect(live.isSet('listeners')).toBe(false)
   })
 
-  it('are told with all their sources', () => {
+  it('are described with all their sources', () => {
     const bench = new Bench()
     bench.set('', 'num.io.threads', '7')
     bench.set('1', 'num.io.threads', '8')
@@ -83,7 +83,7 @@ describe('the settings of a running broker', () => {
     ])
   })
 
-  it('never show a password or what no setting has', () => {
+  it('never reveal a password or an unknown config', () => {
     const bench = new Bench()
     bench.set('1', 'listener.name.x.ssl.keystore.password', 'secret')
     bench.set('1', 'foo.bar', 'secret')
@@ -103,7 +103,7 @@ describe('the settings of a running broker', () => {
   })
 })
 
-describe('a change of broker settings', () => {
+describe('a change of broker configs', () => {
   const dynamic = (problem: string) =>
     `Invalid value org.apache.kafka.common.config.ConfigException: ${problem} for configuration Invalid dynamic configuration`
 
@@ -158,7 +158,7 @@ describe('a change of broker settings', () => {
       { 'log.cleaner.dedupe.buffer.size': '1000' },
       'requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.',
     ],
-  ])('of "%s" is refused: %j', (name, values, problem) => {
+  ])('of "%s" is rejected: %j', (name, values, problem) => {
     const { configs } = new Bench()
     expect(configs.problemWith(new Map(Object.entries(values)), name !== '')).toBe(problem)
   })
@@ -172,7 +172,7 @@ describe('a change of broker settings', () => {
     expect(configs.problemWith(new Map(Object.entries(values)), name !== '')).toBeNull()
   })
 
-  it('can be made to every dynamic setting that the table has, and to no other', () => {
+  it('is allowed for exactly the dynamic configs', () => {
     const names = [...brokerConfigDef.keys.keys()]
     expect(names.filter(isDynamic).length).toBe(102)
     expect(['log.retention.hours', 'num.partitions', 'fetch.max.bytes'].some(isDynamic)).toBe(false)

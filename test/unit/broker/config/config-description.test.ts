@@ -31,7 +31,7 @@ function ofBroker(name: string, properties: Record<string, string> = {}): Descri
 }
 
 describe('describeTopic', () => {
-  it("gives the broker's default under the broker's name of the setting", () => {
+  it("gives the broker's default under the broker's name of the config", () => {
     expect(ofTopic('cleanup.policy')).toEqual({
       name: 'cleanup.policy',
       value: 'delete',
@@ -73,7 +73,7 @@ describe('describeTopic', () => {
     },
   )
 
-  it('lists a setting given in both units, the stronger first', () => {
+  it('lists a config set in both units, highest precedence first', () => {
     const properties = { 'log.roll.ms': '123456', 'log.roll.hours': '3' }
     expect(ofTopic('segment.ms', properties)).toMatchObject({
       value: '123456',
@@ -101,7 +101,7 @@ describe('describeTopic', () => {
 })
 
 describe('describeBroker', () => {
-  it('gives what was set, then the default', () => {
+  it('lists the explicit value, then the default', () => {
     expect(ofBroker('log.retention.hours', { 'log.retention.hours': '5' })).toMatchObject({
       value: '5',
       readOnly: true,
@@ -120,7 +120,7 @@ describe('describeBroker', () => {
     ])
   })
 
-  it('shows settings that may stand for this one behind it, never before', () => {
+  it('lists synonyms after the config, never before', () => {
     const properties = { 'log.retention.minutes': '400', 'log.retention.hours': '5' }
     expect(ofBroker('log.retention.minutes', properties).synonyms).toEqual([
       { name: 'log.retention.minutes', value: '400', source: STATIC },
@@ -138,7 +138,7 @@ describe('describeBroker', () => {
     expect(synonyms.map((each) => each.value)).toEqual([null])
   })
 
-  it('hides internal settings', () => {
+  it('hides internal configs', () => {
     const names = describeBroker(new BrokerConfigs(NODE)).map(({ name }) => name)
     expect(names.length).toBeGreaterThan(300)
     expect(new Set(names).size).toBe(names.length)

@@ -16,7 +16,7 @@ function problemWith(type: number, values: Readonly<Record<string, string>>) {
   return rules.validate(type, new Map(Object.entries(values)))
 }
 
-describe('what cannot be set', () => {
+describe('an invalid config', () => {
   it.each([
     [TOPIC, 'foo', 'x', 'Unknown topic config name: foo'],
     [
@@ -101,7 +101,7 @@ describe('what cannot be set', () => {
     })
   })
 
-  it('is told as a bad request where Kafka does so', () => {
+  it('is reported as INVALID_REQUEST where Kafka does so', () => {
     expect(problemWith(CLIENT_METRICS, { foo: 'x' })).toEqual({
       errorCode: ErrorCode.INVALID_REQUEST,
       message: 'Unknown client metrics configuration: foo',
@@ -120,7 +120,7 @@ describe('what cannot be set', () => {
   })
 })
 
-describe('what can be set', () => {
+describe('a valid config', () => {
   it.each([
     [TOPIC, { 'cleanup.policy': '', 'leader.replication.throttled.replicas': '0:1,1:2' }],
     [TOPIC, { 'follower.replication.throttled.replicas': '*' }],

@@ -15,7 +15,7 @@ const MINIMAL = {
 }
 
 describe('broker configuration', () => {
-  it('is generated from the table of Kafka settings', () => {
+  it('is generated from the table of Kafka configs', () => {
     const committed = readFileSync(
       new URL('../../../../broker/config/config-keys.ts', import.meta.url),
       'utf8',
@@ -30,7 +30,7 @@ describe('broker configuration', () => {
     expect(config.long('log.flush.interval.messages')).toBe(Infinity)
   })
 
-  it('knows broker and topic settings apart', () => {
+  it('separates broker and topic configs', () => {
     expect(brokerConfigDef.keys.has('log.segment.bytes')).toBe(true)
     expect(topicConfigDef.keys.has('segment.bytes')).toBe(true)
     expect(topicConfigDef.problemWith('retention.ms', 'soon')).toContain('retention.ms')

@@ -17,7 +17,7 @@ function plan(properties: Readonly<Record<string, string>>): ListenerPlan {
 }
 
 describe('listenerPlan', () => {
-  it('tells listeners of clients from those of the quorum', () => {
+  it('separates broker listeners from controller listeners', () => {
     const { brokers, controllers, advertised, interBrokerName, voters } = plan({})
     expect(brokers).toMatchObject([{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }])
     expect(controllers).toMatchObject([{ name: 'CONTROLLER', host: 'localhost', port: 9093 }])
@@ -26,7 +26,7 @@ describe('listenerPlan', () => {
     expect(voters).toEqual([{ nodeId: 1, host: 'localhost', port: 9093 }])
   })
 
-  it('advertises what advertised.listeners says, and the listener itself where it says nothing', () => {
+  it('uses advertised.listeners and falls back to the listener address', () => {
     const { advertised, interBrokerName } = plan({
       listeners: 'INNER://10.0.0.1:9091,OUTER://:9092,CONTROLLER://:9093',
       'advertised.listeners': 'OUTER://kafka.example.org:19092',
@@ -72,11 +72,11 @@ describe('listenerPlan', () => {
       'SSL://a:1,CONTROLLER://c:3',
       'listener SSL uses SSL, but inter-broker and controller listeners support only PLAINTEXT',
     ],
-  ])('refuses listeners=%s', (listeners, message) => {
+  ])('rejects listeners=%s', (listeners, message) => {
     expect(() => plan({ listeners })).toThrow(message)
   })
 
-  it('takes a controller listener in advertised.listeners, as the file of Kafka 4 has it', () => {
+  it('accepts a controller listener in advertised.listeners, as Kafka 4 does', () => {
     const { advertised } = plan({
       'advertised.listeners': 'PLAINTEXT://one:9092,CONTROLLER://one:9093',
     })
@@ -104,7 +104,7 @@ describe('listenerPlan', () => {
       { 'controller.quorum.voters': '1@a:1,1@b:2' },
       'controller.quorum.voters: node 1 is listed twice',
     ],
-  ])('refuses %o', (properties, message) => {
+  ])('rejects %o', (properties, message) => {
     expect(() => plan(properties)).toThrow(message)
   })
 })
@@ -183,7 +183,7 @@ describe('listenerPlan by roles', () => {
       { ...CONTROLLER, listeners: 'PLAINTEXT://c1:9092' },
       "appearing in the 'listeners' configuration when running the KRaft controller role",
     ],
-  ])('refuses %o in one line', (properties, message) => {
+  ])('rejects %o in one line', (properties, message) => {
     const text = refusal(properties)
     expect(text).toContain(message)
     expect(text).not.toContain('\n')

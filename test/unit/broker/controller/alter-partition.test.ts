@@ -86,20 +86,20 @@ describe('AlterPartition', () => {
     expect(fixture.world.kinds()).toContain('controller.isr-changed')
   })
 
-  it('answers with the state as it is when nothing changes', () => {
+  it('returns the current state when nothing changes', () => {
     const { world, ask } = bound()
     const { length } = world.log
     expect(ask({ isr: [1, 2, 3] }).result).toMatchObject({ errorCode: 0, partitionEpoch: 0 })
     expect(world.log).toHaveLength(length)
   })
 
-  it('refuses senders that are not registered in this epoch', () => {
+  it('rejects senders that are not registered in this epoch', () => {
     const { ask } = bound()
     expect(ask({ brokerEpoch: 999 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
     expect(ask({ sender: 9, brokerEpoch: 1 }).top).toBe(ErrorCode.STALE_BROKER_EPOCH)
   })
 
-  it('refuses unknown topics and partitions', () => {
+  it('rejects unknown topics and partitions', () => {
     const fixture = new Fixture()
     expect(fixture.errorOf({ topicId: uuidOf(0x70, 404) })).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
     expect(fixture.errorOf({ partition: 1 })).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -118,14 +118,14 @@ describe('AlterPartition', () => {
     expect(fixture.errorOf({ partitionEpoch: 1, sender: 2 })).toBe(ErrorCode.INVALID_REQUEST)
   })
 
-  it('refuses the former leader after an election', () => {
+  it('rejects the former leader after an election', () => {
     const fixture = new Fixture()
     fixture.world.expire(1)
     expect(fixture.world.partition('t')).toMatchObject({ leader: 2, leaderEpoch: 1 })
     expect(fixture.errorOf({ sender: 1, leaderEpoch: 0 })).toBe(ErrorCode.FENCED_LEADER_EPOCH)
   })
 
-  it('refuses an ISR that is empty, repeats a member, lacks the leader or has a stranger', () => {
+  it('rejects an ISR that is empty, repeats a member, lacks the leader or has a non-replica', () => {
     const fixture = new Fixture()
     fixture.world.start(4)
     for (const isr of [[], [2, 3], [1, 1], [1, 4]]) {
@@ -133,7 +133,7 @@ describe('AlterPartition', () => {
     }
   })
 
-  it('refuses members that are fenced, shutting down or of another incarnation', () => {
+  it('rejects members that are fenced, shutting down or of another incarnation', () => {
     const fixture = new Fixture()
     const { world } = fixture
     expect(fixture.errorOf({ isr: [1, 2], epochs: { 2: 12_345 } })).toBe(
@@ -149,7 +149,7 @@ describe('AlterPartition', () => {
     expect(fixture.errorOf({ isr: [1] })).toBe(ErrorCode.NONE)
   })
 
-  it('lets a leader that recovers from an unclean election stay alone, then end its recovery', () => {
+  it('keeps a recovering leader alone in the ISR until it reports recovery', () => {
     const fixture = new Fixture()
     const { world } = fixture
     expect(fixture.errorOf({ isr: [1], leaderRecoveryState: 1 })).toBe(ErrorCode.INVALID_REQUEST)
@@ -196,7 +196,7 @@ describe('AlterPartition', () => {
     expect(world.partition('t')).toMatchObject({ isr: [1, 2], partitionEpoch: 1 })
   })
 
-  it('tells the old leader when the end of a reassignment has taken its leadership', () => {
+  it('returns NEW_LEADER_ELECTED when a completed reassignment moves the leader', () => {
     const fixture = new Fixture()
     const { world } = fixture
     fixture.ask({ isr: [1, 2] })

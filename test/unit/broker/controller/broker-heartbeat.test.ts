@@ -23,7 +23,7 @@ describe('BrokerHeartbeat', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('leaves a broker fenced that wants to be, and fences one that asks for it', () => {
+  it('keeps a broker fenced, or fences it, on request', () => {
     const world = new ControlWorld()
     world.register(1)
     expect(world.heartbeat(1, { wantFence: true })).toMatchObject({
@@ -56,7 +56,7 @@ describe('BrokerHeartbeat', () => {
     expect(create('a')).toMatchObject({ errorCode: ErrorCode.NONE })
   })
 
-  it('refuses another epoch and an unknown broker', () => {
+  it('rejects another epoch and an unknown broker', () => {
     const world = new ControlWorld()
     world.start(1)
     for (const [id, brokerEpoch] of [
@@ -71,7 +71,7 @@ describe('BrokerHeartbeat', () => {
     }
   })
 
-  it('fences a broker that is silent for the session time-out and moves its leaderships', () => {
+  it('fences a broker that is silent for the session timeout and moves its leaderships', () => {
     const world = new ControlWorld()
     world.start(1, 2, 3)
     world.createTopic('t', [1, 2, 3], [2, 3, 1])
@@ -146,7 +146,7 @@ describe('BrokerHeartbeat', () => {
 })
 
 describe('controlled shutdown', () => {
-  it('of a broker without leaderships is allowed at once', () => {
+  it('of a broker without leaderships is allowed immediately', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1, 2])
@@ -158,7 +158,7 @@ describe('controlled shutdown', () => {
     expect(world.partition('t').isr).toEqual([1])
   })
 
-  it('of a fenced broker is allowed at once and writes nothing', () => {
+  it('of a fenced broker is allowed immediately and writes nothing', () => {
     const world = new ControlWorld()
     world.register(1)
     const { length } = world.log
@@ -166,7 +166,7 @@ describe('controlled shutdown', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('moves the leaderships first and waits until all active brokers know', () => {
+  it('moves the leaderships and waits until all active brokers have replayed that', () => {
     const world = new ControlWorld()
     world.start(1, 2, 3)
     world.createTopic('t', [1, 2, 3])
@@ -189,7 +189,7 @@ describe('controlled shutdown', () => {
     expect(world.image.brokers.get(1)?.isFenced).toBe(true)
   })
 
-  it('ends the session, so that a new incarnation may register at once', () => {
+  it('ends the session, so that a new incarnation may register immediately', () => {
     const world = new ControlWorld()
     world.start(1)
     world.heartbeat(1, { wantShutDown: true })
@@ -200,7 +200,7 @@ describe('controlled shutdown', () => {
     })
   })
 
-  it('does not hide a broker that dies on the way', () => {
+  it('still fences a broker that dies during it', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1, 2])
@@ -209,7 +209,7 @@ describe('controlled shutdown', () => {
     expect(world.image.brokers.get(1)?.isFenced).toBe(true)
   })
 
-  it('ends in a new incarnation: the old one is not unfenced again', () => {
+  it('never unfences the same incarnation again', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1])

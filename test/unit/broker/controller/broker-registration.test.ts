@@ -28,14 +28,14 @@ describe('BrokerRegistration', () => {
     expect(world.kinds()).toContain('controller.broker-registered')
   })
 
-  it('gives the epoch that the record gets although others are appended before it', () => {
+  it('returns the offset of the registration even if other records precede it', () => {
     const world = new ControlWorld()
     for (const id of [1, 2, 3]) {
       expect(world.register(id).brokerEpoch).toBe(world.lastOffset)
     }
   })
 
-  it('refuses another cluster id', () => {
+  it('rejects another cluster id', () => {
     const world = new ControlWorld()
     expect(world.register(1, { clusterId: 'another' }).errorCode).toBe(
       ErrorCode.INCONSISTENT_CLUSTER_ID,
@@ -44,7 +44,7 @@ describe('BrokerRegistration', () => {
     expect(world.kinds()).toContain('controller.registration-refused')
   })
 
-  it('refuses a second incarnation while the first is alive, and takes it when it is fenced', () => {
+  it('rejects a second incarnation while the first is alive, and takes it when it is fenced', () => {
     const world = new ControlWorld()
     world.start(1)
     const first = world.image.brokers.get(1)!.epoch
@@ -62,7 +62,7 @@ describe('BrokerRegistration', () => {
     expect(world.heartbeat(1, { brokerEpoch: first }).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
   })
 
-  it('takes a second incarnation at once that has the mark of a clean shutdown of the first', () => {
+  it('accepts a second incarnation immediately after a clean shutdown of the first', () => {
     const world = new ControlWorld()
     world.start(1)
     const first = world.image.brokers.get(1)!.epoch
@@ -86,7 +86,7 @@ describe('BrokerRegistration', () => {
     expect(world.register(1, again).errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('lets the same incarnation come again with its epoch and state, and other listeners', () => {
+  it('lets an incarnation register again with new listeners, keeping its epoch and state', () => {
     const world = new ControlWorld()
     world.start(1)
     const { epoch } = world.image.brokers.get(1)!
@@ -100,7 +100,7 @@ describe('BrokerRegistration', () => {
     })
   })
 
-  it('moves what an incarnation led whose session ends at this very moment', () => {
+  it('moves the leaderships of an incarnation whose session has only just expired', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1, 2])
@@ -123,7 +123,7 @@ describe('BrokerRegistration', () => {
     expect(world.image.brokers.get(1)).toMatchObject({ isFenced: true, epoch: brokerEpoch })
   })
 
-  it('refuses log directories that are missing, reserved, repeated or of another broker', () => {
+  it('rejects log directories that are missing, reserved, repeated or of another broker', () => {
     const world = new ControlWorld()
     world.register(2)
     const bad = [
@@ -137,7 +137,7 @@ describe('BrokerRegistration', () => {
     }
   })
 
-  it('refuses a broker that does not support a finalized feature level', () => {
+  it('rejects a broker that does not support a finalized feature level', () => {
     const world = new ControlWorld({ features: new Map([['group.version', 1]]) })
     const metadataVersion = (min: number, max: number) => ({
       name: 'metadata.version',
@@ -157,7 +157,7 @@ describe('BrokerRegistration', () => {
     expect(world.register(1, { features: [metadataVersion(7, 30), groups] }).errorCode).toBe(0)
   })
 
-  it('refuses brokers that migrate from ZooKeeper', () => {
+  it('rejects brokers that migrate from ZooKeeper', () => {
     const world = new ControlWorld()
     expect(world.register(1, { isMigratingZkBroker: true }).errorCode).toBe(
       ErrorCode.BROKER_ID_NOT_REGISTERED,
@@ -183,7 +183,7 @@ describe('UnregisterBroker', () => {
     expect(world.register(1).errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('refuses a broker that is not registered', () => {
+  it('rejects a broker that is not registered', () => {
     const answer = unregister(new ControlWorld(), 9)
     expect(answer.errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED)
     expect(answer.errorMessage).toContain('9')

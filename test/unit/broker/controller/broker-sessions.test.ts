@@ -8,7 +8,7 @@ function fixture(): { readonly sessions: BrokerSessions; readonly world: SimWorl
 }
 
 describe('BrokerSessions', () => {
-  it('keeps a session alive for the time-out after each heartbeat', () => {
+  it('keeps a session alive for the timeout after each heartbeat', () => {
     const { sessions, world } = fixture()
     sessions.track(1, 10)
     expect(sessions.isAlive(1, 10)).toBe(false)
@@ -63,7 +63,7 @@ describe('BrokerSessions', () => {
     expect(sessions.shutdownOffset(1)).toBeNull()
   })
 
-  it('knows how far the slowest of some brokers is', () => {
+  it('returns the lowest metadata offset of the brokers', () => {
     const { sessions } = fixture()
     for (const [id, offset] of [
       [1, 30],

@@ -61,7 +61,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(world.image.topicConfig('t')).toEqual(new Map([['segment.ms', '7']]))
   })
 
-  it('appends to lists and takes from them, beginning with the default', () => {
+  it('appends to and subtracts from lists, starting from the default', () => {
     const world = running()
     const policy = (operation: number, value: string) => {
       const [response] = alter(world, resource(TOPIC, 't', ['cleanup.policy', operation, value]))
@@ -73,7 +73,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(policy(SUBTRACT, 'delete')).toBe('compact')
   })
 
-  it('sets configs of one broker and of all, and tells brokers even the same value', () => {
+  it('sets per-broker and cluster-wide configs, and writes even unchanged values', () => {
     const world = running()
     const { length } = world.log
     const resources = [
@@ -96,7 +96,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('refuses each bad resource by itself', () => {
+  it('rejects each bad resource independently', () => {
     const world = running()
     const cases: [ReturnType<typeof resource>, number][] = [
       [
@@ -151,7 +151,7 @@ describe('AlterConfigs', () => {
     return { errorCode, errorMessage }
   }
 
-  it('puts what is given in the place of all that was there', () => {
+  it('replaces all previous configs', () => {
     const world = running()
     alter(world, resource(TOPIC, 't', ['retention.ms', SET, '5'], ['segment.ms', SET, '6']))
     const answer = replace(world, TOPIC, 't', { 'segment.ms': '7', 'retention.bytes': '8' })
@@ -169,7 +169,7 @@ describe('AlterConfigs', () => {
     [TOPIC, 't', { 'segment.ms': null }, ErrorCode.INVALID_REQUEST],
     [TOPIC, 'none', {}, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     [3, 't', {}, ErrorCode.INVALID_REQUEST],
-  ])('refuses %i %s %j and changes nothing', (type, name, configs, errorCode) => {
+  ])('rejects %i %s %j and changes nothing', (type, name, configs, errorCode) => {
     const world = running()
     alter(world, resource(TOPIC, 't', ['retention.ms', SET, '5']))
     expect(replace(world, type, name, configs).errorCode).toBe(errorCode)

@@ -325,7 +325,7 @@ class Model {
 }
 
 describe('the controller under random operations', () => {
-  it('keeps its invariants after every step, and its log tells the whole state', () => {
+  it('keeps its invariants after every step, and its log determines its state', () => {
     fc.assert(
       fc.property(
         fc.nat(),

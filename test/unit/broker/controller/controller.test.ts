@@ -61,7 +61,7 @@ describe('activation', () => {
     expect(world.image.features.has('half')).toBe(false)
   })
 
-  it('gives every unfenced broker a full session time-out', () => {
+  it('gives every unfenced broker a full session timeout', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.register(3)
@@ -74,7 +74,7 @@ describe('activation', () => {
     expect(world.image.brokers.get(2)?.isFenced).toBe(true)
   })
 
-  it('goes on with what the former controller wrote', () => {
+  it('continues from the records of the previous controller', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     world.createTopic('t', [1, 2])
@@ -88,7 +88,7 @@ describe('activation', () => {
     expect(world.heartbeat(1)).toMatchObject({ errorCode: 0, isFenced: false })
   })
 
-  it('ends at once when the node leads no more', () => {
+  it('fails immediately if the node is no longer the leader', () => {
     const world = new ControlWorld({ isActive: false })
     world.isDeposed = true
     world.controller.activate(1, new MetadataImage())
@@ -96,7 +96,7 @@ describe('activation', () => {
     expect(askForTopic(world)).toEqual([ErrorCode.NOT_CONTROLLER])
   })
 
-  it('does not come twice without a resignation', () => {
+  it('cannot happen twice without a resignation', () => {
     const world = new ControlWorld()
     expect(() => {
       world.controller.activate(2, new MetadataImage())
@@ -120,7 +120,7 @@ describe('answers', () => {
     expect(world.kinds()).toContain('controller.topic-created')
   })
 
-  it('that write nothing wait for what they have seen', () => {
+  it('to reads wait until the state that was read is committed', () => {
     const world = new ControlWorld()
     world.start(1)
     world.isCommitting = false
@@ -191,7 +191,7 @@ describe('answers', () => {
     expect(answers.at(-1)).toBe(ErrorCode.POLICY_VIOLATION)
   })
 
-  it('are NOT_CONTROLLER when the disk fails, which the quorum makes known; nothing is replayed', () => {
+  it('are NOT_CONTROLLER when the disk fails; nothing is replayed', () => {
     const world = new ControlWorld()
     world.start(1)
     const before = contentOf(world.image)
@@ -200,7 +200,7 @@ describe('answers', () => {
     expect(contentOf(world.image)).toEqual(before)
   })
 
-  it('are none of the timers, which a failing disk does not throw out of', () => {
+  it('are not needed by timers, which do not throw on a disk failure', () => {
     const world = new ControlWorld()
     world.start(1)
     world.appendError = new DiskError('EIO', 'no more of it')
@@ -208,7 +208,7 @@ describe('answers', () => {
     expect(world.image.brokers.get(1)?.isFenced).toBe(false)
   })
 
-  it('are none when the first batch of the term cannot be written: the term does not begin', () => {
+  it('are not deferred if the first batch fails, because activation fails', () => {
     const world = new ControlWorld({ isActive: false })
     const controller = world.newController({
       append: () => {
@@ -219,7 +219,7 @@ describe('answers', () => {
     expect(controller.isActive).toBe(false)
   })
 
-  it('are none for a bug of the append', () => {
+  it('do not hide an unexpected exception from the append', () => {
     const world = new ControlWorld({ isActive: false })
     const controller = world.newController({
       append: () => {
@@ -245,7 +245,7 @@ describe('answers', () => {
 })
 
 describe('an inactive controller', () => {
-  it('answers everything with NOT_CONTROLLER, in the shape of each answer', () => {
+  it('responds to every API with NOT_CONTROLLER in its own response format', () => {
     const { controller } = new ControlWorld({ isActive: false })
     const answers: unknown[] = []
     const respond = (answer: unknown): void => {
@@ -278,7 +278,7 @@ describe('an inactive controller', () => {
     ])
   })
 
-  it('runs no timers: a resigned controller fences nobody', () => {
+  it('runs no timers and fences no brokers', () => {
     const world = new ControlWorld()
     world.start(1)
     const { length } = world.log

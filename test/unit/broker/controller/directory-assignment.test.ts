@@ -43,7 +43,7 @@ function assign(world: ControlWorld, topicId: string, index: number, id: string)
 }
 
 describe('AssignReplicasToDirs', () => {
-  it('writes down which directory a broker of several has chosen', () => {
+  it('records the directory that a broker has chosen', () => {
     const world = setUp()
     const id = world.createTopic('t', [1, 2])
     expect(world.partition('t').directories[0]).toBe(DirectoryId.UNASSIGNED)
@@ -65,7 +65,7 @@ describe('AssignReplicasToDirs', () => {
     expect(world.partition('t', 1)).toMatchObject({ leader: 2, leaderEpoch: 0, isr: [2] })
   })
 
-  it('leaves the last of an ISR in it without a leader, until its directory is online', () => {
+  it('keeps the last ISR member, without a leader, until its directory is online', () => {
     const world = setUp()
     const id = world.createTopic('t', [1])
     assign(world, id, 0, DirectoryId.LOST)
@@ -74,7 +74,7 @@ describe('AssignReplicasToDirs', () => {
     expect(world.partition('t')).toMatchObject({ leader: 1, leaderEpoch: 2, isr: [1] })
   })
 
-  it('tells what it does not know', () => {
+  it('returns errors for unknown replicas', () => {
     const world = setUp()
     const id = world.createTopic('t', [2])
     expect(assign(world, UNKNOWN, 0, A)).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
@@ -85,7 +85,7 @@ describe('AssignReplicasToDirs', () => {
 })
 
 describe('BrokerHeartbeat with offline log directories', () => {
-  it('moves leaderships and ISR memberships away from what lies in them, and nothing else', () => {
+  it('removes only the replicas in those directories from leadership and ISR', () => {
     const world = setUp()
     const id = world.createTopic('t', [1, 2], [1, 2], [2, 1])
     assign(world, id, 0, A)
@@ -102,7 +102,7 @@ describe('BrokerHeartbeat with offline log directories', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('elects nobody whose directory is offline, also when that one comes back', () => {
+  it('does not elect a replica in an offline directory, even after its broker returns', () => {
     const world = setUp()
     const id = world.createTopic('t', [1, 2])
     assign(world, id, 0, B)
@@ -113,7 +113,7 @@ describe('BrokerHeartbeat with offline log directories', () => {
     expect(world.partition('t')).toMatchObject({ leader: 2 })
   })
 
-  it('takes the directories before it unfences the broker', () => {
+  it('handles the directories before it unfences the broker', () => {
     const world = setUp()
     const id = world.createTopic('t', [1])
     assign(world, id, 0, B)
@@ -124,7 +124,7 @@ describe('BrokerHeartbeat with offline log directories', () => {
     expect(world.partition('t')).toMatchObject({ leader: -1, isr: [1] })
   })
 
-  it('has the replica lead again once the broker is registered with the directory', () => {
+  it('elects the replica again once the broker registers with the directory', () => {
     const world = setUp()
     const id = world.createTopic('t', [1])
     assign(world, id, 0, B)

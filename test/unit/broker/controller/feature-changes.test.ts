@@ -37,7 +37,7 @@ describe('UpdateFeatures', () => {
       UPGRADE,
       "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.",
     ],
-  ])('refuses %s at %i by type %i', (feature, wanted, type, reason) => {
+  ])('rejects %s at %i by type %i', (feature, wanted, type, reason) => {
     const world = new ControlWorld()
     const answer = update(world, level(feature, wanted, type))
     expect(answer).toEqual({
@@ -47,7 +47,7 @@ describe('UpdateFeatures', () => {
     expect(world.image.features.get('metadata.version')).toBe(30)
   })
 
-  it('refuses to lower metadata.version, safely or not', () => {
+  it('rejects to lower metadata.version, safely or not', () => {
     const world = new ControlWorld()
     const start = `${PREFIX}Unsupported metadata.version downgrade from 30 to 22. `
     expect(update(world, level('metadata.version', 22, SAFE)).errorMessage).toBe(
@@ -58,7 +58,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  it('goes by what every broker supports', () => {
+  it('requires support from every broker', () => {
     const world = new ControlWorld({ features: new Map([['metadata.version', 20]]) })
     world.register(2, {
       features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 25 }],
@@ -69,7 +69,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  it('finalizes a level, writes nothing for the one that is, nor to validate', () => {
+  it('finalizes a level, and writes nothing if it is unchanged or only validated', () => {
     const world = new ControlWorld({ features: new Map([['metadata.version', 20]]) })
     const before = world.log.length
     const same = update(world, level('metadata.version', 20, SAFE))
@@ -104,7 +104,7 @@ describe('UpdateFeatures', () => {
     expect(now()).toBe(1)
   })
 
-  it('has a line for each feature up to version 1, and none when one is refused', () => {
+  it('has a result per feature up to version 1, and none on failure', () => {
     const world = new ControlWorld()
     expect(update(world, level('metadata.version', 30), 1).results).toEqual([
       { feature: 'metadata.version', errorCode: ErrorCode.NONE, errorMessage: 'NONE' },

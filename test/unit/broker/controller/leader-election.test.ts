@@ -71,13 +71,13 @@ describe('ElectLeaders', () => {
     expect(world.partition('t', 0)).toMatchObject({ leader: 1, leaderEpoch: 2 })
   })
 
-  it('leaves out of an election of all what needs none', () => {
+  it('omits partitions that need no election from a request for all', () => {
     const world = unbalanced()
     expect(errorsOf(world, PREFERRED, null)).toEqual([ErrorCode.NONE])
     expect(errorsOf(world, PREFERRED, null)).toEqual([])
   })
 
-  it('says when the preferred replica cannot lead', () => {
+  it('reports when the preferred replica cannot lead', () => {
     const world = unbalanced()
     world.expire(1)
     expect(errorsOf(world, PREFERRED, { t: [0] })).toEqual([
@@ -97,7 +97,7 @@ describe('ElectLeaders', () => {
     expect(world.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 1 })
   })
 
-  it('refuses an unknown election type, in version 0 for each partition', () => {
+  it('rejects an unknown election type, in version 0 for each partition', () => {
     const world = unbalanced()
     expect(elect(world, { electionType: 5 }).errorCode).toBe(ErrorCode.INVALID_REQUEST)
     world.controller.resign()
@@ -127,7 +127,7 @@ function allowUnclean(world: ControlWorld, topic: string): void {
   )
 }
 
-describe('elections that nobody asks for', () => {
+describe('periodic elections', () => {
   /** Lets time pass with living brokers. */
   function live(world: ControlWorld, seconds: number, ...brokerIds: number[]): void {
     for (let passed = 0; passed < seconds; passed += 2) {
@@ -166,8 +166,8 @@ describe('elections that nobody asks for', () => {
   })
 })
 
-describe('the words of an election', () => {
-  it('are those of Kafka, and a partition that is named twice is told twice and elected once', () => {
+describe('election error messages', () => {
+  it('match Kafka, and a repeated partition gets two results and one election', () => {
     const world = unbalanced()
     const before = world.partition('t', 0).leaderEpoch
     const topicPartitions = [

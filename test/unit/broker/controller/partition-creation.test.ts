@@ -45,7 +45,7 @@ describe('CreatePartitions', () => {
     expect(world.partition('t', 3).replicas).toEqual([1, 3])
   })
 
-  it('refuses a count that does not grow and assignments that do not fit', () => {
+  it('rejects a count that does not grow and assignments that do not fit', () => {
     const world = running()
     world.expire(3)
     const cases: [number, number[][] | null, number][] = [
@@ -66,7 +66,7 @@ describe('CreatePartitions', () => {
     expect(world.image.topicsByName.get('t')?.partitions.size).toBe(2)
   })
 
-  it('refuses replicas that are all fenced', () => {
+  it('rejects replicas that are all fenced', () => {
     const world = running()
     world.createTopic('single', [1])
     world.expire(3)
@@ -81,7 +81,7 @@ describe('CreatePartitions', () => {
     ).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
   })
 
-  it('refuses unknown and repeated topics, and validates without a change', () => {
+  it('rejects unknown and repeated topics, and validates without a change', () => {
     const world = running()
     const { length } = world.log
     const topic = { name: 't', count: 3, assignments: null }

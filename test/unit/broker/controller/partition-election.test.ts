@@ -84,7 +84,7 @@ describe('an ordinary election', () => {
     })
   })
 
-  it('takes the first living member of the ISR in the order of assignment', () => {
+  it('takes the first live member of the ISR in the order of assignment', () => {
     const given = { alive: [2, 3], targetIsr: [3, 2] }
     expect(afterwards(given)).toMatchObject({ leader: 2, leaderEpoch: 5, isr: [3, 2] })
     expect(afterwards({ alive: [3], targetIsr: [2, 3] })).toMatchObject({ leader: 3 })
@@ -115,7 +115,7 @@ describe('an ordinary election', () => {
 describe('an unclean election', () => {
   const election = 'unclean'
 
-  it('prefers every clean way', () => {
+  it('prefers any clean election', () => {
     expect(change({ election })).toBeNull()
     expect(afterwards({ election, alive: [2, 3], targetIsr: [2, 3] })).toMatchObject({
       leader: 2,
@@ -124,7 +124,7 @@ describe('an unclean election', () => {
     })
   })
 
-  it('takes the first living replica alone, which then must recover', () => {
+  it('takes the first live replica alone, which then must recover', () => {
     const partition = { isr: [1] }
     expect(afterwards({ partition, election, alive: [3, 2], targetIsr: [] })).toMatchObject({
       leader: 2,
@@ -134,7 +134,7 @@ describe('an unclean election', () => {
     })
   })
 
-  it('finds nobody when all are dead', () => {
+  it('elects no leader when all replicas are dead', () => {
     const partition = { isr: [1] }
     expect(afterwards({ partition, election, alive: [], targetIsr: [] })).toMatchObject({
       leader: -1,
@@ -187,7 +187,7 @@ describe('a reassignment', () => {
   }
   const alive = [1, 2, 3, 4]
 
-  it('goes on until all replicas that stay are in the ISR', () => {
+  it('continues until all replicas that stay are in the ISR', () => {
     expect(afterwards({ partition, alive, targetIsr: [1, 3] })).toMatchObject({
       ...moving,
       isr: [1, 3],
@@ -231,7 +231,7 @@ describe('a reassignment', () => {
 })
 
 describe('every change', () => {
-  it('keeps the leader within the ISR, the ISR within the replicas, and elects only the living', () => {
+  it('keeps the leader within the ISR, the ISR within the replicas, and elects only the live', () => {
     const subset = fc.subarray([1, 2, 3])
     const elections = fc.constantFrom('online' as const, 'preferred' as const, 'unclean' as const)
     fc.assert(
@@ -275,7 +275,7 @@ describe('eligible leader replicas', () => {
     expect(seen(again)).toMatchObject({ isr: [1, 3], elr: [] })
   })
 
-  it('lead when nobody is in sync any more, and nothing is lost by that', () => {
+  it('are elected without data loss when the ISR is empty', () => {
     const partition = { isr: [1], elr: [2] }
     const next = afterwards({ minIsr, partition, alive: [2, 3], targetIsr: [] })
     expect(seen(next)).toEqual({
@@ -295,7 +295,7 @@ describe('eligible leader replicas', () => {
     expect(seen(back)).toMatchObject({ leader: 2, isr: [2], elr: [1], lastKnownElr: [] })
   })
 
-  it('are not those that ended uncleanly; then the last leader has to do', () => {
+  it('exclude uncleanly stopped brokers, falling back to the last known leader', () => {
     const partition = { isr: [], elr: [1], leader: -1, lastKnownElr: [1] }
     const none = afterwards({ minIsr, partition, alive: [2, 3], targetIsr: [], uncleanReplica: 1 })
     expect(seen(none)).toMatchObject({ leader: -1, isr: [], elr: [], lastKnownElr: [1] })

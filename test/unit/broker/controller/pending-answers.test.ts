@@ -18,14 +18,14 @@ class Fixture {
   }
 }
 
-describe('PendingAnswers', () => {
-  it('answers at once what is committed already', () => {
+describe('DeferredResponses', () => {
+  it('responds immediately if the offset is already committed', () => {
     const fixture = new Fixture()
     fixture.add('a', 10)
     expect(fixture.told).toEqual(['a'])
   })
 
-  it('answers in order, up to the committed offset', () => {
+  it('responds in order, up to the committed offset', () => {
     const fixture = new Fixture()
     fixture.add('a', 11)
     fixture.add('b', 12)
@@ -48,7 +48,7 @@ describe('PendingAnswers', () => {
     expect(fixture.told).toEqual(['a', 'b failed'])
   })
 
-  it('puts a request that an answer brings behind those that wait', () => {
+  it('queues a request that a response triggers behind the waiting ones', () => {
     const fixture = new Fixture()
     fixture.add('a', 11, () => {
       fixture.add('c', 12)
@@ -58,7 +58,7 @@ describe('PendingAnswers', () => {
     expect(fixture.told).toEqual(['a', 'b', 'c'])
   })
 
-  it('refuses an answer that has seen less than the one before', () => {
+  it('rejects a response with a lower offset than the previous one', () => {
     const fixture = new Fixture()
     fixture.add('a', 12)
     expect(() => {

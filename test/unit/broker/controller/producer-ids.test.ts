@@ -4,7 +4,7 @@ import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import { ControlWorld } from '../../../support/broker/control-world.ts'
 
 describe('AllocateProducerIds', () => {
-  it('gives every asker the next block of 1000, also after a change of controllers', () => {
+  it('allocates the next block of 1000 to each request, also after a failover', () => {
     const world = new ControlWorld()
     world.start(1, 2)
     const next = (id: number) => world.allocateProducerIds(id)
@@ -14,12 +14,12 @@ describe('AllocateProducerIds', () => {
     expect(next(1)).toMatchObject({ producerIdStart: 2000 })
   })
 
-  it('refuses another broker epoch', () => {
+  it('rejects another broker epoch', () => {
     const world = new ControlWorld()
     expect(world.allocateProducerIds(1).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
   })
 
-  it('refuses when the ids are used up', () => {
+  it('rejects when the ids are used up', () => {
     const world = new ControlWorld()
     world.start(1)
     const nextProducerId = Number.MAX_SAFE_INTEGER - 999

@@ -54,7 +54,7 @@ function describeQuotas(
 }
 
 describe('AlterClientQuotas', () => {
-  it('sets, changes and removes quotas, each entity by itself', () => {
+  it('sets, changes and removes quotas, each entity independently', () => {
     const world = new ControlWorld()
     const results = alter(world, [
       [{ user: 'u', 'client-id': 'c' }, [['producer_byte_rate', 5]]],
@@ -73,7 +73,7 @@ describe('AlterClientQuotas', () => {
     expect(stored(world)).toEqual([[{ 'client-id': 'c', user: 'u' }, { producer_byte_rate: 7 }]])
   })
 
-  it('writes nothing for what is so already, nor to validate', () => {
+  it('writes nothing for unchanged values or for validation', () => {
     const world = new ControlWorld()
     alter(world, [[{ user: 'u' }, [['producer_byte_rate', 5]]]])
     const before = world.log.length
@@ -122,13 +122,13 @@ describe('AlterClientQuotas', () => {
       ],
       'Ignoring duplicate entity ClientQuotaEntity(entries={user=u})',
     ],
-  ])('refuses %j with %j', (entity, values, message) => {
+  ])('rejects %j with %j', (entity, values, message) => {
     const world = new ControlWorld()
     expect(alter(world, [[entity, values]])).toEqual([message])
     expect(stored(world)).toEqual([])
   })
 
-  it('carries out the first of two changes of one entity, and tells that there were two', () => {
+  it('applies the first of two changes to one entity and reports the duplicate', () => {
     const world = new ControlWorld()
     const results = alter(world, [
       [{ user: 'u' }, [['producer_byte_rate', 5]]],
@@ -195,7 +195,7 @@ describe('DescribeClientQuotas', () => {
       ErrorCode.INVALID_REQUEST,
       'Request specified MATCH_TYPE_DEFAULT, but also specified a match string.',
     ],
-  ])('refuses %j', (components, errorCode, errorMessage) => {
+  ])('rejects %j', (components, errorCode, errorMessage) => {
     const answer = describeQuotas(filled(), components)
     expect(answer).toMatchObject({ errorCode, errorMessage, entries: null })
   })

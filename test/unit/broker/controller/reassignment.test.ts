@@ -104,14 +104,14 @@ describe('a reassignment', () => {
     expect(listed(world, null)).toEqual([])
   })
 
-  it('keeps a leader that stays, in a new epoch, so that who is gone is fenced', () => {
+  it('keeps a remaining leader in a new epoch, which fences the removed replicas', () => {
     const world = fourBrokers(1, 2)
     move(world, [3, 1])
     proposeIsr(world, 1, 2, 3)
     expect(world.partition('t')).toMatchObject({ replicas: [3, 1], leader: 1, leaderEpoch: 1 })
   })
 
-  it('is over at once when only the order changes or in-sync replicas go', () => {
+  it('is over immediately when only the order changes or in-sync replicas go', () => {
     const world = fourBrokers(1, 2)
     expect(move(world, [2, 1])).toEqual(OK)
     expect(world.partition('t')).toMatchObject({ replicas: [2, 1], leader: 1, leaderEpoch: 0 })
@@ -148,7 +148,7 @@ describe('a reassignment', () => {
 })
 
 describe('a reassignment back to where it came from', () => {
-  it('is over at once', () => {
+  it('is over immediately', () => {
     const world = fourBrokers(1, 2)
     move(world, [1, 3])
     expect(move(world, [1, 2])).toEqual(OK)
@@ -163,7 +163,7 @@ describe('a reassignment back to where it came from', () => {
 })
 
 describe('a cancelled reassignment', () => {
-  it('goes back to the replicas of before', () => {
+  it('restores the original replicas', () => {
     const world = fourBrokers(1, 2)
     move(world, [3, 4])
     proposeIsr(world, 1, 2, 3)
@@ -182,7 +182,7 @@ describe('a cancelled reassignment', () => {
     })
   })
 
-  it('is refused when only new replicas are in sync, unless unclean elections are allowed', () => {
+  it('is rejected when only new replicas are in sync, unless unclean elections are allowed', () => {
     const world = fourBrokers(1, 2)
     move(world, [3, 4])
     proposeIsr(world, 1, 2, 3)
@@ -196,7 +196,7 @@ describe('a cancelled reassignment', () => {
     expect(world.partition('t').addingReplicas).toEqual([3, 4])
   })
 
-  it('recovers uncleanly on a replica of before when that is allowed', () => {
+  it('recovers uncleanly on an original replica when that is allowed', () => {
     const world = new ControlWorld({ properties: { 'unclean.leader.election.enable': 'true' } })
     world.start(1, 2, 3, 4)
     world.createTopic('t', [1, 2])
@@ -215,7 +215,7 @@ describe('a cancelled reassignment', () => {
   })
 })
 
-describe('a reassignment that is refused', () => {
+describe('a reassignment that is rejected', () => {
   it.each([
     [{ topic: 'u' }, [1], ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Unable to find a topic named u.'],
     [{ partition: 9 }, [1], ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Unable to find partition t:9.'],
@@ -250,7 +250,7 @@ describe('a reassignment that is refused', () => {
     expect(world.log.length).toBe(records)
   })
 
-  it('counts the factor without the replicas that are to go', () => {
+  it('excludes removing replicas from the replication factor', () => {
     const world = fourBrokers(1, 2)
     move(world, [3])
     const refused = move(world, [3, 2], { mayChangeFactor: false })
@@ -260,7 +260,7 @@ describe('a reassignment that is refused', () => {
 })
 
 describe('the list of reassignments', () => {
-  it('has of the named partitions only those that move', () => {
+  it('contains only the requested partitions that are being reassigned', () => {
     const world = fourBrokers(1, 2)
     world.createTopic('u', [1, 2], [1, 2])
     move(world, [1, 3], { topic: 'u', partition: 1 })

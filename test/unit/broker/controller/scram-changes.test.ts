@@ -40,7 +40,7 @@ function stored(world: ControlWorld) {
 }
 
 describe('AlterUserScramCredentials', () => {
-  it('writes down the keys of RFC 7677 and not the salted password', () => {
+  it('stores the keys of RFC 7677 and not the salted password', () => {
     // The example of the RFC: user "user", password "pencil", whose exchange gives these two keys.
     const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64')
     const world = new ControlWorld()
@@ -58,7 +58,7 @@ describe('AlterUserScramCredentials', () => {
     expect(kept?.serverKey.toString('base64')).toBe('wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=')
   })
 
-  it('gives each user one change, and leaves those alone that have two', () => {
+  it('allows one change per user and skips users with two', () => {
     const world = new ControlWorld()
     alter(world, { set: [{ name: 'a' }, { name: 'b' }] })
     const results = alter(world, {
@@ -79,7 +79,7 @@ describe('AlterUserScramCredentials', () => {
     ])
   })
 
-  it('refuses what cannot be a credential, in Kafka’s codes', () => {
+  it("rejects invalid credentials with Kafka's error codes", () => {
     const world = new ControlWorld()
     const set = [
       { name: 'few', iterations: 4095 },
@@ -99,7 +99,7 @@ describe('AlterUserScramCredentials', () => {
 })
 
 describe('DescribeUserScramCredentials', () => {
-  it('tells mechanism and iterations, of all users when none is named', () => {
+  it('describes mechanism and iterations, for all users when none is named', () => {
     const world = new ControlWorld()
     alter(world, { set: [{ name: 'a' }, { name: 'b', mechanism: SHA_512, iterations: 8192 }] })
     const api = new ApiWorld()

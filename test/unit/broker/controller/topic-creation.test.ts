@@ -83,7 +83,7 @@ describe('CreateTopics', () => {
     }
   })
 
-  it('refuses partition counts and replication factors that make no sense', () => {
+  it('rejects partition counts and replication factors that make no sense', () => {
     const world = running(1, 2)
     expect(
       errorsOf(
@@ -106,7 +106,7 @@ describe('CreateTopics', () => {
     expect([...world.image.topicsByName.keys()]).toEqual(['f'])
   })
 
-  it('refuses to replicate when all brokers are fenced, shutting down or missing', () => {
+  it('rejects to replicate when all brokers are fenced, shutting down or missing', () => {
     expect(errorsOf(new ControlWorld(), {})).toEqual([ErrorCode.INVALID_REPLICATION_FACTOR])
     const world = running(1)
     world.createTopic('busy', [1])
@@ -127,7 +127,7 @@ describe('CreateTopics', () => {
     }
   })
 
-  it('refuses illegal names, names that collide, and names that are taken', () => {
+  it('rejects illegal names, names that collide, and names that are taken', () => {
     const world = running(1)
     world.createTopic('a.b', [1])
     expect(
@@ -155,7 +155,7 @@ describe('CreateTopics', () => {
     ])
   })
 
-  it('refuses a name that is asked for twice, once', () => {
+  it('rejects a duplicate name with a single result', () => {
     const world = running(1)
     expect(errorsOf(world, { name: 'a' }, { name: 'b' }, { name: 'a' })).toEqual([
       ErrorCode.INVALID_REQUEST,
@@ -164,7 +164,7 @@ describe('CreateTopics', () => {
     expect([...world.image.topicsByName.keys()]).toEqual(['b'])
   })
 
-  it('refuses configs that are unknown, wrong or null', () => {
+  it('rejects configs that are unknown, wrong or null', () => {
     const world = running(1)
     const results = world.createTopics({
       topics: [
@@ -200,7 +200,7 @@ describe('CreateTopics', () => {
     expect(world.log).toHaveLength(length)
   })
 
-  it('refuses a request that needs more records than one batch holds, as a whole', () => {
+  it('rejects a request that needs more records than one batch holds, entirely', () => {
     const world = running(1)
     const { length } = world.log
     const results = world.createTopics({
@@ -237,14 +237,14 @@ describe('a manual assignment', () => {
     expect(world.partition('t', 1)).toMatchObject({ replicas: [3, 1], isr: [3, 1], leader: 3 })
   })
 
-  it('begins with the living replicas in the ISR', () => {
+  it('begins with the live replicas in the ISR', () => {
     const world = running(1, 2)
     world.expire(1)
     expect(errorsOf(world, { assignments: [[0, [1, 2]]] })).toEqual([ErrorCode.NONE])
     expect(world.partition('t')).toMatchObject({ replicas: [1, 2], isr: [2], leader: 2 })
   })
 
-  it('is refused when it is not a whole one', () => {
+  it('is rejected when it is incomplete or inconsistent', () => {
     const world = running(1, 2, 3)
     world.expire(3)
     const bad: Asked['assignments'][] = [
@@ -274,7 +274,7 @@ describe('a manual assignment', () => {
     }
   })
 
-  it('goes without partition count and replication factor', () => {
+  it('cannot be combined with a partition count or replication factor', () => {
     const world = running(1)
     const assignments = [[0, [1]]] as const
     expect(errorsOf(world, { assignments, numPartitions: 2 })).toEqual([ErrorCode.INVALID_REQUEST])

@@ -49,7 +49,7 @@ describe('DeleteTopics', () => {
     expect(world.createTopic('a', [1])).not.toBe(first)
   })
 
-  it('refuses what is unknown, named twice, named in two ways or not named', () => {
+  it('rejects what is unknown, named twice, named in two ways or not named', () => {
     const world = running()
     const id = world.createTopic('a', [1])
     const twice = world.createTopic('b', [1])
@@ -77,7 +77,7 @@ describe('DeleteTopics', () => {
     expect([...world.image.topicsByName.keys()]).toEqual(['a'])
   })
 
-  it('is refused where delete.topic.enable is off', () => {
+  it('is rejected where delete.topic.enable is off', () => {
     const world = running({ 'delete.topic.enable': 'false' })
     world.createTopic('a', [1])
     const codes = [6, 3, 2].map(
@@ -95,7 +95,7 @@ describe('DeleteTopics', () => {
     expect(world.image.topicsByName.size).toBe(1)
   })
 
-  it('is refused for more topics than one batch holds', () => {
+  it('is rejected for more topics than one batch holds', () => {
     const world = running()
     const topics = Array.from({ length: 10_001 }, (_, number) => ({ name: `t${number}` }))
     expect(world.deleteTopics({ topics })[0]?.errorCode).toBe(ErrorCode.POLICY_VIOLATION)

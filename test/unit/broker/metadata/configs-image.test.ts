@@ -33,7 +33,7 @@ describe('ConfigsImage', () => {
     ])
   })
 
-  it('leaves maps that were given out as they were', () => {
+  it('does not modify maps that it has returned', () => {
     const configs = new ConfigsImage()
     configs.apply(set('t', 'a', '1'))
     const before = configs.of(2, 't')

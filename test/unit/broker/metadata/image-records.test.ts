@@ -81,7 +81,7 @@ function published(publisher: MetadataPublisher, records: readonly MetadataRecor
 }
 
 describe('the records of an image', () => {
-  it('make the same image again', () => {
+  it('rebuild the same image', () => {
     const image = new MetadataImage()
     for (const record of RECORDS) image.apply(record, 50, 2)
     const again = new MetadataImage()
@@ -90,7 +90,7 @@ describe('the records of an image', () => {
     expect(again.brokers.size * again.controllers.size * again.topicsById.size).toBe(2)
   })
 
-  it('published as a snapshot tell what is different from the image before', () => {
+  it('report the differences from the previous image when published as a snapshot', () => {
     const publisher = new MetadataPublisher()
     const deltas: MetadataDelta[] = []
     published(publisher, [...topicRecords(1), ...topicRecords(3)])

@@ -83,7 +83,7 @@ describe('MetadataImage', () => {
     expect(image.brokers.has(1)).toBe(false)
   })
 
-  it('refuses records about brokers that are not registered, or in another epoch', () => {
+  it('rejects records about brokers that are not registered, or in another epoch', () => {
     const records = [
       metadataRecord('UnregisterBrokerRecord', { brokerId: 1, brokerEpoch: 9 }),
       metadataRecord('UnfenceBrokerRecord', { id: 1, epoch: 9 }),
@@ -120,7 +120,7 @@ describe('MetadataImage', () => {
     expect(image.topicConfig('orders').size).toBe(0)
   })
 
-  it('refuses records about topics and partitions that do not exist, or exist already', () => {
+  it('rejects records about topics and partitions that do not exist, or exist already', () => {
     const bad = [
       [partition],
       [metadataRecord('RemoveTopicRecord', { topicId: TOPIC_ID })],
@@ -157,7 +157,7 @@ describe('MetadataImage', () => {
     expect(image.controllers.size).toBe(0)
   })
 
-  it('passes over records that are not used yet and refuses unknown ones', () => {
+  it('ignores unused record types and rejects unknown ones', () => {
     const image = imageOf(
       metadataRecord('NoOpRecord', {}),
       metadataRecord('ClientQuotaRecord', { key: 'producer_byte_rate', value: 1 }),

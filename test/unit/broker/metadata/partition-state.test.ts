@@ -61,7 +61,7 @@ describe('changedPartition', () => {
     })
   })
 
-  it('refuses an ISR beyond the replicas and a leader beyond the ISR', () => {
+  it('rejects an ISR beyond the replicas and a leader beyond the ISR', () => {
     expect(() => change({ isr: [1, 4] })).toThrow('ISR [1,4] of t-4 is not within its replicas')
     expect(() => change({ isr: [2] })).toThrow('leader 1 of t-4 is not in its ISR [2]')
     expect(() => change({ leader: 3 })).toThrow(CorruptionError)

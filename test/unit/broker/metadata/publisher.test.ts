@@ -42,7 +42,7 @@ const removal = (number: number): MetadataRecord =>
   metadataRecord('RemoveTopicRecord', { topicId: uuidOf(0x70, number) })
 
 describe('MetadataPublisher', () => {
-  it('tells new and changed partitions once, in their newest state', () => {
+  it('reports new and changed partitions once, in their latest state', () => {
     const fixture = new Fixture()
     fixture.publish(...topicRecords('a', 1, 2))
     const { changedPartitions, fromOffset, toOffset } = fixture.publish(
@@ -67,7 +67,7 @@ describe('MetadataPublisher', () => {
     expect([fromOffset, toOffset]).toEqual([3, 6])
   })
 
-  it('tells removed topics with their partitions, and a successor of the same name apart', () => {
+  it('reports a removed topic separately from a new one with the same name', () => {
     const fixture = new Fixture()
     fixture.publish(...topicRecords('a', 1, 2))
     const delta = fixture.publish(removal(1), ...topicRecords('a', 2))
@@ -76,14 +76,14 @@ describe('MetadataPublisher', () => {
     expect(delta.changedPartitions.map(({ topicId }) => topicId)).toEqual([uuidOf(0x70, 2)])
   })
 
-  it('does not tell partitions of a topic that came and went', () => {
+  it('omits the partitions of a topic that was created and deleted', () => {
     const fixture = new Fixture()
     const delta = fixture.publish(...topicRecords('a', 1, 3), removal(1))
     expect(delta.changedPartitions).toEqual([])
     expect(fixture.publisher.image.topicsByName.size).toBe(0)
   })
 
-  it('tells which brokers, configs and features changed', () => {
+  it('reports which brokers, configs and features changed', () => {
     const fixture = new Fixture()
     const config = { resourceType: 4, resourceName: '1', name: 'a', value: 'x' }
     const delta = fixture.publish(
@@ -106,7 +106,7 @@ describe('MetadataPublisher', () => {
     expect([image.lastOffset, image.lastEpoch]).toEqual([0, 2])
   })
 
-  it('tells the changes of a metadata transaction when it ends', () => {
+  it('reports the changes of a metadata transaction when it ends', () => {
     const fixture = new Fixture()
     const records = topicRecords('a', 1)
     expect(
@@ -116,7 +116,7 @@ describe('MetadataPublisher', () => {
     expect(delta.changedPartitions.map(({ topic }) => topic)).toEqual(['a'])
   })
 
-  it('refuses a batch for the second time, and to be called by its listeners', () => {
+  it('rejects a repeated batch and calls from its listeners', () => {
     const fixture = new Fixture()
     fixture.publish(...topicRecords('a', 1))
     const again = { baseOffset: 1, lastOffset: 1, epoch: 2, records: [] }

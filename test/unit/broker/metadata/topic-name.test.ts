@@ -8,7 +8,7 @@ describe('names of topics', () => {
     }
   })
 
-  it('are otherwise refused with the reason', () => {
+  it('are otherwise rejected with the reason', () => {
     const reasons: Record<string, string> = {
       '': 'the empty string is not allowed',
       '.': "'.' is not allowed",

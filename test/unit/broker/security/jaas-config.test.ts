@@ -27,7 +27,7 @@ describe('a login line', () => {
     `${MODULE} required user_a="1"`,
     `${MODULE} user_a="1";`,
     '',
-  ])('is refused: %s', (line) => {
+  ])('is rejected: %s', (line) => {
     expect(() => read(line)).toThrow('sasl.jaas.config cannot be parsed. Expected:')
   })
 

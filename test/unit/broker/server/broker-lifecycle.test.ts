@@ -94,7 +94,7 @@ describe('BrokerLifecycle', () => {
     expect(world.lifecycle.isUnfenced).toBe(false)
   })
 
-  it('asks to be unfenced at once when it is ready, and says so once', () => {
+  it('asks to be unfenced immediately when it is ready, and says so once', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)
@@ -105,7 +105,7 @@ describe('BrokerLifecycle', () => {
     expect(world.lifecycle.isUnfenced).toBe(true)
   })
 
-  it('hurries while the controller still holds it fenced, then beats at the interval', () => {
+  it('sends heartbeats quickly while fenced, then at the normal interval', () => {
     const world = new LifecycleWorld()
     world.isFenced = true
     world.started()
@@ -119,14 +119,14 @@ describe('BrokerLifecycle', () => {
     expect(world.heartbeats().length - before).toBe(5)
   })
 
-  it('tells with each heartbeat how far its metadata is', () => {
+  it('reports its metadata offset in each heartbeat', () => {
     const world = new LifecycleWorld().started()
     world.metadataOffset = 99
     world.run(INTERVAL_MS + 100)
     expect(world.heartbeats().at(-1)).toMatchObject({ currentMetadataOffset: 99 })
   })
 
-  it('registers again after a refusal, and reports it', () => {
+  it('registers again after a rejection, and reports it', () => {
     const world = new LifecycleWorld()
     const refuse = ErrorCode.DUPLICATE_BROKER_REGISTRATION
     world.controller.next(brokerRegistrationApi, (_, reply) => reply({ errorCode: refuse }))
@@ -165,7 +165,7 @@ describe('BrokerLifecycle', () => {
     expect(world.lifecycle.isUnfenced).toBe(true)
   })
 
-  it('goes on beating through other errors and lost connections', () => {
+  it('keeps sending heartbeats after other errors and lost connections', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)
@@ -180,7 +180,7 @@ describe('BrokerLifecycle', () => {
     expect(world.lifecycle.isUnfenced).toBe(true)
   })
 
-  it('asks for its shutdown at once and again until the controller allows it, then is silent', () => {
+  it('asks for its shutdown immediately and again until the controller allows it, then is silent', () => {
     const world = new LifecycleWorld().started()
     world.lifecycle.ready()
     world.run(50)
@@ -196,7 +196,7 @@ describe('BrokerLifecycle', () => {
     expect(world.heartbeats().length).toBe(before)
   })
 
-  it('does nothing more once stopped, whatever is under way', () => {
+  it('does nothing more once stopped, whatever is in flight', () => {
     const world = new LifecycleWorld()
     world.run(10)
     world.lifecycle.start()
@@ -210,7 +210,7 @@ describe('BrokerLifecycle', () => {
 })
 
 describe('a log directory that fails', () => {
-  it('is told in the next heartbeat, at once, and in all that follow', () => {
+  it('is reported in an immediate heartbeat and in all later ones', () => {
     const world = new LifecycleWorld()
     world.lifecycle.start()
     world.lifecycle.ready()
@@ -227,7 +227,7 @@ describe('a log directory that fails', () => {
     expect(world.calls).not.toContainEqual(expect.stringContaining('Timed out reporting'))
   })
 
-  it('ends a broker that cannot tell it in time', () => {
+  it('stops a broker that cannot report it in time', () => {
     const world = new LifecycleWorld()
     world.lifecycle.start()
     world.lifecycle.ready()

@@ -7,7 +7,7 @@ import { heartbeatFrame, ServerWorld } from '../../../support/broker/server-worl
 const heldGroups = (server: ServerWorld): string[] => server.held.map(({ groupId }) => groupId)
 
 describe('ServerConnection, requests', () => {
-  it('hands over one request at a time and answers in the order of the requests', () => {
+  it('dispatches one request at a time and responds in request order', () => {
     const server = new ServerWorld()
     const client = server.client()
     for (const id of [1, 2, 3]) client.heartbeat(id)
@@ -23,7 +23,7 @@ describe('ServerConnection, requests', () => {
     expect(client.answered).toEqual([1, 2, 3])
   })
 
-  it('lets clients wait until the node may answer', () => {
+  it('holds requests until the node is serving', () => {
     const server = new ServerWorld({ answersAtOnce: true, isHeld: true })
     const early = server.client()
     early.heartbeat(1)
@@ -57,7 +57,7 @@ describe('ServerConnection, requests', () => {
     expect(client.answered).toEqual([7])
   })
 
-  it('answers ten thousand requests that came in one piece, without piling them on the stack', () => {
+  it('handles ten thousand requests from one chunk without overflowing the stack', () => {
     const server = new ServerWorld({ answersAtOnce: true })
     const client = server.client()
     const ids = Array.from({ length: 10_000 }, (_, i) => i)
@@ -66,7 +66,7 @@ describe('ServerConnection, requests', () => {
     expect(client.answered).toEqual(ids)
   })
 
-  it('goes on with the next request after one that wants no answer', () => {
+  it('continues with the next request after one that needs no response', () => {
     const server = new ServerWorld()
     const client = server.client()
     client.heartbeat(1)
@@ -78,7 +78,7 @@ describe('ServerConnection, requests', () => {
     expect(client.answered).toEqual([2])
   })
 
-  it('ends the connection in order when the handler says so, and drops what was queued', () => {
+  it('closes the connection cleanly when the handler says so, and drops queued requests', () => {
     const server = new ServerWorld()
     const client = server.client()
     client.heartbeat(1)
@@ -91,7 +91,7 @@ describe('ServerConnection, requests', () => {
     expect(server.eventsOf('connection.refused')).toEqual([])
   })
 
-  it('takes a second answer of a handler for none, and one after the end of the connection too', () => {
+  it('ignores a second response, and a response after the connection has closed', () => {
     const server = new ServerWorld()
     const client = server.client()
     client.heartbeat(1)
@@ -127,7 +127,7 @@ describe('ServerConnection, bounds', () => {
     expect(client.answered).toEqual(Array.from({ length: 41 }, (_, i) => i + 1))
   })
 
-  it('takes no further request from a client that does not read its answers', () => {
+  it('dispatches no more requests from a client that does not read its responses', () => {
     const server = new ServerWorld({ highWaterBytes: 10 })
     const client = server.client()
     client.connection.pauseReading()
@@ -198,7 +198,7 @@ describe('ServerConnection, bounds', () => {
     expect(other.answered).toEqual([9])
   })
 
-  it('closes a connection that was idle for connections.max.idle.ms, counted from its last answer', () => {
+  it('closes a connection connections.max.idle.ms after its last response', () => {
     const server = new ServerWorld({ maxIdleMs: 5000, answersAtOnce: true })
     const client = server.client()
     server.run(4000)
@@ -209,7 +209,7 @@ describe('ServerConnection, bounds', () => {
     expect(client.closes).toEqual([null])
   })
 
-  it('does not count the wait for an answer as idle', () => {
+  it('does not count the wait for a response as idle', () => {
     const server = new ServerWorld({ maxIdleMs: 5000 })
     const client = server.client()
     client.heartbeat(1)
@@ -234,7 +234,7 @@ describe('ServerConnection, bounds', () => {
 })
 
 describe('Acceptor', () => {
-  it('closes what comes beyond max.connections, and takes another when one has left', () => {
+  it('closes connections beyond max.connections, and accepts one again after a close', () => {
     const server = new ServerWorld({ maxConnections: 2, answersAtOnce: true })
     const [first, second, third] = [server.client(), server.client(), server.client()]
     expect([first.isClosed, second.isClosed, third.isClosed]).toEqual([false, false, true])
@@ -247,7 +247,7 @@ describe('Acceptor', () => {
     expect(fourth.answered).toEqual([1])
   })
 
-  it('closes what an address has beyond its share, and takes another when one has left', () => {
+  it('closes connections beyond the per-address limit, and accepts one again after a close', () => {
     const server = new ServerWorld({ maxConnectionsOf: 1, answersAtOnce: true })
     const [first, second] = [server.client(), server.client()]
     expect([first.isClosed, second.isClosed]).toEqual([false, true])
@@ -282,7 +282,7 @@ describe('Acceptor', () => {
     expect(client.answered).toEqual([])
   })
 
-  it('serves nobody who was on the way to it when it closed', () => {
+  it('does not serve a connection that raced with the close', () => {
     const server = new ServerWorld()
     const node = server.world.node('server')
     node.pause()

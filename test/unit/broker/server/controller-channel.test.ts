@@ -57,7 +57,7 @@ class ChannelWorld {
 }
 
 describe('ControllerChannel', () => {
-  it('sends to the controller and gives its answer', () => {
+  it('sends to the controller and returns its response', () => {
     const world = new ChannelWorld()
     world.address = A
     world.send()
@@ -68,7 +68,7 @@ describe('ControllerChannel', () => {
     expect(world.a.requests(brokerHeartbeatApi)[0]!.clientId).toBe('broker-1-to-controller')
   })
 
-  it('waits while there is no controller, and asks the one that comes', () => {
+  it('waits while there is no controller, then sends to the new one', () => {
     const world = new ChannelWorld()
     world.send(5000)
     world.world.runFor(2000)
@@ -79,7 +79,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.response?.isCaughtUp).toBe(true)
   })
 
-  it('finds the controller by itself when nobody says that it has changed', () => {
+  it('finds a new controller without being notified', () => {
     const world = new ChannelWorld()
     world.send(5000)
     world.world.runFor(100)
@@ -88,7 +88,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.error).toBeNull()
   })
 
-  it('gives up at the time-out, not before and not later', () => {
+  it('gives up at the timeout, not before and not later', () => {
     const world = new ChannelWorld()
     const { clock } = world.world.node('broker').ports
     const startMs = clock.monoMs()
@@ -103,7 +103,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.atMs - startMs).toBeLessThan(1100)
   })
 
-  it('ends by its time-out also when the controller is silent', () => {
+  it('ends by its timeout also when the controller is silent', () => {
     const world = new ChannelWorld()
     world.a.on(brokerHeartbeatApi, () => undefined)
     world.address = A
@@ -113,7 +113,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.error).toBeInstanceOf(TimeoutError)
   })
 
-  it('asks again after NOT_CONTROLLER, with a pause that doubles', () => {
+  it('retries after NOT_CONTROLLER with exponential backoff', () => {
     const world = new ChannelWorld()
     world.address = A
     world.a.next(
@@ -129,7 +129,7 @@ describe('ControllerChannel', () => {
     expect(third! - second!).toBeGreaterThanOrEqual(4)
   })
 
-  it('asks again when NOT_CONTROLLER is the answer about one topic', () => {
+  it('retries when one topic has NOT_CONTROLLER', () => {
     const world = new ChannelWorld()
     world.address = A
     let asked = 0
@@ -147,7 +147,7 @@ describe('ControllerChannel', () => {
     expect([asked, codes]).toEqual([2, [ErrorCode.NONE]])
   })
 
-  it('other errors of the controller are answers', () => {
+  it('returns other controller errors to the caller', () => {
     const world = new ChannelWorld()
     world.address = A
     world.a.on(brokerHeartbeatApi, (_, reply) => reply({ errorCode: ErrorCode.STALE_BROKER_EPOCH }))
@@ -157,7 +157,7 @@ describe('ControllerChannel', () => {
     expect(world.asked(world.a)).toBe(1)
   })
 
-  it('sends to the new controller what the old one has not answered', () => {
+  it('resends pending requests to the new controller', () => {
     const world = new ChannelWorld()
     world.a.on(brokerHeartbeatApi, () => undefined)
     world.address = A
@@ -171,7 +171,7 @@ describe('ControllerChannel', () => {
     expect(world.ended.map(({ error }) => error)).toEqual([null])
   })
 
-  it('goes on after a controller that drops its connections or is not there', () => {
+  it('continues after a controller that drops its connections or is not there', () => {
     const world = new ChannelWorld()
     world.address = A
     world.a.next(brokerHeartbeatApi, (_, reply) => reply.drop())
@@ -186,7 +186,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[1]!.error).toBeNull()
   })
 
-  it('waits in peace when the leader is lost and none follows', () => {
+  it('waits without spinning when no new leader is elected', () => {
     const world = new ChannelWorld()
     world.address = A
     world.a.on(brokerHeartbeatApi, () => undefined)
@@ -200,7 +200,7 @@ describe('ControllerChannel', () => {
     expect(world.asked(world.a)).toBe(1)
   })
 
-  it('refuses more than a thousand requests that wait', () => {
+  it('rejects more than a thousand requests that wait', () => {
     const world = new ChannelWorld()
     for (let i = 0; i < 1001; i += 1) world.send(5000)
     world.world.runFor(5)
@@ -209,7 +209,7 @@ describe('ControllerChannel', () => {
     expect(world.ended[0]!.error!.message).toMatch(/1000 requests are already waiting/)
   })
 
-  it('ends everything when it closes, waiting or under way, once', () => {
+  it('fails each waiting or in-flight request once when it closes', () => {
     const world = new ChannelWorld()
     world.send()
     world.world.runFor(10)

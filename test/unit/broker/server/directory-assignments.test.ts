@@ -44,7 +44,7 @@ function setUp() {
 }
 
 describe('DirectoryAssignments', () => {
-  it('sends what comes in one step in one request, and nothing twice', () => {
+  it('batches the assignments of one tick, and sends none twice', () => {
     const { world, sent, assignments, answer } = setUp()
     assignments.assign(TOPIC, 0, A)
     assignments.assign(TOPIC, 1, B)
@@ -70,7 +70,7 @@ describe('DirectoryAssignments', () => {
     expect(sent).toHaveLength(1)
   })
 
-  it('sends the newest place of a replica, also when an older one is under way', () => {
+  it('sends the latest directory of a replica, even while an older one is in flight', () => {
     const { world, sent, assignments, answer } = setUp()
     assignments.assign(TOPIC, 0, A)
     world.runFor(10)
@@ -82,7 +82,7 @@ describe('DirectoryAssignments', () => {
     expect(sent.map(({ request }) => request.directories?.[0]?.id)).toEqual([A, B])
   })
 
-  it('tries again after an error that may pass, and not after one that is final', () => {
+  it('retries after a retriable error but not after a final one', () => {
     const { world, sent, assignments, answer } = setUp()
     assignments.assign(TOPIC, 0, A)
     world.runFor(10)

@@ -33,7 +33,7 @@ class Blocks {
 }
 
 describe('ProducerIds', () => {
-  it('asks for a block when the first id is needed, once for all who wait', () => {
+  it('requests one block for all waiting callers when the first id is needed', () => {
     const blocks = new Blocks()
     blocks.next(3)
     expect(blocks.asked.map(({ body }) => body)).toEqual([{ brokerId: 3, brokerEpoch: 8 }])
@@ -46,7 +46,7 @@ describe('ProducerIds', () => {
     ])
   })
 
-  it('hands out a whole block, each id once, before it asks for the next', () => {
+  it('uses every id of a block once before it requests the next', () => {
     const blocks = new Blocks()
     blocks.next()
     blocks.answer(ErrorCode.NONE, 10, 3)
@@ -58,7 +58,7 @@ describe('ProducerIds', () => {
     expect(blocks.given.map(([, id]) => id)).toEqual([10, 11, 12, 100])
   })
 
-  it('asks again for those who did not fit into the block', () => {
+  it('requests another block for the callers that did not fit', () => {
     const blocks = new Blocks()
     blocks.next(5)
     blocks.answer(ErrorCode.NONE, 0, 2)
@@ -68,7 +68,7 @@ describe('ProducerIds', () => {
     expect(blocks.given.map(([, id]) => id)).toEqual([0, 1, 10, 11, 20])
   })
 
-  it('lets callers try again after a refusal, and itself asks again for the next caller', () => {
+  it('fails callers with a retriable error after a rejection, and retries for the next', () => {
     const blocks = new Blocks()
     blocks.next(2)
     blocks.answer(ErrorCode.STALE_BROKER_EPOCH)

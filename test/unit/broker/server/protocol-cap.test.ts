@@ -54,14 +54,14 @@ describe('ProtocolCap', () => {
     expect(['2.8', '3.2', '3.3', '4.3'].map(hasFeatures)).toEqual([false, false, true, true])
   })
 
-  it('does not hold for the brokers of this cluster, which are known by their client ids', () => {
+  it('does not apply to the brokers of this cluster, identified by client id', () => {
     const cap = ProtocolCap.of('2.8')!
     for (const id of [null, 'app', 'broker-1']) expect(cap.appliesTo(id)).toBe(true)
     const own = ['broker-12-fetcher-0', 'broker-1-txn-verifier', 'broker-1-txn-marker-sender']
     for (const id of own) expect(cap.appliesTo(id)).toBe(false)
   })
 
-  it('refuses a release that it does not know', () => {
+  it('rejects a release that it does not know', () => {
     expect(() => ProtocolCap.of('2.9')).toThrow('kafkette.protocol.version')
   })
 })

@@ -49,14 +49,14 @@ describe('the budget of requests', () => {
     expect(server.budget.heldBytes).toBeLessThan(3 * MIB + SLACK_BYTES)
   })
 
-  it.each([100, MIB])('serves a request of %i bytes at once meanwhile', (sizeBytes) => {
+  it.each([100, MIB])('serves a request of %i bytes immediately meanwhile', (sizeBytes) => {
     const { server } = withStalledClients()
     const honest = server.client()
     send(server, [honest], frameOf(sizeBytes))
     expect(honest.answered).toEqual([1])
   })
 
-  it('drops those who stall while a large request waits behind them', () => {
+  it('drops stalled clients while a large request waits behind them', () => {
     const { server, stalled } = withStalledClients(2)
     const honest = server.client()
     send(server, [honest], frameOf(3 * MIB))
@@ -68,7 +68,7 @@ describe('the budget of requests', () => {
     expect(server.budget.heldBytes).toBe(0)
   })
 
-  it('lets a client be slow for whom nobody waits', () => {
+  it('tolerates a slow client when no other is waiting', () => {
     const { server, stalled } = withStalledClients(1)
     server.run(60_000)
     send(server, stalled, Buffer.alloc(MIB))
@@ -83,7 +83,7 @@ describe('the budget of requests', () => {
     expect(server.budget.heldBytes).toBe(0)
   })
 
-  it('counts what waits behind a long request, and drops nobody for that', () => {
+  it('counts requests queued behind a slow one without dropping any client', () => {
     const server = new ServerWorld(LIMITS)
     const clients = connect(server)
     for (const client of clients) send(server, [client], Buffer.concat([100, MIB].map(frameOf)))

@@ -61,7 +61,7 @@ const heartbeat = (version: number): Buffer[] =>
   encodeRequest(heartbeatApi, version, 9, 'me', { groupId: 'g' })
 
 describe('Router', () => {
-  it('gives the request with its version and client to the handler and frames the answer', () => {
+  it('gives the request with its version and client to the handler and frames the response', () => {
     const world = new RouterWorld({ errorCode: ErrorCode.REBALANCE_IN_PROGRESS })
     world.route(heartbeat(3))
     expect(world.seen).toEqual([{ version: 3, clientId: 'me', groupId: 'g' }])
@@ -75,32 +75,32 @@ describe('Router', () => {
   it.each([
     [null, 'none'],
     ['close', 'close'],
-  ])('passes on that a handler answered %s', (answer, outcome) => {
+  ])('forwards a handler result of %s', (answer, outcome) => {
     const world = new RouterWorld(answer)
     world.route(heartbeat(2))
     expect(world.outcomes).toEqual([outcome])
   })
 
-  it.each([0, 4])('refuses a version that is not served: %i', (version) => {
+  it.each([0, 4])('rejects a version that is not served: %i', (version) => {
     const world = new RouterWorld()
     expect(() => world.route(heartbeat(version))).toThrow(WireError)
     expect(() => world.route(heartbeat(version))).toThrow(/this broker supports v1 to v3/)
     expect(world.seen).toEqual([])
   })
 
-  it('refuses an API of another listener', () => {
+  it('rejects an API of another listener', () => {
     const world = new RouterWorld({}, 'controller')
     expect(() => world.route(heartbeat(2))).toThrow(/API key 12 is not supported/)
   })
 
-  it('refuses a body that ends too early', () => {
+  it('rejects a body that ends too early', () => {
     const whole = Buffer.concat(heartbeat(2))
     const world = new RouterWorld()
     expect(() => world.route([whole.subarray(0, whole.length - 3)])).toThrow(WireError)
     expect(world.outcomes).toEqual([])
   })
 
-  it('answers an ApiVersions that is too new in version 0 with its own range only (KIP-511)', () => {
+  it('responds to a too-new ApiVersions in version 0 with only its own range (KIP-511)', () => {
     const world = new RouterWorld()
     const request = Buffer.concat(
       encodeRequest(apiVersionsApi, 3, 1, 'me', {
@@ -117,7 +117,7 @@ describe('Router', () => {
     expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion, maxVersion }])
   })
 
-  it('ends the connection, and says why, when an answer cannot be carried in the version asked', () => {
+  it('closes the connection and emits the reason when a response cannot be encoded', () => {
     const world = new RouterWorld({ errorCode: 'not a number' })
     world.route(heartbeat(2))
     expect(world.outcomes).toEqual(['close'])

@@ -77,7 +77,7 @@ describe('AutoTopicCreation', () => {
       50,
       ['cleanup.policy=compact', 'compression.type=producer', 'segment.bytes=104857600'],
     ],
-  ])('gives %s the settings that Kafka gives it', (name, numPartitions, settings) => {
+  ])('gives %s the configs that Kafka gives it', (name, numPartitions, settings) => {
     const world = new CreationWorld()
     world.creation.requestTopic(name)
     const [topic] = world.asked[0]!.body.topics
@@ -86,7 +86,7 @@ describe('AutoTopicCreation', () => {
     expect(configs.map((config) => `${config.name}=${config.value}`)).toEqual(settings)
   })
 
-  it('asks once while a creation is under way, and again after it has ended', () => {
+  it('sends one request while a creation is in flight, and another after it ends', () => {
     const world = new CreationWorld()
     world.creation.requestTopic('t')
     world.creation.requestTopic('t')
@@ -98,7 +98,7 @@ describe('AutoTopicCreation', () => {
     expect(world.events).toEqual([])
   })
 
-  it('gives __consumer_offsets its own settings, by whatever way it was asked for', () => {
+  it('gives __consumer_offsets its own configs, however it was requested', () => {
     const world = new CreationWorld({
       'offsets.topic.num.partitions': '7',
       'offsets.topic.replication.factor': '2',
@@ -119,7 +119,7 @@ describe('AutoTopicCreation', () => {
     })
   })
 
-  it('reports a refusal and lets the next client try again', () => {
+  it('reports a rejection and lets the next client try again', () => {
     const world = new CreationWorld()
     world.creation.requestTopic('t')
     world.answer(ErrorCode.INVALID_REPLICATION_FACTOR)
@@ -133,7 +133,7 @@ describe('AutoTopicCreation', () => {
     expect(world.events).toHaveLength(2)
   })
 
-  it('bounds the creations under way', () => {
+  it('bounds the creations in flight', () => {
     const world = new CreationWorld()
     for (let i = 0; i < 1500; i += 1) world.creation.requestTopic(`t${i}`)
     expect(world.asked).toHaveLength(1000)

@@ -18,7 +18,7 @@ const OF_KAFKA = [
   'ADnBG///////////////////AAAAARoAAAAIAAAABAYAAAAA',
 ].join('')
 
-describe('the checkpoint of the first features', () => {
+describe('the bootstrap checkpoint', () => {
   it('gives back what was written, and only that', () => {
     const disk = new MemoryDisk()
     expect(readBootstrapFeatures(disk)).toBeNull()
@@ -89,7 +89,7 @@ describe('the checkpoint of the first features', () => {
     expect(readBootstrapCredentials(disk)).toEqual([alice])
   })
 
-  it('names levels of which a new cluster takes those that this program serves', () => {
+  it('gives a new cluster only the feature levels that Kafkette supports', () => {
     expect([...initialFeatures(null)]).toEqual([
       ['eligible.leader.replicas.version', 1],
       ['transaction.version', 2],

@@ -27,7 +27,7 @@ function textOf(disk: MemoryDisk, path: string): string {
 }
 
 describe('claimDirectory', () => {
-  it('writes who owns a new directory as Kafka does, and finds it again', () => {
+  it('writes the identity of a new directory as Kafka does, and reads it back', () => {
     const disk = new MemoryDisk()
     const first = claimDirectory(disk, random, WANTED)
     expect(textOf(disk, META)).toBe(
@@ -44,14 +44,14 @@ describe('claimDirectory', () => {
     expect(claimDirectory(disk, random, WANTED)).toEqual({ ...WANTED, directoryId })
   })
 
-  it('takes an empty file for a claim that a power cut took back', () => {
+  it('treats an empty file left by a power loss as unclaimed', () => {
     const disk = new MemoryDisk()
     write(disk, META, '')
     claimDirectory(disk, random, WANTED)
     expect(textOf(disk, META)).toMatch(/^node.id=2$/m)
   })
 
-  it('refuses the directory of another cluster or node, and an id that is none', () => {
+  it('rejects the directory of another cluster or node, and an invalid id', () => {
     const disk = new MemoryDisk()
     const { directoryId } = claimDirectory(disk, random, WANTED)
     const other = 'EBESExQVFhcYGRobHB0eHw'
@@ -65,7 +65,7 @@ describe('claimDirectory', () => {
     expect(() => claimDirectory(disk, random, WANTED)).toThrow('directory.id "nonsense" is not')
   })
 
-  it('tells when the claim is durable', () => {
+  it('reports when the claim is durable', () => {
     const disk = new MemoryDisk()
     claimDirectory(disk, random, WANTED)
     return new Promise<void>((resolve) => {
@@ -77,7 +77,7 @@ describe('claimDirectory', () => {
   })
 })
 
-describe('the mark of a clean shutdown', () => {
+describe('the clean shutdown file', () => {
   it('is read once, with the epoch of the broker that left it', () => {
     const disk = new MemoryDisk()
     expect(takeCleanShutdownFile(disk)).toBeNull()

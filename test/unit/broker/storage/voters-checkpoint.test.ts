@@ -13,7 +13,7 @@ const VOTERS = [
   { nodeId: 2, directoryId: 'CQ93zO6mQfm0Gv0AgLSQrQ', host: '::1', port: 9093 },
 ]
 
-describe('the checkpoint of the first voters', () => {
+describe('the initial voters checkpoint', () => {
   it('gives back what was written', () => {
     const disk = new MemoryDisk()
     expect(readVotersCheckpoint(disk)).toBeNull()
@@ -46,7 +46,7 @@ describe('the checkpoint of the first voters', () => {
     expect(readVotersCheckpoint(disk)).toEqual([VOTERS[0]])
   })
 
-  it('does not take a damaged file for an empty one', () => {
+  it('does not treat a corrupt file as empty', () => {
     const disk = new MemoryDisk()
     disk.open(FILE).close()
     expect(() => readVotersCheckpoint(disk)).toThrow('contains no voters')

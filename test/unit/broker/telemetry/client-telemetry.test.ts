@@ -63,7 +63,7 @@ class Bench {
 }
 
 describe('a subscription', () => {
-  it('wants nothing, every five minutes, when there is none', () => {
+  it('requests no metrics, every five minutes, when none is configured', () => {
     expect(new Bench().get()).toMatchObject({ pushIntervalMs: 300_000, metrics: [] })
   })
 
@@ -98,7 +98,7 @@ describe('a subscription', () => {
 })
 
 describe('a push', () => {
-  it('is told as an event', () => {
+  it('is reported as an event', () => {
     const bench = new Bench()
     expect(bench.push()).toBe(ErrorCode.NONE)
     expect(bench.kinds).toEqual(['telemetry.received'])
@@ -109,7 +109,7 @@ describe('a push', () => {
     ['for an older subscription', { subscriptionId: 5 }, ErrorCode.UNKNOWN_SUBSCRIPTION_ID],
     ['in an unknown codec', { compressionType: 9 }, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE],
     ['that is too large', { metrics: Buffer.alloc(101) }, ErrorCode.TELEMETRY_TOO_LARGE],
-  ])('%s is refused', (_, given, errorCode) => {
+  ])('%s is rejected', (_, given, errorCode) => {
     const bench = new Bench()
     expect(bench.push(given)).toBe(errorCode)
     expect(bench.kinds).toEqual([])
@@ -122,7 +122,7 @@ describe('a push', () => {
   })
 })
 
-describe('a client that comes too often', () => {
+describe('a client that sends requests too often', () => {
   it('is throttled until its interval is over, but not with its last push', () => {
     const bench = new Bench()
     const { subscriptionId } = bench.get()
@@ -135,7 +135,7 @@ describe('a client that comes too often', () => {
     expect(bench.push({ subscriptionId, isTerminating: true })).toBe(ErrorCode.NONE)
   })
 
-  it('gets a subscription that has changed at once, and once', () => {
+  it('gets a subscription that has changed immediately, and once', () => {
     const bench = new Bench()
     const { subscriptionId } = bench.get()
     bench.subscribe('a', { metrics: 'x' })

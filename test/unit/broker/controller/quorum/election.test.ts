@@ -41,7 +41,7 @@ describe('the stored election', () => {
     ['a vote below -1', { ...good, votedId: -2 }],
     ['a directory that is no uuid', { ...good, votedDirectoryId: 'here' }],
     ['another layout', { ...good, data_version: 2 }],
-  ])('refuses %s', (_what, value) => {
+  ])('rejects %s', (_what, value) => {
     expect(() => fromStored(value)).toThrow(CorruptionError)
   })
 })

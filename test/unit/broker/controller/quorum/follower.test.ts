@@ -18,11 +18,11 @@ describe('a follower', () => {
     })
   })
 
-  it('refuses real votes of the epoch of its leader, even to the one it voted for', () => {
+  it('rejects standard votes in its epoch, even for the candidate it voted for', () => {
     expect(follower().canGrant(CANDIDATE, true, false)).toBe(false)
   })
 
-  it('grants pre-votes to an up-to-date log only while its leader does not answer', () => {
+  it('grants pre-votes to an up-to-date log only after losing contact with its leader', () => {
     const role = follower()
     expect(role.canGrant(CANDIDATE, true, true)).toBe(true)
     expect(role.canGrant(CANDIDATE, false, true)).toBe(false)
@@ -32,7 +32,7 @@ describe('a follower', () => {
     expect(role.canGrant(CANDIDATE, true, true)).toBe(true)
   })
 
-  it('counts lost fetches in a row', () => {
+  it('counts consecutive failed fetches', () => {
     const role = follower()
     role.onFetchFailed()
     role.onFetchFailed()
@@ -41,7 +41,7 @@ describe('a follower', () => {
     expect([role.failedFetches, role.fetchDeadlineMs]).toEqual([0, 300])
   })
 
-  it('stands for election early when its leader leaves', () => {
+  it('starts an election early when its leader leaves', () => {
     const role = follower()
     role.onFetched(900)
     role.onLeaderResigned(250)

@@ -29,7 +29,7 @@ function at(fetchOffset: number, nowMs = 0, leaderEndOffset = 100) {
 
 describe('the high watermark of a leader', () => {
   it('is unknown until a record of its own epoch is on a majority', () => {
-    // A majority may hold records of an older epoch and still lose them to another leader (Q7).
+    // A majority may hold records of an older epoch and still lose them to another leader.
     const leader = leaderOf(3)
     expect(leader.onDurable(11)).toBe(false)
     expect(leader.onFetch(key(2), at(10))).toBe(false)
@@ -92,7 +92,7 @@ describe('the high watermark of a leader', () => {
 })
 
 describe('the check quorum of a leader', () => {
-  it('ends 1.5 fetch time-outs after a majority was last heard of', () => {
+  it('expires 1.5 fetch timeouts after a majority last fetched', () => {
     const leader = leaderOf(5)
     expect(leader.checkQuorumDeadlineMs).toBe(1500)
     leader.onFetch(key(2), at(0, 100))
@@ -102,7 +102,7 @@ describe('the check quorum of a leader', () => {
     expect(leader.checkQuorumDeadlineMs).toBe(1800)
   })
 
-  it('does not mind observers', () => {
+  it('ignores observers', () => {
     const leader = leaderOf(3)
     leader.onFetch(key(101), at(0, 100))
     leader.onVoterContact(102, 200)
@@ -110,8 +110,8 @@ describe('the check quorum of a leader', () => {
   })
 })
 
-describe('what a leader knows of the replicas', () => {
-  it('tells a voter of the epoch at once, and again after half a fetch time-out of silence', () => {
+describe('replica tracking on the leader', () => {
+  it('announces the epoch immediately, and again after half a fetch timeout of silence', () => {
     const leader = leaderOf(3)
     expect(leader.announcementDueMs(2)).toBe(-Infinity)
     leader.onAnnounced(2, 100)
@@ -127,7 +127,7 @@ describe('what a leader knows of the replicas', () => {
     expect(leader.successors()).toEqual([4, 3, 2])
   })
 
-  it('takes a replica for caught up at its end, or past the end it had a fetch before', () => {
+  it('considers a replica caught up at the log end, or at the log end of its previous fetch', () => {
     const leader = leaderOf(2)
     const voter = leader.voterProgress[0]!
     leader.onFetch(key(2), at(5, 0, 10))

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Outbox } from '../../../../../broker/controller/quorum/outbox.ts'
 
 describe('the outbox', () => {
-  it('lets things out in order, once the state they stand on is durable', () => {
+  it('sends messages in order once their quorum state is durable', () => {
     const outbox = new Outbox()
     const sent: string[] = []
     outbox.add(1, () => sent.push('a'))
@@ -18,7 +18,7 @@ describe('the outbox', () => {
     expect(sent).toEqual(['a', 'b', 'c', 'd'])
   })
 
-  it('keeps what is added while it lets things out', () => {
+  it('keeps messages that are added while it is sending', () => {
     const outbox = new Outbox()
     const sent: string[] = []
     outbox.add(1, () => outbox.add(2, () => sent.push('later')))
@@ -28,7 +28,7 @@ describe('the outbox', () => {
     expect(sent).toEqual(['later'])
   })
 
-  it('forgets all when it is cleared', () => {
+  it('drops all messages when cleared', () => {
     const outbox = new Outbox()
     outbox.add(1, () => expect.unreachable())
     outbox.clear()

@@ -12,7 +12,7 @@ describe('requests to peers', () => {
     expect(requests.readyAtMs(1)).toBe(-Infinity)
   })
 
-  it('wait longer after each failure, up to the retry backoff, and not after an answer', () => {
+  it('wait longer after each failure, up to the retry backoff, and not after a response', () => {
     const requests = new PeerRequests(20)
     const pauses = [0, 0, 0, 0, 0, 0, 0].map(() => {
       requests.onSent(1)

@@ -61,7 +61,7 @@ function elected() {
 }
 
 describe('the quorum state after a start', () => {
-  it('is unattached in epoch 0 on a new node; the lowest voter may stand at once', () => {
+  it('is unattached in epoch 0 on a new node; the lowest voter starts an election first', () => {
     const lowest = setUp().state.role
     expect(lowest).toMatchObject({ kind: 'unattached', epoch: 0, electionDeadlineMs: 0 })
     const other = setUp({ nodeId: 2 }).state.role
@@ -93,13 +93,13 @@ describe('the quorum state after a start', () => {
     expect(state.role.election.votedId).toBe(3)
   })
 
-  it('keeps a vote whose election had no end yet', () => {
+  it('keeps a vote from an undecided election', () => {
     const stored = toStored(electionOf(4, -1, { id: 3, ...KEY }))
     const { role } = setUp({ stored }).state
     expect(role).toMatchObject({ kind: 'unattached', epoch: 4, votedKey: { id: 3 } })
   })
 
-  it('forgets a leader that is no voter any more', () => {
+  it('forgets a leader that is not a voter any more', () => {
     const stored = toStored(electionOf(4, 8, null))
     expect(setUp({ stored }).state.role).toMatchObject({ kind: 'unattached', epoch: 4 })
   })
@@ -110,17 +110,17 @@ describe('the quorum state after a start', () => {
     expect(state.role).toMatchObject({ kind: 'unattached', epoch: 6, votedKey: null })
   })
 
-  it('lets a single voter stand at once, whatever it was', () => {
+  it('lets a sole voter start an election immediately, whatever its previous role', () => {
     const stored = toStored(electionOf(4, 1, { id: 1, ...KEY }))
     const { role } = setUp({ voters: 1, stored }).state
     expect(role).toMatchObject({ kind: 'unattached', epoch: 4, electionDeadlineMs: 0 })
   })
 
-  it('is refused when the store holds something else', () => {
+  it('is rejected when the store holds something else', () => {
     expect(() => setUp({ stored: { leaderId: 'one' } })).toThrow(CorruptionError)
   })
 
-  it('is not durable before the store has said so, even if it was found there', () => {
+  it('is not durable until the store has synced, even if it was read from there', () => {
     const { state, settle } = setUp({ stored: toStored(electionOf(4, 2, null)) })
     expect(state.isDurable).toBe(false)
     settle()
@@ -128,7 +128,7 @@ describe('the quorum state after a start', () => {
   })
 })
 
-describe('the moves of the quorum state', () => {
+describe('quorum state transitions', () => {
   it('lead from unattached to leader, each stored under its epoch', () => {
     const { state, store, kinds } = elected()
     expect(state.role.kind).toBe('leader')
@@ -191,7 +191,7 @@ describe('the moves of the quorum state', () => {
     expect([state.isDurable, answers.at(-1)]).toEqual([false, error])
   })
 
-  it('wait out the election time-out of before when only the epoch rises', () => {
+  it('keep the election deadline when only the epoch increases', () => {
     const { state, world } = setUp({ nodeId: 2 })
     const before = state.role.kind === 'unattached' ? state.role.electionDeadlineMs : 0
     world.runFor(50)
@@ -210,7 +210,7 @@ describe('the moves of the quorum state', () => {
   })
 })
 
-describe('the quorum state refuses', () => {
+describe('the quorum state forbids attempts', () => {
   it('to go back to an older epoch', () => {
     const { state } = setUp()
     state.becomeUnattached(5)
@@ -224,7 +224,7 @@ describe('the quorum state refuses', () => {
     expect(() => state.becomeFollower(5, 3)).toThrow(AssertionError)
   })
 
-  it('to follow itself or a node that is no voter', () => {
+  it('to follow itself or a node that is not a voter', () => {
     const { state } = setUp()
     expect(() => state.becomeFollower(5, 1)).toThrow(AssertionError)
     expect(() => state.becomeFollower(5, 9)).toThrow(AssertionError)
@@ -249,11 +249,11 @@ describe('the quorum state refuses', () => {
     expect(() => setUp().state.becomeCandidate()).toThrow(AssertionError)
   })
 
-  it('any office for an observer', () => {
+  it('any other role for an observer', () => {
     expect(() => setUp({ nodeId: 9 }).state.becomeProspective()).toThrow(AssertionError)
   })
 
-  it('to resign from what it is not', () => {
+  it('to resign unless it is the leader', () => {
     expect(() => setUp().state.becomeResigned('test')).toThrow(AssertionError)
   })
 })

@@ -50,7 +50,7 @@ describe('a quorum under faults', () => {
     },
   )
 
-  it('does the same again from the same seed, and something else from another', () => {
+  it('is deterministic for a seed and differs between seeds', () => {
     const hash = (seed: number): string => run(seed).world.trace.hash()
     const first = hash(11)
     expect(hash(12)).not.toBe(first)

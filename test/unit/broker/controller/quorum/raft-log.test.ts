@@ -89,7 +89,7 @@ describe('durability of the metadata log', () => {
     expect([raftLog.durableEnd, flushed]).toEqual([4, [null, null]])
   })
 
-  it('does not hold for what is found at the start, before an fsync of this life', () => {
+  it('does not cover records found at startup until they are synced', () => {
     const world = new SimWorld({ seed: 1 })
     open(world, 'a').raftLog.appendAsLeader(batchOf('1'), 1)
     world.node('a').crash()
@@ -148,7 +148,7 @@ describe('the high watermark of the metadata log', () => {
 })
 
 describe('two metadata logs', () => {
-  it('part where epochs and offsets stop to agree', () => {
+  it('diverge where epochs and offsets stop matching', () => {
     const world = new SimWorld({ seed: 1 })
     const leader = logOf(world, 'a', [1, 1, 3, 3, 5])
     expect(leader.divergenceFrom(0, 0)).toBeNull()
@@ -179,8 +179,8 @@ describe('two metadata logs', () => {
   })
 })
 
-describe('what a follower is sent', () => {
-  it('is refused when it leaves a gap or is damaged', () => {
+describe('a batch sent to a follower', () => {
+  it('is rejected when it leaves a gap or is corrupt', () => {
     const world = new SimWorld({ seed: 1 })
     const leader = logOf(world, 'a', [1, 1])
     const { raftLog } = open(world, 'b')
@@ -243,13 +243,13 @@ describe('a metadata log that begins at a snapshot', () => {
     return raftLog
   }
 
-  it('ends in the epoch of the snapshot when all its records were cut off', () => {
+  it('has the epoch of the snapshot when all its records were truncated', () => {
     const raftLog = installed(new SimWorld({ seed: 1 }))
     raftLog.truncateTo(INSTALLED)
     expect([raftLog.endOffset, raftLog.lastEpoch]).toEqual([5, 2])
   })
 
-  it('is not cut below a snapshot, though a new life has no high watermark yet', () => {
+  it('is not truncated below a snapshot, even without a high watermark after a restart', () => {
     const world = new SimWorld({ seed: 1 })
     const raftLog = logOf(world, 'a', [1, 1, 1])
     keep(world, raftLog, { endOffset: 2, epoch: 1 })
@@ -271,7 +271,7 @@ describe('a metadata log that begins at a snapshot', () => {
     },
   )
 
-  it('refuses another history with the same end, and can let go of the first in its next life', () => {
+  it('rejects a conflicting snapshot with the same end, and can delete the first after a restart', () => {
     const world = new SimWorld({ seed: 1 })
     const first = installed(world)
     const other = { ...INSTALLED, epoch: 4 }
@@ -282,11 +282,11 @@ describe('a metadata log that begins at a snapshot', () => {
     expect(raftLog.snapshots.ids).toEqual([other])
   })
 
-  it('lets go the snapshots before it', () => {
+  it('deletes the older snapshots', () => {
     expect(installed(new SimWorld({ seed: 1 })).snapshots.ids).toEqual([INSTALLED])
   })
 
-  it('holds replicas against that snapshot, also when an older one has become durable since', () => {
+  it('validates replicas against that snapshot, even if an older one became durable later', () => {
     const world = new SimWorld({ seed: 1 })
     const raftLog = installed(world)
     keep(world, raftLog, { endOffset: 2, epoch: 1 })

@@ -104,7 +104,7 @@ describe('a Vote request', () => {
     ['another cluster', { clusterId: 'another' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
     ['another topic', { topicName: 'orders' }, ErrorCode.INVALID_REQUEST],
     ['another partition', { partitionIndex: 1 }, ErrorCode.INVALID_REQUEST],
-  ])('of %s is refused as a whole', (_what, fields, errorCode) => {
+  ])('of %s is rejected entirely', (_what, fields, errorCode) => {
     const { cluster, follower } = quorum()
     expect(vote(cluster, follower, fields)).toMatchObject({ errorCode, topics: [] })
   })
@@ -121,7 +121,7 @@ describe('a Vote request', () => {
     ['a negative id', { replicaId: -1 }, ErrorCode.INVALID_REQUEST],
     ['a node that is no voter', { replicaId: 9 }, ErrorCode.INCONSISTENT_VOTER_SET],
     ['the asked node itself', { replicaId: 2 }, ErrorCode.INCONSISTENT_VOTER_SET],
-  ])('with %s is refused and changes nothing', (_what, fields, errorCode) => {
+  ])('with %s is rejected and changes nothing', (_what, fields, errorCode) => {
     const { cluster, follower } = quorum()
     const answer = vote(cluster, follower, fields).topics[0]!.partitions[0]
     expect(answer).toMatchObject({ errorCode, voteGranted: false, leaderId: 1, leaderEpoch: 1 })
@@ -148,7 +148,7 @@ describe('a Vote request', () => {
     expect(granted({ lastOffset: 5 })).toBe(true)
   })
 
-  it('is answered at version 0, without endpoints', () => {
+  it('gets a response at version 0, without endpoints', () => {
     const { cluster, follower } = quorum()
     const answer = vote(cluster, follower, { replicaEpoch: 1, lastOffsetEpoch: 0 }, 0)
     expect(answer.topics[0]!.partitions[0]).toMatchObject({ voteGranted: false, leaderId: 1 })
@@ -157,7 +157,7 @@ describe('a Vote request', () => {
     ])
   })
 
-  it('for a pre-vote is refused while the leader answers, and does not raise the epoch', () => {
+  it('for a pre-vote is rejected while the leader is reachable, and does not raise the epoch', () => {
     const { cluster, leader, follower } = quorum()
     const preVote = { replicaEpoch: 1, preVote: true }
     const answer = vote(cluster, follower, preVote).topics[0]!.partitions[0]
@@ -165,7 +165,7 @@ describe('a Vote request', () => {
     expect(vote(cluster, leader, preVote).topics[0]!.partitions[0]!.voteGranted).toBe(false)
   })
 
-  it('is answered only when the vote is durable', () => {
+  it('gets a response only when the vote is durable', () => {
     const { cluster, follower } = quorum()
     const answers: unknown[] = []
     const body = {
@@ -222,14 +222,14 @@ describe('a BeginQuorumEpoch request', () => {
     ['the node itself as the leader of a newer epoch', 2, 5, ErrorCode.INVALID_REQUEST],
     ['no leader', -1, 2, ErrorCode.INVALID_REQUEST],
     ['a negative epoch', 3, -1, ErrorCode.INVALID_REQUEST],
-  ])('with %s is refused and changes nothing', (_what, leaderId, epoch, errorCode) => {
+  ])('with %s is rejected and changes nothing', (_what, leaderId, epoch, errorCode) => {
     const { cluster, follower } = quorum()
     const answer = begin(cluster, follower, leaderId, epoch).topics[0]!.partitions[0]
     expect(answer).toMatchObject({ errorCode, leaderId: 1, leaderEpoch: 1 })
     expect(follower.raft.leaderId).toBe(1)
   })
 
-  it('to the wrong place is refused', () => {
+  it('to the wrong place is rejected', () => {
     const { cluster, follower } = quorum()
     expect(begin(cluster, follower, 3, 2, { clusterId: 'x' }).errorCode).toBe(
       ErrorCode.INCONSISTENT_CLUSTER_ID,
@@ -271,12 +271,15 @@ function end(
 }
 
 describe('an EndQuorumEpoch request', () => {
-  it.each([0, 1])('at version %i makes the first successor stand at once', (version) => {
-    const { cluster, follower } = quorum()
-    const answer = end(cluster, follower, version, 1, [2, 3]).topics[0]!.partitions[0]
-    expect(answer!.errorCode).toBe(ErrorCode.NONE)
-    expect(follower.raft.roleKind).toBe('prospective')
-  })
+  it.each([0, 1])(
+    'at version %i makes the first successor start an election immediately',
+    (version) => {
+      const { cluster, follower } = quorum()
+      const answer = end(cluster, follower, version, 1, [2, 3]).topics[0]!.partitions[0]
+      expect(answer!.errorCode).toBe(ErrorCode.NONE)
+      expect(follower.raft.roleKind).toBe('prospective')
+    },
+  )
 
   it('lets the next successor wait a little, and fences old epochs', () => {
     const { cluster, follower } = quorum()
@@ -337,7 +340,7 @@ describe('a Fetch request', () => {
     ['another cluster', { clusterId: 'another' }, ErrorCode.INCONSISTENT_CLUSTER_ID],
     ['another topic', { topicId: 'AAAAAAAAAAAAAAAAAAAABQ' }, ErrorCode.INVALID_REQUEST],
     ['another partition', { partition: 1 }, ErrorCode.INVALID_REQUEST],
-  ])('of %s is refused as a whole', (_what, fields, errorCode) => {
+  ])('of %s is rejected entirely', (_what, fields, errorCode) => {
     const { cluster, leader } = quorum()
     expect(fetch(cluster, leader, fields).errorCode).toBe(errorCode)
   })
@@ -349,7 +352,7 @@ describe('a Fetch request', () => {
     ['a negative epoch', { lastFetchedEpoch: -1 }, ErrorCode.INVALID_REQUEST],
     ['a negative wait', { maxWaitMs: -1 }, ErrorCode.INVALID_REQUEST],
     ['the id of the leader', { replicaId: 1 }, ErrorCode.INVALID_REQUEST],
-  ])('with %s is refused with the leader', (_what, fields, errorCode) => {
+  ])('with %s is rejected with the leader', (_what, fields, errorCode) => {
     const { cluster, leader } = quorum()
     const answer = fetched(cluster, leader, fields)
     expect(answer).toMatchObject({ errorCode, currentLeader: { leaderId: 1, leaderEpoch: 1 } })
@@ -366,7 +369,7 @@ describe('a Fetch request', () => {
     expect(answer.nodeEndpoints).toMatchObject([{ nodeId: 1, host: 'node-1', port: 9093 }])
   })
 
-  it('of a log that the leader does not have is told where the two part', () => {
+  it('from a diverged log gets the diverging epoch', () => {
     const { cluster, leader } = quorum()
     const ahead = fetched(cluster, leader, { fetchOffset: 9 })
     expect(ahead.divergingEpoch).toEqual({ epoch: 1, endOffset: 5 })
@@ -375,7 +378,7 @@ describe('a Fetch request', () => {
     expect([ahead.records, alien.records]).toEqual([Buffer.alloc(0), Buffer.alloc(0)])
   })
 
-  it('gets whole batches from the start, bounded but never none', () => {
+  it('gets complete batches from the start, bounded but at least one', () => {
     const { cluster, leader } = quorum()
     const all = fetched(cluster, leader, { fetchOffset: 0, lastFetchedEpoch: 0 })
     const one = fetched(cluster, leader, {
@@ -404,7 +407,7 @@ describe('a Fetch request', () => {
     expect(Math.round(scheduler.nowMs - behind)).toBe(10)
   })
 
-  it('is answered when the leader resigns, and when the replica asks again', () => {
+  it('completes when the leader resigns or the replica fetches again', () => {
     const { cluster, leader } = quorum()
     const errors: (number | undefined)[] = []
     const body = {
@@ -472,7 +475,7 @@ describe('a DescribeQuorum request', () => {
     for (const { listeners } of answer.nodes) expect(listeners[0]!.name).toBe('QUORUM')
   })
 
-  it('is refused by a follower and for other topics', () => {
+  it('is rejected by a follower and for other topics', () => {
     const { leader, follower } = quorum()
     const there = follower.raft.describe(travel(describeQuorumApi.request, 2, request), 2)
     expect(there.topics?.[0]?.partitions?.[0]).toMatchObject({
@@ -494,7 +497,7 @@ describe('a DescribeQuorum request', () => {
 })
 
 describe('a node that has stopped', () => {
-  it('answers BROKER_NOT_AVAILABLE', () => {
+  it('responds with BROKER_NOT_AVAILABLE', () => {
     const { cluster, follower } = quorum()
     follower.raft.stop()
     expect(fetch(cluster, follower, {}).errorCode).toBe(ErrorCode.BROKER_NOT_AVAILABLE)

@@ -26,7 +26,7 @@ function othersThan(cluster: RaftCluster, id: number): readonly RaftNode[] {
 }
 
 describe('snapshots of the metadata log', () => {
-  it('stand in for records that are no longer there', () => {
+  it('replace records that have been deleted', () => {
     const { cluster, leader } = started(1, { observers: 1 })
     const behind = [cluster.running.find((node) => node !== leader && node.id < 100)!.id, 101]
     for (const id of behind) cluster.crash(id)
@@ -44,7 +44,7 @@ describe('snapshots of the metadata log', () => {
     cluster.checkLogs(true)
   })
 
-  it('are where a node begins that starts again', () => {
+  it('are loaded when a node restarts', () => {
     const { cluster, leader } = started(2)
     appendAndTrim(cluster, cluster.running)
     cluster.cutPower()
@@ -54,7 +54,7 @@ describe('snapshots of the metadata log', () => {
     cluster.checkLogs(true)
   })
 
-  it('also come to one whose log has other records in their place', () => {
+  it('are also sent to a replica whose log has diverged', () => {
     const { cluster, leader } = started(3)
     cluster.isolate(leader.id)
     for (let count = 0; count < 30; count += 1) cluster.proposeTo(leader)
@@ -69,7 +69,7 @@ describe('snapshots of the metadata log', () => {
     cluster.checkLogs(true)
   })
 
-  it('survive a power cut at any moment of the way', () => {
+  it('survive a power loss at any point of the transfer', () => {
     let installed = 0
     for (let seed = 1; seed <= 20; seed += 1) {
       const { cluster, leader } = started(seed)

@@ -84,7 +84,7 @@ describe('appending', () => {
     }
   })
 
-  it('is refused with NOT_LEADER by followers, for other epochs and after a stop', () => {
+  it('is rejected with NOT_LEADER by followers, for other epochs and after a stop', () => {
     const { cluster, leader } = started()
     const records = [metadataRecord('TopicRecord', { name: 'a' })]
     const codeOf = (node: RaftNode, epoch: number): string => {
@@ -102,7 +102,7 @@ describe('appending', () => {
     expect(codeOf(leader, 1)).toBe('NOT_LEADER')
   })
 
-  it('refuses a list that is too large to be atomic, and copies one larger than a fetch', () => {
+  it('rejects a list that is too large to be atomic, and copies one larger than a fetch', () => {
     const { cluster, leader } = started()
     const many = (count: number) =>
       Array.from({ length: count }, () =>
@@ -138,7 +138,7 @@ describe('appending', () => {
 })
 
 describe('losing the leader', () => {
-  it('by a crash has another one active within a tenth of a second, with the default time-outs', () => {
+  it('by a crash has another one active within a tenth of a second, with the default timeouts', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const { cluster, leader } = started({ seed, config: KAFKA_CONFIG })
       cluster.world.runFor(1000)
@@ -150,7 +150,7 @@ describe('losing the leader', () => {
     }
   })
 
-  it('by a stop has another one sooner still; the stop then says that it is done', () => {
+  it('by a shutdown elects another even sooner, and the shutdown then completes', () => {
     const { cluster, leader } = started({ voters: 5, config: KAFKA_CONFIG })
     cluster.proposeTo(leader)
     cluster.runUntilConverged()
@@ -166,7 +166,7 @@ describe('losing the leader', () => {
     expect(stoppedAtMs).toBeGreaterThan(before)
   })
 
-  it('by a handover has the voter that was named', () => {
+  it('by a handover elects the named successor', () => {
     const { cluster, leader } = started({ voters: 5, config: KAFKA_CONFIG })
     cluster.node(2).raft.handOver(3)
     expect(leader.raft.isLeader).toBe(true)
@@ -178,7 +178,7 @@ describe('losing the leader', () => {
     expect(leader.raft.leaderId).toBe(4)
   })
 
-  it('by a cut makes it resign, and drop what was never committed when it is back', () => {
+  it('by a partition makes it resign, and truncate uncommitted records when it returns', () => {
     const { cluster, leader } = started()
     cluster.isolate(leader.id)
     const lost = cluster.proposeTo(leader)
@@ -194,7 +194,7 @@ describe('losing the leader', () => {
     cluster.checkLogs(true)
   })
 
-  it('needs a majority: the rest of a split waits and loses nothing', () => {
+  it('needs a majority: a minority waits and loses nothing', () => {
     const { cluster } = started()
     cluster.crash(2)
     cluster.crash(3)
@@ -208,7 +208,7 @@ describe('losing the leader', () => {
   })
 })
 
-describe('a voter that was cut off', () => {
+describe('a partitioned voter', () => {
   it('does not disturb the leader when it is back (pre-vote)', () => {
     const { cluster, leader } = started()
     cluster.isolate(3)
@@ -257,7 +257,7 @@ describe('a restart', () => {
     expect([again.raft.epoch, namesOf(again)]).toEqual([2, [name]])
   })
 
-  it('of all nodes needs no election time-out when connections tell who is gone', () => {
+  it('of all nodes needs no election timeout when closed connections reveal the failure', () => {
     const { cluster } = started({ config: KAFKA_CONFIG })
     cluster.cutPower()
     const before = now(cluster)
@@ -267,7 +267,7 @@ describe('a restart', () => {
 })
 
 describe('an observer', () => {
-  it('follows, is no part of any majority and is seen by the leader', () => {
+  it('follows, does not count towards a majority and is tracked by the leader', () => {
     const { cluster, leader } = started({ voters: 1, observers: 2 })
     cluster.crash(101)
     const name = cluster.proposeTo(leader)
@@ -291,7 +291,7 @@ describe('an observer', () => {
 })
 
 describe('a disk or store that fails', () => {
-  it('takes a leader out of the quorum, and the others go on', () => {
+  it('takes a leader out of the quorum, and the others continue', () => {
     const { cluster, leader } = started()
     cluster.world.node(nameOf(leader.id)).disk.failNext('fsync', 'EIO')
     cluster.proposeTo(leader)
@@ -314,7 +314,7 @@ describe('a disk or store that fails', () => {
     expect(leader.activeEpoch).toBeNull()
   })
 
-  it('on the read for a fetch that waits does the same, and the append that woke it has ended well', () => {
+  it('on the read for a waiting fetch does the same, and the append still succeeds', () => {
     const { cluster, leader } = started()
     cluster.world.runFor(20)
     cluster.world.node(nameOf(leader.id)).disk.failNext('read', 'EIO')
@@ -357,7 +357,7 @@ describe('starting and stopping', () => {
     expect(count).toBe(4)
   })
 
-  it('closes at once and says nothing, in any state', () => {
+  it('closes immediately without sending anything, in any state', () => {
     const { cluster, leader } = started()
     let isStopped = false
     leader.raft.stop(() => (isStopped = true))
@@ -376,7 +376,7 @@ describe('starting and stopping', () => {
     expect(cluster.leader).toBeNull()
   })
 
-  it('ends the stop of a leader although nobody answers', () => {
+  it('completes the shutdown of a leader even if no voter responds', () => {
     const { cluster, leader } = started()
     cluster.isolate(leader.id)
     let isStopped = false

@@ -6,20 +6,20 @@ const SELF = { id: 1, directoryId: ZERO_UUID }
 const TWO = { id: 2, directoryId: ZERO_UUID }
 
 describe('a leader that resigned', () => {
-  it('names no leader, while its disk says that it led', () => {
+  it('advertises no leader, but stores that it led', () => {
     const role = new Resigned({ epoch: 8, self: SELF, electionDeadlineMs: 50, successors: [] })
     expect(role.leaderId).toBe(-1)
     expect(role.election).toMatchObject({ leaderId: 1, leaderEpoch: 8, votedId: 1 })
   })
 
-  it('votes for nobody in the epoch it led, but helps the next election by pre-votes', () => {
+  it('grants no vote in the epoch it led, but grants pre-votes', () => {
     const role = new Resigned({ epoch: 8, self: SELF, electionDeadlineMs: 50, successors: [] })
     expect(role.canGrant(TWO, true, false)).toBe(false)
     expect(role.canGrant(TWO, true, true)).toBe(true)
     expect(role.canGrant(TWO, false, true)).toBe(false)
   })
 
-  it('remembers whom it has yet to tell, best successor first', () => {
+  it('tracks the voters that have not acknowledged, preferred successor first', () => {
     const fields = { epoch: 8, self: SELF, electionDeadlineMs: 50, successors: [3, 2, 4] }
     const role = new Resigned(fields)
     role.onAcknowledged(2)

@@ -20,7 +20,7 @@ describe('an unattached node', () => {
     expect(role.canGrant(TWO, true, false)).toBe(false)
   })
 
-  it('takes another directory of the same node for another candidate', () => {
+  it('treats another directory of the same node as another candidate', () => {
     const role = new Unattached(2, { id: 1, directoryId: DIRECTORY }, 100)
     expect(role.canGrant({ id: 1, directoryId: OTHER_DIRECTORY }, true, false)).toBe(false)
     expect(role.canGrant({ id: 1, directoryId: DIRECTORY }, true, false)).toBe(true)

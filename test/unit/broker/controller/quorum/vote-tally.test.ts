@@ -23,18 +23,18 @@ describe('a vote tally', () => {
     expect(tally.granting()).toEqual([1, 3, 5])
   })
 
-  it('keeps a grant that is followed by a refusal', () => {
+  it('keeps a grant that is followed by a rejection', () => {
     const tally = new VoteTally(votersOf(3))
     tally.record(2, true)
     tally.record(2, false)
     expect(tally.granting()).toEqual([2])
   })
 
-  it('takes no vote of a stranger', () => {
+  it('rejects a vote from a non-voter', () => {
     expect(() => new VoteTally(votersOf(3)).record(4, true)).toThrow(AssertionError)
   })
 
-  it('is never granted and rejected at once, and always one of them in the end', () => {
+  it('is never both granted and rejected, and is eventually one of them', () => {
     fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }), (answers) => {
         const tally = new VoteTally(votersOf(answers.length))

@@ -7,7 +7,7 @@ const CHANGE = { what: 'adding', clusterId: 'c', problem: null } as const
 
 // Codes and messages were compared with those of Apache Kafka 4.3.1.
 describe('a change of the voters', () => {
-  it('is refused because the voters are static', () => {
+  it('is rejected because the voters are static', () => {
     expect(refusedVoterChange(CHANGE, LEADER)).toEqual({
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
       errorMessage: "Cluster doesn't support adding voter because the kraft.version feature is 0",
