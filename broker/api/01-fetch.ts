@@ -89,7 +89,7 @@ function openFetch(
   isFollower: boolean,
 ): FetchContext | ErrorCode {
   const usesTopicIds = context.apiVersion >= TOPIC_IDS_VERSION
-  // In a session most requests have nothing new to say.
+  // Most incremental requests list no partitions.
   const wanted: FetchEntry[] = []
   for (const topic of request.topics) addEntries(wanted, context, topic, usesTopicIds)
   return context.services.fetchSessions.open({
@@ -135,12 +135,12 @@ function addEntries(
 
 interface Resolved {
   readonly good: readonly SessionPartition[]
-  /** What the committed metadata does not know, with the answer for each. */
+  /** Partitions that are missing from the committed metadata. */
   readonly bad: readonly SessionPartition[]
   readonly failures: readonly FetchPartitionResult[]
 }
 
-/** Looked at with every request: a topic of a session may be created or deleted between two. */
+/** Runs on every request, because a session's topics can be created or deleted at any time. */
 function resolved(context: RequestContext, partitions: readonly SessionPartition[]): Resolved {
   const image = context.services.image()
   const good: SessionPartition[] = []
@@ -163,7 +163,10 @@ function resolved(context: RequestContext, partitions: readonly SessionPartition
   return { good, bad, failures }
 }
 
-/** An isolation level that does not exist is an unexpected error to Kafka: of the whole and, by name, of each partition. */
+/**
+ * Kafka treats an invalid isolation level as an unexpected error. It sets the top-level error and,
+ * in versions with topic names, each partition's error.
+ */
 function refusalOf(
   context: RequestContext,
   partitions: readonly SessionPartition[],
@@ -214,7 +217,7 @@ function partitionAnswer(
   const isMoved =
     error === ErrorCode.NOT_LEADER_OR_FOLLOWER || error === ErrorCode.FENCED_LEADER_EPOCH
   if (isMoved && currentLeader.leaderId !== -1) moved.add(currentLeader.leaderId)
-  // Kafka tells the log's bounds only beside data; an error leaves them unknown.
+  // Kafka returns the log offsets only if there is no error.
   const isGood = error === ErrorCode.NONE
   return {
     partitionIndex: result.partition,

@@ -59,7 +59,7 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
   },
 }
 
-/** What is listed twice is refused once, after the others. */
+/** A duplicate partition gets a single error, listed after the other results. */
 function onlyOnce(results: readonly ListOffsetsResult[]): readonly ListOffsetsResult[] {
   const first = new Map(results.map((result) => [result.partition, result]))
   if (first.size === results.length) return results

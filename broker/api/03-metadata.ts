@@ -51,7 +51,7 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
   },
 }
 
-/** v10 and v11 have topic ids in the request, but only names may be used; later a topic has one or the other. */
+/** v10 and v11 have a topic ID field but allow only names. Later versions require either one. */
 function refusalOf(version: number, { topics }: MetadataRequest): Response | null {
   const asked = topics ?? []
   const isOfName = ({ name, topicId }: MetadataTopics[number]): boolean =>

@@ -45,7 +45,7 @@ export const findCoordinatorHandler: ApiHandler<FindCoordinatorRequest, FindCoor
       respond({ ...found, errorMessage: isFound ? 'NONE' : errorMessage(found.errorCode) })
       return
     }
-    // Kafka's answer to several keys carries codes only, save when the type makes all of it unreadable.
+    // In batched responses, Kafka includes an error message only for an unknown key type.
     const isKnownType = keyType === GROUP || keyType === TRANSACTION || keyType === SHARE
     const message = isKnownType ? '' : errorMessage(ErrorCode.INVALID_REQUEST)
     respond({
@@ -84,7 +84,7 @@ interface Place {
   readonly partition: () => number
 }
 
-/** Where the coordinators of a type keep their keys; null for a type or a key that is none. */
+/** The internal topic and partition that own a key; null if the key or its type is invalid. */
 function placeOf(
   { services, apiVersion }: RequestContext,
   keyType: number,

@@ -17,7 +17,9 @@ import { SUPPORTED_FEATURES } from '../metadata/features.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
 
 const SOFTWARE_NAME = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
-/** KAFKA-18659: some clients mis-handle a higher minimum, so 4.x brokers advertise 0 and refuse 0 to 2. */
+/**
+ * Some clients mishandle a higher minimum, so Kafka 4 advertises 0 but rejects 0-2 (KAFKA-18659).
+ */
 const PRODUCE_ADVERTISED_MIN = 0
 const ANY_NODE = -1
 

@@ -49,7 +49,7 @@ export const deleteRecordsHandler: ApiHandler<DeleteRecordsRequest, DeleteRecord
   },
 }
 
-/** Of a partition that is named twice the last offset counts. */
+/** If a request lists a partition twice, the last offset wins. */
 function distinctEntries({ topics }: DeleteRecordsRequest): Iterable<Entry> {
   const entries = new Map<string, Entry>()
   for (const { name: topic, partitions } of topics) {

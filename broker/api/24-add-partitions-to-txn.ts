@@ -52,7 +52,7 @@ export const addPartitionsToTxnHandler: ApiHandler<
     const { transactions } = request
     const results = new Map<string, TopicResults>()
     const answer = (): void => {
-      // Kafka answers as a whole what it cannot write at its transaction.version.
+      // Kafka fails the entire request if its transaction.version cannot store a transaction.
       const isUnsupported = [...results.values()].some(saysUnsupported)
       respond(
         isUnsupported
@@ -109,7 +109,7 @@ function handleOne(
   const clientVersion = apiVersion < BATCHED_VERSION ? 0 : 2
   services.transactions.addPartitions(request, clientVersion, (error) => {
     const told = fencedErrorFor(apiVersion, FENCED_VERSION, error)
-    // In the form of the request, repeated and empty topics included, as Kafka does when all end in the same way.
+    // As in Kafka, the response mirrors the request, including duplicate and empty topics.
     respond(
       topics.map(({ name, partitions: numbers }) => ({
         name,
@@ -130,7 +130,7 @@ function saysUnsupported(results: TopicResults): boolean {
   )
 }
 
-/** Why a partition cannot be part of a transaction. Clients may not name internal topics; leaders may. */
+/** Only brokers (v4 and later) may add partitions of internal topics. */
 function refusalOf(
   { services, apiVersion }: RequestContext,
   { topic, partition }: TopicPartition,
@@ -143,7 +143,7 @@ function refusalOf(
     : ErrorCode.NONE
 }
 
-/** A partition that is in order was not added because of the others. */
+/** A valid partition gets OPERATION_NOT_ATTEMPTED if another partition is invalid. */
 function refusalAmong(error: ErrorCode = ErrorCode.NONE): ErrorCode {
   return error === ErrorCode.NONE ? ErrorCode.OPERATION_NOT_ATTEMPTED : error
 }

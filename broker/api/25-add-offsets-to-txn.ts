@@ -22,7 +22,7 @@ export const addOffsetsToTxnHandler: ApiHandler<AddOffsetsToTxnRequest, AddOffse
   handle(context, request, respond) {
     const { transactionalId, producerId, producerEpoch, groupId } = request
     const partitions = [{ topic: OFFSETS_TOPIC, partition: offsetsPartition(context, groupId) }]
-    // A client of protocol 2 sends TxnOffsetCommit only, and the group's leader adds the partition.
+    // Version 2 clients skip this request: the group coordinator adds the partition for them.
     context.services.transactions.addPartitions(
       { transactionalId, producerId, producerEpoch, partitions },
       0,
@@ -33,7 +33,7 @@ export const addOffsetsToTxnHandler: ApiHandler<AddOffsetsToTxnRequest, AddOffse
   },
 }
 
-/** As long as the topic is not there, by the number of partitions that it will have. */
+/** Until the topic exists, this uses its configured partition count. */
 function offsetsPartition({ services }: RequestContext, groupId: string): number {
   const partition = services.groups.partitionFor(groupId)
   if (partition >= 0) return partition

@@ -44,7 +44,7 @@ export const writeTxnMarkersHandler: ApiHandler<WriteTxnMarkersRequest, WriteTxn
   },
 }
 
-/** One answer for each producer, whatever the number of its markers; none for markers without partitions. */
+/** Returns one result per producer ID. Markers without partitions get no result. */
 function answersOf(
   markers: readonly WritableTxnMarker[],
   results: readonly Results[],
@@ -73,7 +73,7 @@ function answersOf(
   }))
 }
 
-/** A marker of no producer would be in the log for ever. True when it was one, and nothing is written. */
+/** Rejects a marker with a negative ID, epoch or version, which would stay in the log forever. */
 function refuseNobody(
   context: RequestContext,
   marker: WritableTxnMarker,
@@ -96,7 +96,7 @@ function partitionsOf({ topics }: WritableTxnMarker, isOffsets: boolean): TopicP
     )
 }
 
-/** Notes that a partition that is not hosted here is unknown, and says whether it is hosted. */
+/** Also records UNKNOWN_TOPIC_OR_PARTITION in `results` if the partition is not hosted here. */
 function isHosted(
   { services }: RequestContext,
   { topic, partition }: TopicPartition,
@@ -128,7 +128,7 @@ function endOffsets(
   landed()
 }
 
-/** The transaction coordinator expects the errors of a leader, and tries again with the next one. */
+/** The transaction coordinator expects a leader error, and then retries with the new leader. */
 function shownError(error: ErrorCode): ErrorCode {
   switch (error) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

@@ -26,7 +26,7 @@ import { problemWithTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 
-/** Topics, brokers, broker loggers, client metrics and groups; another type makes the request unreadable. */
+/** An unknown resource type fails every resource in the request. */
 const RESOURCE_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
 
 type Result = NonNullable<Input<DescribeConfigsResponse>['results']>[number]

@@ -30,7 +30,7 @@ export const alterReplicaLogDirsHandler: ApiHandler<
       }
     }
     respond({
-      // Kafka's answer is made of partitions: a topic without any is not in it.
+      // Kafka omits topics without partitions from the response.
       results: [...errors]
         .filter(([, ofTopic]) => ofTopic.size > 0)
         .map(([topicName, ofTopic]) => ({

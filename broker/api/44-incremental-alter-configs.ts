@@ -99,7 +99,7 @@ function answerOf(
     : invalidRequest(`Unknown resource type ${resourceType}`)
 }
 
-/** A broker checks all that its settings will be, not only what changes. */
+/** Validates the resulting broker configuration, not only the changed keys. */
 function problemWithChanges(
   services: NodeServices,
   { resourceName, configs }: Resource,

@@ -11,7 +11,7 @@ import {
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
-/** A client that leaves no time at all is answered all the same. */
+/** Lets a request with a zero timeout succeed. */
 const SHORTEST_TIMEOUT_MS = 1000
 
 export const updateFeaturesHandler: ApiHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
@@ -28,7 +28,7 @@ export const updateFeaturesHandler: ApiHandler<UpdateFeaturesRequest, UpdateFeat
       api: updateFeaturesApi,
       context,
       request,
-      // Kafka's controller does not look at the time that is left for this one.
+      // Kafka's controller ignores the timeout of this request.
       timeoutMs: Math.max(request.timeoutMs, SHORTEST_TIMEOUT_MS),
       respond,
       failure: (errorCode, errorMessage) => ({ errorCode, errorMessage }),

@@ -57,7 +57,7 @@ function refusal(version: number, asked: number, served: number): Input<Describe
   }
   const nameOf = (type: number): string => (type === BROKERS ? 'BROKER' : 'CONTROLLER')
   return {
-    // Clients of v0 do not know the code of its own.
+    // Version 0 clients do not know MISMATCHED_ENDPOINT_TYPE.
     errorCode: version === 0 ? ErrorCode.INVALID_REQUEST : ErrorCode.MISMATCHED_ENDPOINT_TYPE,
     errorMessage: `The request was sent to an endpoint of type ${nameOf(served)}, but we wanted an endpoint of type ${nameOf(asked)}`,
   }

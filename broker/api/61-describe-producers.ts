@@ -39,7 +39,7 @@ function describe({ services }: RequestContext, topic: string, partitionIndex: n
   const partition = services.replicas.partition(topic, partitionIndex)
   if (!services.image().topicsByName.has(topic)) {
     const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    // Kafka has a text for topics only.
+    // Kafka includes a message for an unknown topic, but not for an unknown partition.
     return { partitionIndex, errorCode, errorMessage: errorMessage(errorCode) }
   }
   if (partition === null) {

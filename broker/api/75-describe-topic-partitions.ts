@@ -45,7 +45,7 @@ export const describeTopicPartitionsHandler: ApiHandler<
   },
 }
 
-/** A cursor points into what is asked for. */
+/** The cursor must refer to one of the requested topics. */
 function isPossible({ topicName, partitionIndex }: Cursor, asked: readonly string[]): boolean {
   return partitionIndex >= 0 && (asked.length === 0 || asked.includes(topicName))
 }

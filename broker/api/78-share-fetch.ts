@@ -25,7 +25,7 @@ import {
 } from './shared/share-acknowledgements.ts'
 import { areSharesEnabled, byTopic, movedLeaders } from './shared/share-answers.ts'
 
-/** Whole batches, or exactly so many records. */
+/** Acquire modes: batch-optimized, and record limit (KIP-1206). */
 const BATCH_MODE = 0
 const STRICT_MODE = 1
 const NO_RECORDS = Buffer.alloc(0)
@@ -34,7 +34,7 @@ type PartitionAnswer = NonNullable<
   NonNullable<NonNullable<Input<ShareFetchResponse>['responses']>[number]['partitions']>[number]
 >
 
-/** Whose request it is, by ids that were looked at. */
+/** The validated group ID and member ID of a request. */
 interface Member {
   readonly groupId: string
   readonly memberId: string
@@ -54,7 +54,7 @@ export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse
     const member = { groupId, memberId }
     const session = openSession(context, member, request)
     if (session === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
-      // The client would ask again at once.
+      // Delay the response, because the client would otherwise retry immediately.
       const refuse = (): void => respond({ errorCode: session })
       context.services.clock.after(Math.max(0, request.maxWaitMs), 'share-fetch.refusal', refuse)
     } else if (typeof session === 'number') respond({ errorCode: session })
@@ -64,7 +64,7 @@ export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse
   },
 }
 
-/** Who renews locks wants no records, as reading might take longer than the locks hold. */
+/** A renewal must not fetch records, because the fetch could outlast the locks. */
 function isWrongRenewal(request: ShareFetchRequest): boolean {
   const { isRenewAck, maxBytes, minBytes, maxRecords, maxWaitMs } = request
   return isRenewAck && [maxBytes, minBytes, maxRecords, maxWaitMs].some((value) => value !== 0)
@@ -100,7 +100,7 @@ function hasAnyAcknowledgement({ topics }: ShareFetchRequest): boolean {
   )
 }
 
-/** What became of the acknowledgements and what was read go in one answer. */
+/** Acknowledges and fetches, then combines both results in one response. */
 function answer(
   context: RequestContext,
   member: Member,
@@ -155,7 +155,7 @@ function fetch(
       topic === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     refused.push({ topicId, partition, errorCode, hasRecords: false, read: null })
   }
-  // Every request begins with another partition, so that none of them starves.
+  // Each request starts with a different partition, so that none is starved.
   const first = known.length === 0 ? 0 : Math.max(0, request.shareSessionEpoch) % known.length
   services.shareLeader.partitions.fetch(
     {

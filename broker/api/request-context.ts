@@ -20,17 +20,17 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 /** `broker` listeners serve clients and followers; `controller` listeners serve the quorum. */
 export type ListenerKind = 'broker' | 'controller'
 
-/** What stands behind the APIs of one node. Handlers reach everything through it. */
+/** The components of a node that request handlers use. */
 export interface NodeServices {
   readonly nodeId: number
   readonly clusterId: string
-  /** The settings of now; dynamic ones change within it. */
+  /** The live configuration, including dynamic changes. */
   readonly config: Config
   readonly brokerConfigs: BrokerSettings
   readonly brokerLoggers: BrokerLoggers
   readonly clock: Clock
   readonly events: EventSink
-  /** The quorum's voters and where their controller listeners are. */
+  /** The quorum voters and their controller listener addresses. */
   readonly voters: readonly (Address & { readonly nodeId: number })[]
   /** The committed metadata. */
   readonly image: () => MetadataImage
@@ -48,7 +48,7 @@ export interface NodeServices {
   readonly telemetry: ClientTelemetry
   /** Every API of this listener with the versions served. */
   readonly apiVersions: (listener: ListenerKind) => readonly ServedApi[]
-  /** False where ApiVersions is to look like that of a release without features. */
+  /** False if ApiVersions imitates a release that does not report features. */
   readonly tellsFeatures: (listener: ListenerKind) => boolean
   /** Handles a request that another node forwarded (Envelope). */
   readonly handleForwarded: (
@@ -64,13 +64,13 @@ export interface ServedApi {
   readonly maxVersion: number
 }
 
-/** Where a broker's settings come from, and what may be changed of them while it runs. */
+/** The sources of a broker's configuration, and validation of dynamic changes. */
 export interface BrokerSettings extends BrokerConfigSources {
-  /** Why these can not be all the dynamic settings of this broker, or of all brokers, or null. */
+  /** Validates a full set of per-broker or cluster-wide dynamic configs. Null means valid. */
   problemWith(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null
 }
 
-/** Sends a request to the active controller and waits, within the time-out, until there is one. */
+/** Sends a request to the active controller, waiting up to the timeout for one to be elected. */
 export interface ControllerSender {
   send<Req, Res>(
     api: Api<Req, Res>,
@@ -81,20 +81,18 @@ export interface ControllerSender {
   ): void
 }
 
-/** Producer ids out of blocks that the controller hands out (KIP-730). */
+/** Allocates producer IDs from the blocks that the controller assigns (KIP-730). */
 export interface ProducerIdSource {
   next(done: (errorCode: number, producerId: number) => void): void
 }
 
-/** Creates missing topics in the background; the client asks again. */
+/** Creates missing topics in the background while the client retries. */
 export interface TopicCreation {
-  /** A topic that a client asked for; `numPartitions` and replication come from the broker's defaults. */
+  /** Creates a topic with the broker's defaults, or an internal topic with its own settings. */
   requestTopic(name: string): void
-  /** `__consumer_offsets`, with its own settings. */
   requestOffsetsTopic(): void
 }
 
-/** One request as its handler sees it. */
 export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
@@ -102,25 +100,24 @@ export interface RequestContext {
   readonly listenerName: string
   readonly listener: ListenerKind
   readonly services: NodeServices
-  /** `end` is called once when the client's connection ends; a later listener takes the place of the one before. */
+  /** Registers a callback for when the connection closes, replacing any earlier callback. */
   readonly whenDisconnected: (end: () => void) => void
 }
 
-/** Answers once. Null: the protocol wants no answer. `close`: the connection ends instead (acks=0 errors). */
+/** Call once. Null sends no response (acks=0), and `close` closes the connection instead. */
 export type Respond<Res> = (response: Input<Res> | null | 'close') => void
 
-/** One API key: the versions it serves, where, and what it does. */
 export interface ApiHandler<Req, Res> {
   readonly api: Api<Req, Res>
   readonly minVersion: number
   readonly maxVersion: number
   readonly listeners: readonly ListenerKind[]
-  /** Served to who asks, but left out of ApiVersions. */
+  /** If true, the API is served but omitted from ApiVersions. */
   readonly isHidden?: boolean
   handle(context: RequestContext, request: Req, respond: Respond<Res>): void
 }
 
-/** Topic id or name as a request gives them. */
+/** A topic as a request identifies it, by name or by ID. */
 export interface TopicRef {
   readonly name: string
   readonly id: Uuid

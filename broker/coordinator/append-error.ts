@@ -1,8 +1,8 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 
 /**
- * What a client of a coordinator is told when the coordinator's own write failed: the log's errors
- * would name a partition the client knows nothing of. Kafka's CoordinatorOperationExceptionHelper.
+ * Maps a failed write to the error that the client receives, because log errors refer to a
+ * partition that the client does not know. Follows Kafka's CoordinatorOperationExceptionHelper.
  */
 export function coordinatorError(error: ErrorCode): ErrorCode {
   switch (error) {

@@ -9,13 +9,13 @@ import {
 import type { CoordinatorShard } from './shard.ts'
 
 export interface CoordinatorOptions<Shard extends CoordinatorShard> extends RuntimeOptions<Shard> {
-  /** Partitions of the coordinator's topic; 0 as long as it does not exist. */
+  /** Partition count of the coordinator's topic; 0 until the topic exists. */
   readonly partitionCount: () => number
 }
 
 /**
- * What every coordinator of a broker is: a shard for each partition of its topic that this broker leads, and a way from
- * a key to its partition. What is asked of the shards is the business of those that extend it.
+ * Base class of the group, transaction and share coordinators. It holds one shard for each
+ * partition of the coordinator's topic that this broker leads, and maps keys to partitions.
  */
 export class Coordinator<Shard extends CoordinatorShard> {
   protected readonly runtime: CoordinatorRuntime<Shard>
@@ -26,13 +26,12 @@ export class Coordinator<Shard extends CoordinatorShard> {
     this.#partitionCount = options.partitionCount
   }
 
-  /** The partition of the coordinator's topic that holds a key, by Java's hash; -1 without the topic. */
+  /** The partition that owns a key, by Java's string hash; -1 until the topic exists. */
   partitionFor(key: string): number {
     const count = this.#partitionCount()
     return count <= 0 ? -1 : coordinatorPartition(key, count)
   }
 
-  /** This broker leads a partition of the topic: its log is loaded, then served. */
   onElected(partition: number, leaderEpoch: LeaderEpoch): void {
     this.runtime.onElected(partition, leaderEpoch)
   }
@@ -41,7 +40,7 @@ export class Coordinator<Shard extends CoordinatorShard> {
     this.runtime.onResigned(partition)
   }
 
-  /** Answers everything that waits with COORDINATOR_NOT_AVAILABLE, and all that comes later. */
+  /** Fails pending and future requests with COORDINATOR_NOT_AVAILABLE. */
   close(): void {
     this.runtime.close()
   }
@@ -50,17 +49,15 @@ export class Coordinator<Shard extends CoordinatorShard> {
     return this.runtime.statusOf(partition)
   }
 
-  /** The state of a led and loaded partition, for checks and views. */
+  /** The shard of a loaded partition, for inspection. */
   shardOf(partition: number): Shard | null {
     return this.runtime.shardOf(partition)
   }
 
-  /** Every partition of the topic that this broker leads, for checks and views. */
   slots(): readonly ShardSlot<Shard>[] {
     return this.runtime.slots()
   }
 
-  /** Requests that have not been answered yet. */
   get openCount(): number {
     return this.runtime.openCount
   }

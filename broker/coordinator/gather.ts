@@ -1,6 +1,6 @@
 /**
- * Collects `count` answers that come in any order, each by its index, and calls `done` once with all
- * of them; at once when there are none to wait for.
+ * Collects `count` indexed results in any order, then calls `done` once. If `count` is 0, `done` is
+ * called immediately.
  */
 export function gather<Answer>(
   count: number,

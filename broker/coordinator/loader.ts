@@ -13,24 +13,22 @@ export interface LoaderOptions {
   readonly partition: number
   readonly shard: CoordinatorShard
   readonly clock: Clock
-  /** Bytes that are read in one step. */
   readonly stepBytes: number
   readonly onLoaded: (result: LoadResult) => void
-  /** The log cannot be read or understood; the partition stays unserved until the next election. */
+  /** The log is unreadable or corrupt. The partition is not served until the next election. */
   readonly onFailed: (reason: string) => void
 }
 
 export interface LoadResult {
-  /** Last offset that was replayed; -1 or the offset before the log start when there was none. */
+  /** The last replayed offset, or the offset before the log start if the log is empty. */
   readonly lastOffset: Offset
   readonly recordCount: number
   readonly stepCount: number
 }
 
 /**
- * Replays a partition's log into a fresh shard from its start to its end, a step at a time, so that
- * a large log does not hold up the node. Uncommitted records are replayed too: this broker leads the
- * partition, and answers wait until what they saw is committed.
+ * Replays a partition's log into an empty shard in steps, so that a large log does not block the
+ * node. Uncommitted records are replayed too, which is safe because responses wait for the commit.
  */
 export class Loader {
   readonly #options: LoaderOptions
@@ -91,14 +89,13 @@ export class Loader {
   }
 }
 
-/** A batch and where it begins in `bytes`. */
 export interface LoadedBatch {
   readonly bytes: Buffer
   readonly header: BatchHeader
   readonly position: number
 }
 
-/** Replays the records of one batch from `fromOffset` on into `shard`; returns how many there were. */
+/** Replays a batch's records from `fromOffset` and returns their count. */
 export function replayBatch(
   shard: CoordinatorShard,
   { bytes, header, position }: LoadedBatch,

@@ -1,23 +1,20 @@
 import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 
-/** What became of an append; `lastOffset` has a meaning only when `error` is NONE. */
+/** The result of an append. `lastOffset` is valid only if `error` is NONE. */
 export interface CoordinatorAppend {
   readonly error: ErrorCode
   readonly lastOffset: Offset
 }
 
-/**
- * What a coordinator needs of the logs of its topic (`__consumer_offsets` and the like). The broker
- * gives it an adapter over its replica manager; partitions are those of the one topic.
- */
+/** A coordinator's access to the partitions of its topic, such as `__consumer_offsets`. */
 export interface CoordinatorLog {
   /**
-   * Appends one batch to the local log of a led partition, as acks=all does: NOT_ENOUGH_REPLICAS when
-   * too few replicas are in sync, NOT_LEADER_OR_FOLLOWER when `leaderEpoch` is no longer led here,
-   * UNKNOWN_TOPIC_OR_PARTITION, MESSAGE_TOO_LARGE. Does not wait for the followers. A transaction's first batch needs
-   * the guard of its verification (INVALID_TXN_STATE), a marker is judged by its transaction.version
-   * (INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED).
+   * Appends a batch to the local log with the checks of acks=all, without waiting for followers.
+   * Fails with NOT_ENOUGH_REPLICAS, NOT_LEADER_OR_FOLLOWER (stale `leaderEpoch`),
+   * UNKNOWN_TOPIC_OR_PARTITION or MESSAGE_TOO_LARGE. A transaction's first batch needs its
+   * verification guard (INVALID_TXN_STATE). A marker is validated according to its
+   * transaction.version (INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED).
    */
   append(
     partition: number,
@@ -26,9 +23,8 @@ export interface CoordinatorLog {
     transaction?: { readonly guard?: object | null; readonly transactionVersion?: number },
   ): CoordinatorAppend
   /**
-   * Calls `done` once: NONE when the high watermark is above `offset` (the record is committed),
-   * REQUEST_TIMED_OUT after `timeoutMs`, NOT_LEADER_OR_FOLLOWER when leadership ends first.
-   * May call it at once.
+   * Calls `done` once, possibly synchronously: with NONE when the high watermark passes `offset`,
+   * REQUEST_TIMED_OUT after `timeoutMs`, or NOT_LEADER_OR_FOLLOWER if leadership is lost first.
    */
   whenCommitted(
     partition: number,
@@ -38,13 +34,13 @@ export interface CoordinatorLog {
     done: (error: ErrorCode) => void,
   ): void
   /**
-   * Whole batches from the one that holds `offset` on, up to the end of the local log, committed or
-   * not. At least one batch while `offset` is below the log end, otherwise no bytes.
+   * Reads complete batches, committed or not, starting with the batch that contains `offset`.
+   * Returns at least one batch unless `offset` is at the log end.
    */
   read(partition: number, offset: Offset, maxBytes: number): Buffer
   logStartOffset(partition: number): Offset
   logEndOffset(partition: number): Offset
   highWatermark(partition: number): Offset
-  /** Largest batch that `append` takes: max.message.bytes of the topic. */
+  /** The topic's max.message.bytes. */
   readonly maxBatchBytes: number
 }

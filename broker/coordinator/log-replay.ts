@@ -7,7 +7,7 @@ import { replayBatch } from './loader.ts'
 import type { CoordinatorShard, ShardPorts } from './shard.ts'
 import { ShardTimers } from './timer.ts'
 
-/** Whole batches from the one that holds `offset` on; no bytes at the end. */
+/** Reads complete batches, starting with the batch that contains `offset`; empty at the log end. */
 export type ReadBatches = (offset: Offset) => Buffer
 
 /** Replays the records of [from, upTo) of a log into a shard. */
@@ -35,7 +35,7 @@ function replayBytes(shard: CoordinatorShard, bytes: Buffer, from: Offset, upTo:
   return next
 }
 
-/** The ports of a shard that only replays: it has no time, sets no timer and tells nobody. */
+/** Ports for a shard that only replays: time is frozen, and timers and events are discarded. */
 export function idlePorts(): ShardPorts {
   const timer: Timer = { tag: 'idle' }
   const clock: Clock = {

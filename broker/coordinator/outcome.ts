@@ -1,7 +1,7 @@
 import type { ProducerId } from '../../src/base/ids.ts'
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 
-/** Key and value as they stand in the log; a null value is a tombstone. */
+/** An encoded record. A null value is a tombstone. */
 export interface CoordinatorRecord {
   readonly key: Buffer
   readonly value: Buffer | null
@@ -11,7 +11,7 @@ export interface CoordinatorRecord {
 export interface TransactionalProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** Of the verification of its transaction; see `CoordinatorLog.append`. */
+  /** The transaction's verification guard; see `CoordinatorLog.append`. */
   readonly guard?: object | null
 }
 
@@ -21,19 +21,19 @@ export interface TransactionEnd {
   readonly producerEpoch: number
   readonly isCommit: boolean
   readonly coordinatorEpoch: number
-  /** transaction.version that the transaction coordinator goes by. */
+  /** The transaction.version that the transaction coordinator uses. */
   readonly transactionVersion: number
 }
 
 /**
- * What an operation wants done. The runtime appends the records as one batch, replays them into the
- * shard, runs `onAppended`, and sends what is to be sent when all of it is committed.
+ * The result of an operation, like Kafka's CoordinatorResult. The runtime appends the records as
+ * one batch, replays them into the shard, runs `onAppended`, and responds once they are committed.
  */
 export interface Outcome<Answer> {
   readonly records: readonly CoordinatorRecord[]
-  /** Left out when the shard keeps the request's `Reply` and answers later, or already has. */
+  /** Omitted if the shard responds through the request's `Reply`, now or later. */
   readonly answer?: Answer
-  /** The answer tells nothing of uncommitted state, so it need not wait for the commit. */
+  /** Set if the response reveals no uncommitted state and so need not wait for the commit. */
   readonly leavesAtOnce?: boolean
   /** False allows the records to be spread over several batches. */
   readonly isAtomic?: boolean
@@ -43,24 +43,23 @@ export interface Outcome<Answer> {
   /** Runs after the replay, also when there are no records. */
   readonly onAppended?: () => void
   /**
-   * Runs when nothing was appended, with the error a client would be told. An operation that keeps
-   * its reply answers it here.
+   * Runs with the client's error if the append fails. An operation that kept its `Reply` responds
+   * here.
    */
   readonly onAppendFailed?: (error: ErrorCode) => void
   /**
-   * The next operation, as a step of its own once all that is in the log now is committed. It waits as long as
-   * this broker leads the partition, and never runs when it does not any more.
+   * Runs as a separate operation once the current log end is committed. It has no timeout, and is
+   * dropped if this broker loses leadership.
    */
   readonly onCommitted?: () => Outcome<never>
 }
 
-/** The way back to one waiting client. Answers at most once; later calls do nothing. */
+/** Responds to one waiting client. Calls after the first are ignored. */
 export interface Reply<Answer> {
-  /** Sends when everything in the log so far, this step's records included, is committed. */
+  /** Responds once the current log end, including this operation's records, is committed. */
   send(answer: Answer): void
-  /** Sends the request's own form of an error in the same way, or at once if this step cannot write. */
+  /** Like `send`, but with an error response, which is sent immediately if the append fails. */
   fail(error: ErrorCode): void
 }
 
-/** Nothing to write and nothing to answer. */
 export const NO_OUTCOME: Outcome<never> = { records: [] }

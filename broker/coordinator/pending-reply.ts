@@ -1,35 +1,33 @@
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { Reply } from './outcome.ts'
 
-/** How a request is answered. */
 export interface Responder<Answer> {
   respond(answer: Answer): void
-  /** The request's own form of an error. */
+  /** Builds this request's error response. */
   onError(error: ErrorCode): Answer
 }
 
-/** An answer that is decided and leaves when what it saw is committed, or an error that leaves at once. */
+/** A response that is built but may have to wait for a commit. */
 export interface DecidedAnswer {
   readonly isError: boolean
   deliver(): void
-  /** Tells the client an error instead, because the commit did not come. */
+  /** Sends an error instead, because the commit failed or timed out. */
   deliverError(error: ErrorCode): void
 }
 
-/** A request that is still owed an answer. */
 export interface OpenReply {
-  /** Answers now, whatever was decided before: the shard is gone. */
+  /** Sends an error immediately, replacing any queued response, because the shard is unloaded. */
   abort(error: ErrorCode): void
 }
 
-/** One request that waits for its answer; the shard host keeps the set of those that are open. */
+/** A request that is waiting for its response. */
 export class PendingReply<Answer> implements Reply<Answer>, OpenReply {
   readonly #responder: Responder<Answer>
   readonly #open: Set<OpenReply>
   readonly #decide: (answer: DecidedAnswer) => void
   #isDecided = false
 
-  /** Joins `open` until it has answered; `decide` takes the answer for the end of the step. */
+  /** Stays in `open` until the response is sent. The callback queues the response for the host. */
   constructor(
     responder: Responder<Answer>,
     open: Set<OpenReply>,
@@ -49,7 +47,7 @@ export class PendingReply<Answer> implements Reply<Answer>, OpenReply {
     this.#decideOnce(this.#responder.onError(error), true)
   }
 
-  /** Answers in this very step; what the answer says does not depend on the log. */
+  /** Responds immediately. The response must not depend on uncommitted state. */
   sendNow(answer: Answer): void {
     this.#isDecided = true
     this.#deliver(answer)

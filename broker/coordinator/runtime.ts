@@ -11,28 +11,26 @@ import type { CoordinatorShard, ShardPartition, ShardPorts } from './shard.ts'
 import { ShardTimers, type TimedOperation } from './timer.ts'
 
 export interface RuntimeOptions<Shard extends CoordinatorShard> {
-  /** Which coordinator this is: `group`, `transaction`, `share`. Named in events. */
+  /** The name used in events: `group`, `transaction` or `share`. */
   readonly name: string
   readonly log: CoordinatorLog
   readonly clock: Clock
   readonly random: Random
   readonly events: EventSink
-  /** How long an answer waits for the commit of what it saw (offsets.commit.timeout.ms). */
+  /** Maximum time that a response waits for a commit, such as offsets.commit.timeout.ms. */
   readonly commitTimeoutMs: number
-  /** Bytes of log that one step of loading reads (offsets.load.buffer.size). */
+  /** Bytes read in each load step, such as offsets.load.buffer.size. */
   readonly loadStepBytes: number
-  /** Makes an empty shard, before anything is replayed into it. */
   createShard(ports: ShardPorts, partition: ShardPartition): Shard
 }
 
-/** One request and the partition it belongs to. */
 export interface RuntimeRequest<Shard, Answer> extends ShardRequest<Shard, Answer> {
   readonly partition: number
 }
 
 export type PartitionStatus = 'absent' | 'loading' | 'active' | 'failed'
 
-/** A led partition for checks and views. Read only. */
+/** A read-only view of a partition that this broker leads. */
 export interface ShardSlot<Shard extends CoordinatorShard> {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
@@ -48,15 +46,14 @@ interface Slot<Shard extends CoordinatorShard> {
 }
 
 /**
- * The partitions of one coordinator's topic that this broker leads, each with its shard. A partition
- * won is loaded, then active; one lost answers everything open with NOT_COORDINATOR and is dropped.
+ * Manages one shard for each partition of a coordinator's topic that this broker leads.
  *
- *     absent -> loading -> active    on election
- *     loading -> failed              the log cannot be read; requests get NOT_COORDINATOR
- *     any -> absent                  on resignation
+ *      absent -> loading -> active    on election
+ *      loading -> failed              the log is unreadable; requests get NOT_COORDINATOR
+ *      any -> absent                  on resignation; pending requests get NOT_COORDINATOR
  *
- * Everything enters through one gate: what arrives while a step runs (an answer may lead to the next
- * request of an in-process client) waits until the step has ended.
+ * Operations run one at a time. A response can trigger an in-process client's next request, so a
+ * call that arrives during an operation is queued until that operation ends.
  */
 export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   readonly #options: RuntimeOptions<Shard>
@@ -69,7 +66,6 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     this.#options = options
   }
 
-  /** Led and loaded partitions, sorted. */
   get activePartitions(): readonly number[] {
     return this.#partitionsWith('active')
   }
@@ -88,7 +84,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     return slot?.status === 'active' ? slot.host.shard : null
   }
 
-  /** Every partition that this broker leads, loaded or not, by number. */
+  /** Every partition that this broker leads, loaded or not, in ascending order. */
   slots(): readonly ShardSlot<Shard>[] {
     return [...this.#slots]
       .map(([partition, { host, status }]) => ({
@@ -100,14 +96,14 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
       .sort((a, b) => a.partition - b.partition)
   }
 
-  /** Requests without an answer, over all partitions. */
+  /** The number of pending requests across all partitions. */
   get openCount(): number {
     return [...this.#slots.values()].reduce((sum, { host }) => sum + host.openCount, 0)
   }
 
   /**
-   * This broker leads `partition` from `leaderEpoch` on. A newer epoch of a partition that is led
-   * already keeps the shard: nobody else has written to its log.
+   * Starts loading a partition. If this broker already leads it, the shard is kept, because no
+   * other broker has written to the log.
    */
   onElected(partition: number, leaderEpoch: LeaderEpoch): void {
     this.#enter(() => {
@@ -121,12 +117,11 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     })
   }
 
-  /** This broker no longer leads `partition`. */
   onResigned(partition: number): void {
     this.#enter(() => this.#unload(partition, ErrorCode.NOT_COORDINATOR))
   }
 
-  /** Performs a request on its partition, or answers it with why that cannot be. */
+  /** Runs a request on its shard, or responds with an error if the shard is not active. */
   request<Answer>(request: RuntimeRequest<Shard, Answer>): void {
     this.#enter(() => {
       const slot = this.#slots.get(request.partition)
@@ -136,7 +131,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     })
   }
 
-  /** Performs an operation on every active shard; nobody waits for it. */
+  /** Runs an operation that has no client on every active shard. */
   performOnAll(operation: (shard: Shard) => Outcome<never>): void {
     this.#enter(() => {
       for (const partition of this.activePartitions) {
@@ -146,7 +141,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     })
   }
 
-  /** The node stops: open and later requests get COORDINATOR_NOT_AVAILABLE. */
+  /** Fails pending and future requests with COORDINATOR_NOT_AVAILABLE. */
   close(): void {
     this.#enter(() => {
       this.#isClosed = true

@@ -16,7 +16,7 @@ import type { CoordinatorRecord, Outcome, Reply, TransactionEnd } from './outcom
 import type { CoordinatorShard } from './shard.ts'
 import type { TimedOperation } from './timer.ts'
 
-/** More than the length, delta and attribute fields of one record in a batch can take. */
+/** Upper bound on the length, delta and attribute fields of one record. */
 const RECORD_OVERHEAD_BYTES = 32
 const NO_PRODUCER_ID = -1
 
@@ -26,9 +26,9 @@ export interface ShardHostOptions<Shard> {
   readonly leaderEpoch: LeaderEpoch
   readonly shard: Shard
   readonly clock: Clock
-  /** How long an answer waits for the commit of what it saw. */
+  /** Maximum time that a response waits for a commit. */
   readonly commitTimeoutMs: number
-  /** Performs an operation after the step that runs now, as `ShardHost.perform` does. */
+  /** Queues an operation to run after the current one. */
   readonly perform: (operation: TimedOperation) => void
 }
 
@@ -38,18 +38,17 @@ interface CommitHook {
   readonly operation: TimedOperation
 }
 
-/** One request to a shard. */
 export interface ShardRequest<Shard, Answer> extends Responder<Answer> {
-  /** Runs to completion; must not keep the outcome's parts. */
+  /** Runs synchronously and must not retain any part of the outcome. */
   run(shard: Shard, reply: Reply<Answer>): Outcome<Answer>
-  /** What an error of the log means for this request; Kafka's common mapping when left out. */
+  /** Maps a log error to this request's error. Default: `coordinatorError`. */
   readonly mapAppendError?: (error: ErrorCode) => ErrorCode
 }
 
 /**
- * Runs the operations of one active shard: appends what they return, replays it at once, so that the
- * shard is at any time the fold of the local log, and lets an answer leave only when everything it
- * may have seen is committed (decision 0002). That holds for reads just the same.
+ * Runs the operations of one active shard. Records are replayed as soon as they are appended, so
+ * the shard always matches the local log. In exchange, every response, even to a read, waits until
+ * the state that it may have seen is committed (docs/decisions/0002-replay-at-append.md).
  */
 export class ShardHost<Shard extends CoordinatorShard> {
   readonly shard: Shard
@@ -59,15 +58,15 @@ export class ShardHost<Shard extends CoordinatorShard> {
   readonly #partition: number
   readonly #clock: Clock
   readonly #commitTimeoutMs: number
-  /** Last offset the shard has seen. */
+  /** The last offset replayed into the shard. */
   #lastOffset: Offset = -1
-  /** Requests without an answer so far, including those whose answer waits for a commit. */
+  /** Pending requests, including those whose response is waiting for a commit. */
   readonly #open = new Set<OpenReply>()
-  /** Answers decided in the step that runs now. */
+  /** Responses built by the current operation. */
   #decided: DecidedAnswer[] = []
-  /** Answers that wait, by the offset that must be committed. */
+  /** Responses keyed by the offset that must be committed first. */
   readonly #waiting = new Map<Offset, DecidedAnswer[]>()
-  /** What waits for a commit without a client; it outlives time-outs and leader epochs. */
+  /** Operations waiting for a commit. They survive timeouts and leader epoch changes. */
   readonly #hooks = new Set<CommitHook>()
   #isClosed = false
 
@@ -89,24 +88,21 @@ export class ShardHost<Shard extends CoordinatorShard> {
     return this.#lastOffset
   }
 
-  /** Requests that still wait for an answer. */
   get openCount(): number {
     return this.#open.size
   }
 
-  /** This broker was elected again; nobody else has written to the log. */
+  /** This broker was re-elected, so no other broker has written to the log. */
   onNewLeaderEpoch(leaderEpoch: LeaderEpoch): void {
     this.#leaderEpoch = leaderEpoch
     for (const hook of this.#hooks) this.#awaitHook(hook)
   }
 
-  /** The shard has replayed the log up to `lastOffset`; what it starts now is the first step. */
   onLoaded(lastOffset: Offset): void {
     this.#lastOffset = lastOffset
     this.perform(() => this.shard.onLoaded())
   }
 
-  /** Performs a request as one step. */
   request<Answer>(request: ShardRequest<Shard, Answer>): void {
     assert(!this.#isClosed, 'requests go to open shards only')
     const reply = new PendingReply(request, this.#open, (answer) => this.#decided.push(answer))
@@ -125,7 +121,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     this.#flush(error !== ErrorCode.NONE)
   }
 
-  /** Performs an operation that has no client of its own: a timer, a change of the metadata. */
+  /** Runs an operation that has no client, such as a timer or a metadata update. */
   perform(operation: () => Outcome<never>): void {
     if (this.#isClosed) return
     const outcome = operation()
@@ -135,7 +131,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     this.#flush(error !== ErrorCode.NONE)
   }
 
-  /** Answers everything that is open with `error`; the shard is dropped afterwards. */
+  /** Fails every pending request with `error`. */
   close(error: ErrorCode): void {
     this.#isClosed = true
     this.#waiting.clear()
@@ -153,7 +149,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     this.#awaitHook(hook)
   }
 
-  /** A time-out is no end, as nobody waits; a lost leadership is followed by a new epoch or by `close`. */
+  /** Waits again after a timeout. Any other error is followed by a new leader epoch or `close`. */
   #awaitHook(hook: CommitHook): void {
     const leaderEpoch = this.#leaderEpoch
     const timeoutMs = this.#commitTimeoutMs
@@ -227,7 +223,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     return ErrorCode.NONE
   }
 
-  /** The records as batches: one, unless the outcome allows more and they do not fit into one. */
+  /** Returns one batch, or several if the outcome is not atomic and the records do not fit. */
   #batches({
     records,
     isAtomic = true,
@@ -249,8 +245,8 @@ export class ShardHost<Shard extends CoordinatorShard> {
   }
 
   /**
-   * Ends a step: sends what may leave now and lets the rest wait for the commit. Errors of a step that
-   * could not write leave at once: what they tell does not depend on the log.
+   * Sends the current operation's responses, or parks them until the commit. If the append failed,
+   * error responses are sent immediately, because they do not depend on the log.
    */
   #flush(hasFailed: boolean): void {
     const decided = this.#decided

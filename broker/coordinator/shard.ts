@@ -5,36 +5,32 @@ import type { Random } from '../../src/ports/random.ts'
 import type { CoordinatorRecord, Outcome } from './outcome.ts'
 import type { ShardTimers, TimedOperation } from './timer.ts'
 
-/** A record that is in the log. */
 export interface ReplayedRecord extends CoordinatorRecord {
   readonly offset: Offset
-  /** The producer of a transactional record, which counts only after its end marker; else -1. */
+  /** The producer ID if the record is transactional and so pending until its marker; else -1. */
   readonly producerId: ProducerId
 }
 
-/** The whole state of one partition of a coordinator's topic: the fold of its log. */
+/** The state of one partition of a coordinator's topic, built by replaying its log. */
 export interface CoordinatorShard {
-  /** Applies a record: the only place where state that outlives the coordinator changes. */
+  /** Applies a record. Persistent state changes only through replay. */
   replay(record: ReplayedRecord): void
-  /** Applies the end of a transaction: its records now count, or never will. */
+  /** Applies a transaction marker, which commits or discards the producer's pending records. */
   replayTransactionEnd(producerId: ProducerId, isCommitted: boolean): void
-  /** The log is replayed; timers begin here. */
+  /** Called after loading. Timers start here. */
   onLoaded(): Outcome<never>
-  /** This broker no longer leads the partition, or ends: what the shard has begun elsewhere ends too. */
+  /** Called on resignation or shutdown, to cancel work that the shard started elsewhere. */
   onUnloaded?(): void
 }
 
-/** The partition under a shard, for shards that do more than answer requests. */
+/** Access to a shard's partition, for shards that do background work. */
 export interface ShardPartition {
-  /** In which this broker leads the partition now. */
   leaderEpoch(): LeaderEpoch
-  /** All below is committed. */
   highWatermark(): Offset
-  /** Performs an operation as a step of its own, after the one that runs now; not at all once unloaded. */
+  /** Queues an operation after the current one. It is dropped if the shard is unloaded. */
   perform(operation: TimedOperation): void
 }
 
-/** What a shard may use. */
 export interface ShardPorts {
   readonly partition: number
   readonly clock: Clock

@@ -1,16 +1,15 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Outcome } from './outcome.ts'
 
-/** What runs when a timer is due: an operation of the shard that answers nobody of its own. */
+/** A shard operation that has no client. */
 export type TimedOperation = () => Outcome<never>
 
-/** Timers by name, of one shard. Setting a name again replaces it; all end with the shard. */
+/** The named timers of one shard. Scheduling an existing name replaces that timer. */
 export class ShardTimers {
   readonly #clock: Clock
   readonly #run: (operation: TimedOperation) => void
   readonly #timers = new Map<string, Timer>()
 
-  /** `run` performs a due operation as one step of the shard. */
   constructor(clock: Clock, run: (operation: TimedOperation) => void) {
     this.#clock = clock
     this.#run = run

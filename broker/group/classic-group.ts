@@ -20,7 +20,7 @@ const NO_TIMESTAMP = -1
 
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
-/** States a group may come from. Others are a bug. */
+/** The valid previous states of each state. */
 const PREDECESSORS: Readonly<Record<GroupState, readonly GroupState[]>> = {
   Empty: ['PreparingRebalance'],
   PreparingRebalance: ['Empty', 'CompletingRebalance', 'Stable'],
@@ -30,16 +30,17 @@ const PREDECESSORS: Readonly<Record<GroupState, readonly GroupState[]>> = {
 }
 
 /**
- * A group whose members assign among themselves (JoinGroup and SyncGroup).
+ * A group that uses the classic protocol: JoinGroup, SyncGroup and client-side assignment.
  *
- *     Empty --join--> PreparingRebalance --all joined--> CompletingRebalance --leader synced--> Stable
- *     Stable, CompletingRebalance --member came, left or changed--> PreparingRebalance
- *     PreparingRebalance --nobody left--> Empty        Empty --deleted or expired--> Dead
+ *      Empty --join--> PreparingRebalance --all joined--> CompletingRebalance
+ *      CompletingRebalance --leader synced--> Stable
+ *      Stable, CompletingRebalance --member joined, left or changed--> PreparingRebalance
+ *      PreparingRebalance --no members--> Empty        Empty --deleted or expired--> Dead
  *
- * Only what a `GroupMetadataValue` holds outlives the coordinator: generation, protocol, leader,
- * members and their assignment, as of the last time the group was Stable or Empty. `apply` sets it,
- * live and while loading alike. A rebalance under way is memory only: after a change of coordinator
- * the group is back at its last persisted generation and its members start over.
+ * Only the `GroupMetadataValue` is persistent: the generation, protocol, leader, members and
+ * assignments from the last time the group was Stable or Empty. `apply` sets it, both live and
+ * during loading. A rebalance in progress exists only in memory, so after a coordinator change the
+ * group returns to its last persisted generation and the members rejoin.
  */
 export class ClassicGroup implements Group {
   readonly type = 'classic'
@@ -47,13 +48,13 @@ export class ClassicGroup implements Group {
   readonly members = new Map<string, Member>()
   /** Member id by group.instance.id. */
   readonly staticMembers = new Map<string, string>()
-  /** Ids given out with MEMBER_ID_REQUIRED that have not joined yet. */
+  /** IDs issued with MEMBER_ID_REQUIRED whose members have not joined yet. */
   readonly pendingMembers = new Set<string>()
   /** Members of this generation that have not sent SyncGroup yet. */
   readonly pendingSyncs = new Set<string>()
   readonly awaitingJoin = new Map<string, Reply<JoinGroupResponse>>()
   readonly awaitingSync = new Map<string, Reply<SyncGroupResponse>>()
-  /** Somebody joined since the initial delay was last extended. */
+  /** A member has joined since the initial rebalance delay was last extended. */
   hasNewMember = false
   state: GroupState = 'Empty'
   previousState: GroupState = 'Dead'
@@ -62,7 +63,7 @@ export class ClassicGroup implements Group {
   protocolName: string | null = null
   generation = 0
   leaderId: string | null = null
-  /** What the members subscribed to, when they speak the consumer protocol and it could be read. */
+  /** Null unless the members use the embedded consumer protocol and their metadata is readable. */
   subscribedTopics: ReadonlySet<string> | null = null
   readonly #onStateChange: (group: ClassicGroup) => void
   /** Number of members by supported protocol. */
@@ -81,7 +82,7 @@ export class ClassicGroup implements Group {
     return this.members.keys()
   }
 
-  /** Made to hold offsets of consumers outside of group management: no record tells of it. */
+  /** A simple group only stores offsets for standalone consumers and has no group record. */
   get isSimple(): boolean {
     return this.isEmpty && this.protocolType === null
   }
@@ -98,7 +99,7 @@ export class ClassicGroup implements Group {
     return PREDECESSORS.PreparingRebalance.includes(this.state)
   }
 
-  /** How long a rebalance waits: the longest any member asked for. */
+  /** The largest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longestMs = 0
     for (const member of this.members.values()) {
@@ -115,7 +116,7 @@ export class ClassicGroup implements Group {
     return this.leaderId === memberId
   }
 
-  /** Whether expired offsets of `topic` must stay. Unknown subscriptions count as all topics. */
+  /** Offsets of subscribed topics do not expire. An unknown subscription matches every topic. */
   isSubscribedTo(topic: string): boolean {
     return this.subscribedTopics?.has(topic) ?? this.usesConsumerProtocol
   }
@@ -137,7 +138,7 @@ export class ClassicGroup implements Group {
     this.#setState(state)
   }
 
-  /** The first member becomes leader and decides the protocol type. */
+  /** The first member becomes the leader. */
   add(member: Member): void {
     assert(!this.members.has(member.memberId), `${member.memberId} is a member already`)
     this.leaderId ??= member.memberId
@@ -149,7 +150,7 @@ export class ClassicGroup implements Group {
     this.pendingMembers.delete(member.memberId)
   }
 
-  /** Forgets a member, pending or not; the next one in order of joining leads if it was the leader. */
+  /** Removes a member or pending member. If it was the leader, the oldest member takes over. */
   remove(memberId: string): void {
     const member = this.members.get(memberId)
     if (member !== undefined) {
@@ -171,8 +172,8 @@ export class ClassicGroup implements Group {
   }
 
   /**
-   * Puts `newMemberId` in the place of the static member that now runs as a new process. What the old
-   * one waits for is answered FENCED_INSTANCE_ID.
+   * Replaces a restarted static member. Pending requests of the old member ID fail with
+   * FENCED_INSTANCE_ID.
    */
   replaceStaticMember(oldMemberId: string, newMemberId: string): Member {
     const old = this.member(oldMemberId)
@@ -186,7 +187,6 @@ export class ClassicGroup implements Group {
     return member
   }
 
-  /** NONE, or why a request of this member cannot be taken. */
   validateMember(memberId: string, groupInstanceId: string | null): ErrorCode {
     if (groupInstanceId !== null) {
       const current = this.staticMembers.get(groupInstanceId)
@@ -197,8 +197,9 @@ export class ClassicGroup implements Group {
   }
 
   /**
-   * A commit comes from the current generation, or from outside of group management. Old transactional producers tell
-   * neither member nor generation, and are believed; a rebalance does not stand in their way.
+   * A commit must come from the current generation or, if the group is empty, from a standalone
+   * consumer. Transactional commits are accepted during a rebalance, and without a member ID and
+   * generation, which producers before KIP-447 do not send.
    */
   refusalOfCommit(committer: Committer): ErrorCode {
     const { generation, memberId, groupInstanceId, isTransactional } = committer
@@ -217,7 +218,7 @@ export class ClassicGroup implements Group {
     return ErrorCode.NONE
   }
 
-  /** The topics of other protocols' members are not known, so nothing of theirs can be deleted safely. */
+  /** The subscriptions of other protocol types are unknown, so their offsets cannot be deleted. */
   refusalOfOffsetDelete(): ErrorCode {
     return this.isEmpty || this.usesConsumerProtocol ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
   }
@@ -234,9 +235,7 @@ export class ClassicGroup implements Group {
     return [groupTombstone(this.groupId)]
   }
 
-  /**
-   * Makes sure that the leader is one of those that rejoined. False when nobody did, or nobody is left.
-   */
+  /** Ensures that the leader has rejoined, electing another if needed. False if no member has. */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false
     if (this.awaitingJoin.has(this.leaderId)) return true
@@ -248,7 +247,7 @@ export class ClassicGroup implements Group {
     return false
   }
 
-  /** What all members would agree on if `replaced` told `protocols` instead of its own. */
+  /** The protocol that would be selected if member `replaced` supported `protocols` instead. */
   protocolWith(replaced: string, protocols: readonly MemberProtocol[]): string {
     return selectProtocol(
       [...this.members.values()].map((member) =>
@@ -257,7 +256,7 @@ export class ClassicGroup implements Group {
     )
   }
 
-  /** All that will join have joined: a new generation waits for its assignment. */
+  /** Ends the join phase. The new generation then waits for the leader's assignment. */
   beginGeneration(nowMs: TimestampMs): void {
     assert(this.members.size > 0, 'a generation has members')
     this.generation += 1
@@ -267,7 +266,7 @@ export class ClassicGroup implements Group {
     this.transitionTo('CompletingRebalance', nowMs)
   }
 
-  /** The group as it is, with other assignments or another member where given. */
+  /** The group's record value, with the supplied overrides. */
   toValue(
     changes: Input<GroupMetadataValue>,
     memberChanges: (member: Member) => Input<MemberMetadata> = () => ({}),
@@ -286,7 +285,7 @@ export class ClassicGroup implements Group {
     }
   }
 
-  /** Takes over a persisted value: Stable with its members, or Empty without. */
+  /** Applies a persisted value. The group becomes Stable if it has members, otherwise Empty. */
   apply(value: GroupMetadataValue): void {
     const before = new Map(this.members)
     const staying = new Set(value.members.map(({ memberId }) => memberId))

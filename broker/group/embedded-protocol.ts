@@ -13,7 +13,7 @@ import type { TopicDirectory } from './topic-directory.ts'
 
 const VERSION_BYTES = 2
 
-/** What consumers of the classic protocol tell each other through the coordinator; null when it cannot be read. */
+/** Decodes a subscription of the embedded consumer protocol; null if it is malformed. */
 export function readSubscription(bytes: Buffer): ConsumerProtocolSubscription | null {
   return read(consumerProtocolSubscription, bytes)
 }
@@ -22,7 +22,7 @@ export function readAssignment(bytes: Buffer): ConsumerProtocolAssignment | null
   return read(consumerProtocolAssignment, bytes)
 }
 
-/** An assignment as its leader would have sent it, in the version that `subscription` has; 0 when that tells none. */
+/** Encodes an assignment as a group leader would, in the version of `subscription` (default 0). */
 export function writeAssignment(
   partitions: Parameters<typeof topicPartitionsOf>[0],
   topics: TopicDirectory,
@@ -51,7 +51,7 @@ function read<T>(schema: MessageSchema<T>, bytes: Buffer): T | null {
   }
 }
 
-/** Newer versions only append fields: they are read as the newest that is known. */
+/** Newer versions only append fields, so they are read as the latest known version. */
 function versionOf(schema: MessageSchema<unknown>, reader: Reader): number {
   return Math.min(reader.int16(), schema.validVersions[1])
 }

@@ -2,10 +2,9 @@ import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 
 const MINUTE_MS = 60_000
-/** Kafka can load others by the name of their class. */
+/** Kafka can also load custom assignors by class name; Kafkette cannot. */
 const CONSUMER_ASSIGNORS: readonly string[] = ['uniform', 'range']
 
-/** The settings of the group coordinator; Kafka's names stand beside them. */
 export interface GroupConfig {
   /** group.min.session.timeout.ms */
   readonly minSessionTimeoutMs: number
@@ -17,9 +16,9 @@ export interface GroupConfig {
   readonly maxSize: number
   /** group.consumer.max.size: members of one group of the consumer protocol */
   readonly consumerMaxSize: number
-  /** group.consumer.assignors; the first one is taken when no member asks for another. */
+  /** group.consumer.assignors; the first is the default. */
   readonly consumerAssignors: readonly string[]
-  /** group.consumer.migration.policy: which ways a group may go between the protocols while it has members */
+  /** group.consumer.migration.policy */
   readonly consumerMigrationPolicy: MigrationPolicy
   /** group.consumer.regex.refresh.interval.ms */
   readonly consumerRegexRefreshIntervalMs: number
@@ -59,7 +58,7 @@ export const DEFAULT_GROUP_CONFIG: GroupConfig = {
   offsetsLoadBufferBytes: 5_242_880,
 }
 
-/** Takes the group coordinator's settings out of a broker's; throws `ConfigError` when they contradict each other. */
+/** Throws `ConfigError` if the settings are inconsistent. */
 export function groupConfigFrom(config: Config): GroupConfig {
   for (const kind of ['consumer', 'share']) checkBounds(config, kind)
   const unknown = config
@@ -90,7 +89,7 @@ export function groupConfigFrom(config: Config): GroupConfig {
   }
 }
 
-/** What a group of this kind goes by must be within what groups may choose for themselves. */
+/** Checks that the broker's defaults are within the bounds that it sets for group overrides. */
 function checkBounds(config: Config, kind: string): void {
   const name = (rest: string): string => `group.${kind}.${rest}`
   const atLeast = (high: string, low: string): void => {
@@ -109,7 +108,7 @@ function checkBounds(config: Config, kind: string): void {
   throw new ConfigError(`${heartbeat} must be less than ${session}`)
 }
 
-/** In any case; the setting has been checked. */
+/** The value is case-insensitive and has already been validated. */
 function migrationPolicyOf(value: string): MigrationPolicy {
   const name = value.toLowerCase()
   const known = ['disabled', 'upgrade', 'downgrade'] as const

@@ -76,19 +76,19 @@ import { ShareOffsetRequests } from './share/share-offset-requests.ts'
 import type { ShareStates } from './share/share-states-port.ts'
 import { hasPartition, type TopicDirectory } from './topic-directory.ts'
 
-/** JoinGroup takes a rebalance timeout from here on; before, it is the session timeout. */
+/** First JoinGroup version with a rebalance timeout. Older versions use the session timeout. */
 const REBALANCE_TIMEOUT_VERSION = 1
-/** JoinGroup answers may leave the protocol out from here on. */
+/** First JoinGroup version whose response can have a null protocol name. */
 const NULLABLE_PROTOCOL_VERSION = 7
-/** SyncGroup must name the protocol from here on (KIP-559). */
+/** First SyncGroup version that requires the protocol type and name (KIP-559). */
 const SYNC_PROTOCOL_VERSION = 5
-/** LeaveGroup names several members from here on (KIP-345). */
+/** First LeaveGroup version with a list of members (KIP-345). */
 const LEAVE_MEMBERS_VERSION = 3
-/** TxnOffsetCommit: the versions from which clients know of loading, of aborting, and leave adding to the broker. */
+/** First TxnOffsetCommit version whose clients handle COORDINATOR_LOAD_IN_PROGRESS. */
 const TXN_LOADING_VERSION = 2
 const ABORTABLE_VERSION = 4
 const IMPLICIT_TRANSACTION_VERSION = 5
-/** DeleteGroups explains its errors from here on. */
+/** First DeleteGroups version with error messages. */
 const DELETE_MESSAGE_VERSION = 3
 
 export interface GroupCoordinatorOptions {
@@ -99,31 +99,28 @@ export interface GroupCoordinatorOptions {
   readonly config: GroupConfig
   readonly settingOf: GroupSetting
   readonly topics: TopicDirectory
-  /** Partitions of `__consumer_offsets`; 0 as long as it does not exist. */
+  /** Partition count of `__consumer_offsets`; 0 until the topic exists. */
   readonly partitionCount: () => number
   /**
-   * Verifies with the transaction coordinator that a partition of `__consumer_offsets` belongs to the producer's
-   * transaction, or adds it (KIP-890). The guard belongs with the append; null: none is needed.
+   * Has the transaction coordinator verify or add a `__consumer_offsets` partition (KIP-890). The
+   * guard must be passed to the append, and is null if none is needed.
    */
   readonly verifyTransaction: (
     partition: number,
     producer: OffsetProducer,
     done: (error: ErrorCode, guard: object | null) => void,
   ) => void
-  /** What share groups need of the share coordinator and of the leaders of partitions. */
   readonly shareStates: ShareStates
 }
 
-/** A producer whose transaction offsets belong to. */
 export interface OffsetProducer {
   readonly transactionalId: string
   readonly producerId: number
   readonly producerEpoch: number
-  /** What its client understands, by the version of its TxnOffsetCommit. */
+  /** The client's level of KIP-890 support, derived from its TxnOffsetCommit version. */
   readonly support: 'old' | 'abortable' | 'implicit'
 }
 
-/** Where a request came from. */
 export interface GroupClient {
   readonly clientId: string
   readonly clientHost: string
@@ -132,14 +129,13 @@ export interface GroupClient {
 export type Respond<Response> = (response: Input<Response>) => void
 
 /**
- * The group coordinator of one broker: takes the group requests of all versions, sends each to the
- * shard of its group, and gives the answer the shape its version has. Every request is answered
- * exactly once, possibly before its method returns. Authorization is the caller's.
+ * The group coordinator of one broker. It routes each request to the group's shard and adapts the
+ * response to the request version. Every request gets exactly one response, possibly synchronously.
+ * The caller is responsible for authorization.
  */
 export class GroupCoordinator extends Coordinator<GroupShard> {
   readonly #options: GroupCoordinatorOptions
   readonly #hashes: TopicHashes
-  /** Requests that only share groups have. */
   readonly shares: ShareGroupRequests
   readonly shareOffsets: ShareOffsetRequests
 
@@ -170,7 +166,6 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     this.shareOffsets = new ShareOffsetRequests(surroundings, this.shares)
   }
 
-  /** Tells all groups that this broker coordinates. */
   onTopicsChanged(changes: TopicChanges): void {
     for (const name of changes.names) this.#hashes.forget(name)
     this.runtime.performOnAll((shard) => shard.onTopicsChanged(changes))
@@ -220,7 +215,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     })
   }
 
-  /** `authorizedOperations` is left at "not asked for"; the caller knows the authorizer. */
+  /** The caller fills in `authorizedOperations`. */
   consumerGroupDescribe(
     { groupIds }: ConsumerGroupDescribeRequest,
     respond: Respond<ConsumerGroupDescribeResponse>,
@@ -254,7 +249,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     })
   }
 
-  /** While the partition is loading a heartbeat is answered NONE, so that members stay where they are. */
+  /** Returns NONE while the partition is loading, so that members do not rejoin. */
   heartbeat(
     _version: number,
     request: HeartbeatRequest,
@@ -342,14 +337,14 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   /**
-   * Writes the marker of a transaction into a partition of `__consumer_offsets`: its pending offsets count from now
-   * on, or are dropped. `done` is called once, with NONE when the marker is committed.
+   * Writes a transaction marker to a `__consumer_offsets` partition, which commits or discards the
+   * pending offsets. `done` is called once, with NONE when the marker is committed.
    */
   endTransaction(partition: number, end: TransactionEnd, done: (error: ErrorCode) => void): void {
     this.runtime.request<ErrorCode>({
       partition,
       run: () => ({ records: [], end, answer: ErrorCode.NONE }),
-      // Who asks is a transaction coordinator, which knows the errors of logs.
+      // The caller is a transaction coordinator, which expects log errors.
       mapAppendError: (error) => error,
       onError: (error) => error,
       respond: done,
@@ -382,7 +377,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     }
   }
 
-  /** `authorizedOperations` is left at "not asked for"; the caller knows the authorizer. */
+  /** The caller fills in `authorizedOperations`. */
   describeGroups(
     version: number,
     request: DescribeGroupsRequest,
@@ -442,7 +437,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     request: DeleteGroupsRequest,
     respond: Respond<DeleteGroupsResponse>,
   ): void {
-    // A group that is named twice is deleted, and told, once.
+    // A group that is listed twice is deleted and reported once.
     const groupsNames = [...new Set(request.groupsNames)]
     const hasMessage = version >= DELETE_MESSAGE_VERSION
     const put = gather<ErrorCode>(groupsNames.length, (errors) => {
@@ -507,35 +502,33 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 }
 
-/** A request to the shard of a group. */
 interface GroupRequest<Answer> extends ShardRequest<GroupShard, Answer> {
-  /** Why the shard need not be asked. */
+  /** A validation error, which is returned without consulting the shard. */
   readonly refusal?: ErrorCode
-  /** Old clients use the empty group id for offsets. */
+  /** Old clients commit offsets under the empty group ID. */
   readonly mayBeUnnamed?: boolean
 }
 
-/** Offsets that do not fit into a batch have an error of their own. */
 function commitAppendError(error: ErrorCode): ErrorCode {
   return error === ErrorCode.MESSAGE_TOO_LARGE || error === ErrorCode.RECORD_LIST_TOO_LARGE
     ? ErrorCode.INVALID_COMMIT_OFFSET_SIZE
     : coordinatorError(error)
 }
 
-/** TxnOffsetCommit has TRANSACTION_ABORTABLE from 4 on, and adds partitions implicitly from 5 on (KIP-890). */
+/** TxnOffsetCommit v4 adds TRANSACTION_ABORTABLE, and v5 adds partitions implicitly (KIP-890). */
 function supportOf(version: number): OffsetProducer['support'] {
   if (version >= IMPLICIT_TRANSACTION_VERSION) return 'implicit'
   return version >= ABORTABLE_VERSION ? 'abortable' : 'old'
 }
 
-/** A lost answer between brokers is told as an error that clients retry without looking for a coordinator. */
+/** Maps a network error between brokers to one that clients retry on the same coordinator. */
 function verificationError(error: ErrorCode): ErrorCode {
   return error === ErrorCode.NETWORK_EXCEPTION
     ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     : coordinatorError(error)
 }
 
-/** Producers before 2.0 may crash at a coordinator that loads (KAFKA-7296). */
+/** Producers before 2.0 can crash on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
 function transactionalError(error: ErrorCode, version: number): ErrorCode {
   const isLoading = error === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   return isLoading && version < TXN_LOADING_VERSION ? ErrorCode.COORDINATOR_NOT_AVAILABLE : error

@@ -7,9 +7,9 @@ import { ModernGroup } from './modern/modern-group.ts'
 import type { CommittedOffset, TopicOffsets } from './offset-store.ts'
 
 /**
- * Canonical text of all in a shard that a replay of its log determines: groups with members, generation,
- * protocol, leader and assignments, offsets with their metadata. A line each, sorted; equal states give equal
- * text (invariant G5). A rebalance under way, timers, pending joins and heartbeats are memory of the moment.
+ * Canonical text of a shard's persistent state, one sorted line per group, member and offset. The
+ * checker compares it with a replay of the log. Rebalances in progress, timers, pending joins and
+ * heartbeats exist only in memory and are omitted.
  */
 export function dumpOfGroups(shard: GroupShard): string {
   const { groups: values, offsets } = shard.persisted()
@@ -32,7 +32,7 @@ export function dumpOfGroups(shard: GroupShard): string {
   return lines.map((line) => `${line}\n`).join('')
 }
 
-/** A stable group is what its record says; any other counts as what its last record said. */
+/** A Stable group matches its record. In any other state, the last record is used instead. */
 function settledGroup(shard: GroupShard, groupId: string, value: Buffer | null): ClassicGroup {
   const live = shard.classicGroup(groupId)
   if (live?.state === 'Stable') return live
@@ -78,7 +78,7 @@ function offsetText(committed: CommittedOffset): string {
   return `${offset} epoch ${leaderEpoch} ${text(metadata)} ${times} ${where}`
 }
 
-/** Quoted, so that no name can look like two. */
+/** Quotes a name, so that names containing spaces are unambiguous. */
 function text(value: string | null): string {
   return JSON.stringify(value)
 }

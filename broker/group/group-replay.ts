@@ -6,7 +6,7 @@ import { GroupShard, type GroupSurroundings } from './group-shard.ts'
 import { TopicHashes } from './modern/topic-hash.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
-/** A replay asks for no topics. */
+/** Replay does not look up topics. */
 const NO_TOPICS: TopicDirectory = {
   byName: () => null,
   byId: () => null,

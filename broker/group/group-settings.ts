@@ -1,11 +1,11 @@
 import type { Config } from '../../src/base/config-def.ts'
 
-/** The value that a setting has for one group, by the name that groups have it under: `consumer.session.timeout.ms`. */
+/** Returns a group's effective value of a group config, such as `consumer.session.timeout.ms`. */
 export type GroupSetting = (groupId: string, name: string) => number
 
 /**
- * A group's own value as far as the bounds of this broker allow it, else the broker's: `group.` stands before the name
- * there, and `min` or `max` behind the kind of group. Both may change while the broker runs.
+ * Uses the group's override, clamped to the broker's `group.<type>.min.*` and `group.<type>.max.*`
+ * bounds, or else the broker's `group.<name>`. Both are read on each call, as they are dynamic.
  */
 export function groupSettings(
   config: Config,

@@ -34,39 +34,38 @@ import type { TopicDirectory } from './topic-directory.ts'
 
 const EXPIRY_TIMER = 'group-expiry'
 
-/** What outlives the coordinator of classic groups and offsets: the fold of one partition of `__consumer_offsets`. */
+/** The persistent state of one shard's classic groups and offsets. */
 export interface PersistedGroups {
-  /** Bytes of the last `GroupMetadataValue` by group; null for groups that have offsets only. */
+  /** The last encoded `GroupMetadataValue` of each group; null if the group only has offsets. */
   readonly groups: ReadonlyMap<string, Buffer | null>
   readonly offsets: ReadonlyMap<string, TopicOffsets>
 }
 
-/** What the groups of all shards of a coordinator go by. */
+/** Dependencies that all shards of a group coordinator share. */
 export interface GroupSurroundings {
   readonly config: GroupConfig
-  /** What may differ by group. */
   readonly settingOf: GroupSetting
   readonly topics: TopicDirectory
   readonly hashes: TopicHashes
 }
 
-/** What a publication of the metadata changed of topics. */
+/** The topics that a metadata update affected. */
 export interface TopicChanges {
-  /** Created, changed and deleted ones. */
+  /** Names of the created, changed and deleted topics. */
   readonly names: ReadonlySet<string>
   readonly hasNew: boolean
   readonly deleted: readonly DeletedTopic[]
 }
 
-/** What a kind of groups works with. */
+/** The view of a shard that each `GroupKind` gets. */
 export interface GroupKindOptions extends GroupSurroundings, ShardPorts {
-  /** All groups of the shard, of all kinds. Only a replay puts in or takes out. */
+  /** Every group in the shard, of any type. Only replay adds or removes entries. */
   readonly groups: Map<string, Group>
 }
 
 /**
- * All groups and offsets of one partition of `__consumer_offsets`. Classic groups and offsets are its own; every other
- * kind of groups is a `GroupKind` beside them.
+ * The groups and offsets of one `__consumer_offsets` partition. The shard handles classic groups
+ * and offsets itself, and delegates each other group type to a `GroupKind`.
  */
 export class GroupShard implements CoordinatorShard {
   readonly groups = new Map<string, Group>()
@@ -81,7 +80,7 @@ export class GroupShard implements CoordinatorShard {
   readonly #joins: JoinHandler
   readonly #kinds: readonly GroupKind[]
   readonly #replays = new Map<number, (record: CoordinatorRecord) => void>()
-  /** Last value by classic group as it stands in the log. */
+  /** The last persisted value of each classic group. */
   readonly #values = new Map<string, Buffer>()
   #isLoaded = false
 
@@ -111,7 +110,7 @@ export class GroupShard implements CoordinatorShard {
     }
   }
 
-  /** Null when there is no such group, or one of another kind. */
+  /** Null if the group does not exist or has another type. */
   classicGroup(groupId: string): ClassicGroup | null {
     const group = this.groups.get(groupId)
     return group instanceof ClassicGroup ? group : null
@@ -135,7 +134,7 @@ export class GroupShard implements CoordinatorShard {
           this.offsetStore.replayDelete(groupId, topic, partition)
           return
         }
-        // A commit makes its group: those of consumers outside of group management have no other record.
+        // A commit creates its group, because standalone consumers write no group record.
         if (!this.groups.has(groupId)) this.#classicGroupFor(groupId)
         const committed = committedOffsetOf(record.value, offset)
         this.offsetStore.replayCommit(groupId, topic, partition, committed, producerId)
@@ -201,7 +200,7 @@ export class GroupShard implements CoordinatorShard {
     return { records, answer: ErrorCode.NONE }
   }
 
-  /** Groups look at the topics that changed with their next heartbeat; the offsets of deleted ones go. */
+  /** Deletes the offsets of deleted topics. Groups refresh their metadata on the next heartbeat. */
   onTopicsChanged({ names, hasNew, deleted }: TopicChanges): Outcome<never> {
     if (hasNew) this.consumer.onNewTopics()
     for (const group of this.groups.values()) {
@@ -212,7 +211,7 @@ export class GroupShard implements CoordinatorShard {
     return { records: [...this.offsets.dropTopics(deleted), ...states], isAtomic: false }
   }
 
-  /** The state that a replay of the log must give too (invariant G5). */
+  /** The state that a replay of the log must reproduce. */
   persisted(): PersistedGroups {
     const groups = [...this.#classicGroups()].map(
       ({ groupId }) => [groupId, this.#values.get(groupId) ?? null] as const,
@@ -230,7 +229,7 @@ export class GroupShard implements CoordinatorShard {
   #replayOther(recordType: number, { offset, key, value }: ReplayedRecord): void {
     const replay = this.#replays.get(recordType)
     if (replay !== undefined) return replay({ key, value })
-    // Kafka skips the types that it does not know, too.
+    // Kafka also skips unknown record types.
     const { partition, events } = this.#ports
     events.emit('coordinator.record-skipped', { partition, offset, recordType })
   }
@@ -261,19 +260,19 @@ export class GroupShard implements CoordinatorShard {
     })
   }
 
-  /** Expired offsets go; so does a group that is empty and has none left. */
+  /** Deletes expired offsets, and empty groups that have no offsets left. */
   #expire(): Outcome<never> {
     const records: CoordinatorRecord[] = []
     for (const group of this.groups.values()) {
       const isNothingLeft = this.offsets.expire(group, records)
-      // Share groups have no offsets here, and live until they are deleted.
+      // Share groups store no offsets here and never expire.
       const isOver = isNothingLeft && group.isEmpty && group.type !== 'share'
       if (isOver) records.push(...group.tombstones())
     }
     return { records, isAtomic: false }
   }
 
-  /** While loading the past goes by, which is no news. */
+  /** State changes that are replayed during loading emit no events. */
   #tell(group: ClassicGroup): void {
     if (!this.#isLoaded) return
     this.#ports.events.emit('group.state-changed', {

@@ -8,13 +8,13 @@ import type { ClassicGroup } from './classic-group.ts'
 import type { Group } from './group.ts'
 import type { Member } from './member.ts'
 
-/** DescribeGroups learned to say that a group does not exist (KIP-1043). */
+/** First DescribeGroups version that returns GROUP_ID_NOT_FOUND (KIP-1043). */
 const GROUP_ID_NOT_FOUND_VERSION = 6
-/** "Not asked for" in the field of authorized operations. */
+/** The value of `authorizedOperations` when it was not requested. */
 const NO_OPERATIONS = -2_147_483_648
 const NO_BYTES = Buffer.alloc(0)
 
-/** A group as DescribeGroups shows it; metadata of members only while it is Stable. */
+/** Member metadata is included only while the group is Stable. */
 export function describeGroup(group: ClassicGroup): DescribedGroup {
   const protocol = group.state === 'Stable' ? group.protocolName : null
   return {
@@ -26,7 +26,7 @@ export function describeGroup(group: ClassicGroup): DescribedGroup {
   }
 }
 
-/** What is told of a group that is not there, or of another kind: Dead, since v6 with an error. */
+/** Describes a missing or non-classic group as Dead, with an error from v6. */
 export function describeUnknown(
   groupId: string,
   version: number,
@@ -42,7 +42,6 @@ export function describeUnknown(
   }
 }
 
-/** An answer that holds nothing but an error. */
 export function undescribed(groupId: string, errorCode: ErrorCode): DescribedGroup {
   return {
     errorCode,
@@ -56,7 +55,7 @@ export function undescribed(groupId: string, errorCode: ErrorCode): DescribedGro
   }
 }
 
-/** The groups that ListGroups asks for; names of states and types in any case, none means all. */
+/** Filters are case-insensitive, and an empty filter matches every group. */
 export function listGroups(
   groups: Iterable<Group>,
   { statesFilter, typesFilter }: Pick<ListGroupsRequest, 'statesFilter' | 'typesFilter'>,

@@ -2,66 +2,58 @@ import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { CoordinatorRecord, Outcome } from '../coordinator/outcome.ts'
 import type { CommittedOffset } from './offset-store.ts'
 
-/** Named as ListGroups names them. */
+/** The type names that ListGroups returns. */
 export type GroupType = 'classic' | 'consumer' | 'share'
 
-/** Who commits offsets, as far as it tells. */
+/** The sender of an offset commit. */
 export interface Committer {
-  /** Of OffsetCommit; for a TxnOffsetCommit the one that has the same errors. */
+  /** The OffsetCommit version. TxnOffsetCommit is mapped to the version with the same errors. */
   readonly version: number
-  /** Generation of a classic group, member epoch of a consumer group; negative without a group. */
+  /** The generation or member epoch; negative for a standalone consumer. */
   readonly generation: number
   readonly memberId: string
   readonly groupInstanceId: string | null
   readonly isTransactional: boolean
 }
 
-/** Who asks for offsets; older versions do not tell. */
+/** The sender of an OffsetFetch request. Versions before 9 do not identify it. */
 export interface OffsetReader {
   readonly memberId: string | null
   readonly memberEpoch: number
 }
 
-/** A partition that offsets are committed of. */
 export interface CommittedPartition {
   readonly topicId: string | null
   readonly partition: number
 }
 
-/**
- * What groups of all kinds have in common: they are listed, described by state, deleted, and most own offsets. A shard
- * keeps them in one map by id; the errors are values.
- */
+/** The operations common to every group type. Validation methods return an error code or NONE. */
 export interface Group {
   readonly type: GroupType
   readonly groupId: string
   readonly state: string
-  /** Null until the first member has told it. */
+  /** Null until the first member joins. */
   readonly protocolType: string | null
-  /** No members; what may be deleted, and replaced by a group of another kind. */
+  /** An empty group can be deleted or replaced by a group of another type. */
   readonly isEmpty: boolean
-  /** Counts up with each change of the group: generation or group epoch. */
+  /** The generation of a classic group, or the group epoch. */
   readonly generation: number
   readonly memberIds: Iterable<string>
-  /** Whether expired offsets of `topic` must stay. */
+  /** Offsets of subscribed topics do not expire and cannot be deleted. */
   isSubscribedTo(topic: string): boolean
-  /** NONE when all these offsets may be committed. */
   refusalOfCommit(committer: Committer, partitions: Iterable<CommittedPartition>): ErrorCode
   refusalOfFetch(reader: OffsetReader): ErrorCode
   refusalOfOffsetDelete(): ErrorCode
-  /** From when on the retention of an offset counts (KIP-211); null when nothing of the group expires. */
+  /** Returns the start of an offset's retention period (KIP-211), or null if none can expire. */
   expiryBase(): ((offset: CommittedOffset) => number) | null
-  /** Deletes all of the group but its offsets. */
+  /** Tombstones for all of the group's records except its offsets. */
   tombstones(): readonly CoordinatorRecord[]
 }
 
-/**
- * One kind of groups in a shard beside the classic ones: applies its own records, and starts its timers. What belongs
- * to a request of that kind is the class's own matter.
- */
+/** Manages the groups of one non-classic type in a shard. */
 export interface GroupKind {
-  /** By record type, how a record changes the groups; nothing else may change what outlives the coordinator. */
+  /** Replay functions by record type. Nothing else may change persistent state. */
   readonly replays: ReadonlyMap<number, (record: CoordinatorRecord) => void>
-  /** All is replayed. */
+  /** Called after loading. Timers start here. */
   onLoaded(): Outcome<never>
 }

@@ -22,13 +22,12 @@ import {
 } from './rebalance.ts'
 import { groupMetadataRecord } from './records.ts'
 
-/** From here on a new member must come back with the id it was given (KIP-394). */
+/** First version in which a new member must rejoin with its assigned ID (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4
-/** From here on a returning static leader is told to leave the assignment as it is (KIP-814). */
+/** First version that tells a returning static leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 const NO_MEMBER_ID = ''
 
-/** A JoinGroup with where it came from. */
 export interface Join {
   readonly version: number
   readonly clientId: string
@@ -44,14 +43,13 @@ export interface JoinHandlerOptions {
   readonly findGroup: (groupId: string) => ClassicGroup | null
 }
 
-/** What a join is about: the group, the request, the way back. */
 interface JoinStep {
   readonly group: ClassicGroup
   readonly join: Join
   readonly reply: Reply<JoinGroupResponse>
 }
 
-/** Takes JoinGroup requests: new members, returning ones, and static members that were restarted. */
+/** Handles JoinGroup for new, rejoining and restarted static members of classic groups. */
 export class JoinHandler {
   readonly #options: JoinHandlerOptions
 
@@ -59,7 +57,7 @@ export class JoinHandler {
     this.#options = options
   }
 
-  /** `before` deletes an empty group of another kind, whose place a new one takes. */
+  /** `before` holds the tombstones of an empty group of another type that this join replaces. */
   handle(
     join: Join,
     reply: Reply<JoinGroupResponse>,
@@ -75,7 +73,7 @@ export class JoinHandler {
     return this.#createGroup(join, reply, before)
   }
 
-  /** The group is made by its record, as it would be while loading; then the member joins it. */
+  /** Creates the group by replaying its record, as loading would, and then adds the member. */
   #createGroup(
     join: Join,
     reply: Reply<JoinGroupResponse>,
@@ -114,8 +112,8 @@ export class JoinHandler {
   }
 
   /**
-   * While members come together those that wait are counted, so that a group over the limit loses the
-   * last ones; afterwards the members are.
+   * During the join phase only rejoined members count, so an oversized group loses the members that
+   * rejoin last.
    */
   #hasRoom(group: ClassicGroup, memberId: string): boolean {
     const { maxSize } = this.#options.config
@@ -164,12 +162,12 @@ export class JoinHandler {
       case 'PreparingRebalance':
         return this.#rejoin(step, member, `${memberId} joined again`)
       case 'CompletingRebalance':
-        // The same again: the first answer may have been lost.
+        // The request is a retry, so the first response may have been lost.
         if (!member.hasProtocols(protocols)) break
         reply.send(joinResponse(group, memberId))
         return NO_OUTCOME
       case 'Stable':
-        // A leader that joins again wants a rebalance, for instance because topics have changed.
+        // A leader rejoins to force a rebalance, for example because topics have changed.
         if (group.isLeader(memberId) || !member.hasProtocols(protocols)) break
         reply.send(joinResponse(group, memberId))
         return NO_OUTCOME
@@ -215,13 +213,13 @@ export class JoinHandler {
     member.sessionTimeoutMs = request.sessionTimeoutMs
   }
 
-  /** A second JoinGroup of a member takes the place of the first, whose client gave up on it. */
+  /** A member's second JoinGroup replaces the first, which its client has abandoned. */
   #park(group: ClassicGroup, { memberId }: Member, reply: Reply<JoinGroupResponse>): void {
     group.awaitingJoin.get(memberId)?.fail(ErrorCode.REBALANCE_IN_PROGRESS)
     group.awaitingJoin.set(memberId, reply)
   }
 
-  /** A static member was restarted: its new process has no member id yet. */
+  /** Replaces a static member that restarted and so has no member ID. */
   #replace(step: JoinStep, oldMemberId: string, newMemberId: string): Outcome<JoinGroupResponse> {
     const { group, join, reply } = step
     const { rebalance } = this.#options
@@ -238,11 +236,11 @@ export class JoinHandler {
     this.#update(group, member, join)
     this.#park(group, member, reply)
     rebalance.keepAlive(group, member)
-    // The leader may be assigning to the old id right now, so the phase begins again.
+    // The leader may be assigning partitions to the old ID, so the join phase restarts.
     return rebalance.prepareOrComplete(group, `static member ${newMemberId} came back`)
   }
 
-  /** Without a rebalance: the new id takes over the assignment, and only that is written. */
+  /** Moves the assignment to the new member ID and persists it, without a rebalance. */
   #replaceQuietly(
     { group, join, reply }: JoinStep,
     oldMemberId: string,
@@ -279,8 +277,8 @@ export class JoinHandler {
 }
 
 /**
- * What the new process of a static member is told. Leaders before v9 see the old leader id, so that
- * they take themselves for followers and do not assign.
+ * The response to a restarted static member. Before v9 it carries the old leader ID, so that a
+ * returning leader acts as a follower and does not compute an assignment.
  */
 function replacedResponse(
   group: ClassicGroup,

@@ -7,7 +7,6 @@ import { Member } from './member.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
-/** A member as the record of its group tells of it. */
 export function memberValueOf(member: Member, protocolName: string | null): MemberMetadata {
   return {
     memberId: member.memberId,
@@ -21,7 +20,7 @@ export function memberValueOf(member: Member, protocolName: string | null): Memb
   }
 }
 
-/** The member a record tells of; a live one keeps the protocols that the record leaves out. */
+/** Builds a member from its record. A live member keeps the protocols that the record omits. */
 export function memberOf(
   value: MemberMetadata,
   protocolName: string,

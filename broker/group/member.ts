@@ -2,7 +2,7 @@ import { present } from '../../src/base/assert.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
-/** One way of assigning that a member supports, with what it tells the leader about itself. */
+/** A protocol (assignor) that a member supports, with the metadata that it sends to the leader. */
 export interface MemberProtocol {
   readonly name: string
   readonly metadata: Buffer
@@ -20,7 +20,7 @@ export interface MemberOptions {
   readonly assignment?: Buffer
 }
 
-/** A member of a classic group. Whether it awaits an answer is the group's knowledge. */
+/** A member of a classic group. The group tracks its pending requests. */
 export class Member {
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -31,8 +31,8 @@ export class Member {
   protocols: readonly MemberProtocol[]
   assignment: Buffer
   /**
-   * It has not seen its member id yet and cannot send heartbeats; its join may expire even while it
-   * waits, so that clients that went away do not pile up.
+   * A new member cannot send heartbeats before its first JoinGroup response. It can expire while
+   * its join is pending, so that abandoned joins do not accumulate.
    */
   isNew = false
 
@@ -55,12 +55,12 @@ export class Member {
     return this.protocols.find((protocol) => protocol.name === name) ?? null
   }
 
-  /** What it told about itself under `name`; an assertion when it does not support that. */
+  /** Asserts that the member supports the protocol. */
   metadata(name: string): Buffer {
     return present(this.protocol(name), `protocol ${name} of member ${this.memberId}`).metadata
   }
 
-  /** Nothing about its protocols has changed: same names in the same order, same bytes. */
+  /** True if the names, order and metadata are all unchanged. */
   hasProtocols(protocols: readonly MemberProtocol[]): boolean {
     return (
       protocols.length === this.protocols.length &&
@@ -71,7 +71,7 @@ export class Member {
     )
   }
 
-  /** The same static member as another process. */
+  /** A copy of this static member under a new member ID. */
   successor(memberId: string): Member {
     return new Member({
       memberId,
@@ -90,7 +90,7 @@ export class Member {
   }
 }
 
-/** The protocol that most members prefer among those that all support; ties go to the first member's order. */
+/** Selects by vote among the protocols that all members support. The first member breaks ties. */
 export function selectProtocol(members: readonly (readonly MemberProtocol[])[]): string {
   const candidates = (members[0] ?? [])
     .map(({ name }) => name)
@@ -104,7 +104,7 @@ export function selectProtocol(members: readonly (readonly MemberProtocol[])[]):
   return present(ranked[0], 'a protocol that all members support')[0]
 }
 
-/** Copies, so that a member does not keep the whole request or log buffer alive. */
+/** Copies the metadata, so that a member does not retain the request or log buffer. */
 export function ownedProtocols(
   protocols: readonly { readonly name: string; readonly metadata: Buffer }[],
 ): readonly MemberProtocol[] {

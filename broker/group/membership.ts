@@ -19,7 +19,7 @@ export interface MembershipHandlerOptions {
   readonly findGroup: (groupId: string) => ClassicGroup | null
 }
 
-/** Takes what members of a classic group send once they have joined: SyncGroup, Heartbeat, LeaveGroup. */
+/** Handles SyncGroup, Heartbeat and LeaveGroup for classic groups. */
 export class MembershipHandler {
   readonly #options: MembershipHandlerOptions
 
@@ -45,7 +45,7 @@ export class MembershipHandler {
     return group.isLeader(memberId) ? this.#persistAssignment(group, request) : NO_OUTCOME
   }
 
-  /** NONE or the error of the answer; a heartbeat that is taken keeps the session alive. */
+  /** A valid heartbeat extends the member's session. */
   heartbeat(request: HeartbeatRequest): ErrorCode {
     const { groupId, memberId, groupInstanceId, generationId } = request
     const group = this.#options.findGroup(groupId)
@@ -60,7 +60,7 @@ export class MembershipHandler {
     return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
   }
 
-  /** Each member's own result; an unknown group has none of them. */
+  /** Returns one result per member. */
   leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const group = this.#options.findGroup(groupId)
     const answer = leaving.map((identity) => ({
@@ -77,7 +77,7 @@ export class MembershipHandler {
   #leave(group: ClassicGroup, { memberId, groupInstanceId }: MemberIdentity): ErrorCode {
     const { rebalance } = this.#options
     if (memberId === NO_MEMBER_ID) {
-      // An administrator removes a static member, whose member id only the group knows.
+      // An admin client removes a static member by instance ID alone.
       const current = group.staticMembers.get(groupInstanceId ?? '')
       if (groupInstanceId === null || current === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
       rebalance.removeMember(group, current)
@@ -91,7 +91,7 @@ export class MembershipHandler {
     return ErrorCode.NONE
   }
 
-  /** The leader's assignment makes the group Stable by being replayed; then everybody is answered. */
+  /** Replaying the leader's assignment makes the group Stable. Pending syncs then complete. */
   #persistAssignment(group: ClassicGroup, request: SyncGroupRequest): Outcome<never> {
     const { clock, events, rebalance } = this.#options
     const assignments = new Map(request.assignments.map((each) => [each.memberId, each.assignment]))
@@ -133,7 +133,7 @@ function syncRefusal(group: ClassicGroup, request: SyncGroupRequest): ErrorCode 
   return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }
 
-/** Both are known and not the same; older requests do not say. */
+/** Older request versions send null, which matches anything. */
 function differs(requested: string | null, current: string | null): boolean {
   return requested !== null && current !== null && requested !== current
 }

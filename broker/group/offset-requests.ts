@@ -18,28 +18,26 @@ import type { Input } from '../../src/wire/schema.ts'
 import type { Commit, CommitResult, CommitTopic, FetchedTopic, OffsetQuery } from './offsets.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
-/** OffsetCommit and OffsetFetch name topics by id from here on (KIP-848). */
+/** First OffsetCommit and OffsetFetch version with topic IDs (KIP-848). */
 const TOPIC_ID_VERSION = 10
-/** And TxnOffsetCommit from here on (KIP-1319). */
+/** First TxnOffsetCommit version with topic IDs (KIP-1319). */
 const TXN_TOPIC_ID_VERSION = 6
-/** OffsetFetch asks for several groups from here on. */
+/** First OffsetFetch version with a list of groups. */
 const GROUPS_VERSION = 8
-/** OffsetFetch has an error of its own from here on; before, it stands in every partition. */
+/** First OffsetFetch version with a top-level error. Older ones repeat it in every partition. */
 const TOP_LEVEL_ERROR_VERSION = 2
 
-/** A topic of a request: under its name, or why it cannot be used. */
 type ResolvedTopic =
   | { readonly name: string; readonly error: typeof ErrorCode.NONE }
   | { readonly name: null; readonly error: ErrorCode }
 
-/** An OffsetCommit request split into what the coordinator is asked and what is refused beforehand. */
 export interface SplitCommit {
   readonly commit: Commit
-  /** The answer, given what the coordinator said of the topics in `commit`. */
+  /** Builds the response from the shard's result and the errors of unknown topics. */
   readonly answer: (result: CommitResult) => Input<OffsetCommitResponse>
 }
 
-/** Resolves the topics of a commit; those that do not exist get their error without being committed. */
+/** Resolves the topics of a commit. Unknown topics get an error and are not committed. */
 export function splitCommit(
   version: number,
   request: OffsetCommitRequest,
@@ -68,7 +66,7 @@ export function splitCommit(
         const error = resolved[index]?.error ?? ErrorCode.NONE
         const isAsked = error === ErrorCode.NONE && result.error === ErrorCode.NONE
         const partitions = isAsked ? (results.next().value?.partitions ?? []) : []
-        // Kafka's answer is made of partitions: a topic without any is not in it.
+        // Kafka omits topics without partitions from the response.
         if (topic.partitions.length === 0) return []
         if (error !== ErrorCode.NONE) return committedTopic(topic, error)
         if (result.error !== ErrorCode.NONE) return committedTopic(topic, result.error)
@@ -79,7 +77,7 @@ export function splitCommit(
   return { commit, answer }
 }
 
-/** The same of a TxnOffsetCommit, which has the errors of the first OffsetCommit or, with topic ids, of that with them. */
+/** TxnOffsetCommit uses the errors of OffsetCommit v0, or of v10 if it has topic IDs. */
 export function splitTransactionalCommit(
   version: number,
   request: TxnOffsetCommitRequest,
@@ -89,14 +87,13 @@ export function splitTransactionalCommit(
   return splitCommit(likeVersion, { ...request, retentionTimeMs: -1 }, directory)
 }
 
-/** What a request asks of one group, and how that part is answered. */
+/** One group of an OffsetFetch request, with functions that build its response. */
 export interface GroupFetch {
   readonly query: OffsetQuery
   readonly answer: (topics: readonly FetchedTopic[]) => Input<OffsetFetchResponseGroup>
   readonly fail: (error: ErrorCode) => Input<OffsetFetchResponseGroup>
 }
 
-/** The groups that an OffsetFetch of any version asks about. */
 export function splitFetch(
   version: number,
   request: OffsetFetchRequest,
@@ -111,7 +108,7 @@ export function splitFetch(
   return [groupFetch(version, group, requireStable, directory)]
 }
 
-/** Puts the answers of the groups into the shape of `version`. */
+/** Merges the per-group responses into the format of `version`. */
 export function joinFetched(
   version: number,
   groups: readonly Input<OffsetFetchResponseGroup>[],
@@ -171,7 +168,7 @@ function groupFetch(
   }
 }
 
-/** Everything the group has committed; by id a topic that was deleted cannot be named. */
+/** Builds the response for all offsets. With topic IDs, deleted topics are omitted. */
 function namedTopics(
   version: number,
   fetched: readonly FetchedTopic[],

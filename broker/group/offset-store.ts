@@ -5,17 +5,16 @@ import type { OffsetCommitValue } from '../../src/wire/records/group-coordinator
 
 const NO_PRODUCER_ID = -1
 
-/** A committed offset. */
 export interface CommittedOffset {
   readonly offset: ExactInt64
-  /** -1 when the client did not tell. */
+  /** -1 if the client did not send one. */
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: TimestampMs
-  /** When the client's own retention ends, -1 without one. */
+  /** The end of the retention period that the client requested, or -1. */
   readonly expireTimestampMs: TimestampMs
   readonly topicId: Uuid
-  /** Where the commit stands in the log. */
+  /** The offset of the commit record in `__consumer_offsets`. */
   readonly recordOffset: Offset
 }
 
@@ -51,8 +50,8 @@ class OffsetTable {
 const NO_OFFSETS: TopicOffsets = new Map()
 
 /**
- * All committed offsets of one partition of `__consumer_offsets`, and those of open transactions,
- * which count when the end marker arrives. Changed by replay only.
+ * The committed offsets of one `__consumer_offsets` partition, and the pending offsets of open
+ * transactions, which take effect with the commit marker. Only replay changes the store.
  */
 export class OffsetStore {
   readonly #committed = new OffsetTable()
@@ -70,7 +69,6 @@ export class OffsetStore {
     return this.#committed.groups.get(groupId) ?? NO_OFFSETS
   }
 
-  /** All that count, by group. */
   committed(): ReadonlyMap<string, TopicOffsets> {
     return this.#committed.groups
   }
@@ -80,7 +78,7 @@ export class OffsetStore {
     return [...this.#pending].map(([producerId, { groups }]) => [producerId, groups] as const)
   }
 
-  /** An open transaction holds a commit of this partition. */
+  /** True if an open transaction has a pending offset for this partition. */
   isPending(groupId: string, topic: string, partition: number): boolean {
     for (const table of this.#pending.values()) {
       if (table.get(groupId, topic, partition) !== null) return true
@@ -109,13 +107,13 @@ export class OffsetStore {
     this.#pending.set(producerId, table)
   }
 
-  /** A tombstone drops the offset and what open transactions hold of it. */
+  /** A tombstone deletes both the committed offset and any pending offsets. */
   replayDelete(groupId: string, topic: string, partition: number): void {
     this.#committed.delete(groupId, topic, partition)
     for (const table of this.#pending.values()) table.delete(groupId, topic, partition)
   }
 
-  /** The later record wins, so a commit made after the transactional one stays. */
+  /** The later record wins, so a commit written after the transactional one is kept. */
   replayTransactionEnd(producerId: ProducerId, isCommitted: boolean): void {
     const table = this.#pending.get(producerId)
     this.#pending.delete(producerId)

@@ -14,26 +14,25 @@ import type { CommittedOffset, OffsetStore } from './offset-store.ts'
 import type { Rebalance } from './rebalance.ts'
 import { offsetCommitRecord, offsetTombstone } from './records.ts'
 
-/** OffsetCommit learned to say GROUP_ID_NOT_FOUND. */
+/** First OffsetCommit version that returns GROUP_ID_NOT_FOUND. */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 const NO_RETENTION = -1
 const NO_OFFSET = -1
 const NO_EPOCH = -1
 const NO_METADATA = ''
 
-/** An OffsetCommit whose topics are known by name. */
+/** An OffsetCommit request with its topics resolved. */
 export interface Commit {
   readonly version: number
   readonly groupId: string
   readonly generation: number
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** How long the client wants its offsets kept (v2-4), -1 for the broker's setting. */
+  /** The retention that the client requested (v2-4), or -1 for the broker's setting. */
   readonly retentionMs: number
   readonly topics: readonly CommitTopic[]
 }
 
-/** Offsets that are to be committed with a producer's transaction (TxnOffsetCommit). */
 export interface TransactionalCommit {
   readonly commit: Commit
   readonly producer: TransactionalProducer
@@ -50,19 +49,19 @@ export interface CommitTopicResult {
   readonly partitions: readonly { partitionIndex: number; errorCode: ErrorCode }[]
 }
 
-/** NONE and what became of each partition, or why nothing was committed. */
+/** Per-partition results, or a group-level error if nothing was committed. */
 export interface CommitResult {
   readonly error: ErrorCode
   readonly topics: readonly CommitTopicResult[]
 }
 
-/** Which offsets are asked for; null topics are all that are committed. */
+/** A null `topics` selects every committed offset. */
 export interface OffsetQuery extends OffsetReader {
   readonly groupId: string
   readonly topics:
     | readonly { readonly name: string; readonly partitionIndexes: readonly number[] }[]
     | null
-  /** Refuses offsets that an open transaction may change. */
+  /** Returns UNSTABLE_OFFSET_COMMIT for partitions with a pending transactional offset. */
   readonly requireStable: boolean
 }
 
@@ -112,8 +111,8 @@ export class OffsetHandler {
   }
 
   /**
-   * The same records as part of a producer's transaction: they count when it is committed. It proves no session, and a
-   * rebalance does not stand in its way.
+   * Writes offsets that take effect when the producer's transaction commits. Unlike a plain commit,
+   * this does not extend the member's session and is allowed during a rebalance.
    */
   commitTransactional({ commit, producer }: TransactionalCommit): Outcome<CommitResult> {
     const group = this.#options.findGroup(commit.groupId)
@@ -125,7 +124,7 @@ export class OffsetHandler {
     return { records, producer, answer: { error, topics } }
   }
 
-  /** NONE, or why this member is told no offsets. A group that has none of its own is like one that does not exist. */
+  /** A group type that stores no offsets is treated like a missing group, which is not an error. */
   refusalOfFetch(query: OffsetQuery): ErrorCode {
     const error = this.#options.findGroup(query.groupId)?.refusalOfFetch(query) ?? ErrorCode.NONE
     return error === ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.NONE : error
@@ -150,7 +149,7 @@ export class OffsetHandler {
     }))
   }
 
-  /** Deletes offsets one by one; those of topics that the group still reads are kept. */
+  /** Offsets of topics that the group subscribes to cannot be deleted. */
   delete({ groupId, topics }: OffsetDeleteRequest): Outcome<CommitResult> {
     const group = this.#options.findGroup(groupId)
     const error = group?.refusalOfOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND
@@ -173,7 +172,7 @@ export class OffsetHandler {
     return { records, answer: { error, topics: results } }
   }
 
-  /** Tombstones for everything the group has committed or holds in open transactions. */
+  /** Tombstones for the group's committed and pending offsets. */
   tombstonesOf(groupId: string): CoordinatorRecord[] {
     const { store } = this.#options
     const keys = new Map<string, TopicPartition>()
@@ -188,8 +187,8 @@ export class OffsetHandler {
   }
 
   /**
-   * Tombstones for the group's expired offsets, added to `records`. True when the group has no others
-   * and no open transaction.
+   * Adds tombstones for expired offsets to `records`. Returns true if the group has no other
+   * committed or pending offsets.
    */
   expire(group: Group, records: CoordinatorRecord[]): boolean {
     const { store, clock } = this.#options
@@ -213,7 +212,7 @@ export class OffsetHandler {
     return isNothingLeft
   }
 
-  /** Tombstones for the offsets of topics that were deleted, not for those of a new topic with an old name. */
+  /** Tombstones for the offsets of deleted topics. A re-created topic keeps its offsets. */
   dropTopics(deleted: readonly DeletedTopic[]): CoordinatorRecord[] {
     const { store } = this.#options
     const tables = [store.committed(), ...store.pending().map(([, groups]) => groups)]
@@ -259,7 +258,7 @@ export class OffsetHandler {
       commitTimestamp: nowMs,
       topicId: topicId ?? ZERO_UUID,
       ...(retentionMs !== NO_RETENTION && {
-        // A client may ask for longer than a record can say.
+        // The requested retention can overflow a safe integer.
         expireTimestamp: Math.min(nowMs + retentionMs, Number.MAX_SAFE_INTEGER),
       }),
     }
@@ -267,7 +266,7 @@ export class OffsetHandler {
     return ErrorCode.NONE
   }
 
-  /** A commit shows that the member lives, but during the sync phase that proves nothing. */
+  /** A commit counts as a heartbeat, except during the sync phase. */
   #keepSession(group: Group | null, memberId: string): void {
     if (!(group instanceof ClassicGroup)) return
     const member = group.members.get(memberId)
@@ -290,7 +289,7 @@ export class OffsetHandler {
   }
 }
 
-/** NONE when a commit may be taken. Without a group it must come from outside of group management. */
+/** If the group does not exist, only a standalone consumer may commit. */
 function commitRefusal(group: Group | null, commit: Commit, isTransactional: boolean): ErrorCode {
   if (group !== null) {
     return group.refusalOfCommit({ ...commit, isTransactional }, committedPartitions(commit))

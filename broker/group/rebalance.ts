@@ -14,7 +14,7 @@ import type { GroupConfig } from './group-config.ts'
 import type { Member } from './member.ts'
 import { groupMetadataRecord } from './records.ts'
 
-/** A client that joins for the first time may wait so long for its answer (Kafka has no setting for it). */
+/** Maximum wait for a new member's first JoinGroup. Kafka does not make it configurable. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 const NO_MEMBER_ID = ''
 const NO_BYTES = Buffer.alloc(0)
@@ -24,13 +24,13 @@ export interface RebalanceOptions {
   readonly clock: Clock
   readonly events: EventSink
   readonly timers: ShardTimers
-  /** The group, unless it was deleted meanwhile. */
+  /** Null if the group has been deleted. */
   readonly findGroup: (groupId: string) => ClassicGroup | null
 }
 
 /**
- * Moves classic groups from one generation to the next: when a rebalance begins, how long it waits,
- * who is dropped, and the timers of members. Semantics of Kafka's GroupMetadataManager.
+ * Drives classic group rebalances: their start, their timeouts, and member expiry. Follows Kafka's
+ * GroupMetadataManager.
  */
 export class Rebalance {
   readonly #options: RebalanceOptions
@@ -39,24 +39,23 @@ export class Rebalance {
     this.#options = options
   }
 
-  /** A member's request was refused; NONE tells nothing. */
+  /** Emits an event for a rejected request, unless the code is NONE. */
   tellRefusal(groupId: string, request: string, errorCode: ErrorCode): void {
     if (errorCode === ErrorCode.NONE) return
     const fields = { group: groupId, request, errorCode }
     this.#options.events.emit('group.request-refused', fields)
   }
 
-  /** A static member came back under a new member id. */
   tellReplaced(groupId: string, member: string): void {
     this.#options.events.emit('group.static-member-replaced', { group: groupId, member })
   }
 
-  /** Begins a rebalance, or goes on with the one under way if everybody is there. */
+  /** Starts a rebalance, or completes the current join phase if every member has joined. */
   prepareOrComplete(group: ClassicGroup, reason: string): Outcome<never> {
     return group.canRebalance ? this.prepare(group, reason) : this.completeIfAllJoined(group)
   }
 
-  /** Asks all members to join again. The first members of an empty group are given an initial delay. */
+  /** Starts the join phase. An empty group waits for the initial rebalance delay. */
   prepare(group: ClassicGroup, reason: string): Outcome<never> {
     const { config, clock, events, timers } = this.#options
     if (group.state === 'CompletingRebalance') {
@@ -74,14 +73,14 @@ export class Rebalance {
     return NO_OUTCOME
   }
 
-  /** Ends the join phase early when nobody is missing; never that of a group's first generation. */
+  /** Ends the join phase if every member has joined, except during the initial rebalance delay. */
   completeIfAllJoined(group: ClassicGroup): Outcome<never> {
     const isInitial = group.previousState === 'Empty'
     if (group.state !== 'PreparingRebalance' || isInitial || !group.haveAllJoined) return NO_OUTCOME
     return this.#completeJoins(group)
   }
 
-  /** A member or a pending one was taken out of the group: what follows from it. */
+  /** Starts or completes a rebalance after a member was removed. */
   afterRemoval(group: ClassicGroup, reason: string): Outcome<never> {
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
       return this.prepareOrComplete(group, reason)
@@ -91,12 +90,12 @@ export class Rebalance {
       : NO_OUTCOME
   }
 
-  /** Gives the member another `timeoutMs` until it counts as gone. */
+  /** Restarts the member's session timer. */
   keepAlive(group: ClassicGroup, member: Member, timeoutMs = member.sessionTimeoutMs): void {
     this.expectMember(group.groupId, member.memberId, timeoutMs)
   }
 
-  /** The same for a member id that has been given out and has not joined yet. */
+  /** Restarts the session timer of a member ID, which may still be pending. */
   expectMember(groupId: string, memberId: string, timeoutMs: number): void {
     const { timers } = this.#options
     timers.schedule(sessionTimer(groupId, memberId), timeoutMs, () =>
@@ -108,7 +107,7 @@ export class Rebalance {
     this.#options.timers.cancel(sessionTimer(groupId, memberId))
   }
 
-  /** Takes a member out; a join it waits for is answered so that a living client starts over. */
+  /** Removes a member and fails its pending requests, so that a live client rejoins. */
   removeMember(group: ClassicGroup, memberId: string): void {
     this.forgetMember(group.groupId, memberId)
     group.awaitingJoin.get(memberId)?.send(joinErrorWith(ErrorCode.UNKNOWN_MEMBER_ID, NO_MEMBER_ID))
@@ -117,13 +116,12 @@ export class Rebalance {
     this.#endSyncPhaseIfAllSynced(group)
   }
 
-  /** The member's SyncGroup is here. */
   noteSync(group: ClassicGroup, memberId: string): void {
     group.pendingSyncs.delete(memberId)
     this.#endSyncPhaseIfAllSynced(group)
   }
 
-  /** Answers all waiting SyncGroups with the assignment of their member. */
+  /** Completes every pending SyncGroup request with that member's assignment. */
   sendAssignments(group: ClassicGroup): void {
     for (const [memberId, reply] of group.awaitingSync) {
       reply.send(syncResponse(group, group.member(memberId).assignment))
@@ -132,7 +130,7 @@ export class Rebalance {
     group.awaitingSync.clear()
   }
 
-  /** The assignment cannot be had: waiting SyncGroups get `error` and their clients join again. */
+  /** Clears the assignments and fails pending SyncGroup requests, so that the members rejoin. */
   resetAssignments(group: ClassicGroup, error: ErrorCode): void {
     assert(group.state === 'CompletingRebalance', 'only an assignment under way is reset')
     for (const member of group.members.values()) member.clearAssignment()
@@ -143,7 +141,7 @@ export class Rebalance {
     group.awaitingSync.clear()
   }
 
-  /** Timers do not outlive a coordinator: after loading every member has a whole session left. */
+  /** Timers are not persistent, so every member gets a full session timeout after loading. */
   onLoaded(groups: Iterable<ClassicGroup>): Outcome<never> {
     for (const group of groups) {
       for (const member of group.members.values()) this.keepAlive(group, member)
@@ -154,7 +152,9 @@ export class Rebalance {
     return NO_OUTCOME
   }
 
-  /** The group goes on as one of another kind: nobody has to wait for it any more. */
+  /**
+   * Fails pending requests and cancels the timers of a group that was converted to another type.
+   */
   endGroup(group: ClassicGroup, error: ErrorCode): void {
     for (const reply of group.awaitingJoin.values()) reply.fail(error)
     for (const reply of group.awaitingSync.values()) reply.fail(error)
@@ -177,7 +177,7 @@ export class Rebalance {
     })
   }
 
-  /** Waits `delayMs`, again and again while members keep coming, but `remainingMs` more in all. */
+  /** Extends the initial delay while new members keep joining, by at most `remainingMs`. */
   #waitForFirstMembers(groupId: string, delayMs: number, remainingMs: number): void {
     const { config, timers, findGroup } = this.#options
     timers.schedule(joinTimer(groupId), delayMs, () => {
@@ -191,7 +191,7 @@ export class Rebalance {
     })
   }
 
-  /** The join phase is over: absent dynamic members go, the others get the new generation. */
+  /** Ends the join phase: removes dynamic members that did not rejoin, and starts a generation. */
   #completeJoins(group: ClassicGroup): Outcome<never> {
     if (group.state !== 'PreparingRebalance') return NO_OUTCOME
     this.#options.timers.cancel(joinTimer(group.groupId))
@@ -201,7 +201,7 @@ export class Rebalance {
     }
     if (group.members.size === 0) return this.#becomeEmpty(group)
     if (!group.electJoinedLeader()) {
-      // Only static members are left and none is back: they stay until their sessions expire.
+      // Only static members remain and none has rejoined. They stay until their sessions expire.
       this.#completeAfter(group)
       return NO_OUTCOME
     }
@@ -226,7 +226,7 @@ export class Rebalance {
     )
   }
 
-  /** The last member has gone. The record keeps the generation from being used again. */
+  /** Persists the empty group, so that its generation is not reused. */
   #becomeEmpty(group: ClassicGroup): Outcome<never> {
     group.hasNewMember = false
     const value = {
@@ -239,7 +239,7 @@ export class Rebalance {
     }
     return {
       records: [groupMetadataRecord(group.groupId, value)],
-      // Not fatal: should the coordinator move, the older generation comes back and its members expire.
+      // This is safe: a new coordinator would load the older generation, whose members expire.
       onAppendFailed: () => group.apply(value),
     }
   }
@@ -277,7 +277,7 @@ export class Rebalance {
   }
 }
 
-/** The answer that a member of the current generation gets; only the leader learns of the others. */
+/** Only the leader's response lists the members. */
 export function joinResponse(group: ClassicGroup, memberId: string): JoinGroupResponse {
   return {
     throttleTimeMs: 0,
@@ -292,7 +292,6 @@ export function joinResponse(group: ClassicGroup, memberId: string): JoinGroupRe
   }
 }
 
-/** An answer without a generation. */
 export function joinErrorWith(error: ErrorCode, memberId: string): JoinGroupResponse {
   return {
     throttleTimeMs: 0,
@@ -307,7 +306,6 @@ export function joinErrorWith(error: ErrorCode, memberId: string): JoinGroupResp
   }
 }
 
-/** All members with what they told about themselves, as the leader needs it. */
 export function joinedMembers(group: ClassicGroup): JoinGroupResponseMember[] {
   const protocolName = group.protocolName ?? ''
   return [...group.members.values()].map((member) => ({
@@ -337,7 +335,7 @@ export function syncError(error: ErrorCode): SyncGroupResponse {
   }
 }
 
-/** A member that waits for the group needs no heartbeat, unless it is new and may be gone. */
+/** A member with a pending join or sync needs no heartbeat, unless it is new. */
 function isWaiting(group: ClassicGroup, { memberId, isNew }: Member): boolean {
   return !isNew && (group.awaitingJoin.has(memberId) || group.awaitingSync.has(memberId))
 }

@@ -18,10 +18,10 @@ import {
 import type { Input, MessageSchema } from '../../src/wire/schema.ts'
 import type { CoordinatorRecord } from '../coordinator/outcome.ts'
 
-/** What a 4.3 broker writes: version 4 exists, but nobody writes it. */
+/** The version that Kafka 4.3 writes. Version 4 is defined but unused. */
 const GROUP_METADATA_VERSION = 3
 const OFFSET_COMMIT_VERSION = 4
-/** The only version that carries the retention of one commit (OffsetCommit v2-4). */
+/** The only version with a per-commit expiry time, which OffsetCommit v2-4 can set. */
 const OFFSET_COMMIT_WITH_EXPIRY_VERSION = 1
 const NO_EXPIRY = -1
 
@@ -39,7 +39,7 @@ export type GroupRecord =
       readonly partition: number
       readonly value: OffsetCommitValue | null
     }
-  /** Of another kind of groups, or of a type that this coordinator does not know. */
+  /** A record of a non-classic group, or of an unknown type. */
   | { readonly kind: 'other'; readonly type: number }
 
 export function groupMetadataRecord(
@@ -73,7 +73,7 @@ export function offsetTombstone(key: OffsetCommitKey): CoordinatorRecord {
   return { key: encodeCoordinatorKey(offsetCommitKey, key), value: null }
 }
 
-/** A record of the tables of its type; without a value it is a tombstone. */
+/** Encodes a record. A null value makes it a tombstone. */
 export function recordOf<Key, Value>(
   schemas: RecordSchemas<Key, Value>,
   key: NoInfer<Input<Key>>,
@@ -85,13 +85,13 @@ export function recordOf<Key, Value>(
   }
 }
 
-/** The tables of one type of record, of which version 0 is written. */
+/** The schemas of one record type. Values are written in version 0. */
 export interface RecordSchemas<Key, Value> {
   readonly key: MessageSchema<Key>
   readonly value: MessageSchema<Value>
 }
 
-/** An entry of `GroupKind.replays`: decodes the records of one type for `apply`, which gets null for a tombstone. */
+/** Builds an entry of `GroupKind.replays`. `apply` gets a null value for a tombstone. */
 export function replayOf<Key, Value>(
   schemas: RecordSchemas<Key, Value>,
   apply: (key: Key, value: Value | null) => void,
@@ -106,7 +106,7 @@ export function replayOf<Key, Value>(
   ]
 }
 
-/** Throws `WireError` when key or value is not what its type says. */
+/** Throws `WireError` if the key or value is malformed. */
 export function decodeGroupRecord({ key, value }: CoordinatorRecord): GroupRecord {
   const type = coordinatorKeyType(key)
   switch (type) {

@@ -1,26 +1,24 @@
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
-/** A topic as the metadata has it now. */
 export interface KnownTopic {
   readonly id: Uuid
   readonly name: string
   readonly partitionCount: number
-  /** Racks of the brokers that have a replica, as far as they are known. */
+  /** The racks of the partition's replicas. Brokers without a rack are omitted. */
   racksOf(partition: number): readonly string[]
 }
 
-/** What the group coordinator needs to know of topics. */
+/** The group coordinator's view of topic metadata. */
 export interface TopicDirectory {
-  /** Null when the topic does not exist. */
   byName(name: string): KnownTopic | null
   byId(id: Uuid): KnownTopic | null
   names(): Iterable<string>
-  /** Offset of the metadata that all this is taken from. */
+  /** The metadata log offset that this view reflects. */
   version(): number
 }
 
-/** The topics of a node's image, as they are when asked. */
+/** A live view of the topics in a metadata image. */
 export function topicsOf(image: MetadataImage): TopicDirectory {
   const known = (topic: ReturnType<typeof image.topicsByName.get>): KnownTopic | null => {
     if (topic === undefined) return null

@@ -18,16 +18,15 @@ import type { CoordinatorRecord } from '../coordinator/outcome.ts'
 
 const VALUE_VERSION = 0
 
-/** Which share partition a record is of. */
 export type ShareKey = Readonly<ShareSnapshotKey>
 
 /** A record of `__share_group_state`. */
 export type ShareRecord =
-  /** All there is to know of a share partition; null is its tombstone. */
+  /** The complete state of a share partition. A null value is a tombstone. */
   | { readonly kind: 'snapshot'; readonly key: ShareKey; readonly value: ShareSnapshotValue | null }
-  /** What has changed since the snapshot. */
+  /** A change since the last snapshot. */
   | { readonly kind: 'update'; readonly key: ShareKey; readonly value: ShareUpdateValue }
-  /** A type this coordinator does not know; Kafka skips those too. */
+  /** An unknown record type, which is skipped, as in Kafka. */
   | { readonly kind: 'unknown'; readonly type: number }
 
 export function snapshotRecord(key: ShareKey, value: ShareSnapshotValue): CoordinatorRecord {
@@ -48,7 +47,7 @@ export function shareTombstone(key: ShareKey): CoordinatorRecord {
   return { key: encodeCoordinatorKey(shareSnapshotKey, key), value: null }
 }
 
-/** Throws `WireError` when key or value is not what its type says. */
+/** Throws `WireError` if the key or value is malformed. */
 export function decodeShareRecord({ key, value }: CoordinatorRecord): ShareRecord {
   const type = coordinatorKeyType(key)
   if (type === shareSnapshotKey.apiKey) {

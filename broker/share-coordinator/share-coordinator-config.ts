@@ -1,6 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
 
-/** The settings of the share coordinator; Kafka's names stand beside them. */
 export interface ShareCoordinatorConfig {
   /** share.coordinator.snapshot.update.records.per.snapshot */
   readonly updatesPerSnapshot: number
@@ -22,7 +21,6 @@ export const DEFAULT_SHARE_COORDINATOR_CONFIG: ShareCoordinatorConfig = {
   coldSnapshotIntervalMs: 300_000,
 }
 
-/** Takes the share coordinator's settings out of a broker's. */
 export function shareCoordinatorConfigFrom(config: Config): ShareCoordinatorConfig {
   return {
     updatesPerSnapshot: config.int('share.coordinator.snapshot.update.records.per.snapshot'),

@@ -43,7 +43,7 @@ export interface ShareCoordinatorOptions {
   readonly random: Random
   readonly events: EventSink
   readonly config: ShareCoordinatorConfig
-  /** Partitions of `__share_group_state`; 0 as long as it does not exist. */
+  /** Partition count of `__share_group_state`; 0 until the topic exists. */
   readonly partitionCount: () => number
   readonly hasPartition: (topicId: Uuid, partition: number) => boolean
   /** Deletes the records of a partition of `__share_group_state` below an offset. */
@@ -52,7 +52,6 @@ export interface ShareCoordinatorOptions {
 
 type Respond<Response> = (response: Input<Response>) => void
 
-/** Share partitions as all requests of this coordinator name them. */
 interface AskedTopic<Asked> {
   readonly topicId: Uuid
   readonly partitions: readonly (Asked & { readonly partition: number })[]
@@ -75,8 +74,9 @@ interface AnsweredTopic<Told> {
 }
 
 /**
- * The share coordinator of one broker: keeps what the leaders of share partitions persist. A request may name many; each
- * goes to the shard of its own key and has its own error. Authorization is the caller's.
+ * The share coordinator of one broker, which stores the state of share partitions. Each partition
+ * in a request is routed to its own shard and gets its own error. The caller is responsible for
+ * authorization.
  */
 export class ShareCoordinator extends Coordinator<ShareShard> {
   constructor(options: ShareCoordinatorOptions) {
@@ -100,7 +100,6 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     })
   }
 
-  /** Topics were deleted: the states of their share partitions go too. */
   onTopicsDeleted(topicIds: ReadonlySet<Uuid>): void {
     this.runtime.performOnAll((shard) => shard.dropTopics(topicIds))
   }
@@ -187,8 +186,8 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
   }
 
   /**
-   * Without a group, a topic, or a partition in each topic, Kafka answers nothing at all. What is named twice is done twice
-   * and told once.
+   * As in Kafka, the response is empty if the group ID, the topic list or any partition list is
+   * empty. A partition that is listed twice is processed twice and reported once.
    */
   #answerEach<Asked, Answer extends ShareError, Told>(
     question: Question<Asked, Answer, Told>,

@@ -4,8 +4,8 @@ import { DEFAULT_SHARE_COORDINATOR_CONFIG } from './share-coordinator-config.ts'
 import { ShareShard, type ShareEntry } from './share-shard.ts'
 
 /**
- * Canonical text of all in a shard that a replay of its log determines: a line for each share partition, sorted. Equal
- * states give equal text. Epochs that fence from before the last snapshot are left out: pruning forgets them.
+ * Canonical text of a shard's persistent state, one sorted line per share partition. Fencing epochs
+ * are omitted, because pruning removes the records from before the last snapshot.
  */
 export function dumpOfShares(shard: ShareShard): string {
   return [...shard.entries]

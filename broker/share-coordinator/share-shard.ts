@@ -27,13 +27,12 @@ const UNKNOWN = -1
 const COLD_SNAPSHOT_TIMER = 'share-coordinator.cold-snapshots'
 const PRUNE_TIMER = 'share-coordinator.prune'
 
-/** An error with its text, or NONE and null. */
+/** An error code and message; NONE and null on success. */
 export interface ShareError {
   readonly errorCode: ErrorCode
   readonly errorMessage: string | null
 }
 
-/** What was asked for, or why not. */
 export interface StateAnswer extends ShareError {
   readonly state: ShareState | null
 }
@@ -46,20 +45,19 @@ export interface ShareEntry {
 export interface ShareShardOptions {
   readonly ports: ShardPorts
   readonly config: ShareCoordinatorConfig
-  /** Whether the metadata know this partition of a topic. */
   readonly hasPartition: (topicId: Uuid, partition: number) => boolean
   /** Deletes the records of this partition below an offset. */
   readonly prune: (offset: Offset) => void
 }
 
 /**
- * What the share partitions of one partition of `__share_group_state` have persisted. Unlike Kafka's it counts updates
- * from the last snapshot on whatever its reason, so that its state follows from what pruning leaves of the log.
+ * The share partition state stored in one `__share_group_state` partition. Unlike Kafka, every
+ * snapshot resets the update count, so that the pruned log still determines the state.
  */
 export class ShareShard implements CoordinatorShard {
   readonly #options: ShareShardOptions
   readonly #entries = new Map<string, ShareEntry>()
-  /** Of the last tombstone; all below says nothing when nothing is left. */
+  /** The offset of the last tombstone. If no entries remain, the log can be pruned up to it. */
   #tombstoneOffset: Offset = 0
   #prunedOffset: Offset = 0
 
@@ -101,7 +99,7 @@ export class ShareShard implements CoordinatorShard {
     return NO_OUTCOME
   }
 
-  /** Begins a share partition, or begins it anew at another offset. */
+  /** Initializes a share partition, or reinitializes it at another offset. */
   initialize(
     key: ShareKey,
     request: { readonly stateEpoch: number; readonly startOffset: Offset },
@@ -114,7 +112,7 @@ export class ShareShard implements CoordinatorShard {
     return { records: [snapshotRecord(key, value)], answer: NO_ERROR }
   }
 
-  /** What a new leader needs to go on. Its epoch is written down, and fences those before it. */
+  /** Returns the state to a new leader and persists its epoch, which fences earlier leaders. */
   read(key: ShareKey, leaderEpoch: LeaderEpoch): Outcome<StateAnswer> {
     const state = this.#stateOf(key)
     const problem =
@@ -152,7 +150,7 @@ export class ShareShard implements CoordinatorShard {
     }
   }
 
-  /** Of a share partition that nobody has begun there is nothing to delete, which is no error. */
+  /** Deleting an uninitialized share partition is not an error. */
   delete(key: ShareKey): Outcome<ShareError> {
     const problem = problemWithKey(key) ?? this.#unknown(key)
     if (problem !== null) return answered(problem)
@@ -160,20 +158,19 @@ export class ShareShard implements CoordinatorShard {
     return { records: isThere ? [shareTombstone(key)] : [], answer: NO_ERROR }
   }
 
-  /** For offsets tools: no state without an error means that nobody has begun. */
+  /** An uninitialized share partition has a null state and no error. */
   readSummary(key: ShareKey): Outcome<StateAnswer> {
     const problem = problemWithKey(key) ?? this.#unknown(key)
     const state = problem === null ? (this.#stateOf(key) ?? null) : null
     return { records: [], answer: { ...(problem ?? NO_ERROR), state } }
   }
 
-  /** Topics were deleted: nobody will need their states. */
   dropTopics(topicIds: ReadonlySet<Uuid>): Outcome<never> {
     const dropped = [...this.#entries.values()].filter(({ key }) => topicIds.has(key.topicId))
     return { records: dropped.map(({ key }) => shareTombstone(key)), isAtomic: false }
   }
 
-  /** Deletes what says nothing that later records do not say, once those are committed. */
+  /** Deletes the records below the oldest current snapshot, once that snapshot is committed. */
   pruneLog(): Outcome<never> {
     let offset = Infinity
     for (const { state } of this.#entries.values()) offset = Math.min(offset, state.snapshotOffset)
@@ -190,8 +187,8 @@ export class ShareShard implements CoordinatorShard {
   }
 
   /**
-   * New snapshots of share partitions that were not written for long: without them one quiet group would keep the whole
-   * log from being pruned. When all are quiet there is nothing to be gained.
+   * Rewrites the snapshots of idle share partitions, so that one idle group does not block pruning.
+   * If every partition has already had a cold snapshot, another round gains nothing.
    */
   snapshotColdStates(): Outcome<never> {
     const nowMs = this.#options.ports.clock.wallMs()
@@ -249,8 +246,8 @@ export class ShareShard implements CoordinatorShard {
 }
 
 /**
- * Only a new state epoch begins further back. Within one, such a change is an older request that was under way on a lost
- * connection while its repetition was answered: what came after it holds.
+ * Keeps the start offset from moving back within a state epoch. A lower offset comes from a delayed
+ * request on a lost connection, whose retry has already been applied.
  */
 function notBefore(state: ShareState, change: ShareChange): ShareChange {
   const { startOffset, deliveryCompleteCount } = state

@@ -7,33 +7,33 @@ import type {
 import { combineBatches } from './state-batches.ts'
 
 const UNKNOWN = -1
-/** Epochs and times that nobody has told yet. */
+/** The value of epochs and timestamps that have not been set. */
 const NONE_YET = 0
 
-/** What a share partition has persisted, and what a replay remembers beside it. */
+/** The persisted state of a share partition, plus bookkeeping derived during replay. */
 export interface ShareState {
   readonly snapshotEpoch: number
   readonly stateEpoch: number
   readonly leaderEpoch: LeaderEpoch
-  /** Where the group begins; all below is done with. -1: nobody has consumed yet. */
+  /** Records below this offset are complete. -1 if the group has not consumed yet. */
   readonly startOffset: Offset
-  /** Records from the start on that need no delivery any more; -1: unknown. */
+  /** The number of acknowledged or archived records from `startOffset` onwards; -1 if unknown. */
   readonly deliveryCompleteCount: number
   readonly batches: readonly StateBatch[]
   readonly createTimestampMs: number
   readonly writeTimestampMs: number
-  /** The highest epochs that were ever seen: who comes with a lower one is fenced. */
+  /** The highest epochs seen so far. Requests with lower epochs are fenced. */
   readonly fence: { readonly stateEpoch: number; readonly leaderEpoch: LeaderEpoch }
-  /** Of the last snapshot; all below it says nothing new of this share partition. */
+  /** The offset of the last snapshot. Earlier records of this share partition are redundant. */
   readonly snapshotOffset: Offset
-  /** Since the last snapshot. */
+  /** The number of updates since the last snapshot. */
   readonly updateCount: number
 }
 
-/** What a leader, or a new epoch of it, reports of its share partition. */
+/** A state change that a partition leader reports. */
 export interface ShareChange {
   readonly leaderEpoch: LeaderEpoch
-  /** -1: as it was. */
+  /** -1 if unchanged. */
   readonly startOffset: Offset
   readonly deliveryCompleteCount: number
   readonly batches: readonly StateBatch[]
@@ -59,7 +59,7 @@ export function stateOfSnapshot(
   }
 }
 
-/** An update may stand alone where the log was pruned: a snapshot follows then. */
+/** In a pruned log an update can lack its snapshot. A newer snapshot then follows it. */
 export function stateOfUpdate(
   value: ShareUpdateValue,
   offset: Offset,
@@ -94,7 +94,7 @@ export function stateOfUpdate(
   }
 }
 
-/** The snapshot that takes the place of a state and a change to it. */
+/** A snapshot of `state` with `change` applied. */
 export function snapshotAfter(
   state: ShareState,
   change: ShareChange,
@@ -123,7 +123,7 @@ export function updateOf(state: ShareState, change: ShareChange): ShareUpdateVal
   }
 }
 
-/** The same state once more, so that what was written of it before can be pruned. */
+/** A snapshot of the unchanged state, which allows older records to be pruned. */
 export function repeatedSnapshot(state: ShareState, nowMs: number): ShareSnapshotValue {
   return {
     snapshotEpoch: state.snapshotEpoch + 1,
@@ -137,7 +137,7 @@ export function repeatedSnapshot(state: ShareState, nowMs: number): ShareSnapsho
   }
 }
 
-/** A fresh beginning at `startOffset`, whatever was before. */
+/** A snapshot that resets the share partition to `startOffset`. */
 export function initialSnapshot(
   before: ShareState | undefined,
   { stateEpoch, startOffset }: { readonly stateEpoch: number; readonly startOffset: Offset },
@@ -148,7 +148,7 @@ export function initialSnapshot(
     stateEpoch,
     leaderEpoch: NONE_YET,
     startOffset,
-    // Without a beginning there is no lag to be told.
+    // The lag is unknown without a start offset.
     deliveryCompleteCount: startOffset === UNKNOWN ? UNKNOWN : 0,
     createTimestamp: nowMs,
     writeTimestamp: nowMs,

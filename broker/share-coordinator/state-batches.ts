@@ -4,9 +4,10 @@ import type { StateBatch } from '../../src/wire/share-state.ts'
 const NO_OFFSET = -1
 
 /**
- * What is known of some offsets put together with what is newer: no two batches overlap, and neighbours of one fate are
- * one batch. Where two speak of one offset, the higher delivery count counts, then the higher state: a record only ever
- * moves that way. What lies below `startOffset` (-1: nothing) is left out. Kafka's PersisterStateBatchCombiner.
+ * Merges state batches so that none overlap and adjacent batches with equal state are joined, like
+ * Kafka's PersisterStateBatchCombiner. In an overlap the higher delivery count wins, then the
+ * higher state, because records only move in that direction. Offsets below `startOffset` are
+ * dropped, unless it is -1.
  */
 export function combineBatches(
   known: readonly StateBatch[],
@@ -16,7 +17,7 @@ export function combineBatches(
   const batches = [...known, ...newer].flatMap((batch) => cutBefore(batch, startOffset))
   if (batches.length < 2) return batches
   const combined: StateBatch[] = []
-  // The lowest stands last: what a merge leaves goes back to the same end.
+  // Sorted in descending order, so that both pops and reinsertions happen at the end.
   const open = batches.toSorted((a, b) => compareBatches(b, a))
   for (let first = open.pop(); first !== undefined; first = open.pop()) {
     const second = open.at(-1)

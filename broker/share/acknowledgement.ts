@@ -6,9 +6,9 @@ import type { InFlightBatch } from './in-flight-batch.ts'
 import type { ShareWindow } from './share-window.ts'
 
 const RENEW = 4
-/** What a member says of its records, and what becomes of them. */
+/** The resulting state for each acknowledge type: gap, accept, release and reject. */
 const STATE_BY_TYPE: ReadonlyMap<number, DeliveryState> = new Map([
-  // There is no such record: a transaction marker, or one that compaction has taken.
+  // A gap is an offset without a record, such as a transaction marker or a compacted record.
   [0, DeliveryState.ARCHIVED],
   [1, DeliveryState.ACKNOWLEDGED],
   [2, DeliveryState.AVAILABLE],
@@ -18,7 +18,7 @@ const STATE_BY_TYPE: ReadonlyMap<number, DeliveryState> = new Map([
 export interface Acknowledgement {
   readonly firstOffset: Offset
   readonly lastOffset: Offset
-  /** One for all, or one for each. */
+  /** A single type for the entire range, or one type per offset. */
   readonly acknowledgeTypes: readonly number[]
 }
 
@@ -27,25 +27,24 @@ export interface AcknowledgeRules {
   readonly countLimit: number
   /** share.renew.acknowledge.enable */
   readonly mayRenew: boolean
-  /** Until when renewed locks hold. */
+  /** The new expiry time of renewed locks. */
   readonly lockedUntilMs: number
 }
 
-/** An error of the protocol with its text. */
 export interface ShareProblem {
   readonly error: ErrorCode
   readonly text: string | null
 }
 
-/** What is to be persisted now, or why not; what was changed before the problem must be undone. */
+/** The changes to persist. If there is an error, the caller must roll them back. */
 export interface Acknowledged {
   readonly changes: readonly StateBatch[]
   readonly problem: ShareProblem | null
 }
 
 /**
- * Applies what a member says of records that it has. All of it holds or none: the changes wait to be persisted, and the
- * first problem ends the work.
+ * Applies a member's acknowledgements, stopping at the first error. The changes are provisional
+ * until they are persisted, so that the caller can apply all of them or none.
  */
 export function acknowledge(
   window: ShareWindow,
@@ -61,7 +60,7 @@ export function acknowledge(
   return { changes, problem: null }
 }
 
-/** Every record must be one that was delivered. */
+/** Returns an error if the range extends beyond the in-flight records. */
 function missing(
   { records, startOffset }: ShareWindow,
   { firstOffset, lastOffset }: Acknowledgement,
@@ -109,7 +108,7 @@ function applyTo(
   return null
 }
 
-/** Looked at before a batch is taken apart. */
+/** Validates an unsplit batch before any split. */
 function problemWithBatch(batch: InFlightBatch, memberId: string): ShareProblem | null {
   const [whole] = batch.parts()
   if (batch.isSplit || whole === undefined) return null
@@ -131,7 +130,6 @@ function invalid(text: string): ShareProblem {
   return { error: ErrorCode.INVALID_RECORD_STATE, text }
 }
 
-/** As it is persisted. */
 export function stateOf(
   firstOffset: Offset,
   lastOffset: Offset,

@@ -5,7 +5,7 @@ import { Delivery } from './delivery.ts'
 import { InFlightBatch, type BatchPart } from './in-flight-batch.ts'
 import type { ShareWindow } from './share-window.ts'
 
-/** Below so many deliveries nothing is held back. */
+/** Records with a lower delivery count are never throttled. */
 const MIN_THROTTLE_COUNT = 2
 
 /** A batch as it was read from the log. */
@@ -13,24 +13,24 @@ export type FetchedBatch = Pick<
   BatchHeader,
   'baseOffset' | 'lastOffset' | 'producerId' | 'isTransactional' | 'isControl' | 'sizeBytes'
 > & {
-  /** The end of a transaction that was aborted. */
+  /** True for an abort marker. */
   readonly isAbort: boolean
 }
 
 export interface Acquisition {
   readonly memberId: string
-  /** Never more than `maxRecords` (KIP-1206); otherwise the last batch may go beyond it. */
+  /** If true, `maxRecords` is a hard limit (KIP-1206). Otherwise the last batch may exceed it. */
   readonly isStrict: boolean
   readonly maxRecords: number
-  /** New records are told in ranges of about so many. */
+  /** The approximate size of each acquired range of new records. */
   readonly batchSize: number
   readonly fetchOffset: Offset
-  /** What the read gave; at least one. */
+  /** The batches that were read from the log. */
   readonly fetched: readonly FetchedBatch[]
   readonly lockedUntilMs: number
-  /** Deliveries of one record (share.delivery.count.limit). */
+  /** share.delivery.count.limit */
   readonly countLimit: number
-  /** Records in flight (share.partition.max.record.locks). */
+  /** share.partition.max.record.locks */
   readonly maxLocks: number
 }
 
@@ -41,9 +41,10 @@ export interface AcquiredRange {
 }
 
 /**
- * Takes records that were read for a member: first those in flight that are available again, then new ones. The rules are
- * those of Kafka's SharePartition: whole batches go together; records that failed often go in ever smaller groups and for the
- * last time alone, so that one bad record does not bring down its neighbours.
+ * Acquires fetched records for a member: first in-flight records that are available again, then new
+ * records. As in Kafka's SharePartition, batches are normally acquired as a unit. Records with a
+ * high delivery count are delivered in shrinking groups, and alone on the last attempt, so that one
+ * bad record does not get its neighbours archived.
  */
 export function acquire(window: ShareWindow, request: Acquisition): readonly AcquiredRange[] {
   const { fetched, fetchOffset } = request
@@ -54,7 +55,7 @@ export function acquire(window: ShareWindow, request: Acquisition): readonly Acq
   if (limits === null) return []
   const { baseOffset } = first
   if (fetchOffset < baseOffset) {
-    // Compaction has taken them.
+    // Compaction has removed these records.
     window.archive(fetchOffset, baseOffset - 1, ({ isAvailable }) => isAvailable)
   }
   const taking = new Taking(window, request, limits)
@@ -68,7 +69,7 @@ interface Limits {
   readonly lastOffset: Offset
 }
 
-/** When all locks are in use, only what is in flight can be taken. */
+/** When all locks are in use, only in-flight records can be acquired. */
 function limitsOf(window: ShareWindow, request: Acquisition, lastOffset: Offset): Limits | null {
   const { maxRecords, maxLocks, fetchOffset } = request
   const free = Math.min(maxRecords, maxLocks - window.size)
@@ -87,11 +88,11 @@ class Taking {
   readonly #request: Acquisition
   readonly #limits: Limits
   #count = 0
-  /** Records that failed often are on their way: nothing goes with them. */
+  /** Set when throttling ends the acquisition, so that no other records are added. */
   #isClosed = false
-  /** Up to where the records in flight were looked at. */
+  /** The last in-flight offset that was examined. */
   #seenTo: Offset = -1
-  /** Records that are taken one by one from one batch are told as ranges. */
+  /** True while consecutive records of one batch are being merged into a range. */
   #isJoining = false
 
   constructor(window: ShareWindow, request: Acquisition, limits: Limits) {
@@ -143,7 +144,7 @@ class Taking {
     this.#isClosed ||= isThrottled
   }
 
-  /** Of single records as many as may go together; the first that failed often decides on the size of the group. */
+  /** Acquires individual records. The first throttled record determines how many. */
   #takeSome(parts: readonly BatchPart[], batchSize: number): void {
     const { isStrict, countLimit } = this.#request
     const isAloneAtLast = countLimit > MIN_THROTTLE_COUNT
@@ -183,7 +184,7 @@ class Taking {
     const { lastOffset } = this.#limits
     if (this.#room <= 0 || this.#seenTo >= lastOffset) return
     const wanted = this.#seenTo === -1 ? baseOffset : this.#seenTo + 1
-    // What was done with and forgotten may lie in the same batch of the log.
+    // The same log batch may contain completed records that are no longer tracked.
     const first = this.#window.isEmpty ? Math.max(wanted, this.#window.endOffset) : wanted
     const fitting = first + this.#room - 1
     const last = fitting >= lastOffset ? lastOffset : this.#endOfBatchAt(fitting)
@@ -199,7 +200,7 @@ class Taking {
     return batch?.lastOffset ?? offset
   }
 
-  /** [first, last] cut where batches of the log begin, in pieces of at least `batchSize`. */
+  /** Splits [first, last] at log batch boundaries into ranges of about `batchSize` records. */
   #pieces(first: Offset, last: Offset): readonly (readonly [Offset, Offset])[] {
     const pieces: (readonly [Offset, Offset])[] = []
     let from = first
@@ -219,7 +220,7 @@ class Taking {
     this.#take({ firstOffset, lastOffset, delivery })
   }
 
-  /** The batch is in flight as a whole, as it was read, but only records up to `takenTo` are delivered. */
+  /** Tracks the entire batch as in flight, but acquires only the records up to `takenTo`. */
   #addStrictly(firstOffset: Offset, lastOffset: Offset, takenTo: Offset): void {
     if (takenTo === lastOffset) return this.#add(firstOffset, lastOffset)
     const batch = new InFlightBatch(
@@ -241,7 +242,7 @@ function throttleCountOf(countLimit: number): number {
   return Math.max(MIN_THROTTLE_COUNT, Math.ceil(countLimit / 2))
 }
 
-/** Archives what belongs to aborted transactions and takes it out of what was acquired. */
+/** Archives the records of aborted transactions and removes them from the acquired ranges. */
 export function withoutAborted(
   window: ShareWindow,
   acquired: readonly AcquiredRange[],

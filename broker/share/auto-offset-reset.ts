@@ -1,12 +1,12 @@
 import type { TimestampMs } from '../../src/base/ids.ts'
 
-/** The timestamps of ListOffsets that mean both ends of a log. */
+/** The special ListOffsets timestamps. */
 const LATEST = -1
 const EARLIEST = -2
 const MS_BY_UNIT = [86_400_000, 3_600_000, 60_000, 1000] as const
 const DURATION = /^by_duration:P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?)?$/i
 
-/** Which timestamp a group begins at that has not consumed yet, by its share.auto.offset.reset. */
+/** Converts share.auto.offset.reset to the ListOffsets timestamp at which a new group starts. */
 export function firstTimestamp(autoOffsetReset: string, nowMs: TimestampMs): TimestampMs {
   const duration = DURATION.exec(autoOffsetReset)
   if (duration === null) return autoOffsetReset.toLowerCase() === 'earliest' ? EARLIEST : LATEST

@@ -4,21 +4,21 @@ import { DeliveryState, isFinalState } from '../../src/wire/share-state.ts'
 const NOBODY = ''
 const NEVER_MS = Infinity
 
-/** Who had the records before a change that is not persisted yet. */
+/** The state to restore if a change cannot be persisted. */
 interface Before {
   readonly state: DeliveryState
   readonly memberId: string
 }
 
 /**
- * What has become of some records in a share group, which share one fate:
+ * The delivery state of one or more records, like Kafka's InFlightState.
  *
- *     AVAILABLE -> ACQUIRED                 a member gets them, for so long; the delivery is counted
- *     ACQUIRED -> ACKNOWLEDGED, ARCHIVED    the member is done with them
- *     ACQUIRED -> AVAILABLE                 given back, or the lock ran out; ARCHIVED after the last delivery that is allowed
- *     any -> ARCHIVED                       they are gone from the log
+ *      AVAILABLE -> ACQUIRED               a member locks them; the delivery count increases
+ *      ACQUIRED -> ACKNOWLEDGED, ARCHIVED  the member accepts or rejects them
+ *      ACQUIRED -> AVAILABLE               release or lock expiry; ARCHIVED at the delivery limit
+ *      any -> ARCHIVED                     the records are no longer in the log
  *
- * What a member asks for holds at once but is settled when it is persisted, or undone when that fails.
+ * An acknowledgement applies immediately. It is settled once persisted, or undone if that fails.
  */
 export class Delivery {
   #state: DeliveryState
@@ -43,22 +43,22 @@ export class Delivery {
     return this.#state
   }
 
-  /** How often the records were delivered. */
+  /** The delivery count. */
   get count(): number {
     return this.#count
   }
 
-  /** Who has them; '' for nobody. */
+  /** The member that holds the lock, or ''. */
   get memberId(): string {
     return this.#memberId
   }
 
-  /** By the monotonic clock; Infinity without a lock. */
+  /** Monotonic time; Infinity if there is no lock. */
   get lockedUntilMs(): number {
     return this.#lockedUntilMs
   }
 
-  /** A change waits until it is persisted. */
+  /** True while a change is waiting to be persisted. */
   get isUnsettled(): boolean {
     return this.#before !== null
   }
@@ -67,12 +67,10 @@ export class Delivery {
     return this.#state === DeliveryState.AVAILABLE && !this.isUnsettled
   }
 
-  /** Nothing more will happen to the records. */
   get isDone(): boolean {
     return isFinalState(this.#state) && !this.isUnsettled
   }
 
-  /** The same fate for a part of the records. */
   copy(): Delivery {
     const owner = { memberId: this.#memberId, lockedUntilMs: this.#lockedUntilMs }
     const copy = new Delivery(this.#state, this.#count, owner)
@@ -94,7 +92,7 @@ export class Delivery {
     this.#lockedUntilMs = lockedUntilMs
   }
 
-  /** What the member asks for, until `settle` or `undo`; the lock goes on meanwhile. */
+  /** Applies a provisional change. The lock stays until `settle` or `undo`. */
   change(wanted: DeliveryState, countLimit: number): void {
     assert(this.#state === DeliveryState.ACQUIRED, 'only acquired records change by request')
     assert(!this.isUnsettled, 'one change at a time')
@@ -109,7 +107,7 @@ export class Delivery {
     this.#lockedUntilMs = NEVER_MS
   }
 
-  /** The change could not be persisted: the member has the records still, unless its lock has run out meanwhile. */
+  /** Rolls back a change. The member keeps the records unless its lock has expired meanwhile. */
   undo(nowMs: number, countLimit: number): void {
     const before = this.#before
     if (before === null) return
@@ -124,7 +122,7 @@ export class Delivery {
     this.#memberId = before.memberId
   }
 
-  /** The lock has run out; whether that is persisted does not matter. False when there is nothing to release. */
+  /** Releases an expired lock, without rollback. Returns false if there is nothing to release. */
   expire(wanted: DeliveryState, countLimit: number): boolean {
     if (this.#state !== DeliveryState.ACQUIRED || this.isUnsettled) return false
     this.#state = this.#allowed(wanted, countLimit)
@@ -133,7 +131,7 @@ export class Delivery {
     return true
   }
 
-  /** The records are gone from the log, or must not be delivered: no later answer changes that. */
+  /** Archives deleted or aborted records. A later `undo` does not restore them. */
   archive(): void {
     this.#isGone = true
     this.#state = DeliveryState.ARCHIVED

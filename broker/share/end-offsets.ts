@@ -14,11 +14,11 @@ export interface EndOffsetsOptions {
   readonly network: Network
   readonly clientId: string
   readonly requestTimeoutMs: number
-  /** Where the leader of a partition listens; null while it has none. */
+  /** The address of the partition's leader; null if it has none. */
   readonly leaderOf: (topic: string, partition: number) => Address | null
 }
 
-/** Asks leaders where their partitions end. */
+/** Fetches end offsets from partition leaders with ListOffsets. */
 export class EndOffsets {
   readonly #options: EndOffsetsOptions
   readonly #connections = new Map<string, MovingConnection>()
@@ -27,7 +27,7 @@ export class EndOffsets {
     this.#options = options
   }
 
-  /** Calls `done` once; who is not reached is an error, as it is for any client. */
+  /** Calls `done` once. An unreachable leader is an error, and there are no retries. */
   ask(topic: string, partition: number, done: (error: ErrorCode, offset: Offset) => void): void {
     const address = this.#options.leaderOf(topic, partition)
     if (address === null) return done(ErrorCode.LEADER_NOT_AVAILABLE, -1)

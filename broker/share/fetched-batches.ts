@@ -2,7 +2,6 @@ import { ControlType, controlTypeOf } from '../../src/wire/control-record.ts'
 import { forEachBatch, readRecords } from '../../src/wire/record-batch.ts'
 import type { AcquiredRange, FetchedBatch } from './acquisition.ts'
 
-/** The batches in what was read from a log. */
 export function batchesIn(records: Buffer): readonly FetchedBatch[] {
   const batches: FetchedBatch[] = []
   forEachBatch(records, (header, position) => {
@@ -25,7 +24,7 @@ export function batchesIn(records: Buffer): readonly FetchedBatch[] {
   return batches
 }
 
-/** The batches from the first to the last that hold something acquired: members get nothing else to carry. */
+/** Trims the records to the batches that span the acquired ranges. */
 export function slice(
   records: Buffer,
   batches: readonly FetchedBatch[],

@@ -2,18 +2,18 @@ import { assert, present } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import type { Delivery } from './delivery.ts'
 
-/** Records with one fate, within a batch. */
+/** A range of records in a batch that have the same delivery state. */
 export interface BatchPart {
   readonly firstOffset: Offset
   readonly lastOffset: Offset
   readonly delivery: Delivery
 }
 
-/** Records that were delivered together. They share one fate until a part of them gets another; then each has its own. */
+/** Records that were delivered together. They share one delivery state until the batch is split. */
 export class InFlightBatch {
   readonly firstOffset: Offset
   readonly lastOffset: Offset
-  /** One, or as many as there are offsets. */
+  /** A single entry, or one per offset after a split. */
   #deliveries: readonly Delivery[]
 
   constructor(firstOffset: Offset, lastOffset: Offset, delivery: Delivery) {
@@ -31,7 +31,7 @@ export class InFlightBatch {
     return this.#deliveries.length > 1
   }
 
-  /** Gives every record a fate of its own. */
+  /** Gives each record its own delivery state. */
   split(): void {
     const { size } = this
     if (this.#deliveries.length === size) return
@@ -39,7 +39,7 @@ export class InFlightBatch {
     this.#deliveries = Array.from({ length: size }, () => whole.copy())
   }
 
-  /** All of the batch, in order: one part, or one for each record. */
+  /** The batch as a single range or, after a split, one range per record. */
   parts(): readonly BatchPart[] {
     const { firstOffset, lastOffset } = this
     if (!this.isSplit) {
@@ -51,7 +51,7 @@ export class InFlightBatch {
     })
   }
 
-  /** What lies in [from, to] and is wanted. Taken apart only when some of it is, and some lies outside. */
+  /** The matching ranges in [from, to]. Splits a matching batch that only partly overlaps. */
   partsIn(
     from: Offset,
     to: Offset,

@@ -2,7 +2,7 @@ import type { Offset } from '../../src/base/ids.ts'
 import type { Delivery } from './delivery.ts'
 import type { BatchPart, InFlightBatch } from './in-flight-batch.ts'
 
-/** The batches under way, by offset. They do not overlap; between them may be offsets that the log does not have. */
+/** In-flight batches, sorted by offset. They never overlap, but the log can leave gaps. */
 export class InFlightRecords {
   readonly #batches: InFlightBatch[] = []
 
@@ -42,7 +42,7 @@ export class InFlightRecords {
     return this.within(from, to).flatMap((batch) => batch.partsIn(from, to, isWanted))
   }
 
-  /** Forgets the batches that end before `offset`. */
+  /** Removes the batches that end before `offset`. */
   dropBefore(offset: Offset): void {
     this.#batches.splice(0, this.#indexFrom(offset))
   }

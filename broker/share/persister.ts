@@ -10,10 +10,10 @@ export interface SharePartitionId {
   readonly partition: number
 }
 
-/** What the share coordinator knows of a share partition. */
+/** The state of a share partition as the share coordinator stores it. */
 export interface PersistedState {
   readonly stateEpoch: number
-  /** -1: nobody has consumed yet. */
+  /** -1 if the group has not consumed the partition yet. */
   readonly startOffset: Offset
   readonly batches: readonly StateBatch[]
 }
@@ -26,14 +26,14 @@ export interface PersistedChange {
   readonly stateBatches: readonly StateBatch[]
 }
 
-/** The way to the share coordinator, as a leader needs it. Callbacks are called once. */
+/** A partition leader's interface to the share coordinator. Callbacks run once. */
 export interface StatePersister {
   read(
     id: SharePartitionId,
     leaderEpoch: LeaderEpoch,
     done: (problem: ShareProblem | null, state: PersistedState) => void,
   ): void
-  /** Changes of one share partition arrive in the order in which they were given. */
+  /** Writes for one share partition are applied in call order. */
   write(
     id: SharePartitionId,
     change: PersistedChange,
@@ -41,7 +41,7 @@ export interface StatePersister {
   ): void
 }
 
-/** What members are told when the share coordinator refuses, or cannot be reached. */
+/** Maps a share coordinator error to the error that the member receives. */
 export function memberProblem(error: ErrorCode, text: string | null): ShareProblem {
   switch (error) {
     case ErrorCode.NOT_COORDINATOR:
@@ -51,7 +51,7 @@ export function memberProblem(error: ErrorCode, text: string | null): ShareProbl
     case ErrorCode.GROUP_ID_NOT_FOUND:
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
       return { error, text: text ?? errorMessage(error) }
-    // Another leader, or a new beginning of the group, has taken over: the client looks for it.
+    // The leader changed or the state was reinitialized, so the client must find the leader.
     case ErrorCode.FENCED_LEADER_EPOCH:
     case ErrorCode.FENCED_STATE_EPOCH:
       return { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, text: text ?? errorMessage(error) }

@@ -10,10 +10,9 @@ import type { SharePartition } from './share-partition.ts'
 
 const READ_COMMITTED = 1
 const CONSUMER = -1
-/** Of the leader only: no request of consumers before version 11 was served by followers. */
+/** Fetch versions before 11 are served only by the leader. */
 const LEADER_ONLY_VERSION = 0
 
-/** What a member asks of some share partitions. */
 export interface ShareFetchInput {
   readonly groupId: string
   readonly memberId: string
@@ -41,7 +40,7 @@ export interface ShareFetchResult extends AskedPartition {
   readonly acquired: readonly AcquiredRange[]
 }
 
-/** A share partition that can be asked, or why not. */
+/** A requested share partition, or the error that prevents fetching it. */
 export interface FetchedPartition {
   readonly asked: AskedPartition
   readonly share: SharePartition | null
@@ -53,12 +52,12 @@ export interface ShareFetchOptions {
   readonly partitions: readonly FetchedPartition[]
   /** share.isolation.level */
   readonly isCommittedOnly: boolean
-  /** Reads at once, whatever there is. */
+  /** Reads from the log without waiting. */
   readonly read: (input: FetchInput) => readonly FetchPartitionResult[]
   readonly respond: (results: readonly ShareFetchResult[]) => void
 }
 
-/** A ShareFetch that waits for records: new ones, or some that another member has given back. */
+/** A delayed ShareFetch, which waits for new or released records. */
 export class ShareFetch implements DelayedOperation {
   readonly #options: ShareFetchOptions
 
@@ -66,7 +65,7 @@ export class ShareFetch implements DelayedOperation {
     this.#options = options
   }
 
-  /** Enough could be acquired now, a partition cannot be read as thought, or none can be read at all. */
+  /** True if `minBytes` are available, a read fails, or every partition has an error. */
   isReady(): boolean {
     const { input, partitions } = this.#options
     if (partitions.every(({ problem }) => problem !== null)) return true
@@ -76,7 +75,6 @@ export class ShareFetch implements DelayedOperation {
     return bytes >= input.minBytes || results.some(({ error }) => error !== ErrorCode.NONE)
   }
 
-  /** Acquires what there is. */
   complete(): void {
     const { input, partitions, respond } = this.#options
     const results: ShareFetchResult[] = partitions
@@ -93,7 +91,7 @@ export class ShareFetch implements DelayedOperation {
     respond(results)
   }
 
-  /** What could be delivered of each partition now; the bytes are shared out evenly. */
+  /** Reads each partition that can deliver records, dividing `maxBytes` evenly. */
   #read(): readonly FetchPartitionResult[] {
     const { input, partitions, isCommittedOnly, read } = this.#options
     const open = partitions.flatMap(({ asked, share, problem }) => {
@@ -135,7 +133,7 @@ export class ShareFetch implements DelayedOperation {
     const fetchOffset = share?.fetchOffset ?? null
     if (share === undefined || share === null || fetchOffset === null) return nothing
     if (error === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // The member asks again, from where the log begins now.
+      // The member's next fetch starts at the new log start offset.
       share.onLogStart(read.logStartOffset)
       return nothing
     }

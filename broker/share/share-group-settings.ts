@@ -1,4 +1,4 @@
-/** The settings of one share group as they are now: its own, else those of the broker. */
+/** The current settings of one share group: its overrides, or else the broker's defaults. */
 export interface ShareGroupSettings {
   /** share.record.lock.duration.ms */
   recordLockMs(): number

@@ -8,7 +8,7 @@ export interface ShareLeaderOptions extends SharePartitionsOptions {
   readonly maxSessions: () => number
 }
 
-/** What members of share groups meet at a broker that leads partitions: their sessions, and the share partitions. */
+/** The partition leader's side of share groups: share sessions and share partitions. */
 export class ShareLeader {
   readonly partitions: SharePartitions
   readonly settingsOf: (groupId: string) => ShareGroupSettings
@@ -20,7 +20,7 @@ export class ShareLeader {
     this.#sessions = new ShareSessions(options.maxSessions)
   }
 
-  /** For ShareFetch. A session ends with the connection that opened it, which `whenDisconnected` listens to. */
+  /** Opens or continues a ShareFetch session, which ends when its connection closes. */
   openSession(
     request: OpenShareSession,
     whenDisconnected: (listener: () => void) => void,
@@ -40,7 +40,7 @@ export class ShareLeader {
     return this.#sessions.advance(groupId, memberId, epoch)
   }
 
-  /** What the member still has goes to others. */
+  /** Closes the session and releases the member's acquired records. */
   endSession(groupId: string, memberId: string): void {
     const partitions = this.#sessions.close(groupId, memberId)
     this.partitions.release(groupId, memberId, partitions)

@@ -13,14 +13,13 @@ const NO_OFFSET = -1
 
 export interface SharePartitionOptions {
   readonly id: SharePartitionId
-  /** In which this broker leads the partition. */
   readonly leaderEpoch: LeaderEpoch
   readonly clock: Clock
   readonly persister: StatePersister
   readonly settings: ShareGroupSettings
-  /** Where a group begins that has not consumed yet (share.auto.offset.reset); null: not known now. */
+  /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
   readonly initialOffset: () => Offset | null
-  /** Something may be available that was not, or there is room for more. */
+  /** Called when records or locks may have become available. */
   readonly onChange: () => void
 }
 
@@ -31,7 +30,7 @@ export interface FetchedRecords {
   readonly batchSize: number
   readonly fetchOffset: Offset
   readonly fetched: readonly FetchedBatch[]
-  /** Null when the group reads what is not committed too. */
+  /** The aborted transactions; null with read_uncommitted. */
   readonly aborted:
     | readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[]
     | null
@@ -40,9 +39,9 @@ export interface FetchedRecords {
 export type ShareDone = (problem: ShareProblem | null) => void
 
 /**
- * One partition as one share group consumes it, at the broker that leads it: who has which records, for how long, and how
- * often they were delivered. It begins with what the share coordinator knows, and tells it of every end of a delivery; the
- * deliveries themselves are known here only, so that after a change of the leader they are repeated, not lost.
+ * One share group's state for one partition on its leader: locks and delivery counts. The state is
+ * loaded from the share coordinator, and the end of each delivery is written back. Acquisitions are
+ * not persisted, so after a leader change those records are redelivered.
  */
 export class SharePartition {
   readonly id: SharePartitionId
@@ -60,12 +59,12 @@ export class SharePartition {
     this.leaderEpoch = options.leaderEpoch
   }
 
-  /** Null until it is loaded, and once it is fenced. */
+  /** Null before loading and after fencing. */
   get window(): ShareWindow | null {
     return this.#isFenced ? null : this.#window
   }
 
-  /** Asks the share coordinator how far the group is. `done` is called once. */
+  /** Loads the state from the share coordinator. `done` is called once. */
   load(done: ShareDone): void {
     const { persister } = this.#options
     persister.read(this.id, this.leaderEpoch, (problem, state) => {
@@ -80,13 +79,13 @@ export class SharePartition {
     })
   }
 
-  /** Another broker leads, or the group has begun anew: members learn it when they ask again. */
+  /** Disables this instance after a leader change or reinitialization. */
   fence(): void {
     this.#isFenced = true
     if (this.#lockTimer !== null) this.#options.clock.cancel(this.#lockTimer)
   }
 
-  /** From where to read for the next member; null when nothing can be delivered now. */
+  /** The next offset to fetch; null if nothing can be delivered now. */
   get fetchOffset(): Offset | null {
     const { window } = this
     if (window === null || !window.hasRoom(this.#options.settings.maxRecordLocks())) return null
@@ -111,7 +110,7 @@ export class SharePartition {
     return committed
   }
 
-  /** All of it holds or none. `done` is called once, when it is persisted or refused. */
+  /** Applies all acknowledgements or none. `done` is called once they are persisted or rejected. */
   acknowledge(memberId: string, batches: readonly Acknowledgement[], done: ShareDone): void {
     const { window } = this
     if (window === null) return done(problemOf(ErrorCode.NOT_LEADER_OR_FOLLOWER))
@@ -129,7 +128,7 @@ export class SharePartition {
     done(problem)
   }
 
-  /** The member has ended, or closed its session: what it has goes to others. */
+  /** Releases the records of a member whose session has ended. */
   release(memberId: string, done: ShareDone): void {
     const { window } = this
     if (window === null) return done(problemOf(ErrorCode.NOT_LEADER_OR_FOLLOWER))
@@ -147,7 +146,7 @@ export class SharePartition {
     this.#persist(changes, done)
   }
 
-  /** Retention or a deletion has raised the start of the log. */
+  /** Called when retention or DeleteRecords has advanced the log start offset. */
   onLogStart(logStartOffset: Offset): void {
     this.window?.cutBefore(logStartOffset)
   }
@@ -203,7 +202,7 @@ export class SharePartition {
     this.#window?.noteAvailable()
   }
 
-  /** One timer for all locks, set for the first that may run out. */
+  /** A single timer covers all locks and fires at the earliest expiry. */
   #watchLocks(lockedUntilMs: number): void {
     if (lockedUntilMs >= this.#wakeAtMs || this.#isFenced) return
     const { clock } = this.#options
@@ -235,7 +234,7 @@ export class SharePartition {
     this.#watchLocks(nextMs)
     if (changes.length === 0) return
     window.noteAvailable()
-    // It holds in any case: a leader that comes after this one knows of no lock.
+    // A failed write needs no rollback, because a new leader starts without locks anyway.
     this.#write(changes, () => {
       window.advance()
       onChange()

@@ -19,9 +19,8 @@ import { problemOf, SharePartition, type ShareDone } from './share-partition.ts'
 
 const MAX_WAITING_FETCHES = 100_000
 
-/** A partition of a topic as the replicas here have it. */
 export interface LedPartition {
-  /** NONE when this broker leads it. */
+  /** NONE if this broker is the leader. */
   readonly error: ErrorCode
   readonly leaderEpoch: LeaderEpoch
 }
@@ -31,7 +30,7 @@ export interface SharePartitionsOptions {
   readonly persister: StatePersister
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly leadership: (topic: string, partition: number) => LedPartition
-  /** Where a group begins by its share.auto.offset.reset; null: not known now. */
+  /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
   readonly initialOffset: (asked: AskedPartition, autoOffsetReset: string) => Offset | null
   readonly read: (input: FetchInput) => readonly FetchPartitionResult[]
 }
@@ -43,8 +42,7 @@ interface Entry {
 }
 
 /**
- * The share partitions that this broker leads, made when a member first asks for one, and the requests that wait for
- * records of them.
+ * The share partitions that this broker leads, created on first fetch, and their delayed fetches.
  */
 export class SharePartitions {
   readonly #options: SharePartitionsOptions
@@ -61,12 +59,11 @@ export class SharePartitions {
     })
   }
 
-  /** For checks and views. */
   all(): readonly SharePartition[] {
     return [...this.#entries.values()].map(({ share }) => share)
   }
 
-  /** Answers when there is enough, or after `maxWaitMs` with what there is. */
+  /** Responds when `minBytes` are available, or after `maxWaitMs`. */
   fetch(input: ShareFetchInput, respond: (results: readonly ShareFetchResult[]) => void): void {
     if (input.partitions.length === 0 || input.maxRecords === 0 || input.maxBytes === 0) {
       return respond([])
@@ -100,7 +97,7 @@ export class SharePartitions {
     })
   }
 
-  /** The member has no use for what it has any more. */
+  /** Releases the member's acquired records. */
   release(
     groupId: string,
     memberId: string,
@@ -112,21 +109,20 @@ export class SharePartitions {
     }
   }
 
-  /** Nobody of the group reads here any more. */
+  /** Drops a group's share partitions after its last session on this broker has closed. */
   forgetGroup(groupId: string): void {
     for (const { share } of [...this.#entries.values()]) {
       if (share.id.groupId === groupId) this.#drop(share)
     }
   }
 
-  /** This broker leads the partition no longer. */
   onResigned(topic: string, partition: number): void {
     for (const { share, topic: name } of [...this.#entries.values()]) {
       if (name === topic && share.id.partition === partition) this.#drop(share)
     }
   }
 
-  /** The partition `topic-partition` has changed: there may be records. */
+  /** Rechecks the delayed fetches of a partition. `key` is `topic-partition`. */
   onPartitionChanged(key: string): void {
     this.#purgatory.check(key)
   }
@@ -178,7 +174,7 @@ export class SharePartitions {
     })
   }
 
-  /** Such errors say that another leader, or nobody, has the share partition now. */
+  /** These errors mean that the share partition has moved to another leader or was deleted. */
   #dropIfFenced(share: SharePartition, problem: ShareProblem | null): void {
     const isFenced =
       problem?.error === ErrorCode.NOT_LEADER_OR_FOLLOWER ||

@@ -2,7 +2,7 @@ import type { Uuid } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 
 const OPENING = 0
-/** Of a request that ends the session. */
+/** The epoch of a request that closes the session. */
 export const CLOSING_EPOCH = -1
 const FIRST_EPOCH = 1
 const LAST_EPOCH = 0x7fff_ffff
@@ -11,7 +11,7 @@ const LAST_EPOCH = 0x7fff_ffff
 export interface SessionPartition {
   readonly topicId: Uuid
   readonly partition: number
-  /** Null: there was no such topic. */
+  /** The topic's name when it was added to the session; null if the ID was unknown. */
   readonly topic: string | null
 }
 
@@ -20,7 +20,7 @@ interface Session {
   readonly memberId: string
   epoch: number
   readonly partitions: Map<string, SessionPartition>
-  /** Those that the next answer must speak of, be there news or not. */
+  /** Partitions that the next response must include even if they have no records. */
   readonly awaited: Set<string>
 }
 
@@ -33,10 +33,10 @@ export interface OpenShareSession {
   readonly hasAcknowledgements: boolean
 }
 
-/** What one request is to read. */
+/** The partitions that one request reads. */
 export interface ShareSessionView {
   readonly partitions: readonly SessionPartition[]
-  /** Leaves out of an answer what is no news. */
+  /** Removes unchanged partitions from an incremental response. */
   select<Answer extends ShareNews>(answers: readonly Answer[]): readonly Answer[]
 }
 
@@ -48,8 +48,8 @@ export interface ShareNews {
 }
 
 /**
- * Which partitions each member of a share group reads here, so that requests name only what changes (KIP-932). The epoch
- * counts the requests: a member that lost an answer begins anew.
+ * Tracks the partitions that each member fetches from this broker, so that requests list only
+ * changes (KIP-932). The epoch counts requests, so a member that loses a response starts over.
  */
 export class ShareSessions {
   readonly #maxSessions: () => number
@@ -91,7 +91,7 @@ export class ShareSessions {
     }
   }
 
-  /** For ShareAcknowledge, which counts as a request of the session. */
+  /** Advances the session epoch for a ShareAcknowledge request. */
   advance(groupId: string, memberId: string, epoch: number): ErrorCode {
     if (epoch === OPENING) return ErrorCode.INVALID_SHARE_SESSION_EPOCH
     const session = this.#sessions.get(keyOf(groupId, memberId))
@@ -102,7 +102,7 @@ export class ShareSessions {
     return ErrorCode.NONE
   }
 
-  /** Ends a session; returns what it read. */
+  /** Closes a session and returns its partitions. */
   close(groupId: string, memberId: string): readonly SessionPartition[] {
     const key = keyOf(groupId, memberId)
     const session = this.#sessions.get(key)
@@ -131,14 +131,14 @@ function update(session: Session, { wanted, forgotten }: OpenShareSession): void
   for (const each of forgotten) session.partitions.delete(partitionKey(each))
 }
 
-/** Records and errors are news, and so is that an error has gone. */
+/** Includes a partition that is new, has records or an error, or has just recovered. */
 function isNews(session: Session, answer: ShareNews): boolean {
   const key = partitionKey(answer)
   const isAwaited = session.awaited.delete(key)
   const partition = session.partitions.get(key)
   if (answer.errorCode !== ErrorCode.NONE) session.awaited.add(key)
   if (answer.hasRecords && partition !== undefined) {
-    // What gave records is asked last the next time.
+    // A partition that returned records moves to the end of the fetch order.
     session.partitions.delete(key)
     session.partitions.set(key, partition)
   }

@@ -5,22 +5,22 @@ import { InFlightBatch, type BatchPart } from './in-flight-batch.ts'
 import { InFlightRecords } from './in-flight-records.ts'
 
 /**
- * The part of a log that a share group is at work on: all below `startOffset` is done with, all above `endOffset` was
- * never delivered. With nothing in flight both say what comes next.
+ * The in-flight range of a share partition. Records below `startOffset` are complete, and records
+ * above `endOffset` have never been delivered. If nothing is in flight, both are the next offset.
  */
 export class ShareWindow {
   readonly records = new InFlightRecords()
   #startOffset: Offset
   #endOffset: Offset
-  /** False when there is nothing available in flight, so that nobody need look. */
+  /** False if no in-flight record is available, which saves a scan. */
   #mayHaveAvailable = true
 
-  /** `batches` are what a leader before this one has persisted, from `startOffset` on. */
+  /** `batches` is the persisted state from `startOffset` onwards. */
   constructor(startOffset: Offset, batches: readonly StateBatch[] = []) {
     this.#startOffset = startOffset
     this.#endOffset = startOffset
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of batches) {
-      // Delivered before and never heard of again: these are delivered anew.
+      // A gap holds records that were acquired but never acknowledged, so they are redelivered.
       if (firstOffset > this.#next) this.#put(this.#next, firstOffset - 1, 0, 0)
       this.#put(firstOffset, lastOffset, deliveryState, deliveryCount)
     }
@@ -39,12 +39,12 @@ export class ShareWindow {
     return this.records.first === undefined
   }
 
-  /** How many records there is a lock for, or might be: done ones count until the start has passed them. */
+  /** The count that the lock limit applies to. It includes completed records above the start. */
   get size(): number {
     return this.isEmpty ? 0 : this.#endOffset - this.#startOffset + 1
   }
 
-  /** Records in the window that need no delivery any more. */
+  /** The number of acknowledged or archived records in the window. */
   get completeCount(): number {
     let count = 0
     for (const { firstOffset, lastOffset, delivery } of this.#parts()) {
@@ -54,7 +54,7 @@ export class ShareWindow {
     return count
   }
 
-  /** From where to read for the next delivery: what is available again comes before what is new. */
+  /** Records that are available for redelivery come before new records. */
   nextFetchOffset(): Offset {
     if (this.#mayHaveAvailable) {
       for (const { firstOffset, delivery } of this.#parts()) {
@@ -65,7 +65,7 @@ export class ShareWindow {
     return this.#next
   }
 
-  /** Whether there is anything that could be delivered: available again, or room for what is new. */
+  /** True if records are available for redelivery or there is room for new ones. */
   hasRoom(maxRecords: number): boolean {
     return this.nextFetchOffset() !== this.#endOffset + 1 || this.size < maxRecords
   }
@@ -74,15 +74,14 @@ export class ShareWindow {
     this.#mayHaveAvailable = true
   }
 
-  /** New records are under way. */
   add(batch: InFlightBatch): void {
     this.records.add(batch)
-    // What the log does not have before the first record was never to be delivered.
+    // Offsets before the first record are not in the log and need no delivery.
     if (this.records.first === batch) this.#startOffset = batch.firstOffset
     this.#endOffset = Math.max(this.#endOffset, batch.lastOffset)
   }
 
-  /** Moves the start over all that is done. True when it has moved. */
+  /** Advances the start offset past completed records. Returns true if it moved. */
   advance(): boolean {
     const before = this.#startOffset
     const { last } = this.records
@@ -97,7 +96,7 @@ export class ShareWindow {
     return this.#startOffset > before
   }
 
-  /** The log begins later now: what lies below is gone. */
+  /** Discards the records below a new log start offset. */
   cutBefore(logStartOffset: Offset): void {
     if (logStartOffset <= this.#startOffset) return
     this.records.dropBefore(logStartOffset)
@@ -107,7 +106,7 @@ export class ShareWindow {
     this.#mayHaveAvailable = true
   }
 
-  /** Nobody will get these records, if they are wanted: the log lacks them, or a transaction was aborted. */
+  /** Archives the matching records, which are missing from the log or were aborted. */
   archive(from: Offset, to: Offset, isWanted: (delivery: Delivery) => boolean): void {
     for (const { delivery } of this.records.partsIn(from, to, isWanted)) delivery.archive()
   }

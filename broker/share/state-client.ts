@@ -20,10 +20,9 @@ import {
 
 const FIRST_RETRY_MS = 20
 const MAX_RETRY_MS = 1000
-/** How long a coordinator may be away before who waits is told. */
+/** The total retry time before a request fails with COORDINATOR_NOT_AVAILABLE. */
 const GIVE_UP_MS = 30_000
 
-/** One of the requests to the share coordinator, in its newest version. */
 interface StateApi<Asked> {
   readonly api: Api<StateRequest<Asked>, StateResponse>
   readonly version: number
@@ -38,7 +37,7 @@ interface StateResponse {
   results: { topicId: string; partitions: StateResult[] }[]
 }
 
-/** Fields that an answer does not have are left out. */
+/** One partition's result. The optional fields depend on the API. */
 export interface StateResult {
   readonly partition: number
   readonly errorCode: number
@@ -65,7 +64,7 @@ export interface StateClientOptions {
   readonly network: Network
   readonly clientId: string
   readonly requestTimeoutMs: number
-  /** Where the share coordinator of a key listens; null while there is none. */
+  /** The address of the key's share coordinator; null if there is none. */
   readonly coordinatorOf: (key: string) => Address | null
 }
 
@@ -80,13 +79,13 @@ interface Task {
 }
 
 /**
- * The way to the share coordinators, wherever they are: asks again while one is moving, and keeps what concerns one share
- * partition in order. What is asked together of one broker for one group goes in one request.
+ * The client for share coordinators. It retries while a coordinator moves, keeps each share
+ * partition's requests in order, and batches requests with the same broker, API and group.
  */
 export class StateClient implements StatePersister {
   readonly #options: StateClientOptions
   readonly #connections = new Map<string, MovingConnection>()
-  /** By share partition; the first of each is under way or waits for another attempt. */
+  /** One queue per share partition. Its head is in flight or waiting for a retry. */
   readonly #lines = new Map<string, Task[]>()
   #ready: Task[] = []
   #isSending = false
@@ -115,7 +114,7 @@ export class StateClient implements StatePersister {
     this.ask('write', id, change, (result) => done(problemIn(result)))
   }
 
-  /** Calls `done` once, with the answer of the coordinator or COORDINATOR_NOT_AVAILABLE. */
+  /** Calls `done` once, with the coordinator's result or COORDINATOR_NOT_AVAILABLE. */
   ask(
     name: StateRequestName,
     id: SharePartitionId,
@@ -132,7 +131,7 @@ export class StateClient implements StatePersister {
     if (line === undefined) this.#send(task)
   }
 
-  /** Answers all that waits. */
+  /** Fails every pending request. */
   close(): void {
     this.#isClosed = true
     const waiting = [...this.#lines.values()].flat()
@@ -142,7 +141,7 @@ export class StateClient implements StatePersister {
     for (const task of waiting) task.done(unavailable(task))
   }
 
-  /** At the end of the present step, so that what is asked together goes together. */
+  /** Defers the send, so that tasks added together share a request. */
   #send(task: Task): void {
     this.#ready.push(task)
     if (this.#isSending) return
@@ -232,7 +231,7 @@ function topicsOf(tasks: readonly Task[]) {
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
 }
 
-/** Null when nobody has answered. A coordinator leaves out what it makes nothing of, as a group without a name. */
+/** Null if there is no response. Coordinators omit invalid entries, such as an empty group ID. */
 function resultOf(response: StateResponse | null, id: SharePartitionId): StateResult | null {
   if (response === null) return null
   const partitions = response.results
@@ -242,7 +241,6 @@ function resultOf(response: StateResponse | null, id: SharePartitionId): StateRe
   return found ?? failed(id, ErrorCode.UNKNOWN_SERVER_ERROR)
 }
 
-/** The coordinator is about to be somewhere else, or ready. */
 function isMoving(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.NOT_COORDINATOR ||

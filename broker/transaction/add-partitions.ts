@@ -16,20 +16,19 @@ import {
 } from './transaction.ts'
 import { isPrepared } from './transaction-state.ts'
 
-/** Partitions that a producer is to write to in its transaction. */
 export interface AddPartitions extends ProducerIdentity {
   readonly transactionalId: string
   readonly partitions: readonly TopicPartition[]
 }
 
-/** Adds partitions to the transaction, which begins with the first. */
+/** Adds partitions to the transaction. The first call starts the transaction. */
 export function decideAddPartitions(
   request: AddPartitions,
   clientVersion: ClientVersion,
   { transaction, isPending, nowMs, level }: Situation,
 ): Decision {
   if (transaction === null) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  // First of all: the pending step may be the change to the very producer id that the client has.
+  // Check this first: the pending transition may be the change to the client's producer ID.
   if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS)
   const error = problemWith(transaction, request)
   if (error !== ErrorCode.NONE) return refused(error)
@@ -42,8 +41,8 @@ export function decideAddPartitions(
 }
 
 /**
- * Whether a leader may take the transaction's records (KIP-890), by partition. A step that is pending does not
- * matter: the leader checks once more when it appends.
+ * Checks whether each partition is in the transaction (KIP-890). A pending transition is ignored,
+ * because the leader checks again when it appends.
  */
 export function verifyPartitions(
   request: AddPartitions,

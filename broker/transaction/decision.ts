@@ -8,13 +8,13 @@ import {
   type Transaction,
 } from './transaction.ts'
 
-/** What a coordinator knows when it decides on a request. */
+/** The inputs to a decision about one request. */
 export interface Situation {
-  /** Null for a transactional id that nobody has used, or that expired. */
+  /** Null if the transactional ID is unused or has expired. */
   readonly transaction: Transaction | null
-  /** Its newest record is not committed yet (Kafka's pending state). */
+  /** True if the latest record is not committed yet (Kafka's pending state). */
   readonly isPending: boolean
-  /** A producer id of its own for this request, when an earlier look has found that it needs one. */
+  /** A newly allocated ID, if an earlier attempt returned `needs-producer-id`. */
   readonly newProducerId: ProducerId | null
   /** Wall clock. */
   readonly nowMs: number
@@ -22,18 +22,17 @@ export interface Situation {
   readonly level: number
 }
 
-/** What becomes of a request. */
 export type Decision =
-  /** `next` is written; then the request is answered. */
+  /** Write `next`, then respond. */
   | {
       readonly kind: 'written'
       readonly next: Transaction
       readonly error: ErrorCode
       readonly identity: ProducerIdentity
     }
-  /** Nothing is to be written: an error, or what was done before. */
+  /** Respond without writing, because the request is invalid or a retry. */
   | { readonly kind: 'answered'; readonly error: ErrorCode; readonly identity: ProducerIdentity }
-  /** To be decided again with a new producer id. */
+  /** Allocate a producer ID and decide again. */
   | { readonly kind: 'needs-producer-id' }
 
 export const NO_IDENTITY: ProducerIdentity = {
@@ -49,12 +48,12 @@ export function identityOf({ producerId, producerEpoch }: ProducerIdentity): Pro
   return { producerId, producerEpoch }
 }
 
-/** Protocol 2 needs a record that tells of it, which transaction.version 0 does not allow. */
+/** The record format of transaction.version 0 cannot store that a client uses version 2. */
 export function canRecord(clientVersion: ClientVersion, level: number): boolean {
   return clientVersion === 0 || level > 0
 }
 
-/** `next` is written and answered with `identity`, or with an error that makes the client ask again. */
+/** Writes `next` and responds with `identity`, or with an error that makes the client retry. */
 export function written(
   next: Transaction,
   identity: ProducerIdentity,

@@ -21,7 +21,7 @@ import {
 } from './transaction.ts'
 import { isPrepared } from './transaction-state.ts'
 
-/** transaction.version from which the coordinator bumps the epoch at each end. */
+/** First transaction.version that bumps the epoch at the end of every transaction. */
 const EPOCH_BUMP_LEVEL = 2
 
 export interface EndTransaction extends ProducerIdentity {
@@ -29,7 +29,7 @@ export interface EndTransaction extends ProducerIdentity {
   readonly isCommit: boolean
 }
 
-/** EndTxn of a producer, by the protocol that its version of the request belongs to. */
+/** Handles EndTxn according to the client's transaction version. */
 export function decideEnd(
   request: EndTransaction,
   clientVersion: ClientVersion,
@@ -44,8 +44,8 @@ export function decideEnd(
 }
 
 /**
- * Aborts a transaction that the coordinator itself ends: it timed out, or a new producer takes over. Its producer is
- * fenced by an epoch that nobody is told. `error` is for the client, if there is one.
+ * Aborts a transaction after a timeout or when a new producer takes over. The old producer is
+ * fenced by an epoch bump that no client sees. `error` is returned to the client, if there is one.
  */
 export function fenceAndAbort(
   transaction: Transaction,
@@ -62,7 +62,7 @@ export function fenceAndAbort(
   return written(prepareEnd(transaction, plan, nowMs), NO_IDENTITY, error)
 }
 
-/** Protocols 0 and 1: the epoch stays, so a retry looks like the request itself. */
+/** Transaction versions 0 and 1: the epoch is unchanged, so a retry looks like the original. */
 function endWithoutBump(
   request: EndTransaction,
   transaction: Transaction,
@@ -82,7 +82,7 @@ function endWithoutBump(
   return refused(isPrepared(state) ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
 }
 
-/** Protocol 2 (KIP-890): each end bumps the epoch, so a retry is known by the epoch before. */
+/** Transaction version 2 (KIP-890): each end bumps the epoch, so a retry has the previous epoch. */
 function endWithBump(
   request: EndTransaction,
   transaction: Transaction,
@@ -112,7 +112,7 @@ function endWithBump(
     if (!endsSame(state, isCommit)) return refused(ErrorCode.INVALID_TXN_STATE)
     return { kind: 'answered', error: ErrorCode.NONE, identity: identityOf(transaction) }
   }
-  // A commit of nothing is a mistake; an abort of nothing may be all that the producer can do.
+  // An empty transaction cannot commit. It can abort, as the producer may not know it is empty.
   if (isCommit) return refused(ErrorCode.INVALID_TXN_STATE)
   return prepareBumped(transaction, false, true, situation)
 }
@@ -128,7 +128,7 @@ function prepareBumped(
   if (mustRotate && newProducerId === null) return { kind: 'needs-producer-id' }
   const plan = { ...planOf(isCommit, 2, mustRotate ? newProducerId : null), isEmpty }
   const next = prepareEnd(transaction, plan, nowMs)
-  // The producer goes on as who it will be when the transaction is complete.
+  // Return the producer ID and epoch that apply once the transaction completes.
   return written(next, identityOf(completeEnd(next, nowMs)))
 }
 
@@ -149,7 +149,7 @@ function retriesOverRotation(request: EndTransaction, transaction: Transaction):
   )
 }
 
-/** Whether a transaction in this state ends, or has ended, as the request wants it. */
+/** True if the state's result, prepared or complete, matches the requested result. */
 function endsSame(state: Transaction['state'], isCommit: boolean): boolean {
   return isCommit
     ? state === 'PrepareCommit' || state === 'CompleteCommit'

@@ -15,13 +15,13 @@ import { isPrepared } from './transaction-state.ts'
 export interface InitProducerId {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** Who the producer believes to be (KIP-360); null for one that begins. */
+  /** The producer's current ID and epoch (KIP-360); null for a new producer. */
   readonly expected: ProducerIdentity | null
 }
 
 /**
- * Gives a producer its id and epoch and fences all before it. A transaction under way is aborted first: the client
- * gets CONCURRENT_TRANSACTIONS until that is done.
+ * Assigns a producer ID and epoch, fencing earlier producers. An ongoing transaction is aborted
+ * first, and the client gets CONCURRENT_TRANSACTIONS until the abort completes.
  */
 export function decideInitProducerId(request: InitProducerId, situation: Situation): Decision {
   const { transactionalId, timeoutMs, expected } = request
@@ -47,13 +47,13 @@ export function decideInitProducerId(request: InitProducerId, situation: Situati
     const next = rotateProducerId(transaction, newProducerId, timeoutMs, keepsLast, nowMs)
     return written(next, identityOf(next))
   }
-  // Kafka fails here with an error of its own making: an old epoch of an id whose epochs are used up.
+  // Kafka fails with an internal error on an old epoch of a producer ID with exhausted epochs.
   if (isExhausted(transaction.producerEpoch)) return refused(ErrorCode.UNKNOWN_SERVER_ERROR)
   const next = bumpEpoch(transaction, timeoutMs, expectedEpoch, nowMs)
   return next === null ? refused(ErrorCode.PRODUCER_FENCED) : written(next, identityOf(next))
 }
 
-/** The producer of now, or one that missed the change of producer ids; an id just made fits any. */
+/** Accepts the current producer ID, the previous one after a rotation, or any ID on first use. */
 function isKnown(transaction: Transaction, expected: ProducerIdentity): boolean {
   return (
     transaction.producerEpoch === NO_PRODUCER_EPOCH ||

@@ -10,7 +10,7 @@ import {
 import type { MarkerTask } from './marker-task.ts'
 import { groupByTopic } from './partition-set.ts'
 
-/** 2 says by which protocol the epoch is checked (KIP-1228). */
+/** Version 2 carries the transaction version, which determines the epoch check (KIP-1228). */
 const MARKERS_VERSION = 2
 
 export interface MarkerQueueOptions {
@@ -18,9 +18,9 @@ export interface MarkerQueueOptions {
   readonly clock: Clock
   readonly clientId: string
   readonly requestTimeoutMs: number
-  /** Where the leader listens for brokers; null while that is not known. */
+  /** The leader's inter-broker address; null while it is unknown. */
   readonly address: () => Address | null
-  /** Takes up what was asked for: the answer, or null when there was none. */
+  /** `response` is null if the request failed or could not be sent. */
   readonly onAnswer: (markers: readonly Marker[], response: WriteTxnMarkersResponse | null) => void
 }
 
@@ -30,7 +30,7 @@ export interface Marker {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** The markers for one leader: all that wait go in one request, and one request is under way at a time. */
+/** Batches the markers for one leader, with at most one request in flight. */
 export class MarkerQueue {
   readonly #options: MarkerQueueOptions
   #waiting: Marker[] = []
@@ -44,18 +44,17 @@ export class MarkerQueue {
     this.#connection = new MovingConnection(options)
   }
 
-  /** Sends at the end of the present step, so that what is added together goes together. */
+  /** Defers the send, so that markers added together share a request. */
   add(marker: Marker): void {
     this.#waiting.push(marker)
     this.#sendSoon()
   }
 
-  /** The markers of the request under way. */
   get inFlight(): readonly Marker[] {
     return this.#inFlight
   }
 
-  /** Waits no longer for an answer: the request counts as unanswered. */
+  /** Fails the in-flight request without waiting for its timeout. */
   abandon(): void {
     this.#connection.close()
   }

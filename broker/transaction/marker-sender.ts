@@ -10,7 +10,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import { MarkerQueue, type Marker } from './marker-queue.ts'
 import type { MarkerTask } from './marker-task.ts'
 
-/** Until a marker that was refused, or whose leader could not be reached, is tried again. */
+/** The backoff after a marker is rejected or its leader is unreachable. */
 const RETRY_MS = 50
 
 export interface MarkerSenderOptions {
@@ -30,8 +30,8 @@ interface Postponed {
 }
 
 /**
- * Writes the markers of transactions whose end is decided: a request (WriteTxnMarkers) to each leader of a partition,
- * again and again until it has them, wherever the leaders go. A partition that was deleted needs none.
+ * Sends WriteTxnMarkers to the leader of each partition in a prepared transaction, retrying across
+ * leader changes until it succeeds. Deleted partitions are skipped.
  */
 export class MarkerSender {
   readonly #options: MarkerSenderOptions
@@ -45,13 +45,13 @@ export class MarkerSender {
     this.#options = options
   }
 
-  /** Begins with all partitions of the task; a task without any is done at once. */
+  /** A task without partitions completes immediately. */
   start(task: MarkerTask): void {
     task.settle([])
     if (!task.isOver) this.#route(task, [...task.remaining])
   }
 
-  /** Leaders may have changed: partitions without one are looked up again, and who leads no more is not waited for. */
+  /** Retries leaderless partitions, and abandons requests to brokers that lost leadership. */
   onMetadataChanged(): void {
     for (const [leader, queue] of this.#queues) {
       if (queue.inFlight.length > 0 && !this.#leadsAny(leader, queue.inFlight)) queue.abandon()
@@ -134,7 +134,7 @@ export class MarkerSender {
     }
   }
 
-  /** Kafka leaves such a transaction as it is: whoever has the newer epoch ends it. */
+  /** As in Kafka, the transaction is left for the holder of the newer epoch to complete. */
   #giveUp(task: MarkerTask, { topic, partition }: TopicPartition, error: ErrorCode): void {
     if (task.isOver) return
     task.cancel()
@@ -168,7 +168,7 @@ type Verdict = 'done' | 'again' | 'lost'
 function verdictOn(error: ErrorCode): Verdict {
   switch (error) {
     case ErrorCode.NONE:
-    // The partition has never taken a transactional record.
+    // The partition cannot contain transactional records, so it needs no marker.
     case ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT:
     case ErrorCode.UNSUPPORTED_VERSION:
       return 'done'
@@ -180,7 +180,7 @@ function verdictOn(error: ErrorCode): Verdict {
   }
 }
 
-/** The errors of one marker by partition; what the answer does not speak of was not written. */
+/** Returns each partition's error. A partition missing from the response counts as not written. */
 function errorsOf(
   response: WriteTxnMarkersResponse | null,
   producerId: number,

@@ -4,11 +4,11 @@ import type { PartitionSet } from './partition-set.ts'
 import type { Transaction } from './transaction.ts'
 
 export interface MarkerTaskOptions {
-  /** In `PrepareCommit` or `PrepareAbort`, committed. */
+  /** A transaction whose `PrepareCommit` or `PrepareAbort` record is committed. */
   readonly transaction: Transaction
-  /** In which the coordinator leads the partition of the transaction now. */
+  /** The current leader epoch of the `__transaction_state` partition. */
   readonly coordinatorEpoch: () => LeaderEpoch
-  /** Every partition has its marker, or is gone. */
+  /** Called when every partition has its marker or has been deleted. */
   readonly onDone: () => void
 }
 
@@ -32,12 +32,12 @@ export class MarkerTask {
     return this.#remaining
   }
 
-  /** Done, or cancelled: what comes back late does not count. */
+  /** True once the task is complete or cancelled. Late responses are then ignored. */
   get isOver(): boolean {
     return this.#isOver
   }
 
-  /** These partitions need no marker any more. */
+  /** Marks partitions as no longer needing a marker. */
   settle(partitions: readonly TopicPartition[]): void {
     if (this.#isOver) return
     this.#remaining = this.#remaining.without(partitions)
@@ -46,7 +46,7 @@ export class MarkerTask {
     this.#onDone()
   }
 
-  /** Another coordinator, or a newer epoch of the producer, has taken over. */
+  /** Called when another coordinator or a newer producer epoch has taken over. */
   cancel(): void {
     this.#isOver = true
   }

@@ -1,12 +1,11 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 
-/** Partitions of one topic, as the wire groups them. */
 export interface TopicPartitions {
   readonly topic: string
   readonly partitions: readonly number[]
 }
 
-/** The partitions of a transaction: each once, sorted by topic and number. Immutable. */
+/** An immutable set of partitions, sorted by topic and partition number. */
 export class PartitionSet {
   static readonly EMPTY = new PartitionSet(new Map())
   readonly #byKey: ReadonlyMap<string, TopicPartition>
@@ -57,7 +56,7 @@ export class PartitionSet {
   }
 }
 
-/** Groups partitions by topic, both in the order in which they come. */
+/** Preserves the input order of both topics and partitions. */
 export function groupByTopic(partitions: Iterable<TopicPartition>): readonly TopicPartitions[] {
   const topics = new Map<string, number[]>()
   for (const { topic, partition } of partitions) {

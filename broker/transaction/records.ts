@@ -18,7 +18,7 @@ import { stateId, stateOfId } from './transaction-state.ts'
 
 const CLASSIC_VERSION = 0
 const FLEXIBLE_VERSION = 1
-/** transaction.version from which tagged fields are written (KIP-890). */
+/** First transaction.version that writes tagged fields (KIP-890). */
 const FIRST_FLEXIBLE_LEVEL = 1
 const VERSION_BYTES = 2
 
@@ -29,10 +29,10 @@ export type TransactionRecord =
       readonly transactionalId: string
       readonly transaction: Transaction | null
     }
-  /** A key that this coordinator does not know; Kafka skips those too. */
+  /** An unknown key type, which is skipped, as in Kafka. */
   | { readonly kind: 'unknown'; readonly type: number }
 
-/** The record of a transaction under a finalized transaction.version. */
+/** Encodes a transaction in the format of the finalized transaction.version `level`. */
 export function transactionRecord(transaction: Transaction, level: number): CoordinatorRecord {
   const { transactionalId, state, partitions } = transaction
   const isFlexible = level >= FIRST_FLEXIBLE_LEVEL
@@ -67,7 +67,7 @@ export function transactionTombstone(transactionalId: string): CoordinatorRecord
   return { key: encodeCoordinatorKey(transactionLogKey, { transactionalId }), value: null }
 }
 
-/** Throws `WireError` when key or value is not what its type says. */
+/** Throws `WireError` if the key or value is malformed. */
 export function decodeTransactionRecord({ key, value }: CoordinatorRecord): TransactionRecord {
   const type = coordinatorKeyType(key)
   if (type !== transactionLogKey.apiKey) return { kind: 'unknown', type }

@@ -1,6 +1,5 @@
 import type { Config } from '../../src/base/config-def.ts'
 
-/** The settings of the transaction coordinator; Kafka's names stand beside them. */
 export interface TransactionConfig {
   /** transaction.max.timeout.ms */
   readonly maxTimeoutMs: number
@@ -12,7 +11,7 @@ export interface TransactionConfig {
   readonly removeExpiredIntervalMs: number
   /** transaction.state.log.load.buffer.size */
   readonly loadBufferBytes: number
-  /** request.timeout.ms: how long an append and a request for markers may take */
+  /** request.timeout.ms, which limits appends and WriteTxnMarkers requests */
   readonly requestTimeoutMs: number
 }
 
@@ -25,7 +24,6 @@ export const DEFAULT_TRANSACTION_CONFIG: TransactionConfig = {
   requestTimeoutMs: 30_000,
 }
 
-/** Takes the transaction coordinator's settings out of a broker's. */
 export function transactionConfigFrom(config: Config): TransactionConfig {
   return {
     maxTimeoutMs: config.int('transaction.max.timeout.ms'),

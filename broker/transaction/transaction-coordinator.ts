@@ -26,25 +26,26 @@ export interface TransactionCoordinatorOptions {
   readonly events: EventSink
   readonly config: TransactionConfig
   readonly markers: MarkerSender
-  /** Producer ids out of the blocks of the controller. */
+  /** Allocates producer IDs from the blocks that the controller assigns. */
   readonly producerIds: {
     next(done: (errorCode: number, producerId: ProducerId) => void): void
   }
   /** The finalized transaction.version. */
   readonly level: () => number
-  /** Partitions of `__transaction_state`; 0 as long as it does not exist. */
+  /** Partition count of `__transaction_state`; 0 until the topic exists. */
   readonly partitionCount: () => number
 }
 
-/** An error, or NONE with who the producer is from now on. */
+/** An error, or NONE with the producer's new ID and epoch. */
 export interface ProducerAnswer extends ProducerIdentity {
   readonly error: ErrorCode
 }
 
 /**
- * The transaction coordinator of one broker: sends each request to the shard of its transactional id, gets producer
- * ids for those that need one, and looks for transactions that timed out and ids that expired. Every request is
- * answered exactly once, possibly before its method returns. Authorization is the caller's.
+ * The transaction coordinator of one broker. It routes each request to the shard of its
+ * transactional ID, allocates producer IDs, aborts timed-out transactions and expires unused IDs.
+ * Every request gets exactly one response, possibly synchronously. The caller is responsible for
+ * authorization.
  */
 export class TransactionCoordinator extends Coordinator<TransactionShard> {
   readonly #options: TransactionCoordinatorOptions
@@ -97,7 +98,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     }
   }
 
-  /** Adds partitions, or says why none of them was added. */
+  /** Adds either all of the partitions or none. */
   addPartitions(
     request: AddPartitions,
     clientVersion: ClientVersion,
@@ -112,7 +113,6 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     )
   }
 
-  /** Says of each partition whether it belongs to the producer's transaction. */
   verifyPartitions(
     request: AddPartitions,
     respond: (errors: ReadonlyMap<TopicPartition, ErrorCode>) => void,
@@ -129,7 +129,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     })
   }
 
-  /** Answers when the end is decided for good; the markers follow. */
+  /** Responds once the prepare record is committed. The markers are written afterwards. */
   endTransaction(
     request: EndTransaction,
     clientVersion: ClientVersion,
@@ -166,7 +166,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     })
   }
 
-  /** The transactions of all partitions that this broker leads. Like Kafka it shows what is not committed yet too. */
+  /** Lists the transactions of every loaded shard, including uncommitted state, as Kafka does. */
   list(filter: ListFilter): Input<ListTransactionsResponse> {
     if (this.#isClosed) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }
     if (this.runtime.loadingPartitions.length > 0) {
@@ -178,7 +178,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     return listTransactions(transactions, filter, this.#options.clock.wallMs())
   }
 
-  /** Aborts what is open for too long; whoever comes first, the producer or the coordinator, decides. */
+  /** Aborts timed-out transactions, unless the producer has changed them in the meantime. */
   abortTimedOut(): void {
     for (const transaction of this.#activeShards().flatMap((shard) => shard.timedOut())) {
       const { transactionalId } = transaction
@@ -246,7 +246,6 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
   }
 }
 
-/** The very transaction is still open. */
 function isStill(before: Transaction, { transaction, isPending }: Situation): boolean {
   return !isPending && transaction === before
 }

@@ -5,8 +5,8 @@ import { DEFAULT_TRANSACTION_CONFIG } from './transaction-config.ts'
 import { TransactionShard, type TransactionEntry } from './transaction-shard.ts'
 
 /**
- * Canonical text of all in a shard that a replay of its log determines: a line for each transactional id, sorted.
- * Equal states give equal text. Markers under way and last epochs are memory of the moment.
+ * Canonical text of a shard's persistent state, one sorted line per transactional ID. Pending
+ * markers and last producer epochs exist only in memory and are omitted.
  */
 export function dumpOfTransactions(shard: TransactionShard): string {
   return [...shard.entries]
@@ -36,7 +36,7 @@ function lineOf(
   const { previousProducerId, nextProducerId, clientVersion } = transaction
   const head = `transaction ${JSON.stringify(transactionalId)} ${state} ${producerId}/${producerEpoch}`
   const times = `timeout ${timeoutMs} from ${startMs} at ${lastUpdateMs} record ${offset}`
-  // The classic version of the record has no room for these.
+  // Version 0 of the record does not store these fields.
   const ids = isFlexible ? `ids ${previousProducerId} ${nextProducerId} of ${clientVersion}` : '-'
   const partitions = [...transaction.partitions].map(({ topic, partition }) =>
     topicPartitionKey(topic, partition),

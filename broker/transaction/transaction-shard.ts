@@ -23,15 +23,14 @@ import { completeEnd, type Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
 import { isAtRest, isPrepared } from './transaction-state.ts'
 
-/** Until a completion that could not be written is tried again. */
+/** The backoff after a failed write of a CompleteCommit or CompleteAbort record. */
 const COMPLETE_RETRY_MS = 50
 
-/** A transactional id as the shard has it. */
 export interface TransactionEntry {
   readonly transaction: Transaction
-  /** Of its newest record. */
+  /** The offset of the latest record. */
   readonly offset: Offset
-  /** Its newest record has the fields of the flexible version. */
+  /** True if the latest record uses the flexible version. */
   readonly isFlexible: boolean
 }
 
@@ -48,7 +47,7 @@ export interface TransactionShardOptions {
 export class TransactionShard implements CoordinatorShard {
   readonly #options: TransactionShardOptions
   readonly #entries = new Map<string, TransactionEntry>()
-  /** Markers under way, by transactional id. */
+  /** Pending markers by transactional ID. */
   readonly #tasks = new Map<string, MarkerTask>()
   #isLoaded = false
 
@@ -64,7 +63,7 @@ export class TransactionShard implements CoordinatorShard {
     return this.#entries.get(transactionalId)?.transaction ?? null
   }
 
-  /** The partitions of a transaction; once its end is decided, those that still need their marker. */
+  /** For a prepared transaction, returns only the partitions that still need a marker. */
   partitionsOf(transaction: Transaction): PartitionSet {
     return this.#tasks.get(transaction.transactionalId)?.remaining ?? transaction.partitions
   }
@@ -87,7 +86,7 @@ export class TransactionShard implements CoordinatorShard {
   /** Kafka writes no transactional records to this topic. */
   replayTransactionEnd(): void {}
 
-  /** Ends that were decided before this broker was elected are carried out once they are committed here. */
+  /** Resumes the transactions that were prepared before this election, once they are committed. */
   onLoaded(): Outcome<never> {
     this.#isLoaded = true
     const prepared = [...this.#entries.values()].filter(({ transaction }) =>
@@ -108,7 +107,6 @@ export class TransactionShard implements CoordinatorShard {
     this.#tasks.clear()
   }
 
-  /** Decides on a request for one transactional id and writes what it decides. */
   decide(
     transactionalId: string,
     newProducerId: number | null,
@@ -125,7 +123,7 @@ export class TransactionShard implements CoordinatorShard {
       return { records: [], answer: decision, leavesAtOnce: true }
     }
     if (decision.kind === 'answered') {
-      // The client is to ask again: there is nothing to wait for.
+      // The client retries this error, so the response need not wait for the commit.
       const leavesAtOnce = decision.error === ErrorCode.CONCURRENT_TRANSACTIONS
       return { records: [], answer: decision, leavesAtOnce }
     }
@@ -136,13 +134,12 @@ export class TransactionShard implements CoordinatorShard {
     return verifyPartitions(request, this.transaction(request.transactionalId))
   }
 
-  /** Whether the newest record is not committed yet: Kafka's transition in progress. */
+  /** True if the latest record is not committed yet (Kafka's pending transition). */
   isPending(transactionalId: string): boolean {
     const entry = this.#entries.get(transactionalId)
     return entry !== undefined && entry.offset >= this.#options.partition.highWatermark()
   }
 
-  /** Transactions that are open for longer than their producer allowed. */
   timedOut(): readonly Transaction[] {
     const nowMs = this.#options.ports.clock.wallMs()
     return [...this.#entries.values()]
@@ -153,7 +150,7 @@ export class TransactionShard implements CoordinatorShard {
       )
   }
 
-  /** Tombstones for the transactional ids that nobody has used for long. */
+  /** Writes tombstones for IDs that have been idle for transactional.id.expiration.ms. */
   removeExpired(): Outcome<never> {
     const { ports, config } = this.#options
     const latestMs = ports.clock.wallMs() - config.idExpirationMs
@@ -180,7 +177,7 @@ export class TransactionShard implements CoordinatorShard {
     }
   }
 
-  /** What a record does not tell stays in memory: the last epoch, and of the classic version the other ids. */
+  /** Restores fields that the record omits: the last epoch and, in version 0, the tagged fields. */
   #remember(transaction: Transaction): void {
     const entry = this.#entries.get(transaction.transactionalId)
     if (entry === undefined) return
@@ -224,7 +221,7 @@ export class TransactionShard implements CoordinatorShard {
     }
   }
 
-  /** While loading the past goes by, which is no news. */
+  /** State changes that are replayed during loading emit no events. */
   #tell({ transactionalId, state, producerId, producerEpoch }: Transaction): void {
     if (!this.#isLoaded) return
     const fields = { transactionalId, state, producerId, producerEpoch }

@@ -1,4 +1,4 @@
-/** Kafka's names by Kafka's ids, which stand in the records. The last two are never written. */
+/** Kafka's state names, indexed by their stored ID. The last two are never written. */
 const STATES = [
   'Empty',
   'Ongoing',
@@ -12,12 +12,12 @@ const STATES = [
 
 export type TransactionState = (typeof STATES)[number]
 
-/** From which states each state may be reached. */
+/** The valid previous states of each state. */
 const PREVIOUS: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
   Empty: ['Empty', 'CompleteCommit', 'CompleteAbort'],
   Ongoing: ['Ongoing', 'Empty', 'CompleteCommit', 'CompleteAbort'],
   PrepareCommit: ['Ongoing'],
-  // A producer of protocol 2 may abort what it never began: it cannot know (KIP-890).
+  // A version 2 producer may abort without knowing whether a transaction started (KIP-890).
   PrepareAbort: ['Ongoing', 'PrepareEpochFence', 'Empty', 'CompleteCommit', 'CompleteAbort'],
   CompleteCommit: ['PrepareCommit'],
   CompleteAbort: ['PrepareAbort'],
@@ -29,12 +29,11 @@ export function stateId(state: TransactionState): number {
   return STATES.indexOf(state)
 }
 
-/** Null for an id that Kafka does not know. */
 export function stateOfId(id: number): TransactionState | null {
   return STATES[id] ?? null
 }
 
-/** By the exact name that tools show; null for any other. */
+/** Case-sensitive. Returns null for an unknown name. */
 export function stateNamed(name: string): TransactionState | null {
   return STATES.find((state) => state === name) ?? null
 }
@@ -43,12 +42,11 @@ export function mayFollow(before: TransactionState, after: TransactionState): bo
   return PREVIOUS[after].includes(before)
 }
 
-/** The end is decided and the markers are under way. */
 export function isPrepared(state: TransactionState): state is 'PrepareCommit' | 'PrepareAbort' {
   return state === 'PrepareCommit' || state === 'PrepareAbort'
 }
 
-/** No transaction is under way; a transactional id in these states may expire. */
+/** True if no transaction is in progress. Only IDs in these states can expire. */
 export function isAtRest(state: TransactionState): boolean {
   return state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort'
 }

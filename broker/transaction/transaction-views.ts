@@ -7,14 +7,14 @@ import type { PartitionSet } from './partition-set.ts'
 import type { Transaction } from './transaction.ts'
 import { stateNamed } from './transaction-state.ts'
 
-/** Which transactions ListTransactions is to show; empty and null show all. */
+/** The filters of ListTransactions. Empty and null filters match everything. */
 export interface ListFilter {
-  /** As the client wrote them; names that are no state are told back. */
+  /** Unknown names are returned in `unknownStateFilters`. */
   readonly stateNames: readonly string[]
   readonly producerIds: readonly number[]
-  /** Only those open for longer; negative for all. */
+  /** Matches transactions that started longer ago than this. A negative value disables it. */
   readonly durationMs: number
-  /** Matches the whole transactional id. */
+  /** Must match the entire transactional ID. */
   readonly pattern: Re2Pattern | null
 }
 

@@ -6,44 +6,42 @@ import { mayFollow, type TransactionState } from './transaction-state.ts'
 
 export const NO_PRODUCER_ID = -1
 export const NO_PRODUCER_EPOCH = -1
-/** The last epoch is kept for markers, so that a producer can always be fenced. */
+/** The last epoch is reserved for markers, so that a producer can always be fenced. */
 export const MAX_PRODUCER_EPOCH = 32_767
 const NO_START = -1
 
-/** The protocol of a transaction's client: 0 without an epoch bump at each end, 2 with it (KIP-890). */
+/** The client's transaction version. Version 2 bumps the epoch after each transaction (KIP-890). */
 export type ClientVersion = 0 | 2
 
-/** Who may write: the producer id with its epoch. */
 export interface ProducerIdentity {
   readonly producerId: ProducerId
   readonly producerEpoch: number
 }
 
-/** A transactional id with its newest transaction. Immutable: each step makes a new value. */
+/** The immutable state of a transactional ID, like Kafka's TransactionMetadata. */
 export interface Transaction extends ProducerIdentity {
   readonly transactionalId: string
-  /** The producer id before the newest step; it names a producer that retries over a change of ids. */
+  /** The producer ID before the last transition, used to recognize a retry across a rotation. */
   readonly previousProducerId: ProducerId
-  /** The id that takes over when the transaction is complete, because the epochs of this one are used up. */
+  /** The ID to rotate to when the transaction completes, if the epochs are exhausted. */
   readonly nextProducerId: ProducerId
-  /** The epoch before the newest bump, by which a retry of the bump is known. Memory only: -1 after a load. */
+  /** The epoch before the last bump, used to recognize a retry. Not persisted: -1 after loading. */
   readonly lastProducerEpoch: number
   readonly timeoutMs: number
   readonly state: TransactionState
   readonly partitions: PartitionSet
-  /** Wall clock; -1 when nothing has begun since the last InitProducerId. */
+  /** Wall clock; -1 if no transaction has started since the last InitProducerId. */
   readonly startMs: number
   /** Wall clock. */
   readonly lastUpdateMs: number
   readonly clientVersion: number
 }
 
-/** Whether the epochs of a producer id are used up. */
 export function isExhausted(epoch: number): boolean {
   return epoch >= MAX_PRODUCER_EPOCH - 1
 }
 
-/** A transactional id that nobody has used; its first InitProducerId makes its epoch 0. */
+/** The state of an unused transactional ID. Its first InitProducerId sets the epoch to 0. */
 export function newTransaction(
   transactionalId: string,
   producerId: ProducerId,
@@ -67,8 +65,9 @@ export function newTransaction(
 }
 
 /**
- * InitProducerId of a transactional id at rest. `expectedEpoch` is what the producer believes to have (KIP-360): the
- * epoch of now is bumped, the epoch before is a retry, for any other the producer is fenced (null).
+ * Applies InitProducerId when no transaction is in progress. If `expectedEpoch` (KIP-360) is null
+ * or current, the epoch is bumped. The previous epoch marks a retry. Any other epoch is fenced, and
+ * the result is null.
  */
 export function bumpEpoch(
   before: Transaction,
@@ -101,7 +100,7 @@ function nextEpochs(
   return expectedEpoch === lastProducerEpoch ? { producerEpoch, lastProducerEpoch } : null
 }
 
-/** InitProducerId when the epochs are used up: a new producer id begins at epoch 0. */
+/** Applies InitProducerId when the epochs are exhausted: a new producer ID starts at epoch 0. */
 export function rotateProducerId(
   before: Transaction,
   producerId: ProducerId,
@@ -132,22 +131,21 @@ export function addPartitions(
   })
 }
 
-/** How a transaction is to end. */
 export interface EndPlan {
   readonly isCommit: boolean
   readonly clientVersion: ClientVersion
-  /** Who takes over; -1 when the epochs last. */
+  /** The ID to rotate to, or -1 if the epochs are not exhausted. */
   readonly nextProducerId: ProducerId
-  /** Nothing was begun: the end of such a transaction is its start too. */
+  /** True if the transaction never started. Its start time is then its end time. */
   readonly isEmpty: boolean
 }
 
-/** The end is decided. Protocol 2 bumps the epoch here, so that late writes of this transaction are fenced. */
+/** Prepares a commit or abort. Version 2 bumps the epoch, which fences late writes. */
 export function prepareEnd(before: Transaction, plan: EndPlan, nowMs: number): Transaction {
   const { isCommit, clientVersion, nextProducerId, isEmpty } = plan
   const state = isCommit ? 'PrepareCommit' : 'PrepareAbort'
   const bumps = clientVersion === 2
-  // A producer id whose last epoch is in use already can at least be aborted.
+  // A producer that is already at the maximum epoch can still be aborted, without a bump.
   const isStuck = before.producerEpoch === MAX_PRODUCER_EPOCH && !isCommit
   return step(before, state, nowMs, {
     producerEpoch: before.producerEpoch + (bumps && !isStuck ? 1 : 0),
@@ -158,7 +156,7 @@ export function prepareEnd(before: Transaction, plan: EndPlan, nowMs: number): T
   })
 }
 
-/** Protocol 0 aborts of the coordinator's own: the producer gets an epoch that nobody is told. */
+/** Fences the producer before a coordinator-initiated abort in transaction versions 0 and 1. */
 export function fenceEpoch(before: Transaction): Transaction {
   return {
     ...before,
@@ -167,7 +165,7 @@ export function fenceEpoch(before: Transaction): Transaction {
   }
 }
 
-/** All markers are written. */
+/** Completes the transaction after all markers are written. */
 export function completeEnd(before: Transaction, nowMs: number): Transaction {
   const isRotated = before.clientVersion === 2 && before.nextProducerId !== NO_PRODUCER_ID
   return step(

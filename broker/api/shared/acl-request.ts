@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 
-/** What a controller without `authorizer.class.name` says to everybody who changes ACLs. */
+/** The error that Kafka returns for ACL changes when `authorizer.class.name` is not set. */
 export const NO_AUTHORIZER = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   errorMessage: 'No Authorizer is configured.',
@@ -8,7 +8,7 @@ export const NO_AUTHORIZER = {
 
 const UNKNOWN = 0
 
-/** An ACL, or a filter of ACLs, with the code that stands for the unknown; Kafka ends the connection then. */
+/** True if an ACL or filter contains the code UNKNOWN. Kafka then closes the connection. */
 export function hasUnknownCode(codes: {
   readonly resourceType: number
   readonly patternType: number

@@ -1,6 +1,6 @@
 /**
- * What a client may do with a resource, as Metadata, DescribeCluster and DescribeGroups tell it when asked (KIP-430):
- * bit n stands for the AclOperation with code n. Without ACLs it is every operation that the resource type has.
+ * Authorized operations as bit fields (KIP-430): bit n is the AclOperation with code n. Without an
+ * authorizer, they include every operation that the resource type supports.
  */
 const READ = 3
 const WRITE = 4

@@ -11,13 +11,13 @@ interface CommittedTopic {
   readonly partitions: readonly { readonly partitionIndex: number }[]
 }
 
-/** OffsetCommit and TxnOffsetCommit answer in the same shape. */
+/** OffsetCommit and TxnOffsetCommit responses have the same shape. */
 type Answer = NonNullable<Input<OffsetCommitResponse>['topics']>[number]
 export type RespondCommit = (response: Input<OffsetCommitResponse>) => void
 
 /**
- * Commits offsets of the partitions that exist; the others are refused alone, with UNKNOWN_TOPIC_OR_PARTITION. What to
- * say of topics that do not exist is the coordinator's to decide.
+ * Commits the partitions that exist and rejects the others with UNKNOWN_TOPIC_OR_PARTITION. Unknown
+ * topics are passed on, because the coordinator chooses their error.
  */
 export function commitExisting<
   Partition extends { readonly partitionIndex: number },
@@ -53,7 +53,7 @@ function hasUnknownPartition(
   )
 }
 
-/** Those of a topic that exist; all of one that does not. */
+/** Returns every partition if the topic itself is unknown. */
 function existingPartitions<Topic extends CommittedTopic>(
   context: RequestContext,
   { name, topicId, partitions }: Topic,
@@ -80,7 +80,7 @@ function missingPartitions(context: RequestContext, topics: readonly CommittedTo
   return missing
 }
 
-/** One answer for each topic. */
+/** Merges the entries of each topic. */
 function joined(answers: readonly Answer[]): Answer[] {
   const byTopic = new Map<string, Answer>()
   for (const answer of answers) {

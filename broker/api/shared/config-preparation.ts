@@ -2,7 +2,7 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { ResourceType } from '../../metadata/configs-image.ts'
 import type { NodeServices } from '../request-context.ts'
 
-/** What a broker finds out about a resource before the controller is asked (Kafka's ConfigAdminManager). */
+/** The result of preprocessing a resource on the broker, as in Kafka's ConfigAdminManager. */
 export interface Refusal {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -23,7 +23,7 @@ export function invalidConfig(errorMessage: string): Refusal {
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage }
 }
 
-/** What of a request is refused or done without the controller; `answerOf` gives null for what is the controller's. */
+/** Rejects or handles resources locally. The callback returns null to forward a resource. */
 export function answeredHere<Resource extends ResourceName>(
   resources: readonly Resource[],
   answerOf: (resource: Resource) => Refusal | null,
@@ -39,7 +39,6 @@ export function answeredHere<Resource extends ResourceName>(
   return answers
 }
 
-/** Finds resources that a request names more than once: each of them is refused. */
 function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<ResourceName> {
   const byKey = new Map<string, ResourceName[]>()
   for (const resource of resources) {
@@ -49,7 +48,7 @@ function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<Reso
   return new Set([...byKey.values()].filter((same) => same.length > 1).flat())
 }
 
-/** The same for both ways to alter configs: `valued` are those that must have a value. */
+/** Rejects duplicate keys, and null values among the `valued` entries. */
 export function problemWithConfigs(
   configs: readonly { readonly name: string }[],
   valued: readonly { readonly name: string; readonly value: string | null }[],
@@ -63,7 +62,7 @@ export function problemWithConfigs(
     : invalidRequest(`Null value not supported for : ${without.join(', ')}`)
 }
 
-/** A broker checks changes of its own settings and of those of all brokers; '' stands for all. */
+/** Checks that the resource name is this node's ID. */
 export function problemWithBrokerName(
   services: NodeServices,
   name: string,
@@ -89,7 +88,7 @@ export function problemWithBroker(
   return problem === null ? null : invalidRequest(problem)
 }
 
-/** Types that only the controller looks at. */
+/** True for resource types that only the controller validates. */
 export function isForController(resourceType: number): boolean {
   return (
     resourceType === ResourceType.TOPIC ||
@@ -98,7 +97,7 @@ export function isForController(resourceType: number): boolean {
   )
 }
 
-/** Puts the answers of the broker and the controller into the order of the request. */
+/** Merges the broker's and the controller's results in request order. */
 export function merged<Resource extends ResourceName>(
   resources: readonly Resource[],
   local: ReadonlyMap<Resource, Refusal>,
@@ -112,7 +111,7 @@ export function merged<Resource extends ResourceName>(
   })
 }
 
-/** The same answer for every resource: the controller could not carry the request out. */
+/** Gives every resource the same error, for a request that could not be forwarded. */
 export function failedAlike(
   resources: readonly ResourceName[],
   errorCode: number,

@@ -13,11 +13,11 @@ export interface Forwarding<Req, Res> {
   readonly request: Req
   readonly timeoutMs: number
   readonly respond: Respond<Res>
-  /** The answer when no controller could carry the request out. */
+  /** Builds the error response for a request that could not be forwarded. */
   readonly failure: (errorCode: number, message: string | null) => Input<Res>
 }
 
-/** Sends a client's request to the active controller inside an Envelope and passes its answer on (KIP-590). */
+/** Forwards a request to the active controller in an Envelope and relays the response (KIP-590). */
 export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>): void {
   const { api, context, request, timeoutMs, respond, failure } = forwarding
   const { apiVersion, clientId, client, services } = context
@@ -34,7 +34,7 @@ export function forwardToController<Req, Res>(forwarding: Forwarding<Req, Res>):
     timeoutMs,
     (error, response) => {
       if (error !== null || response === null) {
-        // As in Kafka the code says it all.
+        // As in Kafka, this error has no message.
         respond(failure(ErrorCode.REQUEST_TIMED_OUT, null))
       } else if (response.errorCode !== ErrorCode.NONE || response.responseData === null) {
         respond(failure(response.errorCode, errorMessage(response.errorCode)))

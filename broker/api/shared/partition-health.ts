@@ -1,9 +1,9 @@
 import { assignedDirectory, isOnlineDirectory } from '../../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../../metadata/image.ts'
 
-/** What a client that came over one listener can reach of a partition. */
+/** A partition's availability as seen through one listener. */
 export interface PartitionHealth {
-  /** Elected, and not fenced since. */
+  /** True if the partition has a leader that is not fenced. */
   readonly hasLeader: boolean
   readonly isLeaderReachable: boolean
   readonly offlineReplicas: readonly number[]
@@ -19,7 +19,7 @@ export function partitionHealth(
   const isReachable = (id: number): boolean =>
     isAlive(id) &&
     image.brokers.get(id)?.listeners.some(({ name }) => name === listenerName) === true
-  // In a log directory that has failed.
+  // A replica in a failed log directory is offline.
   const isServable = (id: number): boolean => {
     const broker = image.brokers.get(id)
     return broker !== undefined && isOnlineDirectory(broker, assignedDirectory(partition, id))

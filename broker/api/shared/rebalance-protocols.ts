@@ -1,7 +1,7 @@
 import { GROUP_VERSION } from '../../metadata/features.ts'
 import type { NodeServices } from '../request-context.ts'
 
-/** Whether this broker coordinates groups of the consumer protocol: its own setting, and the level of the cluster. */
+/** The consumer protocol must be enabled in both the broker config and group.version. */
 export function servesConsumerGroups({ config, image }: NodeServices): boolean {
   const protocols = config.list('group.coordinator.rebalance.protocols')
   return (

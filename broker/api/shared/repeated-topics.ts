@@ -1,4 +1,4 @@
-/** The topics of a request, each once with all its partitions; those without any are left out, as Kafka's maps do. */
+/** Merges duplicate topics in a request and drops topics without partitions, as Kafka does. */
 export function mergedTopics<Partition, Topic>(
   topics: readonly Topic[],
   access: {

@@ -8,7 +8,7 @@ const RENEW = 4
 const RENEW_VERSION = 2
 const MAX_MEMBER_ID_LENGTH = 36
 
-/** The part that ShareFetch and ShareAcknowledge have in common. */
+/** The fields that ShareFetch and ShareAcknowledge have in common. */
 export interface AcknowledgingRequest {
   readonly isRenewAck: boolean
   readonly topics: readonly {
@@ -26,12 +26,12 @@ export interface AcknowledgedPartition {
   readonly problem: ShareProblem | null
 }
 
-/** Clients make their member ids themselves: a uuid's length, and not empty, which means nobody. */
+/** A client-generated member ID must be non-empty and no longer than a UUID. */
 export function isMemberId(memberId: string | null): memberId is string {
   return memberId !== null && memberId !== '' && memberId.length <= MAX_MEMBER_ID_LENGTH
 }
 
-/** Passes on what a member says of its records; `done` is called once, with a result for each partition. */
+/** Validates and applies acknowledgements, then calls `done` once with the partition results. */
 export function acknowledgeAll(
   { services, apiVersion }: RequestContext,
   member: { readonly groupId: string; readonly memberId: string },
@@ -43,7 +43,7 @@ export function acknowledgeAll(
   const isRenewAllowed = apiVersion >= RENEW_VERSION && request.isRenewAck
   let isAnyPassedOn = false
   const put = gather<AcknowledgedPartition>(asked.length, (results) => {
-    // Where nothing was said of any record, Kafka tells errors only.
+    // If no acknowledgement reached a share partition, Kafka returns only the errors.
     done(isAnyPassedOn ? results : results.filter(({ problem }) => problem !== null))
   })
   for (const [index, { topicId, partition, batches }] of asked.entries()) {
@@ -69,7 +69,7 @@ interface AskedPartition {
   readonly batches: readonly Acknowledgement[]
 }
 
-/** Of a partition that is named twice the last word counts. */
+/** If a request lists a partition twice, the last entry wins. */
 function askedPartitions({ topics }: AcknowledgingRequest): readonly AskedPartition[] {
   const asked = new Map<string, AskedPartition>()
   for (const { topicId, partitions } of topics) {
@@ -80,12 +80,12 @@ function askedPartitions({ topics }: AcknowledgingRequest): readonly AskedPartit
   return [...asked.values()]
 }
 
-/** Kafka says no more of what it refuses before it looks at the records. */
+/** Kafka sends no message with these validation errors. */
 function refusal(error: ErrorCode): ShareProblem {
   return { error, text: null }
 }
 
-/** In order, with one type for all records of a batch or one for each. */
+/** Batches must be in offset order, with either a single type or one type per offset. */
 function areValid(batches: readonly Acknowledgement[], isRenewAllowed: boolean): boolean {
   const highestType = isRenewAllowed ? RENEW : RENEW - 1
   let previousEnd = -1

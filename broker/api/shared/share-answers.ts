@@ -9,7 +9,7 @@ export function areSharesEnabled({ services }: RequestContext): boolean {
   return (services.image().features.get(SHARE_VERSION) ?? 0) >= 1
 }
 
-/** Partitions under their topics, in the order of their first mention. */
+/** Groups partitions by topic, in order of first appearance. */
 export function byTopic<Partition>(
   answers: readonly { readonly topicId: Uuid; readonly partition: Partition }[],
 ): { readonly topicId: Uuid; readonly partitions: Partition[] }[] {
@@ -23,7 +23,7 @@ export function byTopic<Partition>(
 }
 
 interface Moved {
-  /** To be added to the answer for a partition; remembers the leader for `nodeEndpoints`. */
+  /** Returns the `currentLeader` field for a partition, and adds the leader to `nodeEndpoints`. */
   readonly currentLeaderOf: (
     asked: { readonly topicId: Uuid; readonly partition: number },
     error: ErrorCode,
@@ -31,7 +31,7 @@ interface Moved {
   readonly nodeEndpoints: () => readonly NodeEndpoint[]
 }
 
-/** Tells members that asked the wrong broker who leads, and where that is (KIP-951). */
+/** Collects the leader hints for partitions that this broker does not lead (KIP-951). */
 export function movedLeaders(context: RequestContext): Moved {
   const leaders = new Set<number>()
   return {
@@ -48,7 +48,6 @@ export function movedLeaders(context: RequestContext): Moved {
   }
 }
 
-/** The refusal of requests about share groups where `areSharesEnabled` says no. */
 export const SHARES_DISABLED = {
   errorCode: ErrorCode.UNSUPPORTED_VERSION,
   errorMessage: errorMessage(ErrorCode.UNSUPPORTED_VERSION),

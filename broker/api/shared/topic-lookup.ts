@@ -6,10 +6,7 @@ export interface ResolvedTopic extends TopicRef {
   readonly isKnown: boolean
 }
 
-/**
- * Completes a topic that a request gives by name or (newer versions) by id from the committed metadata.
- * Unknown topics keep what was given.
- */
+/** Looks up a topic by name or ID in the committed metadata. An unknown topic is unchanged. */
 export function resolveTopic({ services }: RequestContext, given: TopicRef): ResolvedTopic {
   const image = services.image()
   const topic =
@@ -25,7 +22,7 @@ export interface NodeEndpoint {
   readonly rack: string | null
 }
 
-/** Where the given leaders listen, for clients that are sent on to them (KIP-951). */
+/** The endpoints of the leaders that clients are redirected to (KIP-951). */
 export function leaderEndpoints(
   { services, listenerName }: RequestContext,
   leaders: ReadonlySet<number>,

@@ -2,10 +2,9 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import type { GroupSpec } from '../modern/assignor.ts'
 
-/** Subscriptions that overlap in part may come to rest slowly; each round about halves what is uneven. */
+/** Overlapping subscriptions can converge slowly. Each round roughly halves the imbalance. */
 const MAX_ROUNDS = 16
 
-/** A member while partitions move. */
 interface Load {
   readonly memberId: string
   readonly assignment: Map<Uuid, Set<number>>
@@ -19,9 +18,9 @@ interface Topic {
 }
 
 /**
- * `uniform` for members that subscribe to different topics: what they have stays, what nobody has goes to the subscriber
- * with the fewest partitions, and then partitions move from full to empty subscribers of each topic until nothing
- * gets better.
+ * The `uniform` assignor for heterogeneous subscriptions. Members keep their partitions, unassigned
+ * partitions go to the least loaded subscriber, and then each topic's partitions move from the most
+ * to the least loaded subscribers until the balance stops improving.
  */
 export function assignMixed(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   const loads = spec.members.map(({ memberId, topicIds, assignment }): Load => {
@@ -42,7 +41,7 @@ export function assignMixed(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   return new Map(loads.map(({ memberId, assignment }) => [memberId, assignment]))
 }
 
-/** Those with the most partitions for each subscriber come first: they are the hardest to place. */
+/** Sorts topics by partitions per subscriber, descending, so the hardest to place come first. */
 function topicsOf(spec: GroupSpec, loads: readonly Load[]): readonly Topic[] {
   const subscribers = new Map<Uuid, Load[]>()
   for (const [index, { topicIds }] of spec.members.entries()) {
@@ -96,12 +95,12 @@ function give(load: Load, topicId: Uuid, partition: number): void {
   load.count += 1
 }
 
-/** The first of those with the fewest partitions. */
+/** Ties go to the first subscriber. */
 function leastLoaded({ subscribers }: Topic): Load {
   return subscribers.reduce((least, load) => (load.count < least.count ? load : least))
 }
 
-/** The last of those with the most partitions that has any of this topic. */
+/** The most loaded subscriber that owns a partition of this topic. Ties go to the last. */
 function mostLoadedOwner({ id, subscribers }: Topic): Load | null {
   let most: Load | null = null
   for (const load of subscribers) {

@@ -2,7 +2,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
 
-/** What is left of a topic while it is dealt out. */
+/** The progress of one topic's assignment. */
 interface Deal {
   readonly partitionCount: number
   /** Partitions that every subscriber gets; the first `extra` ones get one more. */
@@ -12,8 +12,8 @@ interface Deal {
 }
 
 /**
- * `range`: each topic is cut into one range for each of its subscribers, in the order of their instance ids and member
- * ids, so that the same member has the same partitions of topics with equal counts.
+ * The `range` assignor. Each topic is split into one range per subscriber, ordered by instance ID
+ * and member ID, so topics with equal partition counts are co-partitioned.
  */
 export const rangeAssignor: Assignor = {
   name: 'range',

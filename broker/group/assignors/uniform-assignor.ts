@@ -4,8 +4,8 @@ import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
 import { assignMixed } from './mixed-subscriptions.ts'
 
 /**
- * `uniform`: as many partitions for everybody as can be, and as few as possible change their owner. Which of a topic's
- * partitions a member has does not matter.
+ * The `uniform` assignor. It balances partition counts and moves as few partitions as possible,
+ * without co-partitioning.
  */
 export const uniformAssignor: Assignor = {
   name: 'uniform',
@@ -15,11 +15,11 @@ export const uniformAssignor: Assignor = {
 interface Share {
   readonly member: AssignorMember
   readonly assignment: Map<Uuid, Set<number>>
-  /** Partitions that it may still get. */
+  /** The number of partitions that the member still needs. */
   missing: number
 }
 
-/** All members subscribe to the same topics: everybody gets the quota, and the rest one more each. */
+/** Gives every member the quota, and the remainder to as many members, one partition each. */
 function assignAlike(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   const { members } = spec
   const topicIds = members[0]?.topicIds ?? new Set<Uuid>()
@@ -32,7 +32,8 @@ function assignAlike(spec: GroupSpec): ReadonlyMap<string, Assignment> {
     const most = quota + (extra > 0 ? 1 : 0)
     const assignment = keptOf(member, topicIds, most, unassigned)
     let missing = most - sizeOf(assignment)
-    // A member that lacks its extra partition leaves it to a later one, unless all that follow must take one.
+    // A member that does not already own an extra partition passes it to a later member, unless
+    // every remaining member must take one.
     const leavesExtra = extra > 0 && missing > 0 && members.length - index > extra
     if (leavesExtra) missing -= 1
     else if (extra > 0) extra -= 1
@@ -62,7 +63,7 @@ function unassignedOf(spec: GroupSpec, topicIds: ReadonlySet<Uuid>): [Uuid, numb
   )
 }
 
-/** What a member keeps of its partitions; those over `most` go to `unassigned`. */
+/** Returns the partitions that a member keeps, and adds those beyond `most` to `unassigned`. */
 function keptOf(
   { assignment }: AssignorMember,
   topicIds: ReadonlySet<Uuid>,

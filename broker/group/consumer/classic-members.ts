@@ -21,7 +21,7 @@ import type { MemberUpdate, MemberUpdater, Subscribed } from './member-update.ts
 import { mayDowngrade } from './migration.ts'
 import { Refusal } from './refusal.ts'
 
-/** A new member must come back with the id it was given from here on (KIP-394). */
+/** First version in which a new member must rejoin with its assigned ID (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4
 const CONSUMER = 'consumer'
 
@@ -33,8 +33,8 @@ export interface ClassicMembersParts {
 }
 
 /**
- * Members of the classic protocol in a consumer group: JoinGroup is a heartbeat that tells everything, SyncGroup fetches
- * the assignment, and Heartbeat says when to join again for the next step.
+ * Serves classic-protocol members of a consumer group (KIP-848). JoinGroup acts as a full
+ * heartbeat, SyncGroup returns the assignment, and Heartbeat tells the member when to rejoin.
  */
 export class ClassicMembers {
   readonly #options: GroupKindOptions
@@ -61,7 +61,7 @@ export class ClassicMembers {
     }
     if ((protocolName ?? own.name) !== own.name) return ErrorCode.INCONSISTENT_GROUP_PROTOCOL
     const { timers } = this.#parts
-    // One that gives up partitions has joined already and finishes that first.
+    // A member that is revoking partitions has already rejoined, and finishes revoking first.
     if (group.assignmentEpoch > member.memberEpoch && member.state !== 'unrevoked') {
       timers.expectJoin(group.groupId, member)
       return ErrorCode.REBALANCE_IN_PROGRESS
@@ -89,7 +89,7 @@ export class ClassicMembers {
     return ErrorCode.REBALANCE_IN_PROGRESS
   }
 
-  /** Each member's own result; those of the consumer protocol may be removed too. */
+  /** Returns one result per member. Consumer-protocol members can be removed this way too. */
   leave(group: ConsumerGroup, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const members = new Set<ConsumerMember>()
     const answer = leaving.map(({ memberId, groupInstanceId }) => {
@@ -166,7 +166,7 @@ export class ClassicMembers {
     }
   }
 
-  /** A static member that spoke the consumer protocol, as the only one, is back with the classic one. */
+  /** The last consumer-protocol member, a static one, has rejoined with the classic protocol. */
   #joinDowngrading(
     update: MemberUpdate,
     { groupEpoch, hasChanged }: Subscribed,
@@ -198,7 +198,7 @@ export class ClassicMembers {
     if (replaced === undefined || replaced.classic !== null) return false
     const others = [...group.members.values()].filter((member) => member !== replaced)
     const { config } = this.#options
-    // The one that takes its place counts, too.
+    // The replacement member counts too.
     return mayDowngrade([...others, { ...replaced, classic: NO_PROTOCOLS }], config)
   }
 }
@@ -207,7 +207,7 @@ const NO_PROTOCOLS: ConsumerMember['classic'] = { sessionTimeoutMs: 0, supported
 
 type ClassicMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMember['classic']> }
 
-/** The member of a SyncGroup or Heartbeat, if it speaks the classic protocol and is at its epoch. */
+/** Looks up the sender, which must use the classic protocol and have the current epoch. */
 function classicMemberOf(
   group: ConsumerGroup,
   request: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
@@ -225,7 +225,7 @@ function classicMemberOf(
     : new Refusal(ErrorCode.ILLEGAL_GENERATION, '')
 }
 
-/** An administrator removes a static member without knowing its member id. */
+/** An admin client can remove a static member without knowing its member ID. */
 function leavingMemberOf(
   group: ConsumerGroup,
   memberId: string,
@@ -240,7 +240,7 @@ function inconsistent(): Refusal {
   return new Refusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '')
 }
 
-/** Nobody leads: the coordinator assigns. */
+/** The response names no leader, because the coordinator computes the assignment. */
 function joinedAnswer({ memberId, memberEpoch, classic }: ConsumerMember): JoinGroupResponse {
   return {
     ...joinErrorWith(ErrorCode.NONE, memberId),

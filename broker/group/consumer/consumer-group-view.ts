@@ -15,7 +15,7 @@ import { preferredAssignor } from './member-update.ts'
 const CLASSIC_MEMBER = 0
 const CONSUMER_MEMBER = 1
 
-/** A consumer group as ConsumerGroupDescribe shows it; topics that are gone are left out. */
+/** Builds the ConsumerGroupDescribe result. Deleted topics are omitted. */
 export function describeConsumerGroup(
   groupId: string,
   group: Group | undefined,
@@ -55,7 +55,7 @@ function describeMember(
     clientHost: member.clientHost,
     subscribedTopicNames: [...member.subscribedTopicNames],
     subscribedTopicRegex: member.subscribedTopicRegex,
-    // What it is giving up is still its own.
+    // A member still owns the partitions that it is revoking.
     assignment: describeAssignment(withRevoking(member), topics),
     targetAssignment: describeAssignment(group.targetOf(member.memberId), topics),
     memberType: member.classic === null ? CONSUMER_MEMBER : CLASSIC_MEMBER,

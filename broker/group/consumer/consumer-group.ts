@@ -12,14 +12,14 @@ import {
 import { consumerGroupTombstones } from './consumer-records.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
 
-/** Members of the consumer protocol must commit with this version of OffsetCommit or a newer one. */
+/** The minimum OffsetCommit version for consumer-protocol members. */
 const MEMBER_EPOCH_VERSION = 9
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
 
 /**
- * A group of the consumer protocol (KIP-848): members tell what they subscribe to and own, the coordinator what they
- * are to own. A partition has one owner at a time: who is to get it waits until the one before has given it up.
+ * A group that uses the consumer protocol (KIP-848). A partition has one owner at a time: the new
+ * owner gets it only after the previous owner has revoked it.
  */
 export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   readonly type = 'consumer'
@@ -29,11 +29,11 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   /** Member id by topic id and partition. */
   readonly #owners = new Map<string, Map<number, string>>()
   readonly #regexes = new Map<string, ResolvedRegex>()
-  /** Members by the expression that they subscribe with. */
+  /** The number of members that use each regex. */
   readonly #regexMembers = new Map<string, number>()
-  /** Made when asked for, until a member or an expression changes. */
+  /** A cache, cleared when a member or regex changes. */
   #topics: ReadonlySet<string> | null = null
-  /** A record that brokers before 4.1 wrote is in the log; the next epoch deletes it. */
+  /** The log has a pre-4.1 partition metadata record, which the next metadata refresh deletes. */
   hasOldMetadataRecord = false
 
   get state(): ConsumerGroupState {
@@ -48,7 +48,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return this.#regexes
   }
 
-  /** All topics that members subscribe to by name or by a resolved expression. */
+  /** The topics that members subscribe to by name or by a resolved regex. */
   get subscribedTopics(): ReadonlySet<string> {
     this.#topics ??= topicsOfMembers(this.members.values(), this.#regexes)
     return this.#topics
@@ -59,7 +59,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return memberId === undefined ? undefined : this.members.get(memberId)
   }
 
-  /** The members once `member` is among them, also in the place of the one that had its instance id. */
+  /** The members with `member` added, replacing any that has its member ID or instance ID. */
   *membersWith(member: ConsumerMember): Iterable<ConsumerMember> {
     const replacedId = this.staticMember(member.instanceId)?.memberId
     let isMissing = true
@@ -74,7 +74,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     if (isMissing) yield member
   }
 
-  /** What is subscribed to once these members are gone. */
+  /** The subscribed topics after the `leaving` members are removed. */
   topicsWithout(leaving: ReadonlySet<string>): ReadonlySet<string> {
     const staying = [...this.members.values()].filter(({ memberId }) => !leaving.has(memberId))
     return topicsOfMembers(staying, this.#regexes)
@@ -84,7 +84,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return this.#owners.get(topicId)?.has(partition) === true
   }
 
-  /** Others still have partitions that the member is to get. */
+  /** True if other members still own partitions in this member's target assignment. */
   isWaiting({ memberId, state, assigned }: ConsumerMember): boolean {
     if (state !== 'unreleased') return false
     for (const [topicId, partitions] of this.targetOf(memberId)) {
@@ -96,7 +96,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return false
   }
 
-  /** All members of the classic protocol can do one of these: they must agree should the group become a classic one. */
+  /** True if all classic members support one of `protocols`, which a downgrade requires. */
   supportsClassic(protocols: readonly { readonly name: string }[]): boolean {
     const classic = [...this.members.values()].flatMap((member) => member.classic ?? [])
     return protocols.some(({ name }) =>
@@ -152,8 +152,8 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   }
 
   /**
-   * The epoch must be that of the member's last heartbeat. One from before will do for partitions that the member got
-   * at that epoch or earlier and still has: a commit may cross a heartbeat on its way.
+   * The epoch must be the current member epoch. Because a commit can race with a heartbeat, an
+   * older epoch is accepted for partitions that the member has owned since that epoch.
    */
   refusalOfCommit(
     { version, generation, memberId, groupInstanceId, isTransactional }: Committer,
@@ -240,7 +240,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
       for (const [topicId, partitions] of owned) {
         const owners = this.#owners.get(topicId)
         for (const partition of partitions.keys()) {
-          // Somebody else may have it already when an old log is replayed after compaction.
+          // When a compacted log is replayed, another member may already own the partition.
           if (owners?.get(partition) === member.memberId) owners.delete(partition)
         }
       }
@@ -248,7 +248,6 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   }
 }
 
-/** What members subscribe to by name, and by those expressions whose topics are known. */
 export function topicsOfMembers(
   members: Iterable<ConsumerMember>,
   regexes: ReadonlyMap<string, ResolvedRegex>,
@@ -265,7 +264,7 @@ export function topicsOfMembers(
   return topics
 }
 
-/** Members of the classic protocol know the error of that. */
+/** Classic members do not know STALE_MEMBER_EPOCH. */
 function staleError({ classic }: ConsumerMember): ErrorCode {
   return classic === null ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.ILLEGAL_GENERATION
 }

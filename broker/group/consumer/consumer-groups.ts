@@ -32,7 +32,6 @@ import { MemberUpdater } from './member-update.ts'
 import { Refusal } from './refusal.ts'
 import { Regexes } from './regexes.ts'
 
-/** A heartbeat with where it came from. */
 export interface ConsumerHeartbeat {
   readonly clientId: string
   readonly clientHost: string
@@ -41,10 +40,9 @@ export interface ConsumerHeartbeat {
 
 type Answer = Input<ConsumerGroupHeartbeatResponse>
 
-/** The groups of the consumer protocol (KIP-848) in one shard: one heartbeat is all that their members need. */
+/** Manages the consumer groups (KIP-848) of one shard. */
 export class ConsumerGroups implements GroupKind {
   readonly replays: GroupKind['replays']
-  /** Those that speak the classic protocol in groups of this kind. */
   readonly classic: ClassicMembers
   readonly #options: GroupKindOptions
   readonly #timers: ConsumerTimers
@@ -52,7 +50,7 @@ export class ConsumerGroups implements GroupKind {
   readonly #updater: MemberUpdater
   readonly #departure: Departure
   readonly #rebalance: Rebalance
-  /** State of each group that was last told. */
+  /** The last state emitted for each group. */
   readonly #told = new Map<string, string>()
   #isLoaded = false
 
@@ -108,7 +106,7 @@ export class ConsumerGroups implements GroupKind {
     return { records: [], answer: { errorCode, errorMessage } }
   }
 
-  /** Tells of the state that the group is in once this is in the log. */
+  /** Adds a step to the outcome that emits the group's new state after the append. */
   told<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
     if (outcome.records.length === 0) return outcome
     const onAppended = (): void => {
@@ -148,7 +146,7 @@ export class ConsumerGroups implements GroupKind {
     return { records, answer }
   }
 
-  /** The group of a heartbeat. One that members want to join is made, also in the place of an empty classic one. */
+  /** Looks up the group. A join creates it, replacing or upgrading a classic group if needed. */
   #groupFor(
     groupId: string,
     isJoining: boolean,
@@ -166,7 +164,7 @@ export class ConsumerGroups implements GroupKind {
     return group.isEmpty ? replaced(group, records) : this.#upgrade(group, records)
   }
 
-  /** A classic group with members goes on as a consumer group: those that wait for it join again. */
+  /** Converts a non-empty classic group to a consumer group (online upgrade). */
   #upgrade(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup | Refusal {
     const refusal = refusalOfUpgrade(group, this.#options.config)
     if (refusal !== null) return refusal
@@ -176,7 +174,7 @@ export class ConsumerGroups implements GroupKind {
     return next
   }
 
-  /** The members of what was a classic group keep their sessions, and those that wait for a rebalance join again. */
+  /** Restarts the members' sessions, and tells members with a pending join or sync to rejoin. */
   #afterUpgrade(before: ClassicGroup): void {
     this.#rebalance.endGroup(before, ErrorCode.REBALANCE_IN_PROGRESS)
     const group = this.#options.groups.get(before.groupId)
@@ -205,7 +203,7 @@ export class ConsumerGroups implements GroupKind {
     return { records: [currentRecord(groupId, leftForNow(member))], answer }
   }
 
-  /** A member did not do in time what it must. */
+  /** Removes a member that missed a deadline. */
   #expire(groupId: string, memberId: string, duty: Duty): Outcome<never> {
     const group = this.#options.groups.get(groupId)
     const member = group instanceof ConsumerGroup ? group.members.get(memberId) : undefined
@@ -229,12 +227,12 @@ export class ConsumerGroups implements GroupKind {
     return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
   }
 
-  /** As Kafka makes it: only members of version 0 have none of their own. */
+  /** Only v0 clients need a generated ID. The format is Kafka's. */
   #newMemberId(): string {
     return randomUuid((count) => this.#options.random.bytes(count))
   }
 
-  /** While loading the past goes by, which is no news. */
+  /** Deletions that are replayed during loading emit no events. */
   #tellDeleted(groupId: string): void {
     this.#told.delete(groupId)
     if (!this.#isLoaded) return
@@ -252,7 +250,7 @@ export class ConsumerGroups implements GroupKind {
   }
 }
 
-/** An empty group of another kind leaves nothing behind but its offsets. */
+/** Replaces an empty classic group. Its offsets are kept. */
 function replaced(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup {
   records.push(...group.tombstones())
   return new ConsumerGroup(group.groupId)
@@ -262,7 +260,7 @@ function notFound(message: string): Refusal {
   return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message)
 }
 
-/** What a request leaves out stays as it was. */
+/** Fields that the request omits keep their previous values. */
 function subscribedMember(
   before: ConsumerMember,
   request: ConsumerGroupHeartbeatRequest,
@@ -280,14 +278,17 @@ function subscribedMember(
   }
 }
 
-/** All that may be told is told: the member has joined, or lost an answer, and is to see its assignment. */
+/** A member sends every field when it joins or has lost a response, and needs its assignment. */
 function isFullRequest(request: ConsumerGroupHeartbeatRequest): boolean {
   const { rebalanceTimeoutMs, subscribedTopicNames, subscribedTopicRegex } = request
   const isSubscribed = subscribedTopicNames !== null || subscribedTopicRegex !== null
   return rebalanceTimeoutMs !== -1 && isSubscribed && request.topicPartitions !== null
 }
 
-/** A static member that will come back: it keeps its partitions, which count as its new member id's from the start. */
+/**
+ * A static member that left temporarily keeps its partitions. Their assignment epochs are reset to
+ * 0, so that they are valid for the member that replaces it.
+ */
 function leftForNow(member: ConsumerMember): ConsumerMember {
   const assigned = [...member.assigned].map(
     ([topicId, partitions]) =>

@@ -3,7 +3,7 @@ import type { ClassicMemberMetadata } from '../../../src/wire/records/group-coor
 import { isSameSet, type Assignment } from '../modern/assignment.ts'
 import type { ModernMember } from '../modern/modern-group.ts'
 
-/** The epoch of a member that wants to join, to leave for good, or to come back later under its instance id. */
+/** Special member epochs: join, leave, and a static member's temporary leave. */
 export const JOIN_EPOCH = 0
 export const LEAVE_EPOCH = -1
 export const STATIC_LEAVE_EPOCH = -2
@@ -13,17 +13,17 @@ export type OwnedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>
 
 export const NOTHING_OWNED: OwnedPartitions = new Map()
 
-/** A member of a consumer group. A new value takes the place of the old one with each change. */
+/** An immutable member of a consumer group. */
 export interface ConsumerMember extends ModernMember {
   readonly instanceId: string | null
   readonly rebalanceTimeoutMs: number
-  /** Null and '' both are none: the records keep what the member said. */
+  /** Both null and '' mean no regex. The record stores the value that the member sent. */
   readonly subscribedTopicRegex: string | null
   readonly serverAssignor: string | null
   readonly assigned: OwnedPartitions
-  /** Still its own until it has given them up. */
+  /** Partitions pending revocation, which the member still owns. */
   readonly revoking: OwnedPartitions
-  /** Set for members that speak the classic protocol (JoinGroup and SyncGroup). */
+  /** Set if the member uses the classic protocol. */
   readonly classic: ClassicMemberMetadata | null
 }
 
@@ -47,18 +47,16 @@ export function newMember(memberId: string): ConsumerMember {
   }
 }
 
-/** The member's regular expression; null when it has none. */
 export function regexOf(member: ConsumerMember | undefined): string | null {
   const regex = member?.subscribedTopicRegex ?? ''
   return regex === '' ? null : regex
 }
 
-/** It has reached the target assignment of this epoch. */
 export function isReconciledTo(member: ModernMember, assignmentEpoch: number): boolean {
   return member.state === 'stable' && member.memberEpoch === assignmentEpoch
 }
 
-/** Nothing that the record of its subscription tells has changed. */
+/** Compares the fields of the member metadata record. */
 export function hasSameMetadata(a: ConsumerMember, b: ConsumerMember): boolean {
   return (
     a.memberId === b.memberId &&
@@ -85,7 +83,7 @@ export function isSameOwned(a: OwnedPartitions, b: OwnedPartitions): boolean {
   return true
 }
 
-/** All these partitions, owned since `epoch`. */
+/** Tags every partition with the assignment epoch `epoch`. */
 export function ownedSince(assignment: Assignment, epoch: number): OwnedPartitions {
   return new Map(
     [...assignment].map(([topicId, partitions]) => [

@@ -22,7 +22,6 @@ import { recordOf } from '../records.ts'
 import type { ConsumerMember, OwnedPartitions } from './consumer-member.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
 
-/** The seven types of records that make a consumer group. */
 export const GROUP = { key: consumerGroupMetadataKey, value: consumerGroupMetadataValue }
 export const MEMBER = {
   key: consumerGroupMemberMetadataKey,
@@ -44,13 +43,13 @@ export const REGEX = {
   key: consumerGroupRegularExpressionKey,
   value: consumerGroupRegularExpressionValue,
 }
-/** Written by brokers before 4.1; a hash in the group's own record has taken its place. */
+/** Written by Kafka before 4.1, which replaced it with a hash in the group record. */
 export const OLD_METADATA = {
   key: consumerGroupPartitionMetadataKey,
   value: consumerGroupPartitionMetadataValue,
 }
 
-/** What the states of members are in records; others count as unknown. */
+/** The stored codes of member states. Any other code is read as `unknown`. */
 export const MEMBER_STATES: ReadonlyMap<MemberState, number> = new Map([
   ['stable', 0],
   ['unrevoked', 1],
@@ -134,7 +133,7 @@ export function oldMetadataTombstone(groupId: string): CoordinatorRecord {
   return recordOf(OLD_METADATA, { groupId }, null)
 }
 
-/** Takes one member out of its group. The order matters to Kafka's replay. */
+/** Kafka's replay requires this order. */
 export function memberTombstones(groupId: string, memberId: string): readonly CoordinatorRecord[] {
   const key = { groupId, memberId }
   return [
@@ -144,7 +143,7 @@ export function memberTombstones(groupId: string, memberId: string): readonly Co
   ]
 }
 
-/** Deletes a group. The order matters to Kafka's replay. */
+/** Kafka's replay requires this order. */
 export function consumerGroupTombstones(
   groupId: string,
   memberIds: readonly string[],

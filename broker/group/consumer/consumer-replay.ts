@@ -24,7 +24,7 @@ import {
   TARGET_MEMBER,
 } from './consumer-records.ts'
 
-/** How records change the consumer groups among `groups`. Tombstones of what is not there say nothing. */
+/** Replay functions for consumer group records. Tombstones for missing entries are ignored. */
 export function consumerReplays(
   groups: Map<string, Group>,
   onDeleted: (groupId: string) => void,
@@ -100,7 +100,7 @@ const GONE: Partial<ConsumerMember> = {
   revoking: NOTHING_OWNED,
 }
 
-/** A group that only holds offsets was made by their records, which may stand before those of the consumer group. */
+/** May replace a simple classic group, which earlier offset records in the log created. */
 function makeGroup(groups: Map<string, Group>, groupId: string): ConsumerGroup {
   const before = groups.get(groupId)
   const mayReplace = before === undefined || (before instanceof ClassicGroup && before.isSimple)
@@ -121,7 +121,7 @@ function memberStateOf(value: number): MemberState {
   return 'unknown'
 }
 
-/** Records from before 4.3 have no epochs: the member's own stands in, which for one that left is none. */
+/** Records before 4.3 have no assignment epochs, so the member epoch is used (at least 0). */
 function ownedOf(
   topics: readonly {
     readonly topicId: string
@@ -140,7 +140,7 @@ function ownedOf(
   )
 }
 
-/** A copy, so that a member does not keep the whole batch of its record alive. */
+/** Copies the metadata, so that a member does not retain its record's batch. */
 function ownedClassic({
   sessionTimeoutMs,
   supportedProtocols,

@@ -3,22 +3,22 @@ import type { ShardTimers } from '../../coordinator/timer.ts'
 import type { GroupSetting } from '../group-settings.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
-/** As Kafka's coordinators wait. */
+/** The retry backoff of Kafka's coordinator timers. */
 const WRITE_RETRY_MS = 500
 
 /**
- * What a member must do in time: show that it lives, give up what it is to give up, and with the classic protocol join
- * again when it is told to, and fetch its assignment then.
+ * A member's deadlines: to heartbeat (`session`), to revoke partitions (`rebalance`) and, for
+ * classic members, to send JoinGroup (`join`) and SyncGroup (`sync`).
  */
 export type Duty = 'session' | 'rebalance' | 'join' | 'sync'
 const DUTIES: readonly Duty[] = ['session', 'rebalance', 'join', 'sync']
 
-/** Takes a member out of its group, unless one of them is gone. */
+/** Removes a member, unless the member or its group no longer exists. */
 export type FenceMember = (groupId: string, memberId: string, duty: Duty) => Outcome<never>
 
 /**
- * The timers of members. That of the session has the same name as in a classic group, so that a group which changes its
- * kind has one timer for each member.
+ * The timers of consumer group members. The session timer has the same name as in a classic group,
+ * so each member keeps a single timer when the group is upgraded or downgraded.
  */
 export class ConsumerTimers {
   readonly #timers: ShardTimers
@@ -55,7 +55,7 @@ export class ConsumerTimers {
     this.#timers.cancel(timerName(groupId, memberId, duty))
   }
 
-  /** What should have removed the member could not be written. */
+  /** Retries a removal whose records could not be written. */
   expireAgain(groupId: string, memberId: string, duty: Duty): void {
     this.#schedule(groupId, memberId, duty, WRITE_RETRY_MS)
   }

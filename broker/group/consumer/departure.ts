@@ -11,7 +11,7 @@ import type { ConsumerTimers } from './consumer-timers.ts'
 import { downgradedValue, mayDowngrade, protocolsOf, type DowngradedMember } from './migration.ts'
 import type { Regexes } from './regexes.ts'
 
-/** How members go, and how the group becomes a classic one when the last member of the consumer protocol has gone. */
+/** Removes members, and downgrades the group when its last consumer-protocol member leaves. */
 export class Departure {
   readonly #options: GroupKindOptions
   readonly #rebalance: Rebalance
@@ -32,7 +32,7 @@ export class Departure {
     this.#regexes = parts.regexes
   }
 
-  /** Takes members out of their group, whose next epoch shares out what they had. */
+  /** Bumps the group epoch, so that the members' partitions are reassigned. */
   remove(group: ConsumerGroup, members: readonly ConsumerMember[]): Outcome<never> {
     const { groupId } = group
     const leaving = new Set(members.map(({ memberId }) => memberId))
@@ -57,8 +57,8 @@ export class Departure {
   }
 
   /**
-   * The group goes on as a classic one. Its members are to join again when there is a `reason` to share out anew;
-   * `recorded` are the ids that the records so far have made members.
+   * Converts the group to a classic group, which rebalances if `reason` is set. `recorded` lists
+   * the member IDs whose records must be deleted.
    */
   downgrade(
     group: ConsumerGroup,
@@ -80,7 +80,7 @@ export class Departure {
         for (const memberId of leaving) this.#timers.forget(groupId, memberId)
         for (const { member } of staying) {
           const own = classic.member(member.memberId)
-          // The record names one protocol of each member; here all are still known.
+          // The record stores only the selected protocol, so restore the member's full list.
           classic.setProtocols(own, protocolsOf(member))
           this.#timers.forget(groupId, member.memberId)
           this.#rebalance.keepAlive(classic, own)

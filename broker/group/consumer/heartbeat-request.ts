@@ -3,10 +3,10 @@ import type { ConsumerGroupHeartbeatRequest } from '../../../src/wire/messages/6
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
 import { Refusal } from './refusal.ts'
 
-/** Members make their own id from here on (KIP-1082). */
+/** First version in which clients generate their member ID (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
 
-/** Why no group has to be asked; the first of what is wrong, in Kafka's order and words. */
+/** Validates a request before it reaches the group. The order and messages match Kafka's. */
 export function refusalOfHeartbeat(
   version: number,
   request: ConsumerGroupHeartbeatRequest,
@@ -46,7 +46,7 @@ function problemWithEpoch(request: ConsumerGroupHeartbeatRequest): string | null
   if (topicPartitions === null || topicPartitions.length > 0) {
     return 'TopicPartitions must be empty when (re-)joining.'
   }
-  // A member may subscribe to nothing, and be in the group all the same.
+  // An empty subscription is valid.
   return request.subscribedTopicNames === null && request.subscribedTopicRegex === null
     ? 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
     : null

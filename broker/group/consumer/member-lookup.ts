@@ -17,18 +17,17 @@ import {
 } from './consumer-records.ts'
 import { Refusal } from './refusal.ts'
 
-/** Who a request says it comes from. */
 export interface Sender {
   readonly memberId: string
   readonly instanceId: string | null
-  /** Null for the classic protocol, which does not tell it. */
+  /** Null for the classic protocol, whose JoinGroup has no epoch. */
   readonly epoch: number | null
   readonly owned: readonly TopicPartitions[] | null
-  /** A member that is not there joins. */
+  /** If true, an unknown member is created. */
   readonly isJoining: boolean
 }
 
-/** The member that a request is from, as its group has it, or as new as it joins. */
+/** Looks up the member that sent a request, or creates it if it is joining. */
 export function senderOf(
   group: ConsumerGroup,
   sender: Sender,
@@ -46,7 +45,7 @@ export function unknownMember({ groupId }: ConsumerGroup, memberId: string): Ref
   return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, message)
 }
 
-/** The member that has the instance id, if it is the one that speaks. */
+/** Looks up a static member and checks that it has this member ID. */
 export function staticMemberOf(
   group: ConsumerGroup,
   instanceId: string,
@@ -88,7 +87,7 @@ function staticSenderOf(
   return member
 }
 
-/** The static member was started anew: what the old member id was to have is the new one's. */
+/** Moves a restarted static member's state from the old member ID to the new one. */
 function replacementRecords(
   group: ConsumerGroup,
   before: ConsumerMember,
@@ -104,8 +103,8 @@ function replacementRecords(
 }
 
 /**
- * The epoch must be the member's own. The one before will do when the member owns nothing that it was not given: the
- * answer that told the new one may be lost.
+ * The epoch must be current. Because a response can be lost, the previous epoch is also accepted if
+ * the member owns only partitions that are assigned to it.
  */
 function refusalOfEpoch(
   { memberEpoch, previousMemberEpoch, assigned }: ConsumerMember,

@@ -30,26 +30,24 @@ import type { Regexes } from './regexes.ts'
 
 const ASSIGNORS: readonly Assignor[] = [uniformAssignor, rangeAssignor]
 
-/** What a member's request changes of its group, from what it subscribes to down to what it is to own. */
 export interface MemberUpdate {
   readonly group: ConsumerGroup
-  /** As the group has the member, or as new as it joins. */
+  /** The member before the request, or a new member. */
   readonly before: ConsumerMember
-  /** As the request makes it. */
+  /** The member with the request's changes applied. */
   readonly member: ConsumerMember
-  /** Null when the member did not say what it owns. */
+  /** Null if the request omits the owned partitions. */
   readonly owned: readonly TopicPartitions[] | null
   readonly records: CoordinatorRecord[]
 }
 
-/** The epoch of the group after a member has subscribed. */
 export interface Subscribed {
   readonly groupEpoch: number
-  /** What the member no longer subscribes to must go at once. */
+  /** If true, partitions of unsubscribed topics are revoked immediately. */
   readonly hasChanged: boolean
 }
 
-/** Carries the changes of one member through its group, as records that are to be replayed. */
+/** Turns a member's request into subscription, target assignment and current assignment records. */
 export class MemberUpdater {
   readonly #options: GroupKindOptions
   readonly #regexes: Regexes
@@ -61,7 +59,7 @@ export class MemberUpdater {
     this.#timers = timers
   }
 
-  /** Writes down what the member subscribes to; a new group epoch follows when that or the topics have changed. */
+  /** Records the subscription, and bumps the group epoch if it or the topic metadata changed. */
   subscribe(update: MemberUpdate, isClassic: boolean): Subscribed | Refusal {
     const { group, before, member, records } = update
     if (!hasSameMetadata(before, member)) records.push(memberRecord(group.groupId, member))
@@ -69,14 +67,14 @@ export class MemberUpdater {
     const regex = this.#regexes.update(group, before, member, records)
     if (regex instanceof Refusal) return regex
     const hasChanged = namesChanged || regex !== 'same'
-    // An expression that nobody has resolved yet brings an epoch of its own when its topics are known.
+    // An unresolved regex bumps the epoch later, when it is resolved.
     const isBumped = namesChanged || regex === 'resolved' || (isClassic && regex !== 'same')
     const groupEpoch =
       isBumped || group.needsRefresh ? this.#bump(update, isBumped) : group.groupEpoch
     return { groupEpoch, hasChanged }
   }
 
-  /** Computes a new target when the group is ahead of it, and brings the member a step closer to its part. */
+  /** Recomputes the target assignment if it is stale and due, then reconciles the member. */
   assign(update: MemberUpdate, { groupEpoch, hasChanged }: Subscribed): ConsumerMember | Refusal {
     const { group, member } = update
     const isDue = group.assignmentEpoch < groupEpoch && this.#mayAssign(group)
@@ -115,13 +113,13 @@ export class MemberUpdater {
     return next
   }
 
-  /** Members of the classic protocol have other timers. */
+  /** Only for consumer-protocol members. Classic members have join and sync timers instead. */
   #timeRevocation(groupId: string, member: ConsumerMember): void {
     if (member.state === 'unrevoked') this.#timers.expectRevocation(groupId, member)
     else this.#timers.done(groupId, member.memberId, 'rebalance')
   }
 
-  /** The group epoch after the topics were looked at: a new one when they or the subscriptions have changed. */
+  /** Refreshes the metadata hash. Returns the group epoch, bumped if forced or the hash changed. */
   #bump({ group, member, records }: MemberUpdate, mustBump: boolean): number {
     const topics = topicsOfMembers(group.membersWith(member), group.regexes)
     const hash = this.#options.hashes.ofAll(topics)
@@ -168,13 +166,13 @@ export class MemberUpdater {
   }
 }
 
-/** A static member that came back under a new id takes over what the old one was to have. */
+/** A static member that rejoins under a new ID inherits the old ID's target assignment. */
 function targetOf(group: ConsumerGroup, member: ConsumerMember): Assignment {
   const known = group.staticMember(member.instanceId)?.memberId
   return group.targetOf(known ?? member.memberId)
 }
 
-/** What most members ask for; the first of `names` when nobody asks, or when two are asked for alike. */
+/** The assignor that most members request (`uniform` on a tie), or else the first of `names`. */
 export function preferredAssignor(
   members: Iterable<ConsumerMember>,
   names: readonly string[],

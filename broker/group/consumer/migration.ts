@@ -22,13 +22,12 @@ import {
 } from './consumer-records.ts'
 import { Refusal } from './refusal.ts'
 
-/** A member that stays in the group when that becomes a classic one. */
 export interface DowngradedMember {
   readonly member: ConsumerMember
   readonly target: Assignment
 }
 
-/** NONE, or why a member of the consumer protocol cannot turn a classic group into its own kind. */
+/** Returns the reason why a classic group cannot be upgraded, or null. */
 export function refusalOfUpgrade(group: ClassicGroup, config: GroupConfig): Refusal | null {
   const { consumerMigrationPolicy, consumerMaxSize } = config
   const refuse = (why: string): Refusal => {
@@ -48,8 +47,8 @@ export function refusalOfUpgrade(group: ClassicGroup, config: GroupConfig): Refu
 }
 
 /**
- * The consumer group that a classic one with members becomes: everybody keeps what it has, at the generation as epoch.
- * The members go on with the classic protocol.
+ * Builds the consumer group that replaces a non-empty classic group. The generation becomes the
+ * epoch, and members keep their partitions and continue to use the classic protocol.
  */
 export function upgraded(
   group: ClassicGroup,
@@ -86,7 +85,7 @@ export function upgraded(
   return next
 }
 
-/** Writes a whole group down, as it is. */
+/** The records that persist an entire group. */
 export function wholeGroupRecords(group: ConsumerGroup): readonly CoordinatorRecord[] {
   const { groupId, groupEpoch, metadataHash, assignmentEpoch, assignmentTimestampMs } = group
   const members = [...group.members.values()]
@@ -101,7 +100,7 @@ export function wholeGroupRecords(group: ConsumerGroup): readonly CoordinatorRec
   ]
 }
 
-/** Whether the group may become a classic one when only these members of it are left. */
+/** True if a group with only the `staying` members can be downgraded. */
 export function mayDowngrade(staying: readonly ConsumerMember[], config: GroupConfig): boolean {
   const { consumerMigrationPolicy: policy, maxSize } = config
   return (
@@ -112,7 +111,7 @@ export function mayDowngrade(staying: readonly ConsumerMember[], config: GroupCo
   )
 }
 
-/** The classic group that a consumer group becomes: Stable, at the group epoch, with the target as assignment. */
+/** The record of a downgraded group: Stable, with the target assignment as its assignment. */
 export function downgradedValue(
   generation: number,
   staying: readonly DowngradedMember[],
@@ -146,7 +145,7 @@ export function protocolsOf({ memberId, classic }: ConsumerMember): Member['prot
   return present(classic, `the classic protocols of ${memberId}`).supportedProtocols
 }
 
-/** Before the first generation, and while protocols change, there is none that all members have told of. */
+/** Falls back to the member's first protocol if none is selected yet or the member lacks it. */
 function subscriptionOf(
   member: Member,
   protocolName: string | null,
@@ -155,7 +154,7 @@ function subscriptionOf(
   return readSubscription(own?.metadata ?? Buffer.alloc(0))
 }
 
-/** What a classic member has; nothing as long as it was never told. */
+/** Decodes a classic member's assignment, which is empty before its first sync. */
 function readOwned(
   groupId: string,
   { assignment }: Member,
@@ -174,7 +173,7 @@ function readOwned(
   for (const { topic, partitions } of read.assignedPartitions) {
     const known = topics.byName(topic)
     if (known === null) continue
-    // The topic may have been deleted and made again with fewer partitions.
+    // The topic may have been re-created with fewer partitions.
     const existing = partitions.filter((partition) => partition < known.partitionCount)
     if (existing.length > 0) owned.set(known.id, new Set(existing))
   }

@@ -2,28 +2,27 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment, TopicPartitions } from '../modern/assignment.ts'
 import { type ConsumerMember, type OwnedPartitions } from './consumer-member.ts'
 
-/** What a member is to be brought to, and what is known of it. */
 export interface Reconciliation {
   readonly targetEpoch: number
   readonly target: Assignment
-  /** Ids of the topics that the member subscribes to now. */
+  /** IDs of the topics that the member subscribes to. */
   readonly subscribed: ReadonlySet<Uuid>
-  /** The member has just changed what it subscribes to: what it no longer wants goes at once. */
+  /** If true, partitions of unsubscribed topics are revoked immediately. */
   readonly hasSubscriptionChanged: boolean
-  /** What the member says it owns; null when it did not say. */
+  /** The partitions that the member reports owning; null if the request omits them. */
   readonly owned: readonly TopicPartitions[] | null
-  /** Somebody has the partition, or has still to give it up. */
+  /** True if any member owns the partition or is still revoking it. */
   isOwned(topicId: Uuid, partition: number): boolean
 }
 
 /**
- * The member's next step towards its target:
+ * Moves a member one step towards its target assignment, like Kafka's CurrentAssignmentBuilder.
  *
- *     stable, unreleased --partitions to give up--> unrevoked     stays at its epoch until it has let go of them
- *     unrevoked --given up--> stable or unreleased                at the epoch of the target
- *     unreleased                                                  waits for partitions that others still have
+ *      stable, unreleased -> unrevoked    keeps its epoch until it has revoked partitions
+ *      unrevoked -> stable, unreleased    advances to the target epoch
+ *      unreleased                         waits for partitions that other members still own
  *
- * Null when a member in an unknown state must join again with nothing (FENCED_MEMBER_EPOCH).
+ * Returns null if a member in an unknown state must rejoin without partitions.
  */
 export function reconcile(member: ConsumerMember, to: Reconciliation): ConsumerMember | null {
   switch (member.state) {
@@ -41,7 +40,7 @@ export function reconcile(member: ConsumerMember, to: Reconciliation): ConsumerM
   }
 }
 
-/** Keeps what is in the target, gives up the rest, and then takes what is free. */
+/** Revokes the partitions outside the target. If there are none, assigns the free ones in it. */
 function nextStep(
   member: ConsumerMember,
   currentEpoch: number,
@@ -60,7 +59,7 @@ function nextStep(
     if (leaving.size > 0) revoking.set(topicId, leaving)
     for (const partition of wanted ?? []) {
       if (staying.has(partition)) continue
-      // What it is giving up itself is no one else's.
+      // A partition that this member has just revoked is free for it.
       const isOwn = member.revoking.get(topicId)?.has(partition) === true
       if (to.isOwned(topicId, partition) && !isOwn) isWaiting = true
       else free.push([topicId, partition])
@@ -81,7 +80,7 @@ function nextStep(
   }
 }
 
-/** Gives up the topics that the member does not want any more, without looking at the target. */
+/** Revokes the partitions of unsubscribed topics, regardless of the target. */
 function withoutUnsubscribed(member: ConsumerMember, to: Reconciliation): ConsumerMember {
   const unwanted = [...member.assigned].filter(([topicId]) => !to.subscribed.has(topicId))
   if (unwanted.length === 0) return member
@@ -95,12 +94,12 @@ function withoutUnsubscribed(member: ConsumerMember, to: Reconciliation): Consum
   return ownsAnyOf(revoking, to.owned) ? { ...next, state: 'unrevoked', revoking } : next
 }
 
-/** The epoch before is kept: the answer that tells the new one may be lost. */
+/** Keeps the previous epoch, because the response with the new one may be lost. */
 function moved(member: ConsumerMember, memberEpoch: number): ConsumerMember {
   return { ...member, memberEpoch, previousMemberEpoch: member.memberEpoch }
 }
 
-/** A member that does not say what it owns may own all of it. */
+/** A member that omits its owned partitions is assumed to own them all. */
 function ownsAnyOf(partitions: OwnedPartitions, owned: readonly TopicPartitions[] | null): boolean {
   if (owned === null) return true
   return owned.some((topic) => {

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../src/wire/error-codes.ts'
 
-/** Why a request of a member cannot be taken, in Kafka's words. */
+/** An error for a consumer group request. It is returned, not thrown. Messages match Kafka's. */
 export class Refusal {
   readonly errorCode: ErrorCode
   readonly errorMessage: string

@@ -10,26 +10,25 @@ import { groupEpochRecord, regexRecord, regexTombstone } from './consumer-record
 import { Refusal } from './refusal.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
 
-/** The expressions of a group are not looked at more often. */
 const MIN_REFRESH_INTERVAL_MS = 10_000
 
-/** What a request means for the member's expression: the same, another one, or one whose topics are known already. */
+/** A member's regex is unchanged, changed and unresolved, or changed and already resolved. */
 export type RegexChange = 'same' | 'updated' | 'resolved'
 
 /**
- * The regular expressions that members subscribe with (RE2). Which topics they stand for is found out in a step of its
- * own, for all expressions of a group together, and written down: assignments go by that.
+ * Resolves RE2 subscriptions to topics. All regexes of a group are resolved together in a separate
+ * operation, and assignments use the persisted result.
  */
 export class Regexes {
   readonly #options: GroupKindOptions
-  /** Offset of the metadata that last had a new topic. */
+  /** The metadata offset at which a topic was last created. */
   #newTopicsVersion = -1
 
   constructor(options: GroupKindOptions) {
     this.#options = options
   }
 
-  /** Topics were created, or the groups were loaded: the expressions may stand for more than before. */
+  /** Marks resolved regexes as stale, after topic creation or loading. */
   onNewTopics(): void {
     this.#newTopicsVersion = this.#options.topics.version()
   }
@@ -56,7 +55,7 @@ export class Regexes {
     return isKnown ? 'resolved' : 'updated'
   }
 
-  /** Tombstones for the expressions that only the `leaving` members have. */
+  /** Tombstones for the regexes that only the `leaving` members use. */
   tombstonesFor(group: ConsumerGroup, leaving: ReadonlySet<string>): readonly CoordinatorRecord[] {
     const staying = [...group.members.values()].filter(({ memberId }) => !leaving.has(memberId))
     const kept = new Set(staying.map(regexOf))
@@ -87,7 +86,7 @@ export class Regexes {
     timers.schedule(timer, 0, () => this.#resolve(group.groupId, regexes))
   }
 
-  /** Writes down which topics the expressions stand for; a group epoch follows when that has changed. */
+  /** Persists the topics that each regex matches, and bumps the group epoch if they changed. */
   #resolve(groupId: string, regexes: readonly string[]): Outcome<never> {
     const { clock, groups, hashes, topics } = this.#options
     const group = groups.get(groupId)

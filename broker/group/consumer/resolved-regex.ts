@@ -1,7 +1,7 @@
-/** The topics that a regular expression stood for when it was last looked at. */
+/** The topics that a regex matched when it was last resolved. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>
-  /** Offset of the metadata that they were taken from. */
+  /** The metadata offset at that time. */
   readonly version: number
   readonly timestampMs: number
 }

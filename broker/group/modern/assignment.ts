@@ -1,9 +1,9 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 
-/** Partitions by topic id. Topics without any are left out. */
+/** Partitions by topic ID. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>
 
-/** The form that requests, answers and records have. */
+/** The form used in requests, responses and records. */
 export interface TopicPartitions {
   readonly topicId: Uuid
   readonly partitions: readonly number[]

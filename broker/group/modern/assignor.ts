@@ -1,30 +1,28 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment } from './assignment.ts'
 
-/** A member as an assignor sees it. */
 export interface AssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
   readonly rackId: string | null
-  /** Existing topics that it subscribes to. */
+  /** The subscribed topics that exist. */
   readonly topicIds: ReadonlySet<Uuid>
-  /** What it was to have so far. */
+  /** The member's previous target assignment. */
   readonly assignment: Assignment
 }
 
 export interface GroupSpec {
-  /** In the order of the group. */
   readonly members: readonly AssignorMember[]
   /** All members subscribe to the same topics. */
   readonly isHomogeneous: boolean
   partitionCount(topicId: Uuid): number
-  /** Share groups: whether the partition may be given to anybody yet. */
+  /** False for a share partition whose state is not initialized yet. */
   isAssignable(topicId: Uuid, partition: number): boolean
 }
 
-/** Decides who is to have which partitions (group.consumer.assignors and the like). */
+/** A server-side assignor, as named in group.consumer.assignors. */
 export interface Assignor {
   readonly name: string
-  /** Member ids that are left out get nothing. */
+  /** Members that are missing from the result get no partitions. */
   assign(spec: GroupSpec): ReadonlyMap<string, Assignment>
 }

@@ -4,10 +4,10 @@ import type { CommittedPartition, Committer, Group, GroupType, OffsetReader } fr
 import type { CommittedOffset } from '../offset-store.ts'
 import { NO_ASSIGNMENT, topicPartitionsOf, type Assignment } from './assignment.ts'
 
-/** How far a member is with the assignment that it is to have. */
+/** A member's progress towards its target assignment. */
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
 
-/** What members of all groups with epochs have. Values never change: an update makes a new one. */
+/** The fields common to consumer and share group members. Members are immutable. */
 export interface ModernMember {
   readonly memberId: string
   readonly memberEpoch: number
@@ -20,15 +20,15 @@ export interface ModernMember {
 }
 
 const FIRST_EPOCH = 1
-/** What a deleted target assignment leaves behind. */
+/** The assignment epoch after the target assignment is deleted. */
 const NO_EPOCH = -1
 
 /**
- * A group whose coordinator assigns the partitions (KIP-848, KIP-932). Three epochs say where it stands: that of the
- * group grows when members, subscriptions or topics change; that of the target assignment follows when the assignor has
- * run; that of each member follows when it has what it is to have.
+ * A group with server-side assignment (KIP-848, KIP-932). The group epoch increases when members,
+ * subscriptions or topics change. The assignment epoch catches up when the assignor runs, and each
+ * member epoch catches up when that member is reconciled.
  *
- * All but the refresh is persisted and changes only when records are replayed.
+ * Everything except the refresh state is persistent and changes only through replay.
  */
 export abstract class ModernGroup<Member extends ModernMember> implements Group {
   abstract readonly type: GroupType
@@ -36,14 +36,14 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
   abstract readonly protocolType: string
   readonly groupId: string
   groupEpoch = FIRST_EPOCH
-  /** Hash of the topics that the group epoch was made for. */
+  /** Hash of the subscribed topics' metadata at this group epoch. */
   metadataHash = 0n
   assignmentEpoch = FIRST_EPOCH
-  /** When the target was computed, 0 when that is not known. */
+  /** The time when the target was computed, or 0 if unknown. */
   assignmentTimestampMs = 0
   readonly #members = new Map<string, Member>()
   readonly #target = new Map<string, Assignment>()
-  /** The group epoch at which the topics were last looked at; null: they must be looked at again. */
+  /** The group epoch of the last metadata refresh; null if a refresh is needed. */
   #refreshedEpoch: number | null = null
 
   constructor(groupId: string) {
@@ -66,7 +66,7 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
     return this.groupEpoch
   }
 
-  /** Who is to have what, by member id. */
+  /** The target assignment by member ID. */
   get target(): ReadonlyMap<string, Assignment> {
     return this.#target
   }
@@ -75,23 +75,23 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
     return this.#target.get(memberId) ?? NO_ASSIGNMENT
   }
 
-  /** The topics changed since the group epoch was made, or nobody has looked since the group was loaded. */
+  /** True after loading, after a topic change, or if the last refresh's record was not written. */
   get needsRefresh(): boolean {
     return this.#refreshedEpoch === null || this.groupEpoch < this.#refreshedEpoch
   }
 
-  /** Assignments that follow each other closely are put together: the next heartbeat after the interval computes one. */
+  /** Batches assignments: the first heartbeat after the interval computes the next one. */
   isAssignmentDue(nowMs: number, intervalMs: number): boolean {
     const isKnown = this.assignmentTimestampMs !== 0 && intervalMs !== 0
     return !isKnown || nowMs >= this.assignmentTimestampMs + intervalMs
   }
 
-  /** Topics of the group have changed: the next heartbeat looks at them. */
+  /** Makes the next heartbeat refresh the topic metadata. */
   requestRefresh(): void {
     this.#refreshedEpoch = null
   }
 
-  /** The topics were looked at for `groupEpoch`, whose record may still be refused. */
+  /** Notes a metadata refresh for `groupEpoch`, whose record may still fail to be written. */
   refreshed(groupEpoch: number): void {
     this.#refreshedEpoch = groupEpoch
   }
@@ -130,10 +130,10 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
   abstract refusalOfOffsetDelete(): ErrorCode
   abstract expiryBase(): ((offset: CommittedOffset) => number) | null
   abstract tombstones(): readonly CoordinatorRecord[]
-  /** All that is persisted of a member, as canonical text. */
+  /** Canonical text of a member's persistent state. */
   protected abstract memberText(member: Member): string
 
-  /** All that is persisted, a line each: equal groups give equal lines (invariant G5). */
+  /** Canonical text of the group's persistent state, for comparison with a replay of the log. */
   dump(): readonly string[] {
     const name = JSON.stringify(this.groupId)
     const { type, groupEpoch, metadataHash, assignmentEpoch, assignmentTimestampMs } = this

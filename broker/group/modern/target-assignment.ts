@@ -3,17 +3,16 @@ import type { TopicDirectory } from '../topic-directory.ts'
 import { isSameAssignment, isSameSet, NO_ASSIGNMENT, type Assignment } from './assignment.ts'
 import type { Assignor, AssignorMember } from './assignor.ts'
 
-/** A member of the group as it will be, with what it subscribes to. */
 export interface TargetMember {
   readonly memberId: string
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly topicNames: ReadonlySet<string>
-  /** What it was to have so far; for a static member under a new id, what the old id had. */
+  /** The previous target assignment. A restarted static member inherits that of its old ID. */
   readonly assignment: Assignment
 }
 
-/** What the assignor wants for each member. Topics that do not exist are nobody's. */
+/** Runs the assignor. Topics that do not exist are ignored. */
 export function computeTarget(
   assignor: Assignor,
   members: readonly TargetMember[],
@@ -39,7 +38,7 @@ export function computeTarget(
   return new Map(specs.map(({ memberId }) => [memberId, assigned.get(memberId) ?? NO_ASSIGNMENT]))
 }
 
-/** What of a new target differs from the one before; members without a target are new. */
+/** The entries of `target` that are new or differ from `before`. */
 export function changedTargets(
   before: ReadonlyMap<string, Assignment>,
   target: ReadonlyMap<string, Assignment>,

@@ -2,12 +2,12 @@ import { uuidToBytes } from '../../../src/base/uuid.ts'
 import { xxh3 } from '../../../src/base/xxh3.ts'
 import type { KnownTopic, TopicDirectory } from '../topic-directory.ts'
 
-/** Grows when Kafka changes what goes into the hash of a topic. */
+/** Kafka increments this when it changes the hashed fields. */
 const TOPIC_HASH_VERSION = 0
 
 /**
- * Hashes of topics and of sets of them, as the records of groups have them: what changes in a topic that matters to an
- * assignment (its id, partitions, racks) changes the hash.
+ * Computes and caches the metadata hashes in group records. A hash covers everything that affects
+ * assignment: the topic ID, name, partitions and racks.
  */
 export class TopicHashes {
   readonly #topics: TopicDirectory
@@ -17,12 +17,12 @@ export class TopicHashes {
     this.#topics = topics
   }
 
-  /** The topic has changed, or is gone. */
+  /** Invalidates the hash of a changed or deleted topic. */
   forget(name: string): void {
     this.#byName.delete(name)
   }
 
-  /** Of all topics that exist among `names`; 0 when there are none. */
+  /** The combined hash of the topics in `names` that exist, or 0 if none does. */
   ofAll(names: Iterable<string>): bigint {
     const hashes = [...names].sort().flatMap((name) => {
       const topic = this.#topics.byName(name)
@@ -43,7 +43,9 @@ export class TopicHashes {
   }
 }
 
-/** What Kafka's hash stream is fed: numbers little-endian, strings as UTF-16 followed by their length. */
+/**
+ * The input to Kafka's hash: little-endian numbers, and UTF-16 strings followed by their length.
+ */
 function hashedBytes(topic: KnownTopic): Buffer {
   const { id, name, partitionCount } = topic
   const parts = [Buffer.from([TOPIC_HASH_VERSION]), swappedHalves(uuidToBytes(id)), textBytes(name)]

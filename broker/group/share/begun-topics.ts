@@ -2,7 +2,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { ShareGroupStatePartitionMetadataValue } from '../../../src/wire/records/group-coordinator.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 
-/** Partitions of one topic, and when they were noted. */
+/** Partitions of one topic, with the time when they were recorded. */
 export interface BegunTopic {
   readonly name: string
   readonly partitions: ReadonlySet<number>
@@ -12,14 +12,14 @@ export interface BegunTopic {
 export type BegunPartitions = ReadonlyMap<Uuid, BegunTopic>
 
 /**
- * Which share partitions of a group have a state at the share coordinator. Nobody is assigned one that has none, and none is
- * forgotten before its state is deleted.
+ * Tracks which of a group's share partitions have state in the share coordinator. A partition is
+ * not assigned before its state is initialized, and is tracked until that state is deleted.
  */
 export interface BegunTopics {
-  /** The share coordinator was asked to begin them. */
+  /** Initialization has been requested but not confirmed. */
   readonly initializing: BegunPartitions
   readonly initialized: BegunPartitions
-  /** Names by id of topics whose states are to go. */
+  /** Names, by ID, of the topics whose state is being deleted. */
   readonly deleting: ReadonlyMap<Uuid, string>
 }
 
@@ -67,7 +67,7 @@ export function begunTopicsValue({
   }
 }
 
-/** Both together; what `more` says of a topic is newer. */
+/** The union of both maps. A topic's name and timestamp come from `more`. */
 export function joined(topics: BegunPartitions, more: BegunPartitions): BegunPartitions {
   const all = new Map(topics)
   for (const [topicId, { name, partitions, atMs }] of more) {
@@ -77,7 +77,7 @@ export function joined(topics: BegunPartitions, more: BegunPartitions): BegunPar
   return all
 }
 
-/** Without these partitions; a topic that has none left goes. */
+/** Removes partitions, and any topic that has none left. */
 export function without(
   topics: BegunPartitions,
   removed: readonly TopicPartitions[],

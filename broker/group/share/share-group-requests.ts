@@ -27,11 +27,11 @@ export interface ShareGroupRequestsOptions {
   readonly settingOf: GroupSetting
   readonly topics: TopicDirectory
   readonly states: ShareStates
-  /** Performs a request on the shard of a group. */
+  /** Runs a request on the group's shard. */
   readonly ask: <Answer>(groupId: string, request: ShardRequest<GroupShard, Answer>) => void
 }
 
-/** ShareGroupHeartbeat and ShareGroupDescribe as the group coordinator serves them. */
+/** Handles ShareGroupHeartbeat and ShareGroupDescribe. */
 export class ShareGroupRequests {
   readonly #options: ShareGroupRequestsOptions
 
@@ -87,7 +87,7 @@ export class ShareGroupRequests {
     }
   }
 
-  /** The members hear of their partitions with the heartbeat that follows. */
+  /** Initializes share partition state. A later heartbeat assigns the partitions. */
   #begin(groupId: string, stateEpoch: number, topics: readonly TopicPartitions[]): void {
     const wanted = topics.flatMap(({ topicId, partitions }) =>
       partitions.map((partition) => ({
@@ -102,7 +102,7 @@ export class ShareGroupRequests {
     })
   }
 
-  /** Notes what became of share partitions that were to begin. */
+  /** Records the result of initializing share partitions. */
   settle(
     groupId: string,
     topics: readonly TopicPartitions[],
@@ -111,7 +111,7 @@ export class ShareGroupRequests {
   ): void {
     this.#options.ask<null>(groupId, {
       run: (shard) => shard.shares.states.settle(groupId, topics, isBegun),
-      // They are asked for again with a later heartbeat.
+      // A later heartbeat retries the initialization.
       onError: () => null,
       respond: done,
     })

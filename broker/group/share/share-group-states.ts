@@ -18,7 +18,7 @@ import { ShareGroup } from './share-group.ts'
 import { beginning, partitionsOf, type ShareProblem } from './share-heartbeat.ts'
 import { BEGUN_TOPICS } from './share-records.ts'
 
-/** A wish to begin share partitions at given offsets. */
+/** New start offsets by partition. */
 export interface AlteredTopic {
   readonly topicId: Uuid
   readonly name: string
@@ -27,15 +27,15 @@ export interface AlteredTopic {
 
 export interface StateDeletion {
   readonly problem: ShareProblem | null
-  /** What the share coordinator must forget. */
+  /** The partitions whose state the share coordinator must delete. */
   readonly topics: readonly TopicPartitions[]
-  /** Topics of which there is nothing to forget, by name. */
+  /** Errors, by name, for topics that have no state to delete. */
   readonly unknown: ReadonlyMap<string, ShareProblem>
 }
 
 /**
- * What a group notes of its share partitions at the share coordinator before and after it asks for something there, so that
- * nothing is lost when this coordinator dies between the two.
+ * Writes a record before and after each request to the share coordinator, so that the operation can
+ * be resumed if the group coordinator fails in between.
  */
 export class ShareGroupStates {
   readonly #options: GroupKindOptions
@@ -44,7 +44,7 @@ export class ShareGroupStates {
     this.#options = options
   }
 
-  /** The share coordinator has begun these, or could not. */
+  /** Records the result of initializing share partitions. */
   settle(groupId: string, topics: readonly TopicPartitions[], isBegun: boolean): Outcome<null> {
     const group = this.#find(groupId)
     if (group === null) return { records: [], answer: null }
@@ -55,7 +55,7 @@ export class ShareGroupStates {
     return { records: [recordFor(groupId, begun)], answer: null }
   }
 
-  /** An empty group is to go on from other offsets; one that does not exist is made. */
+  /** Starts altering the offsets of an empty group, creating the group if needed. */
   alter(
     groupId: string,
     topics: readonly AlteredTopic[],
@@ -75,7 +75,7 @@ export class ShareGroupStates {
     return { records: [recordFor(groupId, beginning(group, new Map(wanted)))], answer }
   }
 
-  /** Notes that the states of these topics, or of all, are to be deleted. */
+  /** Marks the state of these topics for deletion. Null selects every topic. */
   beginDeletion(groupId: string, topicNames: readonly string[] | null): Outcome<StateDeletion> {
     const group = this.#find(groupId)
     const problem = this.#problemWith(groupId, group)
@@ -85,7 +85,7 @@ export class ShareGroupStates {
     return topicNames === null ? this.#deleteAll(group) : this.#deleteSome(group, topicNames)
   }
 
-  /** The share coordinator has forgotten these topics. */
+  /** Records that the share coordinator has deleted the state of these topics. */
   endDeletion(groupId: string, topicIds: readonly Uuid[]): Outcome<null> {
     const group = this.#find(groupId)
     if (group === null) return { records: [], answer: null }
@@ -93,7 +93,7 @@ export class ShareGroupStates {
     return { records: [recordFor(groupId, { ...group.begun, deleting })], answer: null }
   }
 
-  /** Topics are gone, and so are the states of their share partitions: nobody need be asked to delete them. */
+  /** Stops tracking deleted topics. The share coordinator deletes their state by itself. */
   dropTopics(deleted: ReadonlySet<Uuid>): readonly CoordinatorRecord[] {
     const records: CoordinatorRecord[] = []
     for (const group of this.#options.groups.values()) {
@@ -111,7 +111,7 @@ export class ShareGroupStates {
     return records
   }
 
-  /** Also those that an earlier deletion has left. */
+  /** Includes topics left over from an earlier, incomplete deletion. */
   #deleteAll(group: ShareGroup): Outcome<StateDeletion> {
     const { initializing, initialized, deleting } = group.begun
     const left = [...deleting.keys()].flatMap((topicId) => this.#whole(topicId))
@@ -153,7 +153,6 @@ export class ShareGroupStates {
     }
   }
 
-  /** All partitions of a topic that exists. */
   #whole(topicId: Uuid) {
     const topic = this.#options.topics.byId(topicId)
     if (topic === null) return []
@@ -171,7 +170,7 @@ export class ShareGroupStates {
     )
   }
 
-  /** It is not there, has another type, or has members. */
+  /** Returns an error if the group is missing, has another type or has members. */
   #problemWith(groupId: string, group: ShareGroup | null): ShareProblem | null {
     if (group === null) {
       const isOther = this.#options.groups.has(groupId)

@@ -13,14 +13,14 @@ import {
   TARGET_EPOCH,
 } from './share-records.ts'
 
-/** Partitions are shared, so a member has at once what it is to have. */
+/** Partitions are shared, so a member reaches its target assignment without revocation. */
 export interface ShareMember extends ModernMember {
   readonly assigned: Assignment
 }
 
 const NO_EPOCH = -1
 
-/** A group whose members read the same partitions, and each record of them is for one member (KIP-932). */
+/** A group whose members share partitions, with each record delivered to one member (KIP-932). */
 export class ShareGroup extends ModernGroup<ShareMember> {
   readonly type = 'share'
   readonly protocolType = 'share'
@@ -34,7 +34,7 @@ export class ShareGroup extends ModernGroup<ShareMember> {
     return [...this.members.values()].some((member) => member.subscribedTopicNames.has(topic))
   }
 
-  /** Such groups have no offsets in `__consumer_offsets`. */
+  /** Share groups store no offsets in `__consumer_offsets`. */
   refusalOfCommit(): ErrorCode {
     return ErrorCode.GROUP_ID_NOT_FOUND
   }

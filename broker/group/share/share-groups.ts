@@ -25,7 +25,7 @@ import {
 
 const LEFT_EPOCH = -1
 
-/** The share groups of one shard: their records, and the sessions of their members. */
+/** Manages the share groups of one shard: record replay, heartbeats and session timeouts. */
 export class ShareGroups implements GroupKind {
   readonly replays: GroupKind['replays']
   readonly states: ShareGroupStates
@@ -79,13 +79,13 @@ export class ShareGroups implements GroupKind {
     ])
   }
 
-  /** Null when there is no such group, or one of another kind. */
+  /** Null if the group does not exist or has another type. */
   find(groupId: string): ShareGroup | null {
     const group = this.#options.groups.get(groupId)
     return group instanceof ShareGroup ? group : null
   }
 
-  /** A member that was there before this coordinator has all of its session to be heard of. */
+  /** Every member gets a full session timeout after loading. */
   onLoaded(): Outcome<never> {
     for (const group of this.#options.groups.values()) {
       if (!(group instanceof ShareGroup)) continue

@@ -32,7 +32,7 @@ export interface ShareHeartbeat {
   /** 0 joins, -1 leaves. */
   readonly memberEpoch: number
   readonly rackId: string | null
-  /** Null: as before. */
+  /** Null if unchanged. */
   readonly subscribedTopicNames: readonly string[] | null
   readonly clientId: string
   readonly clientHost: string
@@ -46,9 +46,9 @@ export interface ShareProblem {
 export interface HeartbeatAnswer {
   readonly error: ShareProblem | null
   readonly memberEpoch: number
-  /** Null: as before. */
+  /** Null if unchanged. */
   readonly assignment: readonly TopicPartitions[] | null
-  /** Share partitions that the share coordinator must begin before anybody can have them. */
+  /** Share partitions whose state must be initialized before they can be assigned. */
   readonly toBegin: {
     readonly groupEpoch: number
     readonly topics: readonly TopicPartitions[]
@@ -65,7 +65,7 @@ export function errorOf(errorCode: ErrorCode, text = errorMessage(errorCode)): H
   return { error, memberEpoch: 0, assignment: null, toBegin: null }
 }
 
-/** A member joins or goes on. What it is to have it has at once, as nobody must give up anything first. */
+/** Handles a join or a regular heartbeat. The member gets its target assignment immediately. */
 export function beat(
   options: GroupKindOptions,
   group: ShareGroup,
@@ -111,7 +111,7 @@ export function beat(
   }
 }
 
-/** The member leaves, or was not heard of for too long. */
+/** Removes a member that left or whose session expired. */
 export function leave(
   { hashes }: GroupKindOptions,
   group: ShareGroup,
@@ -152,7 +152,7 @@ function refusalOf(
     return errorOf(ErrorCode.UNKNOWN_MEMBER_ID, text)
   }
   const known = member.memberEpoch
-  // The answer with the newer epoch may have been lost.
+  // The response with the newer epoch may have been lost.
   if (memberEpoch === known || memberEpoch === member.previousMemberEpoch) return null
   const which = memberEpoch > known ? 'greater' : 'smaller'
   const previous =
@@ -187,7 +187,7 @@ function memberValue(member: ShareMember) {
   return { rackId, clientId, clientHost, subscribedTopicNames }
 }
 
-/** The group epoch grows with subscriptions, with the topics, and when more share partitions can be assigned. */
+/** Bumps the group epoch if subscriptions, topics or the assignable partitions changed. */
 function nextEpoch(
   { hashes }: GroupKindOptions,
   group: ShareGroup,
@@ -207,7 +207,7 @@ function nextEpoch(
   return { groupEpoch: epoch, isBumped }
 }
 
-/** A subscribed topic has begun share partitions that nobody is to have, or the other way round. */
+/** True if a subscribed topic's initialized partitions differ from its assigned partitions. */
 function isAssignmentPending(group: ShareGroup): boolean {
   if (group.isEmpty) return false
   const assigned = new Map<Uuid, Set<number>>()
@@ -280,7 +280,7 @@ function reconciled(
   return isSameAssignment(assigned, member.assigned) ? member : { ...member, assigned }
 }
 
-/** Partitions of subscribed topics that have no state yet and for which nobody has asked lately. */
+/** Subscribed partitions that are neither initialized nor recently requested. */
 function unbegun(
   { clock, topics, config }: GroupKindOptions,
   group: ShareGroup,
@@ -305,7 +305,7 @@ function unbegun(
   return missing
 }
 
-/** The share partitions are on their way; topics among them are no longer to be deleted. */
+/** Marks partitions as initializing, and cancels any pending deletion of their topics. */
 export function beginning(group: ShareGroup, topics: BegunPartitions): BegunTopics {
   const { initializing, initialized, deleting } = group.begun
   const all = joined(initializing, topics)

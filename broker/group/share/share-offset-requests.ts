@@ -32,7 +32,7 @@ interface DescribedTopic {
   readonly partitions: readonly number[]
 }
 
-/** Offsets tools of share groups: what the share coordinator has is told, altered and deleted. */
+/** Handles DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets. */
 export class ShareOffsetRequests {
   readonly #options: ShareGroupRequestsOptions
   readonly #groups: ShareGroupRequests
@@ -42,7 +42,7 @@ export class ShareOffsetRequests {
     this.#groups = groups
   }
 
-  /** Of a group that does not exist, or has not consumed, offsets are -1: no information is no error. */
+  /** A missing group or an unconsumed partition has offset -1, which is not an error. */
   describe(
     { groupId, topics }: DescribeShareGroupOffsetsRequestGroup,
     respond: Respond<DescribeShareGroupOffsetsResponseGroup>,
@@ -50,7 +50,7 @@ export class ShareOffsetRequests {
     if (topics !== null) {
       const named = new Map(topics.map(({ topicName, partitions }) => [topicName, partitions]))
       if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) {
-        // The share coordinator makes nothing of such a question, which Kafka does not expect.
+        // Kafka's share coordinator returns no results here, which causes an unexpected error.
         return respond({ groupId, ...problemOf(ErrorCode.UNKNOWN_SERVER_ERROR) })
       }
       const asked = [...named].map(([topicName, partitions]) => {
@@ -103,7 +103,7 @@ export class ShareOffsetRequests {
     )
   }
 
-  /** The share coordinator begins anew at the offsets; then the group notes that it has. */
+  /** Reinitializes the state at the new offsets, then records that in the group. */
   #restart(
     groupId: string,
     stateEpoch: number,
@@ -147,7 +147,7 @@ export class ShareOffsetRequests {
     })
   }
 
-  /** Before a group is deleted its states are. Groups of other kinds have none. */
+  /** Deletes a share group's state before the group is deleted. Other group types have none. */
   deleteStates(groupId: string, done: (error: ErrorCode) => void): void {
     if (groupId === '') return done(ErrorCode.NONE)
     this.#forget(groupId, null, ({ problem }, deleted) => {

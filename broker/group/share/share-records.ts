@@ -13,7 +13,7 @@ import {
   shareGroupTargetAssignmentMetadataValue,
 } from '../../../src/wire/records/group-coordinator.ts'
 
-/** Group epoch, and the hash of the topics that it was made for. */
+/** The group epoch and metadata hash. */
 export const GROUP_EPOCH = { key: shareGroupMetadataKey, value: shareGroupMetadataValue } as const
 /** Client and subscription of a member. */
 export const MEMBER = {
@@ -24,17 +24,16 @@ export const TARGET_EPOCH = {
   key: shareGroupTargetAssignmentMetadataKey,
   value: shareGroupTargetAssignmentMetadataValue,
 } as const
-/** What a member is to have. */
+/** A member's target assignment. */
 export const TARGET = {
   key: shareGroupTargetAssignmentMemberKey,
   value: shareGroupTargetAssignmentMemberValue,
 } as const
-/** What a member has, and its epoch. */
+/** A member's current assignment and epoch. */
 export const CURRENT = {
   key: shareGroupCurrentMemberAssignmentKey,
   value: shareGroupCurrentMemberAssignmentValue,
 } as const
-/** See `BegunTopics`. */
 export const BEGUN_TOPICS = {
   key: shareGroupStatePartitionMetadataKey,
   value: shareGroupStatePartitionMetadataValue,

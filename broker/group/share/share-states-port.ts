@@ -3,7 +3,7 @@ import type { Uuid } from '../../../src/base/uuid.ts'
 import type { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { gather } from '../../coordinator/gather.ts'
 
-/** What the share coordinator answers for one share partition; fields that the request does not give are left out. */
+/** The share coordinator's result for one partition. The optional fields depend on the API. */
 export interface ShareStateResult {
   readonly partition: number
   readonly errorCode: number
@@ -13,16 +13,16 @@ export interface ShareStateResult {
   readonly deliveryCompleteCount?: number
 }
 
-/** What the group coordinator needs of others for share groups. Callbacks are called once. */
+/** The group coordinator's requests to other brokers for share groups. Callbacks run once. */
 export interface ShareStates {
-  /** Asks the share coordinator of one share partition, wherever it is. */
+  /** Sends a request to the share coordinator that owns a share partition. */
   ask(
     name: 'initialize' | 'delete' | 'summarize',
     id: { readonly groupId: string; readonly topicId: Uuid; readonly partition: number },
     asked: object,
     done: (result: ShareStateResult) => void,
   ): void
-  /** The end of a partition as its leader has it, for lags. */
+  /** Fetches a partition's end offset from its leader, to compute lag. */
   endOffset(
     topic: string,
     partition: number,
@@ -33,11 +33,11 @@ export interface ShareStates {
 export interface AskedState {
   readonly topicId: Uuid
   readonly partition: number
-  /** Fields of the request besides the partition. */
+  /** The remaining per-partition fields of the request. */
   readonly asked: object
 }
 
-/** Asks for several share partitions of a group; the results are in the order of `states`. */
+/** Sends a request for several share partitions. Results are in the order of `states`. */
 export function askAll(
   port: ShareStates,
   name: 'initialize' | 'delete' | 'summarize',

@@ -10,8 +10,9 @@ interface TopicPartition {
 type Shares = Map<string, Map<Uuid, Set<number>>>
 
 /**
- * The assignor of share groups: partitions are shared, so each has as many members as it takes to keep all members busy, and
- * members keep what they have as far as that is fair. Topics are shared out one by one when members want different ones.
+ * The share group assignor. Each partition gets enough members to keep every member busy, and
+ * members keep their partitions where the balance allows. With heterogeneous subscriptions, each
+ * topic is assigned separately.
  */
 export const SIMPLE_ASSIGNOR: Assignor = {
   name: 'simple',
