@@ -1,9 +1,9 @@
 // Versions: 3-13 (0 is advertised as the minimum, see 18-api-versions).
-// Behaviour: acks 0, 1 and all; a batch is stored as the bytes that came, with offset and leader epoch filled in;
-//   the checks and their order are Kafka's (semantics of ReplicaManager and UnifiedLog).
-// Added: v5 log start offset; v8 record errors; v10 current leader and its endpoint; v13 topic ids.
-//   v11 TRANSACTION_ABORTABLE; v12 adds partitions to the transaction implicitly (KIP-890).
-// Not done: nothing known.
+// Behaviour: appends each batch as received, with its offset and leader epoch filled in, for acks
+//   0, 1 and all. The checks and their order follow Kafka's ReplicaManager and UnifiedLog.
+// Added: v5 log start offset; v8 record errors; v10 current leader and its endpoint; v11
+//   TRANSACTION_ABORTABLE; v12 implicit AddPartitionsToTxn (KIP-890); v13 topic IDs.
+// Not done: ACL checks; client quotas.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   produceApi,
