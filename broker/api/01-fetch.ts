@@ -1,11 +1,11 @@
 // Versions: 4-18 (broker listener: partitions; controller listener: the quorum's metadata log).
-// Behaviour: long polls, byte limits and the first-batch rule, isolation levels, epoch fencing and divergence as in
-//   Kafka's ReplicaManager; followers by replica id; incremental sessions (KIP-227); consumers are sent to a replica
-//   in their rack where replica.selector.class says so (KIP-392). Batches in zstd are given to every version, as Kafka 4.3 does.
-//   A partition's records end in a partial batch when they reach a byte limit.
-// Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic ids; v15 replica state;
-//   v16 leader endpoints; v17 directory ids; v18 high watermark.
-// Not done: nothing known (all offsets of a log are local: there is no tiered storage).
+// Behaviour: long polling, byte limits, isolation levels, epoch fencing and divergence detection
+//   follow Kafka's ReplicaManager. Supports incremental sessions (KIP-227) and fetching from
+//   followers (KIP-392, replica.selector.class). As in Kafka 4.3, every version can receive zstd
+//   batches. A partition's records end in a partial batch when they reach a byte limit.
+// Added: v7 sessions; v9 current leader epoch; v11 rack; v12 last fetched epoch; v13 topic IDs; v15
+//   replica state; v16 leader endpoints; v17 directory IDs; v18 high watermark.
+// Not done: ACL checks; client quotas; replication throttles; tiered storage.
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {

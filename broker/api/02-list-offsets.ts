@@ -1,8 +1,10 @@
 // Versions: 1-11.
-// Behaviour: latest, earliest, by timestamp and the newer special timestamps; OFFSET_NOT_AVAILABLE while a new leader
-//   has not reached its own epoch (KIP-207); a partition listed twice is INVALID_REQUEST.
-// Added: v2 isolation level; v4 leader epochs; v7 max timestamp; v8, v9, v11 tiered specials; v10 time-out.
-// Not done: nothing known (there is no tiered storage, so its specials answer -1).
+// Behaviour: looks up offsets by timestamp, including the special timestamps. A new leader returns
+//   OFFSET_NOT_AVAILABLE until its high watermark reaches its own epoch (KIP-207). A duplicate
+//   partition gets INVALID_REQUEST.
+// Added: v2 isolation level; v4 leader epochs; v7 max timestamp; v8, v9 and v11 special timestamps
+//   for tiered storage; v10 timeout.
+// Not done: ACL checks; tiered storage, so lookups of tiered offsets return -1.
 import {
   listOffsetsApi,
   type ListOffsetsRequest,

@@ -1,9 +1,11 @@
 // Versions: 0-13.
-// Behaviour: topics by name or id, null or (v0) empty for all; brokers that are alive; an alive broker as
-//   controller id, as KRaft brokers answer; auto topic creation when the request and the broker allow it.
-// Added: v1 controller id, rack, internal flag; v2 cluster id; v4 auto creation flag; v5 offline replicas;
-//   v7 leader epoch; v8 authorised operations; v10 topic ids; v12 requests by id; v13 a top-level error, never sent.
-// Not done: ACLs: everybody may do every operation.
+// Behaviour: returns the live brokers, and topics by name or ID; null (in v0, an empty list)
+//   selects every topic. As in KRaft, the controller ID is that of a live broker. Missing topics
+//   are created if both the request and the broker allow it.
+// Added: v1 controller ID, rack, internal flag; v2 cluster ID; v4 auto-creation flag; v5 offline
+//   replicas; v7 leader epoch; v8 authorized operations; v10 topic IDs; v12 lookup by ID; v13
+//   top-level error.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   metadataApi,

@@ -1,8 +1,8 @@
 // Versions: 2-10.
-// Behaviour: offsets of a group, or of a consumer outside any, become records of
-//   `__consumer_offsets`; answered when committed. A partition that does not exist is refused alone.
-// Added: v6 leader epochs; v7 static members; v8 flexible; v9 member epochs; v10 topic ids.
-// Not done: nothing known.
+// Behaviour: writes the offsets of a group or standalone consumer to `__consumer_offsets`, and
+//   responds once they are committed. An unknown partition fails without affecting the others.
+// Added: v6 leader epochs; v7 static members; v8 flexible; v9 member epochs; v10 topic IDs.
+// Not done: ACL checks.
 import {
   offsetCommitApi,
   type OffsetCommitRequest,

@@ -1,8 +1,8 @@
 // Versions: 1-10.
-// Behaviour: committed offsets; -1 for a partition that has none. Who asks for stable ones is refused those that an open
-//   transaction may change.
-// Added: v2 all topics; v5 leader epochs; v7 require stable; v8 several groups; v10 topic ids.
-// Not done: nothing known.
+// Behaviour: returns committed offsets, or -1 for a partition without one. With `requireStable`, a
+//   partition with a pending transactional offset gets UNSTABLE_OFFSET_COMMIT.
+// Added: v2 all topics; v5 leader epochs; v7 require stable; v8 batched groups; v10 topic IDs.
+// Not done: ACL checks.
 import {
   offsetFetchApi,
   type OffsetFetchRequest,

@@ -1,9 +1,10 @@
 // Versions: 0-6.
-// Behaviour: the leader of the partition of `__consumer_offsets`, `__transaction_state` or `__share_group_state` that holds
-//   the key; the topic is created on first need and COORDINATOR_NOT_AVAILABLE answered until it has a leader.
-// Added: v1 key type; v4 several keys with an error each (KIP-699); v5 TRANSACTION_ABORTABLE, never sent; v6 share
-//   partitions (KIP-932), by `group:topicId:partition`.
-// Not done: nothing known.
+// Behaviour: returns the leader of the key's partition in `__consumer_offsets`,
+//   `__transaction_state` or `__share_group_state`. The topic is created on first use, and the
+//   response is COORDINATOR_NOT_AVAILABLE until the partition has a leader.
+// Added: v1 key type; v4 batched keys (KIP-699); v5 TRANSACTION_ABORTABLE, never sent; v6 share
+//   partition keys of the form `group:topicId:partition` (KIP-932).
+// Not done: ACL checks.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   findCoordinatorApi,

@@ -1,8 +1,9 @@
 // Versions: 0-9.
-// Behaviour: a member joins or rejoins; answered when the rebalance completes. New members of v4+ first get an
-//   id with MEMBER_ID_REQUIRED (KIP-394).
-// Added: v1 rebalance time-out; v5 static members (KIP-345); v7 protocol type; v8 reason; v9 skip assignment (KIP-814).
-// Not done: nothing known.
+// Behaviour: joins or rejoins a group, and responds when the join phase ends. From v4, a new
+//   dynamic member first receives its ID with MEMBER_ID_REQUIRED (KIP-394).
+// Added: v1 rebalance timeout; v5 static members (KIP-345); v7 protocol type; v8 reason; v9 skip
+//   assignment (KIP-814).
+// Not done: ACL checks.
 import {
   joinGroupApi,
   type JoinGroupRequest,

@@ -1,7 +1,7 @@
 // Versions: 0-4.
-// Behaviour: keeps a member's session; tells it of a rebalance.
+// Behaviour: extends a member's session and notifies it of a rebalance.
 // Added: v3 static members.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   heartbeatApi,
   type HeartbeatRequest,

@@ -1,7 +1,7 @@
 // Versions: 0-5.
-// Behaviour: removes one or (v3) several members, with an error each.
-// Added: v3 several members; v5 reason.
-// Not done: nothing known.
+// Behaviour: removes members from a group, with a result for each.
+// Added: v3 batched members; v5 reason.
+// Not done: ACL checks.
 import {
   leaveGroupApi,
   type LeaveGroupRequest,

@@ -1,7 +1,7 @@
 // Versions: 0-5.
-// Behaviour: the leader's assignment is stored, then every member gets its part.
+// Behaviour: persists the leader's assignment, then returns each member's own assignment.
 // Added: v3 static members; v5 protocol type and name.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   syncGroupApi,
   type SyncGroupRequest,

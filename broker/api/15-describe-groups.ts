@@ -1,7 +1,8 @@
 // Versions: 0-6.
-// Behaviour: state, protocol and members; an unknown group is Dead, or (v6) GROUP_ID_NOT_FOUND.
-// Added: v3 authorised operations; v4 static members; v6 error message.
-// Not done: ACLs: everybody may do every operation.
+// Behaviour: returns each group's state, protocol and members. An unknown group is Dead and, from
+//   v6, has the error GROUP_ID_NOT_FOUND.
+// Added: v3 authorized operations; v4 static members; v6 error message.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeGroupsApi,

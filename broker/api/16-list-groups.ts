@@ -1,7 +1,7 @@
 // Versions: 0-5.
-// Behaviour: the groups whose coordinator this broker is.
+// Behaviour: lists the groups that this broker coordinates.
 // Added: v4 filter by state; v5 filter by type.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   listGroupsApi,
   type ListGroupsRequest,

@@ -1,8 +1,9 @@
 // Versions: 0-1.
-// Behaviour: `server/sasl-gate.ts` answers it on a listener with SASL; here the client is known, or nobody has to log in: refused with
-// ILLEGAL_SASL_STATE (KIP-152).
-// Added: v1 SaslAuthenticate requests follow, instead of bare tokens.
-// Not done: GSSAPI and OAUTHBEARER; a broker that is told to have them does not start.
+// Behaviour: `server/sasl-gate.ts` handles this request during authentication. After
+//   authentication, or on a listener without SASL, this handler returns ILLEGAL_SASL_STATE
+//   (KIP-152).
+// Added: v1 tokens are sent in SaslAuthenticate requests instead of raw frames.
+// Not done: GSSAPI and OAUTHBEARER; a broker configured with either fails to start.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   saslHandshakeApi,

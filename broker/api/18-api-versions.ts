@@ -1,11 +1,10 @@
 // Versions: 0-5 (broker and controller listeners).
-// Behaviour: lists what this listener really serves; a version above the maximum is answered in
-//   version 0 by the router (KIP-511).
-// Added: v3 client software name and version, features; v4 features whose minimum is 0; v5 the cluster and node that
-//   the client means to talk to (KIP-1242): REBOOTSTRAP_REQUIRED when it is another.
-//   With kafkette.protocol.version the ranges are those that an older release has in common with this one, without
-//   features before 3.3.
-// Not done: nothing known.
+// Behaviour: lists the API versions that this listener serves. The router responds to a version
+//   above the maximum in v0 format (KIP-511). With kafkette.protocol.version, the ranges are
+//   limited to those of an older release, and features are omitted before 3.3.
+// Added: v3 client software name and version, features; v4 features with minimum version 0; v5
+//   expected cluster and node, with REBOOTSTRAP_REQUIRED on a mismatch (KIP-1242).
+// Not done: no known gaps.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   apiVersionsApi,

@@ -1,7 +1,9 @@
-// Versions: 2-7 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: every check of Kafka's ReplicationControlManager; the answer waits until the records are committed.
-// Added: v4 broker defaults by -1; v5 partitions, replication factor and settings in the answer; v7 topic ids.
-// Not done: mutation quotas (v6), create.topic.policy.class.name.
+// Versions: 2-7 (brokers forward it to the active controller).
+// Behaviour: validates like Kafka's ReplicationControlManager, and responds once the records are
+//   committed.
+// Added: v4 -1 selects the broker's defaults; v5 partition count, replication factor and configs in
+//   the response; v7 topic IDs.
+// Not done: ACL checks; controller mutation quotas; create.topic.policy.class.name.
 import {
   createTopicsApi,
   type CreateTopicsRequest,

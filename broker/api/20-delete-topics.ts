@@ -1,7 +1,8 @@
-// Versions: 1-6 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: by name or topic id; TOPIC_DELETION_DISABLED when delete.topic.enable is false.
-// Added: v5 error messages; v6 topic ids.
-// Not done: mutation quotas (v5).
+// Versions: 1-6 (brokers forward it to the active controller).
+// Behaviour: deletes topics by name or ID, unless delete.topic.enable is false
+//   (TOPIC_DELETION_DISABLED).
+// Added: v5 error messages; v6 topic IDs.
+// Not done: ACL checks; controller mutation quotas.
 import {
   deleteTopicsApi,
   type DeleteTopicsRequest,

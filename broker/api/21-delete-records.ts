@@ -1,9 +1,9 @@
 // Versions: 0-2.
-// Behaviour: raises the log start of partitions that this broker leads to an offset, -1 for the high watermark (KIP-107),
-//   and answers when the log start is durable here and taken over by the followers that are alive. Not of internal topics,
-//   nor of topics that are only compacted.
+// Behaviour: advances the log start offset; -1 selects the high watermark (KIP-107). Responds once
+//   the new offset is durable on the leader and adopted by the live followers. Internal and
+//   compact-only topics are rejected.
 // Added: v2 flexible.
-// Not done: ACLs: everybody may do every operation.
+// Not done: ACL checks.
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {

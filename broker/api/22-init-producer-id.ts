@@ -1,9 +1,10 @@
 // Versions: 0-5.
-// Behaviour: without a transactional id, a new producer id with epoch 0 (idempotence). With one, the transaction
-//   coordinator bumps the epoch and so fences all earlier producers; an open transaction is aborted first.
-// Added: v3 the producer's current id and epoch (KIP-360); v4 PRODUCER_FENCED, INVALID_PRODUCER_EPOCH before;
-//   v5 TRANSACTION_ABORTABLE, never sent.
-// Not done: v6 (two-phase commit, KIP-939), which Kafka does not serve either unless unstable versions are enabled.
+// Behaviour: without a transactional ID, returns a new producer ID with epoch 0. With one, the
+//   coordinator aborts any ongoing transaction and bumps the epoch, fencing earlier producers.
+// Added: v3 current producer ID and epoch (KIP-360); v4 PRODUCER_FENCED instead of
+//   INVALID_PRODUCER_EPOCH; v5 TRANSACTION_ABORTABLE, never sent.
+// Not done: ACL checks; v6 (two-phase commit, KIP-939), which Kafka serves only if unstable API
+//   versions are enabled.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   initProducerIdApi,

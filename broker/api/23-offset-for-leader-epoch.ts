@@ -1,7 +1,8 @@
 // Versions: 2-4.
-// Behaviour: where a leader epoch ends in the leader's log (KIP-101, KIP-279, KIP-320).
-// Added: v3 replica id; v4 flexible.
-// Not done: nothing known.
+// Behaviour: returns the end offset of a leader epoch in the leader's log (KIP-101, KIP-279,
+//   KIP-320).
+// Added: v3 replica ID; v4 flexible.
+// Not done: ACL checks.
 import {
   offsetForLeaderEpochApi,
   type OffsetForLeaderEpochRequest,

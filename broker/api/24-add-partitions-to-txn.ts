@@ -1,10 +1,11 @@
 // Versions: 0-5.
-// Behaviour: 0-3 come from clients and name one transaction; 4 and above come from leaders (KIP-890), name several, and
-//   either ask whether partitions belong to a transaction (verify only) or add them for a client of protocol 2. One bad
-//   partition keeps all of its transaction from being added.
-// Added: v2 PRODUCER_FENCED, INVALID_PRODUCER_EPOCH before; v4 several transactions; v5 TRANSACTION_ABORTABLE.
-// Not done: nothing known. As in Kafka, a partition that is not in the transaction is TRANSACTION_ABORTABLE at v4 too; what the client is
-//   told is the leader's to choose.
+// Behaviour: clients send v0-3 with one transaction. Brokers send v4 and later with several, either
+//   to verify partitions or to add them for a version 2 client (KIP-890). If one partition is
+//   invalid, none in its transaction is added. As in Kafka, a failed verification returns
+//   TRANSACTION_ABORTABLE even in v4, and the partition leader chooses the client's error.
+// Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v4 batched transactions; v5
+//   TRANSACTION_ABORTABLE.
+// Not done: ACL checks.
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {

@@ -1,7 +1,8 @@
 // Versions: 0-4.
-// Behaviour: adds the partition of `__consumer_offsets` that holds the group to the producer's transaction.
-// Added: v2 PRODUCER_FENCED, INVALID_PRODUCER_EPOCH before; v3 flexible; v4 TRANSACTION_ABORTABLE, never sent.
-// Not done: nothing known.
+// Behaviour: adds the group's `__consumer_offsets` partition to the producer's transaction.
+// Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v3 flexible; v4
+//   TRANSACTION_ABORTABLE, never sent.
+// Not done: ACL checks.
 import {
   addOffsetsToTxnApi,
   type AddOffsetsToTxnRequest,

@@ -1,8 +1,10 @@
 // Versions: 0-5.
-// Behaviour: decides how a transaction ends. The answer leaves when the decision is durable; the markers follow.
-// Added: v2 PRODUCER_FENCED, INVALID_PRODUCER_EPOCH before; v3 flexible; v4 TRANSACTION_ABORTABLE, never sent; v5 protocol 2
-//   (KIP-890): the epoch is bumped at each end, and the answer says who the producer is from now on.
-// Not done: two-phase commit (KIP-939).
+// Behaviour: commits or aborts a transaction. Responds once the decision is durable; the markers
+//   are written afterwards.
+// Added: v2 PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH; v3 flexible; v4
+//   TRANSACTION_ABORTABLE, never sent; v5 transaction version 2, which bumps the epoch and returns
+//   the new producer ID and epoch (KIP-890).
+// Not done: ACL checks; two-phase commit (KIP-939).
 import {
   endTxnApi,
   type EndTxnRequest,

@@ -1,8 +1,9 @@
 // Versions: 1-2.
-// Behaviour: ends transactions on the partitions led here with a control batch each, as acks=all; of
-//   `__consumer_offsets` the group coordinator writes it and counts or drops the offsets that were pending.
-// Added: v2 the transaction version, by which a marker's epoch is judged (KIP-1228).
-// Not done: nothing known.
+// Behaviour: appends a commit or abort marker to each partition with acks=all. For
+//   `__consumer_offsets`, the group coordinator writes it and commits or discards the pending
+//   offsets.
+// Added: v2 transaction version, which determines the marker's epoch check (KIP-1228).
+// Not done: ACL checks.
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { endTxnMarkerRecord } from '../../src/wire/control-record.ts'

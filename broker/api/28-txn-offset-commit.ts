@@ -1,8 +1,9 @@
 // Versions: 0-6.
-// Behaviour: offsets of a group as part of a producer's transaction: they are pending until its marker comes.
-// Added: v2 leader epochs; v3 member, generation and static members (KIP-447), flexible; v4 TRANSACTION_ABORTABLE; v5 adds
-//   the group's partition to the transaction implicitly (KIP-890); v6 topic ids, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319).
-// Not done: nothing known.
+// Behaviour: writes a group's offsets in a transaction. They stay pending until the marker arrives.
+// Added: v2 leader epochs; v3 member ID, generation and instance ID (KIP-447), flexible; v4
+//   TRANSACTION_ABORTABLE; v5 implicit AddOffsetsToTxn (KIP-890); v6 topic IDs, GROUP_ID_NOT_FOUND
+//   and STALE_MEMBER_EPOCH (KIP-1319).
+// Not done: ACL checks.
 import {
   txnOffsetCommitApi,
   type TxnOffsetCommitRequest,

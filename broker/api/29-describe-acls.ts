@@ -1,7 +1,7 @@
 // Versions: 1-3.
-// Behaviour: SECURITY_DISABLED, as a node without an authorizer, which all are (KIP-140).
+// Behaviour: returns SECURITY_DISABLED, like Kafka without an authorizer (KIP-140).
 // Added: v2 flexible; v3 resource type USER.
-// Not done: an authorizer.
+// Not done: an authorizer, so the result is always SECURITY_DISABLED.
 import {
   describeAclsApi,
   type DescribeAclsRequest,

@@ -1,7 +1,7 @@
 // Versions: 1-3.
-// Behaviour: SECURITY_DISABLED for each ACL, as a node without an authorizer, which all are (KIP-140).
+// Behaviour: returns SECURITY_DISABLED for each ACL, like Kafka without an authorizer (KIP-140).
 // Added: v2 flexible; v3 resource type USER.
-// Not done: an authorizer.
+// Not done: an authorizer, so the result is always SECURITY_DISABLED.
 import {
   createAclsApi,
   type CreateAclsRequest,

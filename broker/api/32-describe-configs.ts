@@ -1,9 +1,9 @@
 // Versions: 1-4.
-// Behaviour: topic (2), broker (4), broker logger (8), client metrics (16) and group (32) resources; value, source and
-//   read-only flag of every setting asked for, from the resource's own value, the dynamic settings of the broker or of all
-//   brokers, the broker's properties (under the broker's name of the setting) or the default.
+// Behaviour: returns the value, source and read-only flag of topic, broker, broker logger, client
+//   metrics and group configs. A value comes from the resource's override, the dynamic broker
+//   config, the dynamic cluster default, the static broker config or the default, in that order.
 // Added: v1 sources and synonyms; v3 types and documentation.
-// Not done: ACLs: everybody may do every operation.
+// Not done: ACL checks.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   describeConfigsApi,

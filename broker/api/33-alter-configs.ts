@@ -1,9 +1,10 @@
-// Versions: 0-2 (broker listener: broker settings are checked here, the rest and all that is left to do by the active
-//   controller; controller listener: carried out).
-// Behaviour: what is given for a topic, broker, client metrics subscription or group takes the place of all it had
-//   (KIP-133; KIP-339 replaces it).
+// Versions: 0-2 (brokers validate broker configs, then forward it to the active controller).
+// Behaviour: replaces all configs of a topic, broker, client metrics subscription or group
+//   (KIP-133, superseded by KIP-339). A duplicate resource gets INVALID_REQUEST, whereas Kafka
+//   sends no response.
 // Added: v2 flexible.
-// Not done: ACLs: everybody may do every operation. A resource that is named twice is refused; Kafka does not answer then.
+// Not done: ACL checks; alter.config.policy.class.name; some dynamic broker configs have no effect
+//   (see IncrementalAlterConfigs).
 import {
   alterConfigsApi,
   type AlterConfigsRequest,

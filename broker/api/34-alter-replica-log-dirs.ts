@@ -1,8 +1,8 @@
 // Versions: 1-2.
-// Behaviour: asks for replicas to be in a log directory of this broker; one that is elsewhere is copied there, one that is not here
-//   yet will be created there (KIP-113).
+// Behaviour: moves replicas to another log directory of this broker. A replica that does not exist
+//   yet will be created in that directory (KIP-113).
 // Added: v2 flexible.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   alterReplicaLogDirsApi,
   type AlterReplicaLogDirsRequest,

@@ -1,8 +1,8 @@
 // Versions: 1-5.
-// Behaviour: the log directories of this broker with the partitions asked for, or all, their sizes and the volume (KIP-113);
-//   KAFKA_STORAGE_ERROR for one that is offline.
-// Added: v3 top-level error; v4 size of the volume (KIP-827); v5 whether the directory is cordoned (KIP-1066).
-// Not done: nothing known.
+// Behaviour: returns each log directory's capacity and the sizes of its partitions (KIP-113). An
+//   offline directory gets KAFKA_STORAGE_ERROR.
+// Added: v3 top-level error; v4 volume size (KIP-827); v5 cordoned flag (KIP-1066).
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeLogDirsApi,

@@ -1,8 +1,9 @@
 // Versions: 0-2.
-// Behaviour: `server/sasl-gate.ts` answers it until the client is known; here it is, or nobody has to log in: refused with
-// ILLEGAL_SASL_STATE (KIP-152).
+// Behaviour: `server/sasl-gate.ts` handles this request during authentication. After
+//   authentication, or on a listener without SASL, this handler returns ILLEGAL_SASL_STATE
+//   (KIP-152).
 // Added: v1 session lifetime (KIP-368); v2 flexible.
-// Not done: sessions that end (connections.max.reauth.ms, KIP-368).
+// Not done: session expiry and re-authentication (connections.max.reauth.ms, KIP-368).
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   saslAuthenticateApi,

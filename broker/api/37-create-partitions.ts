@@ -1,7 +1,8 @@
-// Versions: 0-3 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: a topic may only grow; new partitions are placed like those of a new topic.
+// Versions: 0-3 (brokers forward it to the active controller).
+// Behaviour: increases a topic's partition count. New partitions are placed like those of a new
+//   topic.
 // Added: v2 flexible; v3 quota errors.
-// Not done: mutation quotas (v3).
+// Not done: ACL checks; controller mutation quotas.
 import {
   createPartitionsApi,
   type CreatePartitionsRequest,

@@ -1,7 +1,8 @@
 // Versions: 1-2.
-// Behaviour: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, as on every listener that is not authenticated (KIP-48).
+// Behaviour: returns DELEGATION_TOKEN_REQUEST_NOT_ALLOWED on every listener, as Kafka does on
+//   unauthenticated ones (KIP-48).
 // Added: v2 flexible.
-// Not done: the tokens.
+// Not done: delegation tokens, so the result is always DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   expireDelegationTokenApi,

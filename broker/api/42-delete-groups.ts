@@ -1,7 +1,8 @@
 // Versions: 0-3.
-// Behaviour: removes empty groups with their offsets: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND.
+// Behaviour: deletes empty groups and their offsets, or returns NON_EMPTY_GROUP or
+//   GROUP_ID_NOT_FOUND.
 // Added: v2 flexible; v3 error message.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   deleteGroupsApi,
   type DeleteGroupsRequest,

@@ -1,7 +1,7 @@
-// Versions: 0-2 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: preferred or unclean election of the named partitions, or of all (KIP-183, KIP-460).
+// Versions: 0-2 (brokers forward it to the active controller).
+// Behaviour: runs a preferred or unclean election for some or all partitions (KIP-183, KIP-460).
 // Added: v1 election type and top-level error.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   electLeadersApi,
   type ElectLeadersRequest,

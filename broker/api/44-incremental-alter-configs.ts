@@ -1,11 +1,12 @@
-// Versions: 0-1 (broker listener: broker settings are checked and loggers set here, the rest by the active controller;
-//   controller listener: carried out).
-// Behaviour: set, delete, append and subtract on settings of topics, brokers, client metrics and groups (KIP-339), which
-//   take effect as the metadata reaches the brokers; levels of this broker's loggers (KIP-412), until it ends.
+// Versions: 0-1 (brokers validate broker configs and set logger levels, and forward the rest to the
+//   active controller).
+// Behaviour: sets, deletes, appends to and subtracts from topic, broker, client metrics and group
+//   configs (KIP-339). Changes take effect when the metadata reaches each broker. Logger levels
+//   (KIP-412) apply to this broker until it restarts.
 // Added: v1 flexible.
-// Not done: of the dynamic settings of brokers, those that this broker does not go by are only kept and described: thread
-//   pools, listeners and their security, the log cleaner. Values of password settings are kept as they are given. ACLs:
-//   everybody may do every operation.
+// Not done: ACL checks; alter.config.policy.class.name; dynamic changes to thread pools (including
+//   log.cleaner.threads), listeners and listener security are stored but have no effect; passwords
+//   are stored unencrypted.
 import {
   incrementalAlterConfigsApi,
   type IncrementalAlterConfigsRequest,

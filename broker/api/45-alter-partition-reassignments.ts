@@ -1,8 +1,8 @@
-// Versions: 0-1 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: gives partitions other replicas, or with null stops a move (KIP-455): those to come are added, and when all
-//   that stay are in the ISR those to go are removed.
-// Added: v1 a move may be forbidden to change the replication factor (KIP-860).
-// Not done: the throttles of replication are stored and described, but not enforced.
+// Versions: 0-1 (brokers forward it to the active controller).
+// Behaviour: starts a reassignment, or cancels it if the replica list is null (KIP-455). New
+//   replicas are added first, and old ones are removed once all target replicas are in the ISR.
+// Added: v1 option to forbid a change of replication factor (KIP-860).
+// Not done: ACL checks; replication throttles are stored but not enforced.
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,

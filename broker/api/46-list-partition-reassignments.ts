@@ -1,7 +1,7 @@
-// Versions: 0 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: the partitions that are being moved, of those asked for or of all (KIP-455).
+// Versions: 0 (brokers forward it to the active controller).
+// Behaviour: lists the reassignments in progress for some or all partitions (KIP-455).
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   listPartitionReassignmentsApi,
   type ListPartitionReassignmentsRequest,

@@ -1,7 +1,7 @@
 // Versions: 0.
-// Behaviour: removes committed offsets of topics that no member subscribes to (KIP-496).
+// Behaviour: deletes the committed offsets of topics that no member subscribes to (KIP-496).
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   offsetDeleteApi,
   type OffsetDeleteRequest,

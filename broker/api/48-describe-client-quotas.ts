@@ -1,8 +1,8 @@
 // Versions: 0-1.
-// Behaviour: the quotas of the entities that have all types asked for, by name, by default or with any name; strict: and no
-//   others (KIP-546).
+// Behaviour: returns the quotas of the entities that match every filter component. A strict filter
+//   excludes entities with other components (KIP-546).
 // Added: v1 flexible.
-// Not done: the quotas are stored and described, but not enforced; ACLs: everybody may do every operation.
+// Not done: ACL checks; quotas are stored but not enforced.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClientQuotasApi,

@@ -1,7 +1,9 @@
-// Versions: 0-1 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: sets and removes quotas of users, client ids and addresses (KIP-546); they are kept in the metadata.
+// Versions: 0-1 (brokers forward it to the active controller).
+// Behaviour: sets and removes quotas for users, client IDs and IP addresses in the metadata log
+//   (KIP-546).
 // Added: v1 flexible.
-// Not done: the quotas are stored and described, but not enforced; names of hosts are checked by their form, not looked up.
+// Not done: ACL checks; quotas are stored but not enforced; host names are checked for syntax but
+//   not resolved.
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,

@@ -1,7 +1,8 @@
 // Versions: 0.
-// Behaviour: the mechanisms and iterations of users by name, or of all; never salt or keys (KIP-554).
+// Behaviour: returns the mechanisms and iteration counts of some or all users, never salts or keys
+//   (KIP-554). Controllers also serve it, whereas Kafka's fail with an internal error.
 // Added: nothing since v0.
-// Not done: ACLs: everybody may do every operation. Controllers answer, too, where Kafka's fail inside.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeUserScramCredentialsApi,

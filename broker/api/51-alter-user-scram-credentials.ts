@@ -1,7 +1,7 @@
-// Versions: 0 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: sets and removes the SCRAM credentials of users; they are kept in the metadata (KIP-554).
+// Versions: 0 (brokers forward it to the active controller).
+// Behaviour: sets and removes users' SCRAM credentials in the metadata log (KIP-554).
 // Added: nothing since v0.
-// Not done: ACLs: everybody may do every operation.
+// Not done: ACL checks.
 import {
   alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest,

@@ -1,7 +1,8 @@
 // Versions: 0-2 (controller listener).
-// Behaviour: one vote per epoch, persisted before the answer; only for a log at least as long (KIP-595).
-// Added: v1 voter ids and directory ids (KIP-853); v2 pre-vote (KIP-996).
-// Not done: nothing known.
+// Behaviour: grants at most one vote per epoch, and only to a candidate whose log is at least as up
+//   to date. The vote is persisted before the response (KIP-595).
+// Added: v1 voter IDs and directory IDs (KIP-853); v2 pre-vote (KIP-996).
+// Not done: ACL checks.
 import { voteApi, type VoteRequest, type VoteResponse } from '../../src/wire/messages/52-vote.ts'
 import type { ApiHandler } from './request-context.ts'
 

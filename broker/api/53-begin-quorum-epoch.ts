@@ -1,7 +1,8 @@
 // Versions: 0-1 (controller listener).
-// Behaviour: a new quorum leader tells the voters of its epoch; stale epochs are fenced (KIP-595).
-// Added: v1 voter ids and leader endpoints (KIP-853).
-// Not done: nothing known.
+// Behaviour: announces a new quorum leader and its epoch to a voter. Stale epochs are fenced
+//   (KIP-595).
+// Added: v1 voter IDs and leader endpoints (KIP-853).
+// Not done: ACL checks.
 import {
   beginQuorumEpochApi,
   type BeginQuorumEpochRequest,

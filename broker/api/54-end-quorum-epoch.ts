@@ -1,7 +1,8 @@
 // Versions: 0-1 (controller listener).
-// Behaviour: a leader that resigns names its successors, which then need not wait for a time-out (KIP-595).
-// Added: v1 candidates with directory ids (KIP-853).
-// Not done: nothing known.
+// Behaviour: a resigning leader names its preferred successors, so that they can start an election
+//   without waiting for a timeout (KIP-595).
+// Added: v1 candidates with directory IDs (KIP-853).
+// Not done: ACL checks.
 import {
   endQuorumEpochApi,
   type EndQuorumEpochRequest,

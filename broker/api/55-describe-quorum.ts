@@ -1,7 +1,8 @@
-// Versions: 0-2 (controller listener; a broker listener forwards to the active controller).
-// Behaviour: leader, epoch, high watermark and how far each voter and observer has fetched (KIP-595, KIP-836).
-// Added: v1 last fetch and caught-up times; v2 directory ids and nodes.
-// Not done: nothing known.
+// Versions: 0-2 (brokers forward it to the active controller).
+// Behaviour: returns the leader, epoch, high watermark and the fetch progress of each voter and
+//   observer (KIP-595, KIP-836).
+// Added: v1 last fetch and caught-up times; v2 directory IDs and nodes.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeQuorumApi,

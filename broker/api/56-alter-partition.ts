@@ -1,7 +1,8 @@
 // Versions: 2-3 (controller listener).
-// Behaviour: a leader proposes its in-sync set; the controller checks epochs and candidates and writes it (KIP-497).
+// Behaviour: the controller validates the epochs and replicas of a leader's proposed ISR, then
+//   persists it (KIP-497).
 // Added: v3 broker epochs of the proposed members (KIP-903).
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   alterPartitionApi,
   type AlterPartitionRequest,

@@ -1,8 +1,9 @@
-// Versions: 0-2 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: finalizes levels that every node supports, all of a request or none; validate-only (KIP-584, KIP-778).
-// Added: v1 upgrade type and validate-only; v2 no lines for the single features.
-// Not done: metadata.version can only stay as it is: no older level is written, so a downgrade is refused as one that loses
-//   metadata.
+// Versions: 0-2 (brokers forward it to the active controller).
+// Behaviour: finalizes feature levels that every node supports. Either all updates in a request
+//   apply or none does (KIP-584, KIP-778).
+// Added: v1 upgrade type and validate-only; v2 removes the per-feature results.
+// Not done: ACL checks; changing metadata.version; older formats cannot be written, so a downgrade
+//   is rejected as lossy.
 import {
   updateFeaturesApi,
   type UpdateFeaturesRequest,

@@ -1,9 +1,10 @@
 // Versions: 0 (controller listener).
-// Behaviour: a request that a broker forwards for its client (KIP-590): the inner frame is handled as if it had come
-//   to this listener, and its answer travels back inside. An answer of NOT_CONTROLLER is the envelope's own, so that the
-//   broker asks the next controller.
+// Behaviour: handles a request that a broker forwarded (KIP-590) as if it had arrived on this
+//   listener, and wraps the response. NOT_CONTROLLER is returned as the envelope's own error, so
+//   that the broker retries with another controller.
 // Added: nothing since v0.
-// Not done: the principal is carried but nobody is refused by it (there are no ACLs yet).
+// Not done: ACL checks; principal forwarding (brokers send a null principal, and the controller
+//   ignores the field).
 import { WireError } from '../../src/base/errors.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {

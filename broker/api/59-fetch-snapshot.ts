@@ -1,7 +1,9 @@
 // Versions: 0-1 (controller listener).
-// Behaviour: a piece of a snapshot of the metadata log, for replicas that are behind the start of the log (KIP-630).
-// Added: v1 directory ids and endpoints (KIP-853).
-// Not done: nothing known. Kafka 4.3 cannot write down its refusals and says UNKNOWN_SERVER_ERROR instead.
+// Behaviour: returns a chunk of a metadata snapshot to a replica that is behind the log start
+//   offset (KIP-630). Errors have specific codes, whereas Kafka 4.3 fails to serialize them and
+//   returns UNKNOWN_SERVER_ERROR.
+// Added: v1 directory IDs and endpoints (KIP-853).
+// Not done: ACL checks.
 import {
   fetchSnapshotApi,
   type FetchSnapshotRequest,

@@ -1,8 +1,9 @@
 // Versions: 0-2 (broker and controller listeners).
-// Behaviour: the alive brokers (broker listener) or the voters (controller listener) with their addresses.
-// Added: v1 endpoint type (KIP-919) with MISMATCHED_ENDPOINT_TYPE and UNSUPPORTED_ENDPOINT_TYPE; v2 fenced brokers on
-//   request (KIP-1073).
-// Not done: ACLs: everybody may do every operation.
+// Behaviour: returns the live brokers (broker listener) or the voters (controller listener) with
+//   their addresses.
+// Added: v1 endpoint type (KIP-919) with MISMATCHED_ENDPOINT_TYPE and UNSUPPORTED_ENDPOINT_TYPE; v2
+//   fenced brokers on request (KIP-1073).
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeClusterApi,

@@ -1,8 +1,8 @@
 // Versions: 0.
-// Behaviour: the producers that a partition knows, with the start of their open transaction, of any replica: leader or
-//   follower (KIP-664).
+// Behaviour: returns a partition's active producers and the start offsets of their open
+//   transactions. Both leaders and followers serve it (KIP-664).
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import {
   describeProducersApi,

@@ -1,8 +1,8 @@
 // Versions: 0-4 (controller listener).
-// Behaviour: gives the broker its epoch (the offset of its record); it starts fenced. A second live incarnation of an
-//   id is refused with DUPLICATE_BROKER_REGISTRATION (KIP-631).
-// Added: v2 log directories; v4 previous broker epoch (KIP-966).
-// Not done: ZooKeeper migration (v1) is ignored.
+// Behaviour: registers a broker as fenced and returns its epoch, which is the offset of its record.
+//   A second live incarnation gets DUPLICATE_BROKER_REGISTRATION (KIP-631).
+// Added: v2 log directories; v3 previous broker epoch (KIP-966); v4 no new fields.
+// Not done: ACL checks; ZooKeeper migration (the v1 flag is ignored).
 import {
   brokerRegistrationApi,
   type BrokerRegistrationRequest,

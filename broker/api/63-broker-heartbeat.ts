@@ -1,8 +1,9 @@
 // Versions: 0-2 (controller listener).
-// Behaviour: keeps the broker's session, fences and unfences it, leads it through a controlled shutdown (KIP-631).
-// Added: v1 offline log directories: replicas in them lose leaderships and ISR memberships (KIP-858);
-//   v2 cordoned ones: the controller places no new replicas there (KIP-1066).
-// Not done: nothing known.
+// Behaviour: extends a broker's session, fences and unfences it, and drives controlled shutdown
+//   (KIP-631).
+// Added: v1 offline log directories, whose replicas lose leadership and leave the ISR (KIP-858); v2
+//   cordoned log directories, which get no new replicas (KIP-1066).
+// Not done: ACL checks.
 import {
   brokerHeartbeatApi,
   type BrokerHeartbeatRequest,

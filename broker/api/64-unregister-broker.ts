@@ -1,7 +1,7 @@
-// Versions: 0 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: forgets a broker that will not come back (KIP-631).
+// Versions: 0 (brokers forward it to the active controller).
+// Behaviour: removes a broker's registration (KIP-631).
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   unregisterBrokerApi,
   type UnregisterBrokerRequest,

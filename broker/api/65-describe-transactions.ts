@@ -1,8 +1,8 @@
 // Versions: 0.
-// Behaviour: state, producer, timeout, start and partitions of transactional ids that this broker coordinates (KIP-664). Of a
-//   transaction whose end is decided, the partitions that still need their marker.
+// Behaviour: returns the state, producer, timeout, start time and partitions of transactional IDs
+//   (KIP-664). A prepared transaction lists only the partitions that still need a marker.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   describeTransactionsApi,
   type DescribeTransactionsRequest,

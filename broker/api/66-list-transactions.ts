@@ -1,8 +1,8 @@
 // Versions: 0-2.
-// Behaviour: the transactional ids that this broker coordinates, filtered by state, producer id, duration and pattern
-//   (KIP-664). States that do not exist are named in the answer.
-// Added: v1 duration (KIP-994); v2 pattern of the transactional id (KIP-1152).
-// Not done: nothing known.
+// Behaviour: lists the transactional IDs that this broker coordinates, filtered by state, producer
+//   ID, duration and pattern (KIP-664). Unknown state filters are reported in the response.
+// Added: v1 duration filter (KIP-994); v2 transactional ID pattern (KIP-1152).
+// Not done: ACL checks.
 import { PatternError } from '../../src/base/patterns/pattern-error.ts'
 import { compileRe2 } from '../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'

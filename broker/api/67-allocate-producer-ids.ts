@@ -1,7 +1,7 @@
 // Versions: 0 (controller listener).
-// Behaviour: the next block of producer ids for a broker of this epoch (KIP-730).
+// Behaviour: allocates the next block of producer IDs to a broker with a current epoch (KIP-730).
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   allocateProducerIdsApi,
   type AllocateProducerIdsRequest,

@@ -1,9 +1,9 @@
 // Versions: 0-1.
-// Behaviour: a member of a consumer group joins, stays, leaves, and is told its partitions (KIP-848); answered when what it
-//   changes is committed. UNSUPPORTED_VERSION while group.version is 0 or group.coordinator.rebalance.protocols lacks
-//   `consumer`.
-// Added: v1 regular expressions, member ids made by the client (KIP-1082).
-// Not done: ACLs: everybody may see every topic.
+// Behaviour: joins, heartbeats in or leaves a consumer group, and returns the member's assignment
+//   once the changes are committed (KIP-848). Returns UNSUPPORTED_VERSION if group.version is 0 or
+//   group.coordinator.rebalance.protocols lacks `consumer`.
+// Added: v1 regex subscriptions, client-generated member IDs (KIP-1082).
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   consumerGroupHeartbeatApi,

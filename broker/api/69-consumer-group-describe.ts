@@ -1,7 +1,8 @@
 // Versions: 0-1.
-// Behaviour: epochs, members and assignments of consumer groups; GROUP_ID_NOT_FOUND for groups of another kind.
-// Added: v1 whether a member speaks the classic or the consumer protocol.
-// Not done: ACLs: everybody may do every operation.
+// Behaviour: returns the epochs, members and assignments of consumer groups. Other group types get
+//   GROUP_ID_NOT_FOUND.
+// Added: v1 member type (classic or consumer).
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   consumerGroupDescribeApi,

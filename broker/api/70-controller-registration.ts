@@ -1,7 +1,8 @@
 // Versions: 0.
-// Behaviour: a controller tells its endpoints and what it can do; the active one writes it down (KIP-919).
+// Behaviour: the active controller persists a controller's endpoints and supported features
+//   (KIP-919).
 // Added: nothing since v0.
-// Not done: ZooKeeper migration is ignored.
+// Not done: ACL checks; ZooKeeper migration (the flag is ignored).
 import {
   controllerRegistrationApi,
   type ControllerRegistrationRequest,

@@ -1,7 +1,10 @@
-// Versions: 0 (not advertised: as in Kafka, a broker without a telemetry exporter leaves it out of ApiVersions).
-// Behaviour: the metrics that the client metrics resources want of this client, how often and in which codecs (KIP-714).
+// Versions: 0 (not advertised: as in Kafka, a broker without a telemetry exporter leaves it out of
+//   ApiVersions).
+// Behaviour: returns the metrics, push interval and compression types of the client's matching
+//   subscriptions (KIP-714).
 // Added: nothing since v0.
-// Not done: matching by the name and version of the client's software: such a subscription is for nobody.
+// Not done: matching on client software name or version; a subscription that uses either matches no
+//   client.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   getTelemetrySubscriptionsApi,

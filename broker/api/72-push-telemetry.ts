@@ -1,7 +1,8 @@
-// Versions: 0 (not advertised: as in Kafka, a broker without a telemetry exporter leaves it out of ApiVersions).
-// Behaviour: takes a client's metrics when they belong to its subscription of now, and tells of them by an event (KIP-714).
+// Versions: 0 (not advertised: as in Kafka, a broker without a telemetry exporter leaves it out of
+//   ApiVersions).
+// Behaviour: accepts metrics for the client's current subscription and emits an event (KIP-714).
 // Added: nothing since v0.
-// Not done: nothing reads the metrics.
+// Not done: decoding or exporting the metrics.
 import {
   pushTelemetryApi,
   type PushTelemetryRequest,

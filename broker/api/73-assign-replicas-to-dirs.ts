@@ -1,8 +1,8 @@
 // Versions: 0 (controller listener).
-// Behaviour: a broker says in which of its log directories its replicas lie; the controller writes it down and moves leaderships
-//   away from replicas in directories that are offline (KIP-858).
-// Added: nothing.
-// Not done: nothing known.
+// Behaviour: the controller persists the log directory of each replica, and moves leadership away
+//   from replicas in offline directories (KIP-858).
+// Added: nothing since v0.
+// Not done: ACL checks.
 import {
   assignReplicasToDirsApi,
   type AssignReplicasToDirsRequest,

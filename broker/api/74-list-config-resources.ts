@@ -1,8 +1,8 @@
 // Versions: 0-1.
-// Behaviour: v0 the client metrics subscriptions; v1 the resources of the types asked for, or of all types: groups and client
-//   metrics that have settings, brokers that are alive and their loggers, all topics.
-// Added: v1 resource types (KIP-1142); one that does not exist is UNSUPPORTED_VERSION.
-// Not done: ACLs: everybody may do every operation.
+// Behaviour: v0 lists client metrics subscriptions. v1 lists resources by type: groups and client
+//   metrics that have configs, live brokers and their loggers, and all topics.
+// Added: v1 resource types (KIP-1142); an unknown type gets UNSUPPORTED_VERSION.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   listConfigResourcesApi,

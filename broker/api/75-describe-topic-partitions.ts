@@ -1,8 +1,8 @@
 // Versions: 0.
-// Behaviour: topics by name, or all, in the order of their names, up to a number of partitions; the cursor says where the
-//   next request goes on (KIP-966).
+// Behaviour: describes some or all topics in name order, up to a partition limit, and returns a
+//   cursor for the next page (KIP-966).
 // Added: nothing since v0.
-// Not done: ACLs: everybody may do every operation.
+// Not done: ACL checks.
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {

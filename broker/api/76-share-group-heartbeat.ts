@@ -1,7 +1,8 @@
 // Versions: 1.
-// Behaviour: members of share groups join, go on and leave; the coordinator assigns the partitions (KIP-932).
+// Behaviour: joins, heartbeats in or leaves a share group, and returns the member's assignment
+//   (KIP-932).
 // Added: nothing since v1, the first stable version.
-// Not done: nothing known.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareGroupHeartbeatApi,

@@ -1,7 +1,7 @@
 // Versions: 1.
-// Behaviour: share groups with their members and what these have.
+// Behaviour: returns the members and assignments of share groups.
 // Added: nothing since v1, the first stable version.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   shareGroupDescribeApi,
   type ShareGroupDescribeRequest,

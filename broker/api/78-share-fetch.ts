@@ -1,8 +1,8 @@
 // Versions: 1-2.
-// Behaviour: records for a member of a share group, each with the number of its deliveries, under a lock that runs out; long
-//   polls; sessions; acknowledgements of earlier records come along and are carried out first.
-// Added: v2 an exact limit of records (KIP-1206), locks that are renewed (KIP-1222).
-// Not done: nothing known.
+// Behaviour: applies any piggybacked acknowledgements, then acquires records under a time-limited
+//   lock and returns them with their delivery counts. Supports long polling and share sessions.
+// Added: v2 strict record limit (KIP-1206), lock renewal (KIP-1222).
+// Not done: ACL checks; client quotas.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareFetchApi,

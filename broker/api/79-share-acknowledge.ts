@@ -1,8 +1,8 @@
 // Versions: 1-2.
-// Behaviour: what a member of a share group says of the records that it has: done, to be delivered again, given up. Counts
-//   as a request of its session; the last one gives back what it still has.
-// Added: v2 locks that are renewed (KIP-1222), and how long they hold.
-// Not done: nothing known.
+// Behaviour: accepts, releases or rejects acquired records, and advances the share session epoch.
+//   Closing the session releases the member's remaining records.
+// Added: v2 lock renewal (KIP-1222), lock timeout in the response.
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   shareAcknowledgeApi,

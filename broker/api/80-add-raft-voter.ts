@@ -1,7 +1,8 @@
-// Versions: 0-1 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: UNSUPPORTED_VERSION from a leader, for the voters are static: kraft.version is 0 (KIP-853).
-// Added: v1 an answer before the change is committed.
-// Not done: dynamic quorums (kraft.version 1).
+// Versions: 0-1 (brokers forward it to the active controller).
+// Behaviour: the leader returns UNSUPPORTED_VERSION, because kraft.version is 0 and the voters are
+//   static (KIP-853).
+// Added: v1 option to respond before the change is committed.
+// Not done: ACL checks; dynamic quorums (kraft.version 1).
 import {
   addRaftVoterApi,
   type AddRaftVoterRequest,

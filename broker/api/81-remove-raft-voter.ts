@@ -1,7 +1,8 @@
-// Versions: 0 (broker listener: forwarded to the active controller; controller listener: carried out).
-// Behaviour: UNSUPPORTED_VERSION from a leader, for the voters are static: kraft.version is 0 (KIP-853).
+// Versions: 0 (brokers forward it to the active controller).
+// Behaviour: the leader returns UNSUPPORTED_VERSION, because kraft.version is 0 and the voters are
+//   static (KIP-853).
 // Added: nothing since v0.
-// Not done: dynamic quorums (kraft.version 1).
+// Not done: ACL checks; dynamic quorums (kraft.version 1).
 import {
   removeRaftVoterApi,
   type RemoveRaftVoterRequest,

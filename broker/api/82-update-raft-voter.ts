@@ -1,7 +1,8 @@
 // Versions: 0 (controller listener).
-// Behaviour: a voter tells its leader where it listens; the voters are static, so there is nothing to change (KIP-853).
+// Behaviour: validates a voter's endpoint update but changes nothing, because the voters are static
+//   (KIP-853).
 // Added: nothing since v0.
-// Not done: dynamic quorums (kraft.version 1).
+// Not done: ACL checks; dynamic quorums (kraft.version 1).
 import {
   updateRaftVoterApi,
   type UpdateRaftVoterRequest,

@@ -1,8 +1,8 @@
 // Versions: 0.
-// Behaviour: begins share partitions in `__share_group_state`, or begins them anew at another offset under a higher
-//   state epoch.
+// Behaviour: initializes share partitions in `__share_group_state`, or reinitializes them at
+//   another offset. A lower state epoch is fenced.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   initializeShareGroupStateApi,
   type InitializeShareGroupStateRequest,

@@ -1,7 +1,8 @@
 // Versions: 0.
-// Behaviour: what a leader of share partitions needs to go on; writes its epoch down, which fences those before it.
+// Behaviour: returns a share partition's state to its leader and persists the leader epoch, which
+//   fences earlier leaders.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   readShareGroupStateApi,
   type ReadShareGroupStateRequest,

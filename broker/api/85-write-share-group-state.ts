@@ -1,7 +1,8 @@
 // Versions: 0-1.
-// Behaviour: takes what has become of records in share partitions; lower state and leader epochs are fenced.
-// Added: v1 how many records need no delivery any more (KIP-1226).
-// Not done: nothing known.
+// Behaviour: persists changes to the delivery state of records. Lower state and leader epochs are
+//   fenced.
+// Added: v1 delivery complete count (KIP-1226).
+// Not done: ACL checks.
 import {
   writeShareGroupStateApi,
   type WriteShareGroupStateRequest,

@@ -1,7 +1,7 @@
 // Versions: 0.
-// Behaviour: forgets share partitions; of one that nobody has begun there is nothing to forget, which is no error.
+// Behaviour: deletes the state of share partitions. An uninitialized partition is not an error.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   deleteShareGroupStateApi,
   type DeleteShareGroupStateRequest,

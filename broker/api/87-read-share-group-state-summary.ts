@@ -1,7 +1,7 @@
 // Versions: 0-1.
-// Behaviour: where share partitions begin, for offsets tools; a start of -1 where nobody has begun.
-// Added: v1 how many records need no delivery any more (KIP-1226).
-// Not done: nothing known.
+// Behaviour: returns the start offsets of share partitions, or -1 for an uninitialized partition.
+// Added: v1 delivery complete count (KIP-1226).
+// Not done: ACL checks.
 import {
   readShareGroupStateSummaryApi,
   type ReadShareGroupStateSummaryRequest,

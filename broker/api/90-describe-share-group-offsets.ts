@@ -1,7 +1,8 @@
 // Versions: 0-1.
-// Behaviour: where share groups begin in each partition; -1 where they have not consumed, which is no error.
-// Added: v1 the lag (KIP-1226).
-// Not done: nothing known.
+// Behaviour: returns a share group's start offset in each partition, or -1 if it has not consumed
+//   it.
+// Added: v1 lag (KIP-1226).
+// Not done: ACL checks.
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeShareGroupOffsetsApi,

@@ -1,7 +1,7 @@
 // Versions: 0.
-// Behaviour: gives an empty share group other offsets to begin from; one that does not exist is made.
+// Behaviour: sets the start offsets of an empty share group, creating the group if needed.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   alterShareGroupOffsetsApi,
   type AlterShareGroupOffsetsRequest,

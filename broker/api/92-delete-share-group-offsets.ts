@@ -1,7 +1,7 @@
 // Versions: 0.
-// Behaviour: makes an empty share group forget what it has consumed of some topics.
+// Behaviour: deletes an empty share group's state for the requested topics.
 // Added: nothing since v0.
-// Not done: nothing known.
+// Not done: ACL checks.
 import {
   deleteShareGroupOffsetsApi,
   type DeleteShareGroupOffsetsRequest,
