@@ -155,15 +155,15 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     })
     this.#options = options
     this.#hashes = hashes
-    const surroundings = {
+    const shareOptions = {
       settingOf,
       topics,
       states: options.shareStates,
       ask: <Answer>(groupId: string, request: ShardRequest<GroupShard, Answer>) =>
         this.#request(groupId, request),
     }
-    this.shares = new ShareGroupRequests(surroundings)
-    this.shareOffsets = new ShareOffsetRequests(surroundings, this.shares)
+    this.shares = new ShareGroupRequests(shareOptions)
+    this.shareOffsets = new ShareOffsetRequests(shareOptions, this.shares)
   }
 
   onTopicsChanged(changes: TopicChanges): void {

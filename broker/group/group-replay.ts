@@ -2,7 +2,8 @@ import type { Offset } from '../../src/base/ids.ts'
 import { idlePorts, replayLog, type ReadBatches } from '../coordinator/log-replay.ts'
 import { dumpOfGroups } from './group-dump.ts'
 import { DEFAULT_GROUP_CONFIG } from './group-config.ts'
-import { GroupShard, type GroupSurroundings } from './group-shard.ts'
+import { GroupShard } from './group-shard.ts'
+import type { CoordinatorContext } from './shard-context.ts'
 import { TopicHashes } from './modern/topic-hash.ts'
 import type { TopicDirectory } from './topic-directory.ts'
 
@@ -13,7 +14,7 @@ const NO_TOPICS: TopicDirectory = {
   names: () => [],
   version: () => -1,
 }
-const WITHOUT_TOPICS: GroupSurroundings = {
+const WITHOUT_TOPICS: CoordinatorContext = {
   config: DEFAULT_GROUP_CONFIG,
   settingOf: () => 0,
   topics: NO_TOPICS,

@@ -20,17 +20,15 @@ import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { ConsumerGroups } from './consumer/consumer-groups.ts'
 import type { Group, GroupKind } from './group.ts'
 import type { GroupConfig } from './group-config.ts'
-import type { GroupSetting } from './group-settings.ts'
 import { JoinHandler, type Join } from './join.ts'
 import { MembershipHandler } from './membership.ts'
 import { ModernGroup } from './modern/modern-group.ts'
-import type { TopicHashes } from './modern/topic-hash.ts'
 import { committedOffsetOf, OffsetStore, type TopicOffsets } from './offset-store.ts'
 import { OffsetHandler, type DeletedTopic } from './offsets.ts'
 import { Rebalance, syncError } from './rebalance.ts'
 import { decodeGroupRecord } from './records.ts'
+import type { CoordinatorContext, ShardContext } from './shard-context.ts'
 import { ShareGroups } from './share/share-groups.ts'
-import type { TopicDirectory } from './topic-directory.ts'
 
 const EXPIRY_TIMER = 'group-expiry'
 
@@ -41,26 +39,12 @@ export interface PersistedGroups {
   readonly offsets: ReadonlyMap<string, TopicOffsets>
 }
 
-/** Dependencies that all shards of a group coordinator share. */
-export interface GroupSurroundings {
-  readonly config: GroupConfig
-  readonly settingOf: GroupSetting
-  readonly topics: TopicDirectory
-  readonly hashes: TopicHashes
-}
-
 /** The topics that a metadata update affected. */
 export interface TopicChanges {
   /** Names of the created, changed and deleted topics. */
   readonly names: ReadonlySet<string>
   readonly hasNew: boolean
   readonly deleted: readonly DeletedTopic[]
-}
-
-/** The view of a shard that each `GroupKind` gets. */
-export interface GroupKindOptions extends GroupSurroundings, ShardPorts {
-  /** Every group in the shard, of any type. Only replay adds or removes entries. */
-  readonly groups: Map<string, Group>
 }
 
 /**
@@ -84,9 +68,9 @@ export class GroupShard implements CoordinatorShard {
   readonly #values = new Map<string, Buffer>()
   #isLoaded = false
 
-  constructor(ports: ShardPorts, surroundings: GroupSurroundings) {
+  constructor(ports: ShardPorts, shared: CoordinatorContext) {
     const { clock, events, random, timers } = ports
-    const { config } = surroundings
+    const { config } = shared
     const findGroup = (groupId: string): ClassicGroup | null => this.classicGroup(groupId)
     this.#ports = ports
     this.#config = config
@@ -101,9 +85,9 @@ export class GroupShard implements CoordinatorShard {
       store: this.offsetStore,
       findGroup: (groupId) => this.groups.get(groupId) ?? null,
     })
-    const options = { ...surroundings, ...ports, groups: this.groups }
-    this.consumer = new ConsumerGroups(options, rebalance)
-    this.shares = new ShareGroups(options)
+    const context: ShardContext = { ...shared, ...ports, groups: this.groups }
+    this.consumer = new ConsumerGroups(context, rebalance)
+    this.shares = new ShareGroups(context)
     this.#kinds = [this.consumer, this.shares]
     for (const kind of this.#kinds) {
       for (const [type, replay] of kind.replays) this.#replays.set(type, replay)

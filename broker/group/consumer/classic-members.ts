@@ -8,7 +8,7 @@ import type {
 } from '../../../src/wire/messages/14-sync-group.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
 import { readSubscription, writeAssignment } from '../embedded-protocol.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import type { Join } from '../join.ts'
 import { joinErrorWith } from '../rebalance.ts'
 import { ownedProtocols } from '../member.ts'
@@ -37,11 +37,11 @@ export interface ClassicMembersParts {
  * heartbeat, SyncGroup returns the assignment, and Heartbeat tells the member when to rejoin.
  */
 export class ClassicMembers {
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
   readonly #parts: ClassicMembersParts
 
-  constructor(options: GroupKindOptions, parts: ClassicMembersParts) {
-    this.#options = options
+  constructor(context: ShardContext, parts: ClassicMembersParts) {
+    this.#context = context
     this.#parts = parts
   }
 
@@ -73,7 +73,7 @@ export class ClassicMembers {
       errorCode: ErrorCode.NONE,
       protocolType,
       protocolName,
-      assignment: writeAssignment(member.assigned, this.#options.topics, own.metadata),
+      assignment: writeAssignment(member.assigned, this.#context.topics, own.metadata),
     }
   }
 
@@ -104,7 +104,7 @@ export class ClassicMembers {
   #join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> | Refusal {
     const { request, version } = join
     const { groupInstanceId, protocolType, protocols } = request
-    const { config, topics } = this.#options
+    const { config, topics } = this.#context
     const isNew = request.memberId === ''
     const memberId = isNew ? this.#parts.newMemberId() : request.memberId
     if (config.consumerMigrationPolicy === 'disabled') return inconsistent()
@@ -197,7 +197,7 @@ export class ClassicMembers {
     const replaced = group.staticMember(instanceId)
     if (replaced === undefined || replaced.classic !== null) return false
     const others = [...group.members.values()].filter((member) => member !== replaced)
-    const { config } = this.#options
+    const { config } = this.#context
     // The replacement member counts too.
     return mayDowngrade([...others, { ...replaced, classic: NO_PROTOCOLS }], config)
   }

@@ -8,7 +8,7 @@ import type { Input } from '../../../src/wire/schema.ts'
 import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { GroupKind } from '../group.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import { topicPartitionsOf } from '../modern/assignment.ts'
 import type { Rebalance } from '../rebalance.ts'
 import { ConsumerGroup } from './consumer-group.ts'
@@ -44,7 +44,7 @@ type Answer = Input<ConsumerGroupHeartbeatResponse>
 export class ConsumerGroups implements GroupKind {
   readonly replays: GroupKind['replays']
   readonly classic: ClassicMembers
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
   readonly #timers: ConsumerTimers
   readonly #regexes: Regexes
   readonly #updater: MemberUpdater
@@ -54,29 +54,29 @@ export class ConsumerGroups implements GroupKind {
   readonly #told = new Map<string, string>()
   #isLoaded = false
 
-  constructor(options: GroupKindOptions, rebalance: Rebalance) {
-    this.#options = options
+  constructor(context: ShardContext, rebalance: Rebalance) {
+    this.#context = context
     this.#rebalance = rebalance
-    this.#timers = new ConsumerTimers(options.timers, options.settingOf, (groupId, memberId, why) =>
+    this.#timers = new ConsumerTimers(context.timers, context.settingOf, (groupId, memberId, why) =>
       this.#expire(groupId, memberId, why),
     )
-    this.#regexes = new Regexes(options)
-    this.#updater = new MemberUpdater(options, this.#regexes, this.#timers)
+    this.#regexes = new Regexes(context)
+    this.#updater = new MemberUpdater(context, this.#regexes, this.#timers)
     const parts = { rebalance, timers: this.#timers, regexes: this.#regexes }
-    this.#departure = new Departure(options, parts)
-    this.classic = new ClassicMembers(options, {
+    this.#departure = new Departure(context, parts)
+    this.classic = new ClassicMembers(context, {
       timers: this.#timers,
       updater: this.#updater,
       departure: this.#departure,
       newMemberId: () => this.#newMemberId(),
     })
-    this.replays = consumerReplays(options.groups, (groupId) => this.#tellDeleted(groupId))
+    this.replays = consumerReplays(context.groups, (groupId) => this.#tellDeleted(groupId))
   }
 
   onLoaded(): Outcome<never> {
     this.#isLoaded = true
     this.#regexes.onNewTopics()
-    for (const group of this.#options.groups.values()) {
+    for (const group of this.#context.groups.values()) {
       if (!(group instanceof ConsumerGroup)) continue
       for (const member of group.members.values()) {
         this.#timers.keepSession(group.groupId, member)
@@ -92,7 +92,7 @@ export class ConsumerGroups implements GroupKind {
 
   heartbeat(heartbeat: ConsumerHeartbeat): Outcome<Answer> {
     const { groupId, memberEpoch } = heartbeat.request
-    const before = this.#options.groups.get(groupId)
+    const before = this.#context.groups.get(groupId)
     const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
     const outcome = isLeaving ? this.#leave(heartbeat.request) : this.#heartbeat(heartbeat)
     if (!(outcome instanceof Refusal)) {
@@ -102,7 +102,7 @@ export class ConsumerGroups implements GroupKind {
     }
     const { errorCode, errorMessage } = outcome
     const fields = { group: groupId, request: 'consumer-heartbeat', errorCode }
-    this.#options.events.emit('group.request-refused', fields)
+    this.#context.events.emit('group.request-refused', fields)
     return { records: [], answer: { errorCode, errorMessage } }
   }
 
@@ -140,7 +140,7 @@ export class ConsumerGroups implements GroupKind {
     const answer = {
       memberId,
       memberEpoch: member.memberEpoch,
-      heartbeatIntervalMs: this.#options.settingOf(groupId, 'consumer.heartbeat.interval.ms'),
+      heartbeatIntervalMs: this.#context.settingOf(groupId, 'consumer.heartbeat.interval.ms'),
       assignment: isAssigned ? assignmentAnswer(member.assigned) : null,
     }
     return { records, answer }
@@ -152,7 +152,7 @@ export class ConsumerGroups implements GroupKind {
     isJoining: boolean,
     records: CoordinatorRecord[],
   ): ConsumerGroup | Refusal {
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     if (group instanceof ConsumerGroup) return group
     if (group === undefined && !isJoining) {
       return notFound(`Consumer group ${groupId} not found.`)
@@ -166,9 +166,9 @@ export class ConsumerGroups implements GroupKind {
 
   /** Converts a non-empty classic group to a consumer group (online upgrade). */
   #upgrade(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup | Refusal {
-    const refusal = refusalOfUpgrade(group, this.#options.config)
+    const refusal = refusalOfUpgrade(group, this.#context.config)
     if (refusal !== null) return refusal
-    const next = upgraded(group, this.#options)
+    const next = upgraded(group, this.#context)
     if (next instanceof Refusal) return next
     records.push(...group.tombstones(), ...wholeGroupRecords(next))
     return next
@@ -177,7 +177,7 @@ export class ConsumerGroups implements GroupKind {
   /** Restarts the members' sessions, and tells members with a pending join or sync to rejoin. */
   #afterUpgrade(before: ClassicGroup): void {
     this.#rebalance.endGroup(before, ErrorCode.REBALANCE_IN_PROGRESS)
-    const group = this.#options.groups.get(before.groupId)
+    const group = this.#context.groups.get(before.groupId)
     if (!(group instanceof ConsumerGroup)) return
     for (const member of group.members.values()) {
       if (member.classic !== null) this.#timers.keepSession(group.groupId, member)
@@ -186,7 +186,7 @@ export class ConsumerGroups implements GroupKind {
 
   #leave(request: ConsumerGroupHeartbeatRequest): Outcome<Answer> | Refusal {
     const { groupId, memberId, memberEpoch, instanceId } = request
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     if (group === undefined) return notFound(`Group ${groupId} not found.`)
     if (!(group instanceof ConsumerGroup)) {
       return notFound(`Group ${groupId} is not a consumer group.`)
@@ -205,11 +205,11 @@ export class ConsumerGroups implements GroupKind {
 
   /** Removes a member that missed a deadline. */
   #expire(groupId: string, memberId: string, duty: Duty): Outcome<never> {
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     const member = group instanceof ConsumerGroup ? group.members.get(memberId) : undefined
     if (!(group instanceof ConsumerGroup) || member === undefined) return NO_OUTCOME
     if (duty === 'rebalance' && member.state !== 'unrevoked') return NO_OUTCOME
-    this.#options.events.emit('group.member-expired', {
+    this.#context.events.emit('group.member-expired', {
       group: groupId,
       member: memberId,
       reason: duty,
@@ -221,7 +221,7 @@ export class ConsumerGroups implements GroupKind {
   }
 
   #refusalOfSize(group: ConsumerGroup, memberId: string): Refusal | null {
-    const { consumerMaxSize } = this.#options.config
+    const { consumerMaxSize } = this.#context.config
     if (group.members.size < consumerMaxSize || group.members.has(memberId)) return null
     const message = `The consumer group has reached its maximum capacity of ${consumerMaxSize} members.`
     return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
@@ -229,7 +229,7 @@ export class ConsumerGroups implements GroupKind {
 
   /** Only v0 clients need a generated ID. The format is Kafka's. */
   #newMemberId(): string {
-    return randomUuid((count) => this.#options.random.bytes(count))
+    return randomUuid((count) => this.#context.random.bytes(count))
   }
 
   /** Deletions that are replayed during loading emit no events. */
@@ -237,16 +237,16 @@ export class ConsumerGroups implements GroupKind {
     this.#told.delete(groupId)
     if (!this.#isLoaded) return
     const fields = { group: groupId, state: 'Dead', generation: 0, members: 0 }
-    this.#options.events.emit('group.state-changed', fields)
+    this.#context.events.emit('group.state-changed', fields)
   }
 
   #tell(groupId: string): void {
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     if (!(group instanceof ConsumerGroup) || this.#told.get(groupId) === group.state) return
     const { state, generation, members } = group
     this.#told.set(groupId, state)
     const fields = { group: groupId, state, generation, members: members.size }
-    this.#options.events.emit('group.state-changed', fields)
+    this.#context.events.emit('group.state-changed', fields)
   }
 }
 

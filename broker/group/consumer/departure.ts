@@ -1,7 +1,7 @@
 import { assert } from '../../../src/base/assert.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import type { Rebalance } from '../rebalance.ts'
 import { groupMetadataRecord } from '../records.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
@@ -13,20 +13,20 @@ import type { Regexes } from './regexes.ts'
 
 /** Removes members, and downgrades the group when its last consumer-protocol member leaves. */
 export class Departure {
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
   readonly #rebalance: Rebalance
   readonly #timers: ConsumerTimers
   readonly #regexes: Regexes
 
   constructor(
-    options: GroupKindOptions,
+    context: ShardContext,
     parts: {
       readonly rebalance: Rebalance
       readonly timers: ConsumerTimers
       readonly regexes: Regexes
     },
   ) {
-    this.#options = options
+    this.#context = context
     this.#rebalance = parts.rebalance
     this.#timers = parts.timers
     this.#regexes = parts.regexes
@@ -38,12 +38,12 @@ export class Departure {
     const leaving = new Set(members.map(({ memberId }) => memberId))
     if (leaving.size === 0) return { records: [] }
     const staying = [...group.members.values()].filter(({ memberId }) => !leaving.has(memberId))
-    if (mayDowngrade(staying, this.#options.config)) {
+    if (mayDowngrade(staying, this.#context.config)) {
       const kept = staying.map((member) => ({ member, target: group.targetOf(member.memberId) }))
       const ids = [...group.members.keys()]
       return this.downgrade(group, kept, ids, 'its last consumer left', leaving)
     }
-    const hash = this.#options.hashes.ofAll(group.topicsWithout(leaving))
+    const hash = this.#context.hashes.ofAll(group.topicsWithout(leaving))
     return {
       records: [
         ...[...leaving].flatMap((memberId) => memberTombstones(groupId, memberId)),
@@ -68,14 +68,14 @@ export class Departure {
     leaving: Iterable<string> = [],
   ): Outcome<never> & { readonly records: readonly CoordinatorRecord[] } {
     const { groupId } = group
-    const value = downgradedValue(group.groupEpoch, staying, this.#options)
+    const value = downgradedValue(group.groupEpoch, staying, this.#context)
     return {
       records: [
         ...consumerGroupTombstones(groupId, recorded, [...group.regexes.keys()]),
         groupMetadataRecord(groupId, value),
       ],
       onAppended: () => {
-        const classic = this.#options.groups.get(groupId)
+        const classic = this.#context.groups.get(groupId)
         assert(classic instanceof ClassicGroup, `group ${groupId} is a classic one by its record`)
         for (const memberId of leaving) this.#timers.forget(groupId, memberId)
         for (const { member } of staying) {

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import { rangeAssignor } from '../assignors/range-assignor.ts'
 import { uniformAssignor } from '../assignors/uniform-assignor.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import { isSameSet, type Assignment, type TopicPartitions } from '../modern/assignment.ts'
 import type { Assignor } from '../modern/assignor.ts'
 import { changedTargets, computeTarget, idsOf } from '../modern/target-assignment.ts'
@@ -49,12 +49,12 @@ export interface Subscribed {
 
 /** Turns a member's request into subscription, target assignment and current assignment records. */
 export class MemberUpdater {
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
   readonly #regexes: Regexes
   readonly #timers: ConsumerTimers
 
-  constructor(options: GroupKindOptions, regexes: Regexes, timers: ConsumerTimers) {
-    this.#options = options
+  constructor(context: ShardContext, regexes: Regexes, timers: ConsumerTimers) {
+    this.#context = context
     this.#regexes = regexes
     this.#timers = timers
   }
@@ -92,7 +92,7 @@ export class MemberUpdater {
     hasSubscriptionChanged: boolean,
   ): ConsumerMember | Refusal {
     if (!hasSubscriptionChanged && isReconciledTo(member, targetEpoch)) return member
-    const subscribed = idsOf(topicsOfMembers([member], group.regexes), this.#options.topics)
+    const subscribed = idsOf(topicsOfMembers([member], group.regexes), this.#context.topics)
     const next = reconcile(member, {
       targetEpoch,
       target,
@@ -122,7 +122,7 @@ export class MemberUpdater {
   /** Refreshes the metadata hash. Returns the group epoch, bumped if forced or the hash changed. */
   #bump({ group, member, records }: MemberUpdate, mustBump: boolean): number {
     const topics = topicsOfMembers(group.membersWith(member), group.regexes)
-    const hash = this.#options.hashes.ofAll(topics)
+    const hash = this.#context.hashes.ofAll(topics)
     const isBumped = mustBump || hash !== group.metadataHash
     const groupEpoch = group.groupEpoch + (isBumped ? 1 : 0)
     if (isBumped) records.push(groupEpochRecord(group.groupId, groupEpoch, hash))
@@ -132,7 +132,7 @@ export class MemberUpdater {
   }
 
   #mayAssign(group: ConsumerGroup): boolean {
-    const { settingOf, clock } = this.#options
+    const { settingOf, clock } = this.#context
     const intervalMs = settingOf(group.groupId, 'consumer.assignment.interval.ms')
     return group.isAssignmentDue(clock.wallMs(), intervalMs)
   }
@@ -141,7 +141,7 @@ export class MemberUpdater {
     { group, member, records }: MemberUpdate,
     groupEpoch: number,
   ): ReadonlyMap<string, Assignment> {
-    const { topics, clock, config } = this.#options
+    const { topics, clock, config } = this.#context
     const members = [...group.membersWith(member)]
     const assignor = preferredAssignor(members, config.consumerAssignors)
     const target = computeTarget(

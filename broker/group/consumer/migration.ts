@@ -7,7 +7,7 @@ import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { ClassicGroup } from '../classic-group.ts'
 import { readAssignment, readSubscription, writeAssignment } from '../embedded-protocol.ts'
 import type { GroupConfig } from '../group-config.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import { selectProtocol, type Member } from '../member.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
@@ -52,7 +52,7 @@ export function refusalOfUpgrade(group: ClassicGroup, config: GroupConfig): Refu
  */
 export function upgraded(
   group: ClassicGroup,
-  { topics, hashes }: GroupKindOptions,
+  { topics, hashes }: ShardContext,
 ): ConsumerGroup | Refusal {
   const { groupId, generation, protocolName } = group
   const next = new ConsumerGroup(groupId)
@@ -115,7 +115,7 @@ export function mayDowngrade(staying: readonly ConsumerMember[], config: GroupCo
 export function downgradedValue(
   generation: number,
   staying: readonly DowngradedMember[],
-  { topics, clock }: GroupKindOptions,
+  { topics, clock }: ShardContext,
 ): Input<GroupMetadataValue> {
   const protocol = selectProtocol(staying.map(({ member }) => protocolsOf(member)))
   return {

@@ -2,7 +2,7 @@ import { PatternError } from '../../../src/base/patterns/pattern-error.ts'
 import { compileRe2, re2Problem } from '../../../src/base/patterns/re2.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type CoordinatorRecord, type Outcome } from '../../coordinator/outcome.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import { isSameSet } from '../modern/assignment.ts'
 import { ConsumerGroup, topicsOfMembers } from './consumer-group.ts'
 import { regexOf, type ConsumerMember } from './consumer-member.ts'
@@ -20,17 +20,17 @@ export type RegexChange = 'same' | 'updated' | 'resolved'
  * operation, and assignments use the persisted result.
  */
 export class Regexes {
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
   /** The metadata offset at which a topic was last created. */
   #newTopicsVersion = -1
 
-  constructor(options: GroupKindOptions) {
-    this.#options = options
+  constructor(context: ShardContext) {
+    this.#context = context
   }
 
   /** Marks resolved regexes as stale, after topic creation or loading. */
   onNewTopics(): void {
-    this.#newTopicsVersion = this.#options.topics.version()
+    this.#newTopicsVersion = this.#context.topics.version()
   }
 
   update(
@@ -67,7 +67,7 @@ export class Regexes {
 
   #refreshIfDue(group: ConsumerGroup, member: ConsumerMember, isNew: boolean): void {
     if (regexOf(member) === null && !group.hasRegexMembers) return
-    const { clock, config, timers } = this.#options
+    const { clock, config, timers } = this.#context
     const wanted = new Set([...group.membersWith(member)].map(regexOf))
     wanted.delete(null)
     const timer = `group-regex ${group.groupId}`
@@ -88,7 +88,7 @@ export class Regexes {
 
   /** Persists the topics that each regex matches, and bumps the group epoch if they changed. */
   #resolve(groupId: string, regexes: readonly string[]): Outcome<never> {
-    const { clock, groups, hashes, topics } = this.#options
+    const { clock, groups, hashes, topics } = this.#context
     const group = groups.get(groupId)
     if (!(group instanceof ConsumerGroup)) return NO_OUTCOME
     const names = [...topics.names()]

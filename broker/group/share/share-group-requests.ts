@@ -12,23 +12,27 @@ import type { Input } from '../../../src/wire/schema.ts'
 import { gather } from '../../coordinator/gather.ts'
 import type { ShardRequest } from '../../coordinator/shard-host.ts'
 import type { GroupSetting } from '../group-settings.ts'
-import type { GroupShard } from '../group-shard.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { topicPartitionsOf } from '../modern/assignment.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
 import type { ShareGroup, ShareMember } from './share-group.ts'
+import type { ShareGroups } from './share-groups.ts'
 import { errorOf, type HeartbeatAnswer } from './share-heartbeat.ts'
 import { askAll, type ShareStates } from './share-states-port.ts'
 import { SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 
 type Respond<Response> = (response: Input<Response>) => void
 
+interface ShardWithShares {
+  readonly shares: ShareGroups
+}
+
 export interface ShareGroupRequestsOptions {
   readonly settingOf: GroupSetting
   readonly topics: TopicDirectory
   readonly states: ShareStates
   /** Runs a request on the group's shard. */
-  readonly ask: <Answer>(groupId: string, request: ShardRequest<GroupShard, Answer>) => void
+  readonly ask: <Answer>(groupId: string, request: ShardRequest<ShardWithShares, Answer>) => void
 }
 
 /** Handles ShareGroupHeartbeat and ShareGroupDescribe. */

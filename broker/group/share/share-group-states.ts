@@ -2,7 +2,7 @@ import type { Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord, Outcome } from '../../coordinator/outcome.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { recordOf } from '../records.ts'
 import {
@@ -38,10 +38,10 @@ export interface StateDeletion {
  * be resumed if the group coordinator fails in between.
  */
 export class ShareGroupStates {
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
 
-  constructor(options: GroupKindOptions) {
-    this.#options = options
+  constructor(context: ShardContext) {
+    this.#context = context
   }
 
   /** Records the result of initializing share partitions. */
@@ -60,13 +60,13 @@ export class ShareGroupStates {
     groupId: string,
     topics: readonly AlteredTopic[],
   ): Outcome<{ readonly problem: ShareProblem | null; readonly stateEpoch: number }> {
-    const group = this.#options.groups.has(groupId) ? this.#find(groupId) : new ShareGroup(groupId)
+    const group = this.#context.groups.has(groupId) ? this.#find(groupId) : new ShareGroup(groupId)
     const problem = this.#problemWith(groupId, group)
     if (problem !== null || group === null) {
       return { records: [], answer: { problem, stateEpoch: 0 } }
     }
     const answer = { problem: null, stateEpoch: group.groupEpoch }
-    const atMs = this.#options.clock.wallMs()
+    const atMs = this.#context.clock.wallMs()
     const wanted = topics.map(
       ({ topicId, name, offsets }) =>
         [topicId, { name, partitions: new Set(offsets.keys()), atMs }] as const,
@@ -96,7 +96,7 @@ export class ShareGroupStates {
   /** Stops tracking deleted topics. The share coordinator deletes their state by itself. */
   dropTopics(deleted: ReadonlySet<Uuid>): readonly CoordinatorRecord[] {
     const records: CoordinatorRecord[] = []
-    for (const group of this.#options.groups.values()) {
+    for (const group of this.#context.groups.values()) {
       if (!(group instanceof ShareGroup)) continue
       const { initializing, initialized, deleting } = group.begun
       const ids = [...initializing.keys(), ...initialized.keys(), ...deleting.keys()]
@@ -129,7 +129,7 @@ export class ShareGroupStates {
     const topics = new Map<Uuid, BegunTopic>()
     const unknown = new Map<string, ShareProblem>()
     for (const name of topicNames) {
-      const topicId = this.#options.topics.byName(name)?.id ?? ''
+      const topicId = this.#context.topics.byName(name)?.id ?? ''
       const begun = initialized.get(topicId)
       const [again] = deleting.has(topicId) ? this.#whole(topicId) : []
       const topic = begun ?? again?.[1]
@@ -154,17 +154,17 @@ export class ShareGroupStates {
   }
 
   #whole(topicId: Uuid) {
-    const topic = this.#options.topics.byId(topicId)
+    const topic = this.#context.topics.byId(topicId)
     if (topic === null) return []
     const partitions = new Set(Array.from({ length: topic.partitionCount }, (_, index) => index))
     return [[topicId, { name: topic.name, partitions, atMs: 0 }] as const]
   }
 
   #named(topics: readonly TopicPartitions[]): BegunPartitions {
-    const atMs = this.#options.clock.wallMs()
+    const atMs = this.#context.clock.wallMs()
     return new Map(
       topics.map(({ topicId, partitions }) => {
-        const name = this.#options.topics.byId(topicId)?.name ?? '<UNKNOWN>'
+        const name = this.#context.topics.byId(topicId)?.name ?? '<UNKNOWN>'
         return [topicId, { name, partitions: new Set(partitions), atMs }]
       }),
     )
@@ -173,7 +173,7 @@ export class ShareGroupStates {
   /** Returns an error if the group is missing, has another type or has members. */
   #problemWith(groupId: string, group: ShareGroup | null): ShareProblem | null {
     if (group === null) {
-      const isOther = this.#options.groups.has(groupId)
+      const isOther = this.#context.groups.has(groupId)
       const text = `Group ${groupId} ${isOther ? 'is not a share group' : 'not found'}.`
       return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: text }
     }
@@ -183,7 +183,7 @@ export class ShareGroupStates {
   }
 
   #find(groupId: string): ShareGroup | null {
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     return group instanceof ShareGroup ? group : null
   }
 }

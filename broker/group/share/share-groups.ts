@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { NO_OUTCOME, type Outcome } from '../../coordinator/outcome.ts'
 import type { GroupKind } from '../group.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import { replayOf } from '../records.ts'
 import { begunTopicsOf, NOTHING_BEGUN } from './begun-topics.ts'
@@ -29,11 +29,11 @@ const LEFT_EPOCH = -1
 export class ShareGroups implements GroupKind {
   readonly replays: GroupKind['replays']
   readonly states: ShareGroupStates
-  readonly #options: GroupKindOptions
+  readonly #context: ShardContext
 
-  constructor(options: GroupKindOptions) {
-    this.#options = options
-    this.states = new ShareGroupStates(options)
+  constructor(context: ShardContext) {
+    this.#context = context
+    this.states = new ShareGroupStates(context)
     this.replays = new Map([
       replayOf(GROUP_EPOCH, ({ groupId }, value) => {
         if (value === null) this.#drop(groupId)
@@ -73,7 +73,7 @@ export class ShareGroups implements GroupKind {
       replayOf(BEGUN_TOPICS, ({ groupId }, value) => {
         const group = value === null ? this.find(groupId) : this.#made(groupId)
         if (group === null) return
-        const nowMs = this.#options.clock.wallMs()
+        const nowMs = this.#context.clock.wallMs()
         group.begun = value === null ? NOTHING_BEGUN : begunTopicsOf(value, nowMs)
       }),
     ])
@@ -81,13 +81,13 @@ export class ShareGroups implements GroupKind {
 
   /** Null if the group does not exist or has another type. */
   find(groupId: string): ShareGroup | null {
-    const group = this.#options.groups.get(groupId)
+    const group = this.#context.groups.get(groupId)
     return group instanceof ShareGroup ? group : null
   }
 
   /** Every member gets a full session timeout after loading. */
   onLoaded(): Outcome<never> {
-    for (const group of this.#options.groups.values()) {
+    for (const group of this.#context.groups.values()) {
       if (!(group instanceof ShareGroup)) continue
       for (const memberId of group.memberIds) this.#watchSession(group.groupId, memberId)
     }
@@ -96,7 +96,7 @@ export class ShareGroups implements GroupKind {
 
   heartbeat(request: ShareHeartbeat): Outcome<HeartbeatAnswer> {
     const { groupId, memberId } = request
-    const known = this.#options.groups.get(groupId)
+    const known = this.#context.groups.get(groupId)
     const isOther = known !== undefined && !(known instanceof ShareGroup)
     if (isOther) {
       const text = `Group ${groupId} is not a share group.`
@@ -113,11 +113,11 @@ export class ShareGroups implements GroupKind {
     const present = group ?? new ShareGroup(groupId)
     const isLeaving = request.memberEpoch < 0
     const { records, answer } = isLeaving
-      ? leave(this.#options, present, request)
-      : beat(this.#options, present, request)
+      ? leave(this.#context, present, request)
+      : beat(this.#context, present, request)
     if (answer.error !== null) return answered(answer)
     const onAppended = (): void => {
-      if (isLeaving) this.#options.timers.cancel(sessionTimer(groupId, memberId))
+      if (isLeaving) this.#context.timers.cancel(sessionTimer(groupId, memberId))
       else this.#watchSession(groupId, memberId)
       if (records.length > 0) this.#tell(groupId)
     }
@@ -125,12 +125,12 @@ export class ShareGroups implements GroupKind {
   }
 
   #watchSession(groupId: string, memberId: string): void {
-    const { timers, settingOf } = this.#options
+    const { timers, settingOf } = this.#context
     const timeoutMs = settingOf(groupId, 'share.session.timeout.ms')
     timers.schedule(sessionTimer(groupId, memberId), timeoutMs, () => {
       const group = this.find(groupId)
       if (group?.members.has(memberId) !== true) return NO_OUTCOME
-      const { records } = leave(this.#options, group, { groupId, memberId, memberEpoch: -1 })
+      const { records } = leave(this.#context, group, { groupId, memberId, memberEpoch: -1 })
       return { records, onAppended: () => this.#tell(groupId) }
     })
   }
@@ -139,12 +139,12 @@ export class ShareGroups implements GroupKind {
     const known = this.find(groupId)
     if (known !== null) return known
     const group = new ShareGroup(groupId)
-    this.#options.groups.set(groupId, group)
+    this.#context.groups.set(groupId, group)
     return group
   }
 
   #drop(groupId: string): void {
-    if (this.find(groupId) !== null) this.#options.groups.delete(groupId)
+    if (this.find(groupId) !== null) this.#context.groups.delete(groupId)
   }
 
   #change(groupId: string, memberId: string, changes: Partial<ShareMember>): void {
@@ -157,7 +157,7 @@ export class ShareGroups implements GroupKind {
     if (group === null) return
     const { state, generation, members } = group
     const fields = { group: groupId, state, generation, members: members.size }
-    this.#options.events.emit('group.state-changed', fields)
+    this.#context.events.emit('group.state-changed', fields)
   }
 }
 

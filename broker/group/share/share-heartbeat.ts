@@ -1,7 +1,7 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode, errorMessage } from '../../../src/wire/error-codes.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
-import type { GroupKindOptions } from '../group-shard.ts'
+import type { ShardContext } from '../shard-context.ts'
 import {
   isSameAssignment,
   isSameSet,
@@ -66,13 +66,9 @@ export function errorOf(errorCode: ErrorCode, text = errorMessage(errorCode)): H
 }
 
 /** Handles a join or a regular heartbeat. The member gets its target assignment immediately. */
-export function beat(
-  options: GroupKindOptions,
-  group: ShareGroup,
-  request: ShareHeartbeat,
-): Decided {
+export function beat(context: ShardContext, group: ShareGroup, request: ShareHeartbeat): Decided {
   const known = group.members.get(request.memberId) ?? null
-  const problem = refusalOf(options, group, known, request)
+  const problem = refusalOf(context, group, known, request)
   if (problem !== null) return { records: [], answer: problem }
   const records: CoordinatorRecord[] = []
   const { groupId } = group
@@ -83,10 +79,10 @@ export function beat(
     records.push(recordOf(MEMBER, { groupId, memberId: member.memberId }, memberValue(member)))
   }
   const members = new Map([...group.members, [member.memberId, member]])
-  const epoch = nextEpoch(options, group, members, isSubscriptionNew, records)
-  const target = nextTarget(options, group, members, epoch.groupEpoch, records)
+  const epoch = nextEpoch(context, group, members, isSubscriptionNew, records)
+  const target = nextTarget(context, group, members, epoch.groupEpoch, records)
   const assignment = target.assignments.get(member.memberId) ?? NO_ASSIGNMENT
-  const current = reconciled(options, member, assignment, target.epoch, epoch.isBumped)
+  const current = reconciled(context, member, assignment, target.epoch, epoch.isBumped)
   if (current !== member) {
     const { memberEpoch, previousMemberEpoch, assigned } = current
     const assignedPartitions = topicPartitionsOf(assigned)
@@ -95,7 +91,7 @@ export function beat(
   }
   const isFull = request.memberEpoch === 0 || request.subscribedTopicNames !== null
   const isTold = isFull || !isSameAssignment(before.assigned, current.assigned)
-  const toBegin = unbegun(options, group, members)
+  const toBegin = unbegun(context, group, members)
   if (toBegin.size > 0) {
     records.push(recordOf(BEGUN_TOPICS, { groupId }, begunTopicsValue(beginning(group, toBegin))))
   }
@@ -113,7 +109,7 @@ export function beat(
 
 /** Removes a member that left or whose session expired. */
 export function leave(
-  { hashes }: GroupKindOptions,
+  { hashes }: ShardContext,
   group: ShareGroup,
   { memberId, memberEpoch }: Pick<ShareHeartbeat, 'groupId' | 'memberId' | 'memberEpoch'>,
 ): Decided {
@@ -136,7 +132,7 @@ export function leave(
 }
 
 function refusalOf(
-  { config }: GroupKindOptions,
+  { config }: ShardContext,
   group: ShareGroup,
   member: ShareMember | null,
   { memberId, memberEpoch }: ShareHeartbeat,
@@ -189,7 +185,7 @@ function memberValue(member: ShareMember) {
 
 /** Bumps the group epoch if subscriptions, topics or the assignable partitions changed. */
 function nextEpoch(
-  { hashes }: GroupKindOptions,
+  { hashes }: ShardContext,
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
   isSubscriptionNew: boolean,
@@ -228,7 +224,7 @@ interface Target {
 }
 
 function nextTarget(
-  { clock, settingOf, topics }: GroupKindOptions,
+  { clock, settingOf, topics }: ShardContext,
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
   groupEpoch: number,
@@ -263,7 +259,7 @@ function nextTarget(
 }
 
 function reconciled(
-  { topics }: GroupKindOptions,
+  { topics }: ShardContext,
   member: ShareMember,
   target: Assignment,
   targetEpoch: number,
@@ -282,7 +278,7 @@ function reconciled(
 
 /** Subscribed partitions that are neither initialized nor recently requested. */
 function unbegun(
-  { clock, topics, config }: GroupKindOptions,
+  { clock, topics, config }: ShardContext,
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
 ): BegunPartitions {
