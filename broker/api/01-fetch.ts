@@ -24,8 +24,8 @@ import type { FetchContext, FetchSessionAnswer } from '../replica/fetch/fetch-se
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { leaderEndpoints } from './shared/topic-lookup.ts'
 
-type TopicAnswer = NonNullable<Input<FetchResponse>['responses']>[number]
-type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number]
+type TopicResponse = NonNullable<Input<FetchResponse>['responses']>[number]
+type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 
 const CURRENT_LEADER_VERSION = 16
 const NO_EPOCH = -1
@@ -54,16 +54,16 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
       return
     }
     if (!ISOLATION_LEVELS.has(request.isolationLevel)) {
-      respond(refusalOf(context, fetch.partitions))
+      respond(invalidIsolationResponse(context, fetch.partitions))
       return
     }
-    const { good, bad, failures } = resolved(context, fetch.partitions)
-    const asked = bad.length === 0 ? good : [...good, ...bad]
+    const { valid, invalid, failures } = resolvePartitions(context, fetch.partitions)
+    const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
     const finish = (results: readonly FetchPartitionResult[]): void => {
       const all = failures.length === 0 ? results : [...results, ...failures]
-      respond(responseOf(context, fetch.answer(asked, all), replicaId >= 0))
+      respond(responseOf(context, fetch.answer(requested, all), replicaId >= 0))
     }
-    if (good.length === 0) return finish([])
+    if (valid.length === 0) return finish([])
     context.services.replicas.fetch(
       {
         replicaId,
@@ -76,7 +76,7 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
         clientId: context.clientId,
         rackId: request.rackId,
         listenerName: context.listenerName,
-        entries: good.map(({ entry }) => entry),
+        entries: valid.map(({ entry }) => entry),
       },
       finish,
     )
@@ -134,17 +134,20 @@ function addEntries(
 }
 
 interface Resolved {
-  readonly good: readonly SessionPartition[]
+  readonly valid: readonly SessionPartition[]
   /** Partitions that are missing from the committed metadata. */
-  readonly bad: readonly SessionPartition[]
+  readonly invalid: readonly SessionPartition[]
   readonly failures: readonly FetchPartitionResult[]
 }
 
 /** Runs on every request, because a session's topics can be created or deleted at any time. */
-function resolved(context: RequestContext, partitions: readonly SessionPartition[]): Resolved {
+function resolvePartitions(
+  context: RequestContext,
+  partitions: readonly SessionPartition[],
+): Resolved {
   const image = context.services.image()
-  const good: SessionPartition[] = []
-  const bad: SessionPartition[] = []
+  const valid: SessionPartition[] = []
+  const invalid: SessionPartition[] = []
   const failures: FetchPartitionResult[] = []
   for (const partition of partitions) {
     const { topic, topicId } = partition.entry
@@ -152,22 +155,22 @@ function resolved(context: RequestContext, partitions: readonly SessionPartition
     const known = isById ? image.topicsById.get(topicId) : image.topicsByName.get(topic)
     if (known?.partitions.has(partition.entry.partition) === true) {
       if (topic === '') partition.entry = { ...partition.entry, topic: known.name }
-      good.push(partition)
+      valid.push(partition)
     } else {
       const isIdUnknown = isById && known === undefined
       const code = isIdUnknown ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      bad.push(partition)
+      invalid.push(partition)
       failures.push({ ...fetchFailure(partition.entry, code), abortedTransactions: [] })
     }
   }
-  return { good, bad, failures }
+  return { valid, invalid, failures }
 }
 
 /**
  * Kafka treats an invalid isolation level as an unexpected error. It sets the top-level error and,
  * in versions with topic names, each partition's error.
  */
-function refusalOf(
+function invalidIsolationResponse(
   context: RequestContext,
   partitions: readonly SessionPartition[],
 ): Input<FetchResponse> {
@@ -182,24 +185,24 @@ function refusalOf(
 
 function responseOf(
   context: RequestContext,
-  answer: FetchSessionAnswer,
+  sessionResult: FetchSessionAnswer,
   isFollower: boolean,
 ): Input<FetchResponse> {
   const usesTopicIds = context.apiVersion >= TOPIC_IDS_VERSION
   const moved = new Set<number>()
-  const topics: { topic: string; topicId: string; partitions: PartitionAnswer[] }[] = []
-  for (const result of answer.results) {
+  const topics: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = []
+  for (const result of sessionResult.results) {
     let topic = topics.at(-1)
     const isSame = usesTopicIds ? topic?.topicId === result.topicId : topic?.topic === result.topic
     if (topic === undefined || !isSame) {
       topic = { topic: result.topic, topicId: result.topicId, partitions: [] }
       topics.push(topic)
     }
-    topic.partitions.push(partitionAnswer(context.apiVersion, result, moved))
+    topic.partitions.push(partitionResponse(context.apiVersion, result, moved))
   }
   return {
-    errorCode: answer.error,
-    sessionId: answer.sessionId,
+    errorCode: sessionResult.error,
+    sessionId: sessionResult.sessionId,
     responses: topics,
     nodeEndpoints:
       context.apiVersion >= NODE_ENDPOINTS_VERSION && !isFollower
@@ -208,23 +211,23 @@ function responseOf(
   }
 }
 
-function partitionAnswer(
+function partitionResponse(
   version: number,
   result: FetchPartitionResult,
   moved: Set<number>,
-): PartitionAnswer {
+): PartitionResponse {
   const { error, currentLeader, divergingEpoch } = result
   const isMoved =
     error === ErrorCode.NOT_LEADER_OR_FOLLOWER || error === ErrorCode.FENCED_LEADER_EPOCH
   if (isMoved && currentLeader.leaderId !== -1) moved.add(currentLeader.leaderId)
   // Kafka returns the log offsets only if there is no error.
-  const isGood = error === ErrorCode.NONE
+  const isSuccess = error === ErrorCode.NONE
   return {
     partitionIndex: result.partition,
     errorCode: error,
-    highWatermark: isGood ? result.highWatermark : UNKNOWN_OFFSET,
-    lastStableOffset: isGood ? result.lastStableOffset : UNKNOWN_OFFSET,
-    logStartOffset: isGood ? result.logStartOffset : UNKNOWN_OFFSET,
+    highWatermark: isSuccess ? result.highWatermark : UNKNOWN_OFFSET,
+    lastStableOffset: isSuccess ? result.lastStableOffset : UNKNOWN_OFFSET,
+    logStartOffset: isSuccess ? result.logStartOffset : UNKNOWN_OFFSET,
     abortedTransactions: result.abortedTransactions,
     preferredReadReplica: result.preferredReadReplica,
     records: result.records,

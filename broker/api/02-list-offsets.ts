@@ -44,7 +44,7 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
     let next = 0
     respond({
       topics: topics.map(({ name, partitions }) => {
-        const ofTopic = onlyOnce(results.slice(next, next + partitions.length))
+        const ofTopic = dedupeResults(results.slice(next, next + partitions.length))
         next += partitions.length
         return {
           name,
@@ -62,7 +62,7 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
 }
 
 /** A duplicate partition gets a single error, listed after the other results. */
-function onlyOnce(results: readonly ListOffsetsResult[]): readonly ListOffsetsResult[] {
+function dedupeResults(results: readonly ListOffsetsResult[]): readonly ListOffsetsResult[] {
   const first = new Map(results.map((result) => [result.partition, result]))
   if (first.size === results.length) return results
   const isRepeated = ({ error }: ListOffsetsResult): boolean => error === ErrorCode.INVALID_REQUEST

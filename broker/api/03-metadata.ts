@@ -22,9 +22,9 @@ import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS } from './shared/authorized-operat
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<MetadataResponse>
-type TopicAnswer = NonNullable<Response['topics']>[number]
+type TopicResponse = NonNullable<Response['topics']>[number]
 type MetadataTopics = NonNullable<MetadataRequest['topics']>
-type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number]
+type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 
 const BY_ID_VERSION = 12
 
@@ -34,9 +34,9 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
   maxVersion: 13,
   listeners: ['broker'],
   handle(context, request, respond) {
-    const refused = refusalOf(context.apiVersion, request)
-    if (refused !== null) {
-      respond(refused)
+    const rejection = validateRequest(context.apiVersion, request)
+    if (rejection !== null) {
+      respond(rejection)
       return
     }
     const image = context.services.image()
@@ -45,7 +45,7 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
       brokers: alive,
       clusterId: context.services.clusterId,
       controllerId: alive[0]?.nodeId ?? -1,
-      topics: askedTopics(context, request, image),
+      topics: describeTopics(context, request, image),
       ...(request.includeClusterAuthorizedOperations
         ? { clusterAuthorizedOperations: CLUSTER_OPERATIONS }
         : {}),
@@ -54,23 +54,23 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
 }
 
 /** v10 and v11 have a topic ID field but allow only names. Later versions require either one. */
-function refusalOf(version: number, { topics }: MetadataRequest): Response | null {
-  const asked = topics ?? []
-  const isOfName = ({ name, topicId }: MetadataTopics[number]): boolean =>
+function validateRequest(version: number, { topics }: MetadataRequest): Response | null {
+  const requested = topics ?? []
+  const isByName = ({ name, topicId }: MetadataTopics[number]): boolean =>
     name !== null && topicId === ZERO_UUID
-  if (version < BY_ID_VERSION && !asked.every(isOfName)) {
-    return wholeRefusal(asked, ErrorCode.INVALID_REQUEST)
+  if (version < BY_ID_VERSION && !requested.every(isByName)) {
+    return errorResponse(requested, ErrorCode.INVALID_REQUEST)
   }
-  if (asked.some(({ name, topicId }) => name === null && topicId === ZERO_UUID)) {
-    return wholeRefusal(asked, ErrorCode.UNKNOWN_SERVER_ERROR)
+  if (requested.some(({ name, topicId }) => name === null && topicId === ZERO_UUID)) {
+    return errorResponse(requested, ErrorCode.UNKNOWN_SERVER_ERROR)
   }
   return null
 }
 
-function wholeRefusal(asked: MetadataTopics, errorCode: number): Response {
+function errorResponse(requested: MetadataTopics, errorCode: number): Response {
   return {
     brokers: [],
-    topics: asked.map(({ name, topicId }) => ({ errorCode, name: name ?? '', topicId })),
+    topics: requested.map(({ name, topicId }) => ({ errorCode, name: name ?? '', topicId })),
     errorCode,
   }
 }
@@ -89,54 +89,63 @@ function aliveBrokers(
   return alive.sort((a, b) => (a.nodeId ?? 0) - (b.nodeId ?? 0))
 }
 
-function askedTopics(
+function describeTopics(
   context: RequestContext,
   request: MetadataRequest,
   image: MetadataImage,
-): TopicAnswer[] {
+): TopicResponse[] {
   const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  const withOperations = (topic: TopicImage): TopicAnswer => ({
+  const withOperations = (topic: TopicImage): TopicResponse => ({
     ...describe(context, topic, image),
     ...(request.includeTopicAuthorizedOperations
       ? { topicAuthorizedOperations: TOPIC_OPERATIONS }
       : {}),
   })
   if (isAll) return [...image.topicsByName.values()].map(withOperations)
-  const once = new Map(
-    (request.topics ?? []).map((asked) => [`${asked.topicId} ${asked.name}`, asked]),
+  const distinct = new Map(
+    (request.topics ?? []).map((requested) => [
+      `${requested.topicId} ${requested.name}`,
+      requested,
+    ]),
   )
-  const topics = [...once.values()].map((asked): TopicAnswer => {
-    if (asked.topicId !== ZERO_UUID) {
-      const topic = image.topicsById.get(asked.topicId)
+  const topics = [...distinct.values()].map((requested): TopicResponse => {
+    if (requested.topicId !== ZERO_UUID) {
+      const topic = image.topicsById.get(requested.topicId)
       return topic === undefined
-        ? { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, topicId: asked.topicId, name: null }
+        ? { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, topicId: requested.topicId, name: null }
         : withOperations(topic)
     }
-    const name = asked.name ?? ''
+    const name = requested.name ?? ''
     const topic = image.topicsByName.get(name)
-    return topic === undefined ? missing(context, request, name) : withOperations(topic)
+    return topic === undefined
+      ? describeMissingTopic(context, request, name)
+      : withOperations(topic)
   })
   return topics.sort((a, b) => responseRank(a) - responseRank(b))
 }
 
 /** Kafka lists unknown topic IDs, then existing topics, then unknown topic names. */
-function responseRank({ errorCode }: TopicAnswer): number {
+function responseRank({ errorCode }: TopicResponse): number {
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return 0
   return errorCode === ErrorCode.NONE ? 1 : 2
 }
 
-function missing(context: RequestContext, request: MetadataRequest, name: string): TopicAnswer {
-  const answer = { name, topicId: ZERO_UUID, isInternal: isInternalTopic(name) }
-  if (!isLegalTopicName(name)) return { ...answer, errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }
+function describeMissingTopic(
+  context: RequestContext,
+  request: MetadataRequest,
+  name: string,
+): TopicResponse {
+  const topic = { name, topicId: ZERO_UUID, isInternal: isInternalTopic(name) }
+  if (!isLegalTopicName(name)) return { ...topic, errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }
   const { services, apiVersion } = context
   const isAllowed = apiVersion < 4 || request.allowAutoTopicCreation
   if (isAllowed && services.config.boolean('auto.create.topics.enable')) {
     services.topicCreation.requestTopic(name)
   }
-  return { ...answer, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
+  return { ...topic, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
 }
 
-function describe(context: RequestContext, topic: TopicImage, image: MetadataImage): TopicAnswer {
+function describe(context: RequestContext, topic: TopicImage, image: MetadataImage): TopicResponse {
   return {
     errorCode: ErrorCode.NONE,
     name: topic.name,
@@ -152,7 +161,7 @@ function describePartition(
   context: RequestContext,
   state: PartitionState,
   image: MetadataImage,
-): PartitionAnswer {
+): PartitionResponse {
   const { hasLeader, isLeaderReachable, offlineReplicas } = partitionHealth(
     image,
     state,

@@ -22,8 +22,12 @@ export const describeGroupsHandler: ApiHandler<DescribeGroupsRequest, DescribeGr
   listeners: ['broker'],
   handle({ services, apiVersion }, request, respond) {
     services.groups.describeGroups(apiVersion, request, (response) => {
-      const isTold = request.includeAuthorizedOperations
-      respond(isTold ? { ...response, groups: withOperations(response.groups ?? []) } : response)
+      const includesOperations = request.includeAuthorizedOperations
+      respond(
+        includesOperations
+          ? { ...response, groups: withOperations(response.groups ?? []) }
+          : response,
+      )
     })
   },
 }

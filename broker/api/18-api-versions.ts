@@ -32,15 +32,18 @@ export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsRespo
       respond({ errorCode: ErrorCode.INVALID_REQUEST })
       return
     }
-    if (!isMeant(context, request)) {
+    if (!isIntendedNode(context, request)) {
       respond({ errorCode: ErrorCode.REBOOTSTRAP_REQUIRED })
       return
     }
-    answer(context, respond)
+    respondWithVersions(context, respond)
   },
 }
 
-function isMeant({ services }: RequestContext, { clusterId, nodeId }: ApiVersionsRequest): boolean {
+function isIntendedNode(
+  { services }: RequestContext,
+  { clusterId, nodeId }: ApiVersionsRequest,
+): boolean {
   const isSameCluster = clusterId === null || clusterId === services.clusterId
   return isSameCluster && (nodeId === ANY_NODE || nodeId === services.nodeId)
 }
@@ -52,7 +55,7 @@ function hasSoftwareNames(request: ApiVersionsRequest): boolean {
   )
 }
 
-function answer(context: RequestContext, respond: Respond<ApiVersionsResponse>): void {
+function respondWithVersions(context: RequestContext, respond: Respond<ApiVersionsResponse>): void {
   const { services, listener, apiVersion } = context
   const image = services.image()
   const finalized = [...image.features].map(([name, level]) => ({

@@ -28,13 +28,15 @@ export const deleteTopicsHandler: ApiHandler<DeleteTopicsRequest, DeleteTopicsRe
       timeoutMs: request.timeoutMs,
       respond,
       failure: (errorCode, errorMessage) => ({
-        responses: askedTopics(request).map((topic) => ({ ...topic, errorCode, errorMessage })),
+        responses: requestedTopics(request).map((topic) => ({ ...topic, errorCode, errorMessage })),
       }),
     })
   },
 }
 
-function askedTopics(request: DeleteTopicsRequest): { name: string | null; topicId?: string }[] {
+function requestedTopics(
+  request: DeleteTopicsRequest,
+): { name: string | null; topicId?: string }[] {
   if (request.topicNames.length > 0) return request.topicNames.map((name) => ({ name }))
   return request.topics.map(({ name, topicId }) => ({ name, topicId }))
 }

@@ -34,17 +34,17 @@ export const deleteRecordsHandler: ApiHandler<DeleteRecordsRequest, DeleteRecord
   maxVersion: 2,
   listeners: ['broker'],
   handle(context, request, respond) {
-    const refused: Result[] = []
+    const rejected: Result[] = []
     const entries: Entry[] = []
     for (const entry of distinctEntries(request)) {
-      const error = problemWith(context, entry)
+      const error = validateEntry(context, entry)
       if (error === ErrorCode.NONE) entries.push(entry)
-      else refused.push({ ...entry, error, lowWatermark: -1 })
+      else rejected.push({ ...entry, error, lowWatermark: -1 })
     }
     context.services.replicas.deleteRecords({
       timeoutMs: request.timeoutMs,
       entries,
-      respond: (results) => respond({ topics: byTopic([...refused, ...results]) }),
+      respond: (results) => respond({ topics: byTopic([...rejected, ...results]) }),
     })
   },
 }
@@ -60,7 +60,7 @@ function distinctEntries({ topics }: DeleteRecordsRequest): Iterable<Entry> {
   return entries.values()
 }
 
-function problemWith({ services }: RequestContext, { topic, partition }: Entry): number {
+function validateEntry({ services }: RequestContext, { topic, partition }: Entry): number {
   if (services.image().partition(topic, partition) === null) {
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }

@@ -52,9 +52,9 @@ export const addPartitionsToTxnHandler: ApiHandler<
     }
     const { transactions } = request
     const results = new Map<string, TopicResults>()
-    const answer = (): void => {
+    const finish = (): void => {
       // Kafka fails the entire request if its transaction.version cannot store a transaction.
-      const isUnsupported = [...results.values()].some(saysUnsupported)
+      const isUnsupported = [...results.values()].some(hasUnsupportedVersion)
       respond(
         isUnsupported
           ? { errorCode: ErrorCode.UNSUPPORTED_VERSION, resultsByTransaction: [] }
@@ -67,12 +67,12 @@ export const addPartitionsToTxnHandler: ApiHandler<
       )
     }
     let missing = transactions.length
-    if (missing === 0) answer()
+    if (missing === 0) finish()
     for (const transaction of transactions) {
       handleOne(context, transaction, (topicResults) => {
         results.set(transaction.transactionalId, topicResults)
         missing -= 1
-        if (missing === 0) answer()
+        if (missing === 0) finish()
       })
     }
   },
@@ -88,11 +88,13 @@ function handleOne(
   const partitions = topics.flatMap(({ name, partitions: numbers }) =>
     numbers.map((partition) => ({ topic: name, partition })),
   )
-  const refusals = new Map(
-    partitions.map((partition) => [partition, refusalOf(context, partition)]),
+  const validationErrors = new Map(
+    partitions.map((partition) => [partition, validatePartition(context, partition)]),
   )
-  if ([...refusals.values()].some((error) => error !== ErrorCode.NONE)) {
-    respond(resultsOf(partitions, (partition) => refusalAmong(refusals.get(partition))))
+  if ([...validationErrors.values()].some((error) => error !== ErrorCode.NONE)) {
+    respond(
+      resultsOf(partitions, (partition) => errorOrNotAttempted(validationErrors.get(partition))),
+    )
     return
   }
   const request = { transactionalId, producerId, producerEpoch, partitions }
@@ -109,21 +111,21 @@ function handleOne(
   }
   const clientVersion = apiVersion < BATCHED_VERSION ? 0 : 2
   services.transactions.addPartitions(request, clientVersion, (error) => {
-    const told = fencedErrorFor(apiVersion, FENCED_VERSION, error)
+    const clientError = fencedErrorFor(apiVersion, FENCED_VERSION, error)
     // As in Kafka, the response mirrors the request, including duplicate and empty topics.
     respond(
       topics.map(({ name, partitions: numbers }) => ({
         name,
         resultsByPartition: numbers.map((partitionIndex) => ({
           partitionIndex,
-          partitionErrorCode: told,
+          partitionErrorCode: clientError,
         })),
       })),
     )
   })
 }
 
-function saysUnsupported(results: TopicResults): boolean {
+function hasUnsupportedVersion(results: TopicResults): boolean {
   return results.some(({ resultsByPartition = [] }) =>
     resultsByPartition.some(
       ({ partitionErrorCode }) => partitionErrorCode === ErrorCode.UNSUPPORTED_VERSION,
@@ -132,7 +134,7 @@ function saysUnsupported(results: TopicResults): boolean {
 }
 
 /** Only brokers (v4 and later) may add partitions of internal topics. */
-function refusalOf(
+function validatePartition(
   { services, apiVersion }: RequestContext,
   { topic, partition }: TopicPartition,
 ): ErrorCode {
@@ -145,7 +147,7 @@ function refusalOf(
 }
 
 /** A valid partition gets OPERATION_NOT_ATTEMPTED if another partition is invalid. */
-function refusalAmong(error: ErrorCode = ErrorCode.NONE): ErrorCode {
+function errorOrNotAttempted(error: ErrorCode = ErrorCode.NONE): ErrorCode {
   return error === ErrorCode.NONE ? ErrorCode.OPERATION_NOT_ATTEMPTED : error
 }
 

@@ -29,24 +29,24 @@ export const writeTxnMarkersHandler: ApiHandler<WriteTxnMarkersRequest, WriteTxn
   listeners: ['broker'],
   handle(context, request, respond) {
     const results: Results[] = request.markers.map(() => new Map())
-    let left = 1
-    const landed = (): void => {
-      left -= 1
-      if (left === 0) respond({ markers: answersOf(request.markers, results) })
+    let pending = 1
+    const completeOne = (): void => {
+      pending -= 1
+      if (pending === 0) respond({ markers: markerResults(request.markers, results) })
     }
     for (const [index, marker] of request.markers.entries()) {
       const own = results[index] ?? new Map()
-      if (refuseNobody(context, marker, own)) continue
-      left += 2
-      endOffsets(context, marker, own, landed)
-      endRecords(context, marker, own, landed)
+      if (rejectInvalidMarker(context, marker, own)) continue
+      pending += 2
+      writeOffsetsMarkers(context, marker, own, completeOne)
+      writeDataMarkers(context, marker, own, completeOne)
     }
-    landed()
+    completeOne()
   },
 }
 
 /** Returns one result per producer ID. Markers without partitions get no result. */
-function answersOf(
+function markerResults(
   markers: readonly WritableTxnMarker[],
   results: readonly Results[],
 ): NonNullable<Input<WriteTxnMarkersResponse>['markers']> {
@@ -75,7 +75,7 @@ function answersOf(
 }
 
 /** Rejects a marker with a negative ID, epoch or version, which would stay in the log forever. */
-function refuseNobody(
+function rejectInvalidMarker(
   context: RequestContext,
   marker: WritableTxnMarker,
   results: Results,
@@ -108,29 +108,29 @@ function isHosted(
   return false
 }
 
-function endOffsets(
+function writeOffsetsMarkers(
   context: RequestContext,
   marker: WritableTxnMarker,
   results: Results,
   done: () => void,
 ): void {
   const hosted = partitionsOf(marker, true).filter((each) => isHosted(context, each, results))
-  let left = hosted.length + 1
-  const landed = (): void => {
-    left -= 1
-    if (left === 0) done()
+  let pending = hosted.length + 1
+  const completeOne = (): void => {
+    pending -= 1
+    if (pending === 0) done()
   }
   for (const { topic, partition } of hosted) {
     context.services.groups.endTransaction(partition, endOf(marker), (error) => {
-      results.set(topicPartitionKey(topic, partition), shownError(error))
-      landed()
+      results.set(topicPartitionKey(topic, partition), toLeaderError(error))
+      completeOne()
     })
   }
-  landed()
+  completeOne()
 }
 
 /** The transaction coordinator expects a leader error, and then retries with the new leader. */
-function shownError(error: ErrorCode): ErrorCode {
+function toLeaderError(error: ErrorCode): ErrorCode {
   switch (error) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
     case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
@@ -151,7 +151,7 @@ function endOf(marker: WritableTxnMarker) {
   }
 }
 
-function endRecords(
+function writeDataMarkers(
   context: RequestContext,
   marker: WritableTxnMarker,
   results: Results,
@@ -178,8 +178,8 @@ function endRecords(
         isControl: true,
       }),
     })),
-    respond: (answers) => {
-      for (const { topic, partition, error } of answers) {
+    respond: (appends) => {
+      for (const { topic, partition, error } of appends) {
         results.set(topicPartitionKey(topic, partition), error)
       }
       done()

@@ -32,7 +32,7 @@ const RESOURCE_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
 type Result = NonNullable<Input<DescribeConfigsResponse>['results']>[number]
 type Resource = DescribeConfigsRequest['resources'][number]
 
-interface Refusal {
+interface ResourceError {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
@@ -44,15 +44,15 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
   listeners: ['broker', 'controller'],
   handle({ services }, request, respond) {
     const { resources } = request
-    const isReadable = resources.every(({ resourceType }) => RESOURCE_TYPES.has(resourceType))
+    const hasKnownTypes = resources.every(({ resourceType }) => RESOURCE_TYPES.has(resourceType))
     respond({
       results: resources.map((resource) => {
         const { resourceType, resourceName } = resource
-        const described = isReadable
+        const described = hasKnownTypes
           ? describe(services, resource)
           : invalid(errorMessage(ErrorCode.INVALID_REQUEST) ?? '')
         if ('errorCode' in described) return { resourceType, resourceName, ...described }
-        const configs = chosen(described, resource, request)
+        const configs = selectConfigs(described, resource, request)
         return { resourceType, resourceName, configs }
       }),
     })
@@ -62,7 +62,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
 function describe(
   services: NodeServices,
   { resourceType, resourceName: name }: Resource,
-): readonly DescribedConfig[] | Refusal {
+): readonly DescribedConfig[] | ResourceError {
   const { configs } = services.image()
   switch (resourceType) {
     case ResourceType.TOPIC:
@@ -85,7 +85,7 @@ function describe(
 function describeTopicOf(
   { image, brokerConfigs }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | Refusal {
+): readonly DescribedConfig[] | ResourceError {
   const problem = problemWithTopicName(name)
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
@@ -99,34 +99,34 @@ function describeTopicOf(
 function describeBrokerOf(
   { brokerConfigs, nodeId }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | Refusal {
+): readonly DescribedConfig[] | ResourceError {
   if (name === '') return describeClusterDefault(brokerConfigs)
   const expected = `${nodeId} or empty string,`
-  return problemWithBrokerId(name, nodeId, expected) ?? describeBroker(brokerConfigs)
+  return validateBrokerId(name, nodeId, expected) ?? describeBroker(brokerConfigs)
 }
 
 function describeLoggersOf(
   { brokerLoggers, nodeId }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | Refusal {
+): readonly DescribedConfig[] | ResourceError {
   if (name === '') return invalid('Broker id must not be empty')
   return (
-    problemWithBrokerId(name, nodeId, String(nodeId)) ??
+    validateBrokerId(name, nodeId, String(nodeId)) ??
     [...brokerLoggers.levels].map(([logger, level]) => describeLogger(logger, level))
   )
 }
 
-function problemWithBrokerId(name: string, nodeId: number, expected: string): Refusal | null {
+function validateBrokerId(name: string, nodeId: number, expected: string): ResourceError | null {
   if (!/^[+-]?\d+$/.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`)
   if (Number(name) === nodeId) return null
   return invalid(`Unexpected broker id, expected ${expected} but received ${name}`)
 }
 
-function invalid(message: string): Refusal {
+function invalid(message: string): ResourceError {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: message }
 }
 
-function chosen(
+function selectConfigs(
   configs: readonly DescribedConfig[],
   resource: Resource,
   { includeSynonyms, includeDocumentation }: DescribeConfigsRequest,

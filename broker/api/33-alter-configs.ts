@@ -13,14 +13,14 @@ import {
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
-  answeredHere,
+  preprocessResources,
   invalidRequest,
   isForController,
-  failedAlike,
-  merged,
-  problemWithBroker,
-  problemWithConfigs,
-  type Refusal,
+  failAll,
+  mergeResults,
+  validateBrokerConfigs,
+  validateConfigs,
+  type ResourceResult,
 } from './shared/config-preparation.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -37,35 +37,37 @@ export const alterConfigsHandler: ApiHandler<AlterConfigsRequest, AlterConfigsRe
       services.controller.alterConfigs(apiVersion, request, respond)
       return
     }
-    const local = answeredHere(request.resources, (resource) => refusalOf(services, resource))
-    const left = request.resources.filter((resource) => !local.has(resource))
-    if (left.length === 0) {
-      respond({ responses: merged(request.resources, local, []) })
+    const local = preprocessResources(request.resources, (resource) =>
+      validateResource(services, resource),
+    )
+    const forwarded = request.resources.filter((resource) => !local.has(resource))
+    if (forwarded.length === 0) {
+      respond({ responses: mergeResults(request.resources, local, []) })
       return
     }
     forwardToController({
       api: alterConfigsApi,
       context,
-      request: { ...request, resources: left },
+      request: { ...request, resources: forwarded },
       timeoutMs: services.config.int('request.timeout.ms'),
-      respond: (answer) => {
-        if (answer === null || answer === 'close') return respond(answer)
-        respond({ responses: merged(request.resources, local, answer.responses ?? []) })
+      respond: (response) => {
+        if (response === null || response === 'close') return respond(response)
+        respond({ responses: mergeResults(request.resources, local, response.responses ?? []) })
       },
       failure: (errorCode, errorMessage) => ({
-        responses: failedAlike(left, errorCode, errorMessage),
+        responses: failAll(forwarded, errorCode, errorMessage),
       }),
     })
   },
 }
 
-function refusalOf(services: NodeServices, resource: Resource): Refusal | null {
+function validateResource(services: NodeServices, resource: Resource): ResourceResult | null {
   const { resourceType, resourceName, configs } = resource
   if (!isForController(resourceType) && resourceType !== ResourceType.BROKER) {
     return invalidRequest(`Unknown resource type ${resourceType}`)
   }
-  const problem = problemWithConfigs(configs, configs)
+  const problem = validateConfigs(configs, configs)
   if (problem !== null || resourceType !== ResourceType.BROKER) return problem
   const values = new Map(configs.map(({ name, value }) => [name, value ?? '']))
-  return problemWithBroker(services, resourceName, values)
+  return validateBrokerConfigs(services, resourceName, values)
 }

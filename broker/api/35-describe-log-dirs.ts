@@ -16,13 +16,13 @@ import type { ApiHandler } from './request-context.ts'
 
 const UNKNOWN_BYTES = -1
 
-type DirectoryAnswer = NonNullable<Input<DescribeLogDirsResponse>['results']>[number]
-type TopicAnswer = NonNullable<DirectoryAnswer['topics']>[number]
-type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number]
+type DirectoryResponse = NonNullable<Input<DescribeLogDirsResponse>['results']>[number]
+type TopicResponse = NonNullable<DirectoryResponse['topics']>[number]
+type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 
 interface Described {
   readonly topic: string
-  readonly described: PartitionAnswer
+  readonly described: PartitionResponse
 }
 
 export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> = {
@@ -31,9 +31,9 @@ export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, Describe
   maxVersion: 5,
   listeners: ['broker'],
   handle({ services, apiVersion }, request, respond) {
-    const isAsked = filterOf(request)
+    const isRequested = filterOf(request)
     const { replicas } = services
-    const results = replicas.directories.all.map((directory): DirectoryAnswer => {
+    const results = replicas.directories.all.map((directory): DirectoryResponse => {
       const { path, space, isOnline, isCordoned } = directory
       const volume = {
         totalBytes: space?.totalBytes ?? UNKNOWN_BYTES,
@@ -43,10 +43,10 @@ export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, Describe
         errorCode: isOnline ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR,
         logDir: path,
         topics: byTopic([
-          ...replicas.partitionsIn(directory).filter(isAsked).map(describedLog),
+          ...replicas.partitionsIn(directory).filter(isRequested).map(describedLog),
           ...replicas
             .futuresIn(directory)
-            .filter(({ partition }) => isAsked(partition))
+            .filter(({ partition }) => isRequested(partition))
             .map(describedFuture),
         ]),
         ...(apiVersion >= 4 ? volume : {}),
@@ -59,11 +59,11 @@ export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, Describe
 
 function filterOf({ topics }: DescribeLogDirsRequest): (partition: Partition) => boolean {
   if (topics === null) return () => true
-  const asked = new Map<string, Set<number>>()
+  const requested = new Map<string, Set<number>>()
   for (const { topic, partitions } of topics) {
-    asked.set(topic, new Set([...(asked.get(topic) ?? []), ...partitions]))
+    requested.set(topic, new Set([...(requested.get(topic) ?? []), ...partitions]))
   }
-  return ({ topic, partition }) => asked.get(topic)?.has(partition) === true
+  return ({ topic, partition }) => requested.get(topic)?.has(partition) === true
 }
 
 function describedLog({ topic, partition, log }: Partition): Described {
@@ -86,8 +86,8 @@ function describedFuture({ partition: { topic, partition }, log, lag }: FutureLo
   return { topic, described }
 }
 
-function byTopic(all: readonly Described[]): readonly TopicAnswer[] {
-  const topics = new Map<string, PartitionAnswer[]>()
+function byTopic(all: readonly Described[]): readonly TopicResponse[] {
+  const topics = new Map<string, PartitionResponse[]>()
   for (const { topic, described } of all) {
     const ofTopic = topics.get(topic)
     if (ofTopic === undefined) topics.set(topic, [described])

@@ -16,17 +16,17 @@ import { brokerConfigDef } from '../config/config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
-  answeredHere,
+  preprocessResources,
   DONE,
   invalidConfig,
   invalidRequest,
   isForController,
-  failedAlike,
-  merged,
-  problemWithBroker,
-  problemWithBrokerName,
-  problemWithConfigs,
-  type Refusal,
+  failAll,
+  mergeResults,
+  validateBrokerConfigs,
+  validateBrokerName,
+  validateConfigs,
+  type ResourceResult,
 } from './shared/config-preparation.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -52,46 +52,46 @@ export const incrementalAlterConfigsHandler: ApiHandler<
       services.controller.incrementalAlterConfigs(apiVersion, request, respond)
       return
     }
-    const local = answeredHere(request.resources, (resource) =>
-      answerOf(services, resource, request.validateOnly),
+    const local = preprocessResources(request.resources, (resource) =>
+      preprocessResource(services, resource, request.validateOnly),
     )
-    const left = request.resources.filter((resource) => !local.has(resource))
-    if (left.length === 0) {
-      respond({ responses: merged(request.resources, local, []) })
+    const forwarded = request.resources.filter((resource) => !local.has(resource))
+    if (forwarded.length === 0) {
+      respond({ responses: mergeResults(request.resources, local, []) })
       return
     }
     forwardToController({
       api: incrementalAlterConfigsApi,
       context,
-      request: { ...request, resources: left },
+      request: { ...request, resources: forwarded },
       timeoutMs: services.config.int('request.timeout.ms'),
-      respond: (answer) => {
-        if (answer === null || answer === 'close') return respond(answer)
-        respond({ responses: merged(request.resources, local, answer.responses ?? []) })
+      respond: (response) => {
+        if (response === null || response === 'close') return respond(response)
+        respond({ responses: mergeResults(request.resources, local, response.responses ?? []) })
       },
       failure: (errorCode, errorMessage) => ({
-        responses: failedAlike(left, errorCode, errorMessage),
+        responses: failAll(forwarded, errorCode, errorMessage),
       }),
     })
   },
 }
 
-function answerOf(
+function preprocessResource(
   services: NodeServices,
   resource: Resource,
   validateOnly: boolean,
-): Refusal | null {
+): ResourceResult | null {
   const { resourceType, configs } = resource
-  const valued = configs.filter(({ configOperation }) => configOperation !== DELETE)
-  const problem = problemWithConfigs(configs, valued)
+  const needingValue = configs.filter(({ configOperation }) => configOperation !== DELETE)
+  const problem = validateConfigs(configs, needingValue)
   if (problem !== null) return problem
-  const strange = configs.find(
+  const unknownOperation = configs.find(
     ({ configOperation }) => configOperation < SET || configOperation > SUBTRACT,
   )
-  if (strange !== undefined) {
-    return invalidRequest(`Unknown operations type ${strange.configOperation}`)
+  if (unknownOperation !== undefined) {
+    return invalidRequest(`Unknown operations type ${unknownOperation.configOperation}`)
   }
-  if (resourceType === ResourceType.BROKER) return problemWithChanges(services, resource)
+  if (resourceType === ResourceType.BROKER) return validateBrokerChanges(services, resource)
   if (resourceType === ResourceType.BROKER_LOGGER) {
     return alterLoggers(services, resource, validateOnly)
   }
@@ -101,33 +101,33 @@ function answerOf(
 }
 
 /** Validates the resulting broker configuration, not only the changed keys. */
-function problemWithChanges(
+function validateBrokerChanges(
   services: NodeServices,
   { resourceName, configs }: Resource,
-): Refusal | null {
-  const wanted = new Map(services.image().configs.of(ResourceType.BROKER, resourceName))
+): ResourceResult | null {
+  const resulting = new Map(services.image().configs.of(ResourceType.BROKER, resourceName))
   for (const { name, configOperation, value } of configs) {
-    if (configOperation === SET) wanted.set(name, value ?? '')
-    else if (configOperation === DELETE) wanted.delete(name)
+    if (configOperation === SET) resulting.set(name, value ?? '')
+    else if (configOperation === DELETE) resulting.delete(name)
     else if (brokerConfigDef.keys.get(name)?.type !== 'list') {
       const verb = configOperation === APPEND ? 'append' : 'subtract'
       return invalidConfig(`Config value ${verb} is not allowed for config key: ${name}`)
-    } else if (configOperation === APPEND) wanted.set(name, value ?? '')
+    } else if (configOperation === APPEND) resulting.set(name, value ?? '')
   }
-  return problemWithBroker(services, resourceName, wanted)
+  return validateBrokerConfigs(services, resourceName, resulting)
 }
 
 function alterLoggers(
   services: NodeServices,
   { resourceName, configs }: Resource,
   validateOnly: boolean,
-): Refusal {
+): ResourceResult {
   const unexpected = (id: string): string =>
     `Unexpected node id. Expected ${services.nodeId}, but received ${id}`
-  const wrongNode = problemWithBrokerName(services, resourceName, unexpected)
+  const wrongNode = validateBrokerName(services, resourceName, unexpected)
   if (wrongNode !== null) return wrongNode
   for (const change of configs) {
-    const problem = problemWithLogger(services, change)
+    const problem = validateLoggerChange(services, change)
     if (problem !== null) return problem
   }
   for (const { name, configOperation, value } of validateOnly ? [] : configs) {
@@ -136,10 +136,10 @@ function alterLoggers(
   return DONE
 }
 
-function problemWithLogger(
+function validateLoggerChange(
   { brokerLoggers }: NodeServices,
   { name, configOperation, value }: Change,
-): Refusal | null {
+): ResourceResult | null {
   if (configOperation === SET) {
     const problem = brokerLoggers.problemWith(name, value ?? '')
     return problem === null ? null : invalidConfig(problem)

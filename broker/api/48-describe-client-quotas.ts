@@ -24,7 +24,7 @@ const ORDER_OF_ALL_KEYS = ['producer_byte_rate', ...OTHER_KEYS]
 
 type Component = DescribeClientQuotasRequest['components'][number]
 
-interface Problem {
+interface FilterError {
   readonly errorCode: number
   readonly errorMessage: string
 }
@@ -38,7 +38,7 @@ export const describeClientQuotasHandler: ApiHandler<
   maxVersion: 1,
   listeners: ['broker'],
   handle({ services }, { components, strict }, respond) {
-    const problem = problemWithFilter(components)
+    const problem = validateFilter(components)
     if (problem !== null) {
       respond({ ...problem, entries: null })
       return
@@ -71,11 +71,11 @@ function isMatch({ entityType, matchType, match }: Component, entity: QuotaEntit
   return name === (matchType === DEFAULT ? null : match)
 }
 
-function invalid(errorMessage: string): Problem {
+function invalid(errorMessage: string): FilterError {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage }
 }
 
-function problemWithMatch({ matchType, match }: Component): Problem | null {
+function validateMatch({ matchType, match }: Component): FilterError | null {
   if (matchType === EXACT) {
     return match === null
       ? invalid('Request specified MATCH_TYPE_EXACT, but set match string to null.')
@@ -90,7 +90,7 @@ function problemWithMatch({ matchType, match }: Component): Problem | null {
     : invalid(`Request specified MATCH_TYPE_${name}, but also specified a match string.`)
 }
 
-function problemWithFilter(components: readonly Component[]): Problem | null {
+function validateFilter(components: readonly Component[]): FilterError | null {
   const seen = new Set<string>()
   for (const component of components) {
     const { entityType } = component
@@ -102,7 +102,7 @@ function problemWithFilter(components: readonly Component[]): Problem | null {
       const errorMessage = `Unsupported entity type ${entityType}`
       return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage }
     }
-    const mismatch = problemWithMatch(component)
+    const mismatch = validateMatch(component)
     if (mismatch !== null) return mismatch
     seen.add(entityType)
   }

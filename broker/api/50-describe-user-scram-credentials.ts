@@ -25,10 +25,11 @@ export const describeUserScramCredentialsHandler: ApiHandler<
   listeners: ['broker', 'controller'],
   handle({ services }, { users }, respond) {
     const { scram } = services.image()
-    const asked = users === null || users.length === 0 ? null : users.map(({ name }) => name)
-    const results = [...new Set(asked ?? scram.users())].map((user) => {
-      const isTwice = asked !== null && asked.indexOf(user) !== asked.lastIndexOf(user)
-      return isTwice ? duplicate(user) : describeUser(scram, user)
+    const requested = users === null || users.length === 0 ? null : users.map(({ name }) => name)
+    const results = [...new Set(requested ?? scram.users())].map((user) => {
+      const isDuplicate =
+        requested !== null && requested.indexOf(user) !== requested.lastIndexOf(user)
+      return isDuplicate ? duplicate(user) : describeUser(scram, user)
     })
     respond({ errorCode: ErrorCode.NONE, errorMessage: '', results })
   },

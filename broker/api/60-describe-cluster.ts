@@ -25,9 +25,9 @@ export const describeClusterHandler: ApiHandler<DescribeClusterRequest, Describe
   listeners: ['broker', 'controller'],
   handle(context, request, respond) {
     const served = context.listener === 'broker' ? BROKERS : CONTROLLERS
-    const asked = context.apiVersion === 0 ? BROKERS : request.endpointType
-    if (asked !== served) {
-      respond(refusal(context.apiVersion, asked, served))
+    const requested = context.apiVersion === 0 ? BROKERS : request.endpointType
+    if (requested !== served) {
+      respond(endpointTypeError(context.apiVersion, requested, served))
       return
     }
     const endpoints =
@@ -49,18 +49,22 @@ export const describeClusterHandler: ApiHandler<DescribeClusterRequest, Describe
 
 type Endpoint = NonNullable<Input<DescribeClusterResponse>['brokers']>[number]
 
-function refusal(version: number, asked: number, served: number): Input<DescribeClusterResponse> {
-  if (asked !== BROKERS && asked !== CONTROLLERS) {
+function endpointTypeError(
+  version: number,
+  requested: number,
+  served: number,
+): Input<DescribeClusterResponse> {
+  if (requested !== BROKERS && requested !== CONTROLLERS) {
     return {
       errorCode: ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-      errorMessage: `Unsupported endpoint type ${asked}`,
+      errorMessage: `Unsupported endpoint type ${requested}`,
     }
   }
   const nameOf = (type: number): string => (type === BROKERS ? 'BROKER' : 'CONTROLLER')
   return {
     // Version 0 clients do not know MISMATCHED_ENDPOINT_TYPE.
     errorCode: version === 0 ? ErrorCode.INVALID_REQUEST : ErrorCode.MISMATCHED_ENDPOINT_TYPE,
-    errorMessage: `The request was sent to an endpoint of type ${nameOf(served)}, but we wanted an endpoint of type ${nameOf(asked)}`,
+    errorMessage: `The request was sent to an endpoint of type ${nameOf(served)}, but we wanted an endpoint of type ${nameOf(requested)}`,
   }
 }
 

@@ -23,16 +23,16 @@ export const describeTransactionsHandler: ApiHandler<
   listeners: ['broker'],
   handle({ services }, { transactionalIds }, respond) {
     const described = new Map<number, Described>()
-    const answer = (): void => {
+    const finish = (): void => {
       respond({
         transactionStates: transactionalIds.flatMap((_, index) => described.get(index) ?? []),
       })
     }
-    if (transactionalIds.length === 0) answer()
+    if (transactionalIds.length === 0) finish()
     for (const [index, transactionalId] of transactionalIds.entries()) {
       services.transactions.describe(transactionalId, (state) => {
         described.set(index, state)
-        if (described.size === transactionalIds.length) answer()
+        if (described.size === transactionalIds.length) finish()
       })
     }
   },

@@ -31,12 +31,13 @@ export const listConfigResourcesHandler: ApiHandler<
   maxVersion: 1,
   listeners: ['broker'],
   handle(context, request, respond) {
-    const asked = context.apiVersion === 0 ? [ResourceType.CLIENT_METRICS] : request.resourceTypes
-    if (asked.some((type) => !TYPES.includes(type))) {
+    const requested =
+      context.apiVersion === 0 ? [ResourceType.CLIENT_METRICS] : request.resourceTypes
+    if (requested.some((type) => !TYPES.includes(type))) {
       respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
       return
     }
-    const types = asked.length === 0 ? TYPES : TYPES.filter((type) => asked.includes(type))
+    const types = requested.length === 0 ? TYPES : TYPES.filter((type) => requested.includes(type))
     respond({
       errorCode: ErrorCode.NONE,
       configResources: types.flatMap((resourceType) =>

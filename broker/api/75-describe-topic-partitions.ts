@@ -18,8 +18,8 @@ import { TOPIC_OPERATIONS } from './shared/authorized-operations.ts'
 import { partitionHealth } from './shared/partition-health.ts'
 
 type Response = Input<DescribeTopicPartitionsResponse>
-type TopicAnswer = NonNullable<Response['topics']>[number]
-type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number]
+type TopicResponse = NonNullable<Response['topics']>[number]
+type PartitionResponse = NonNullable<TopicResponse['partitions']>[number]
 type Cursor = NonNullable<DescribeTopicPartitionsRequest['cursor']>
 
 export const describeTopicPartitionsHandler: ApiHandler<
@@ -32,25 +32,28 @@ export const describeTopicPartitionsHandler: ApiHandler<
   listeners: ['broker'],
   handle(context, request, respond) {
     const { cursor } = request
-    const asked = request.topics.map(({ name }) => name)
-    if (cursor !== null && !isPossible(cursor, asked)) {
-      respond({ topics: asked.map(refusal) })
+    const requested = request.topics.map(({ name }) => name)
+    if (cursor !== null && !isValidCursor(cursor, requested)) {
+      respond({ topics: requested.map(invalidCursorTopic) })
       return
     }
-    const all = asked.length > 0 ? asked : context.services.image().topicsByName.keys()
+    const all = requested.length > 0 ? requested : context.services.image().topicsByName.keys()
     const names = [...new Set(all)].sort().filter((name) => name >= (cursor?.topicName ?? ''))
     const limit = context.services.config.int('max.request.partition.size.limit')
-    const room = Math.max(1, Math.min(request.responsePartitionLimit, limit))
-    respond(page(context, names, cursor, room))
+    const capacity = Math.max(1, Math.min(request.responsePartitionLimit, limit))
+    respond(page(context, names, cursor, capacity))
   },
 }
 
 /** The cursor must refer to one of the requested topics. */
-function isPossible({ topicName, partitionIndex }: Cursor, asked: readonly string[]): boolean {
-  return partitionIndex >= 0 && (asked.length === 0 || asked.includes(topicName))
+function isValidCursor(
+  { topicName, partitionIndex }: Cursor,
+  requested: readonly string[],
+): boolean {
+  return partitionIndex >= 0 && (requested.length === 0 || requested.includes(topicName))
 }
 
-function refusal(name: string): TopicAnswer {
+function invalidCursorTopic(name: string): TopicResponse {
   return { errorCode: ErrorCode.INVALID_REQUEST, name, topicId: ZERO_UUID }
 }
 
@@ -60,10 +63,10 @@ function page(
   cursor: Cursor | null,
   limit: number,
 ): Response {
-  const topics: TopicAnswer[] = []
-  let room = limit
+  const topics: TopicResponse[] = []
+  let capacity = limit
   for (const name of names) {
-    if (room === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } }
+    if (capacity === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } }
     const first = cursor?.topicName === name ? cursor.partitionIndex : 0
     const topic = context.services.image().topicsByName.get(name)
     if (topic === undefined) {
@@ -73,17 +76,17 @@ function page(
     const left = [...topic.partitions.values()]
       .filter(({ partition }) => partition >= first)
       .sort((a, b) => a.partition - b.partition)
-    topics.push(describe(context, topic, left.slice(0, room)))
-    const next = left[room]
+    topics.push(describe(context, topic, left.slice(0, capacity)))
+    const next = left[capacity]
     if (next !== undefined) {
       return { topics, nextCursor: { topicName: name, partitionIndex: next.partition } }
     }
-    room -= left.length
+    capacity -= left.length
   }
   return { topics, nextCursor: null }
 }
 
-function unknownTopic(name: string): TopicAnswer {
+function unknownTopic(name: string): TopicResponse {
   return {
     errorCode: isLegalTopicName(name)
       ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -99,7 +102,7 @@ function describe(
   context: RequestContext,
   topic: TopicImage,
   partitions: readonly PartitionState[],
-): TopicAnswer {
+): TopicResponse {
   return {
     errorCode: ErrorCode.NONE,
     name: topic.name,
@@ -110,7 +113,7 @@ function describe(
   }
 }
 
-function describePartition(context: RequestContext, state: PartitionState): PartitionAnswer {
+function describePartition(context: RequestContext, state: PartitionState): PartitionResponse {
   const { hasLeader, isLeaderReachable, offlineReplicas } = partitionHealth(
     context.services.image(),
     state,

@@ -26,10 +26,12 @@ export const shareGroupDescribeHandler: ApiHandler<
     }
     context.services.groups.shares.describe(request, ({ groups = [] }) => {
       const authorizedOperations = GROUP_OPERATIONS
-      const isTold = request.includeAuthorizedOperations
+      const includesOperations = request.includeAuthorizedOperations
       respond({
         groups: groups.map((group) =>
-          isTold && (group.errorCode ?? 0) === 0 ? { ...group, authorizedOperations } : group,
+          includesOperations && (group.errorCode ?? 0) === 0
+            ? { ...group, authorizedOperations }
+            : group,
         ),
       })
     })

@@ -23,14 +23,14 @@ import {
   isMemberId,
   type AcknowledgedPartition,
 } from './shared/share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, movedLeaders } from './shared/share-answers.ts'
+import { areSharesEnabled, byTopic, leaderHints } from './shared/share-answers.ts'
 
 /** Acquire modes: batch-optimized, and record limit (KIP-1206). */
 const BATCH_MODE = 0
 const STRICT_MODE = 1
 const NO_RECORDS = Buffer.alloc(0)
 
-type PartitionAnswer = NonNullable<
+type PartitionResponse = NonNullable<
   NonNullable<NonNullable<Input<ShareFetchResponse>['responses']>[number]['partitions']>[number]
 >
 
@@ -48,24 +48,24 @@ export const shareFetchHandler: ApiHandler<ShareFetchRequest, ShareFetchResponse
   handle(context, request, respond) {
     const { groupId, memberId } = request
     if (!areSharesEnabled(context)) return respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
-    if (groupId === null || !isMemberId(memberId) || isWrongRenewal(request)) {
+    if (groupId === null || !isMemberId(memberId) || isInvalidRenewal(request)) {
       return respond({ errorCode: ErrorCode.INVALID_REQUEST })
     }
     const member = { groupId, memberId }
     const session = openSession(context, member, request)
     if (session === ErrorCode.SHARE_SESSION_LIMIT_REACHED) {
       // Delay the response, because the client would otherwise retry immediately.
-      const refuse = (): void => respond({ errorCode: session })
-      context.services.clock.after(Math.max(0, request.maxWaitMs), 'share-fetch.refusal', refuse)
+      const reject = (): void => respond({ errorCode: session })
+      context.services.clock.after(Math.max(0, request.maxWaitMs), 'share-fetch.refusal', reject)
     } else if (typeof session === 'number') respond({ errorCode: session })
     else if (request.shareAcquireMode !== BATCH_MODE && request.shareAcquireMode !== STRICT_MODE) {
       respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
-    } else answer(context, member, request, session, respond)
+    } else acknowledgeAndFetch(context, member, request, session, respond)
   },
 }
 
 /** A renewal must not fetch records, because the fetch could outlast the locks. */
-function isWrongRenewal(request: ShareFetchRequest): boolean {
+function isInvalidRenewal(request: ShareFetchRequest): boolean {
   const { isRenewAck, maxBytes, minBytes, maxRecords, maxWaitMs } = request
   return isRenewAck && [maxBytes, minBytes, maxRecords, maxWaitMs].some((value) => value !== 0)
 }
@@ -101,7 +101,7 @@ function hasAnyAcknowledgement({ topics }: ShareFetchRequest): boolean {
 }
 
 /** Acknowledges and fetches, then combines both results in one response. */
-function answer(
+function acknowledgeAndFetch(
   context: RequestContext,
   member: Member,
   request: ShareFetchRequest,
@@ -110,7 +110,7 @@ function answer(
 ): void {
   let acknowledged: readonly AcknowledgedPartition[] = []
   let fetched: readonly PartitionResult[] = []
-  const landed = gather<null>(2, () => {
+  const complete = gather<null>(2, () => {
     if (request.shareSessionEpoch === CLOSING_EPOCH) {
       context.services.shareLeader.endSession(member.groupId, member.memberId)
     }
@@ -119,12 +119,12 @@ function answer(
   if (hasAnyAcknowledgement(request)) {
     acknowledgeAll(context, member, request, (results) => {
       acknowledged = results
-      landed(0, null)
+      complete(0, null)
     })
-  } else landed(0, null)
+  } else complete(0, null)
   fetch(context, member, request, session.partitions, (results) => {
     fetched = results
-    landed(1, null)
+    complete(1, null)
   })
 }
 
@@ -145,7 +145,7 @@ function fetch(
   const { services, clientId, listenerName } = context
   const image = services.image()
   const known: AskedPartition[] = []
-  const refused: PartitionResult[] = []
+  const rejected: PartitionResult[] = []
   for (const { topic, topicId, partition } of partitions) {
     if (topic !== null && image.topicsById.get(topicId)?.partitions.has(partition) === true) {
       known.push({ topic, topicId, partition })
@@ -153,7 +153,7 @@ function fetch(
     }
     const errorCode =
       topic === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    refused.push({ topicId, partition, errorCode, hasRecords: false, read: null })
+    rejected.push({ topicId, partition, errorCode, hasRecords: false, read: null })
   }
   // Each request starts with a different partition, so that none is starved.
   const first = known.length === 0 ? 0 : Math.max(0, request.shareSessionEpoch) % known.length
@@ -178,7 +178,7 @@ function fetch(
         hasRecords: result.records.length > 0,
         read: result,
       }))
-      done([...read, ...refused])
+      done([...read, ...rejected])
     },
   )
 }
@@ -189,17 +189,17 @@ function responseOf(
   fetched: readonly PartitionResult[],
   acknowledged: readonly AcknowledgedPartition[],
 ): Input<ShareFetchResponse> {
-  const { nodeEndpoints, currentLeaderOf } = movedLeaders(context)
+  const { nodeEndpoints, currentLeaderOf } = leaderHints(context)
   const left = new Map(acknowledged.map((each) => [keyOf(each), each]))
-  const answers = fetched.map((result) => {
+  const results = fetched.map((result) => {
     const own = left.get(keyOf(result))
     left.delete(keyOf(result))
     const currentLeader = currentLeaderOf(result, result.errorCode)
     const { errorCode, partition: partitionIndex, read, topicId } = result
     const records = read?.records ?? NO_RECORDS
     const acquiredRecords = read?.acquired ?? []
-    const told = { partitionIndex, errorCode, records, acquiredRecords, ...currentLeader }
-    return { topicId, partition: { ...told, ...acknowledgementOf(own) } }
+    const fields = { partitionIndex, errorCode, records, acquiredRecords, ...currentLeader }
+    return { topicId, partition: { ...fields, ...acknowledgementOf(own) } }
   })
   const others = [...left.values()].map((each) => ({
     topicId: each.topicId,
@@ -211,12 +211,12 @@ function responseOf(
   }))
   return {
     acquisitionLockTimeoutMs: context.services.shareLeader.settingsOf(groupId).recordLockMs(),
-    responses: byTopic<PartitionAnswer>([...answers, ...others]),
+    responses: byTopic<PartitionResponse>([...results, ...others]),
     nodeEndpoints: nodeEndpoints(),
   }
 }
 
-function acknowledgementOf(acknowledged: AcknowledgedPartition | undefined): PartitionAnswer {
+function acknowledgementOf(acknowledged: AcknowledgedPartition | undefined): PartitionResponse {
   const problem = acknowledged?.problem ?? null
   if (problem === null) return {}
   return { acknowledgeErrorCode: problem.error, acknowledgeErrorMessage: problem.text }

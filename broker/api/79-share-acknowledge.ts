@@ -12,7 +12,7 @@ import {
 import type { ApiHandler } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
 import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, movedLeaders } from './shared/share-answers.ts'
+import { areSharesEnabled, byTopic, leaderHints } from './shared/share-answers.ts'
 
 export const shareAcknowledgeHandler: ApiHandler<
   ShareAcknowledgeRequest,
@@ -33,13 +33,17 @@ export const shareAcknowledgeHandler: ApiHandler<
     if (error !== ErrorCode.NONE) return respond({ errorCode: error })
     acknowledgeAll(context, { groupId, memberId }, request, (results) => {
       if (shareSessionEpoch === CLOSING_EPOCH) shareLeader.endSession(groupId, memberId)
-      const { currentLeaderOf, nodeEndpoints } = movedLeaders(context)
+      const { currentLeaderOf, nodeEndpoints } = leaderHints(context)
       const responses = byTopic(
         results.map(({ topicId, partition, problem }) => {
           const errorCode = problem?.error ?? ErrorCode.NONE
-          const told = { partitionIndex: partition, errorCode, errorMessage: problem?.text ?? null }
+          const fields = {
+            partitionIndex: partition,
+            errorCode,
+            errorMessage: problem?.text ?? null,
+          }
           const currentLeader = currentLeaderOf({ topicId, partition }, errorCode)
-          return { topicId, partition: { ...told, ...currentLeader } }
+          return { topicId, partition: { ...fields, ...currentLeader } }
         }),
       )
       const acquisitionLockTimeoutMs = shareLeader.settingsOf(groupId).recordLockMs()

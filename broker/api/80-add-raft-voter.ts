@@ -22,7 +22,11 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
   handle(context, request, respond) {
     if (context.listener === 'controller') {
       const { clusterId } = request
-      const change = { what: 'adding', clusterId, problem: problemWith(request, context) } as const
+      const change = {
+        what: 'adding',
+        clusterId,
+        problem: validateRequest(request, context),
+      } as const
       respond(refusedVoterChange(change, quorumOf(context.services)))
       return
     }
@@ -37,7 +41,7 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
   },
 }
 
-function problemWith(
+function validateRequest(
   { voterId, voterDirectoryId, listeners }: AddRaftVoterRequest,
   { listenerName }: { readonly listenerName: string },
 ): string | null {
@@ -45,9 +49,9 @@ function problemWith(
     return "Add voter request didn't include a valid voter"
   }
   if (listeners.some(({ name }) => name === listenerName)) return null
-  const given = listeners.map(({ name, host, port }) => `ListenerName(${name})=${host}:${port}`)
+  const endpoints = listeners.map(({ name, host, port }) => `ListenerName(${name})=${host}:${port}`)
   return (
-    `Add voter request didn't include the endpoint (Endpoints(endpoints={${given.join(', ')}})) ` +
+    `Add voter request didn't include the endpoint (Endpoints(endpoints={${endpoints.join(', ')}})) ` +
     `for the default listener ListenerName(${listenerName})`
   )
 }

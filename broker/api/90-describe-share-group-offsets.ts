@@ -32,7 +32,8 @@ export const describeShareGroupOffsetsHandler: ApiHandler<
       if (!areSharesEnabled(context)) {
         put(index, { groupId, errorCode: ErrorCode.UNSUPPORTED_VERSION })
       } else if (topics?.length === 0) put(index, { groupId })
-      else context.services.groups.shareOffsets.describe(group, (answer) => put(index, answer))
+      else
+        context.services.groups.shareOffsets.describe(group, (described) => put(index, described))
     }
   },
 }

@@ -2,16 +2,16 @@
  * Collects `count` indexed results in any order, then calls `done` once. If `count` is 0, `done` is
  * called immediately.
  */
-export function gather<Answer>(
+export function gather<Result>(
   count: number,
-  done: (answers: readonly Answer[]) => void,
-): (index: number, answer: Answer) => void {
-  const answers: Answer[] = []
+  done: (results: readonly Result[]) => void,
+): (index: number, result: Result) => void {
+  const results: Result[] = []
   let missing = count
-  if (count === 0) done(answers)
-  return (index, answer) => {
-    answers[index] = answer
+  if (count === 0) done(results)
+  return (index, result) => {
+    results[index] = result
     missing -= 1
-    if (missing === 0) done(answers)
+    if (missing === 0) done(results)
   }
 }

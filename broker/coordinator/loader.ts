@@ -77,7 +77,7 @@ export class Loader {
     const bytes = log.read(partition, offsetBefore, stepBytes)
     forEachBatch(bytes, (header, position) => this.#replayBatch(bytes, header, position))
     if (this.#offsetNext === offsetBefore) {
-      throw new Error(`no batch at offset ${offsetBefore} of partition ${partition}`)
+      throw new Error(`Expected a batch at offset ${offsetBefore} of partition ${partition}`)
     }
   }
 

@@ -47,10 +47,15 @@ export function idlePorts(): ShardPorts {
       return clock
     },
   }
-  const draw = (): never => {
-    throw new AssertionError('a replay draws no random numbers')
+  const unavailable = (): never => {
+    throw new AssertionError('Replay must not use random numbers')
   }
-  const random: Random = { u32: draw, below: draw, bytes: draw, fork: draw }
+  const random: Random = {
+    u32: unavailable,
+    below: unavailable,
+    bytes: unavailable,
+    fork: unavailable,
+  }
   return {
     partition: 0,
     clock,

@@ -29,12 +29,12 @@ export interface TransactionEnd {
  * The result of an operation, like Kafka's CoordinatorResult. The runtime appends the records as
  * one batch, replays them into the shard, runs `onAppended`, and responds once they are committed.
  */
-export interface Outcome<Answer> {
+export interface Outcome<Res> {
   readonly records: readonly CoordinatorRecord[]
   /** Omitted if the shard responds through the request's `Reply`, now or later. */
-  readonly answer?: Answer
+  readonly response?: Res
   /** Set if the response reveals no uncommitted state and so need not wait for the commit. */
-  readonly leavesAtOnce?: boolean
+  readonly skipsCommitWait?: boolean
   /** False allows the records to be spread over several batches. */
   readonly isAtomic?: boolean
   readonly producer?: TransactionalProducer
@@ -55,9 +55,9 @@ export interface Outcome<Answer> {
 }
 
 /** Responds to one waiting client. Calls after the first are ignored. */
-export interface Reply<Answer> {
+export interface Reply<Res> {
   /** Responds once the current log end, including this operation's records, is committed. */
-  send(answer: Answer): void
+  send(response: Res): void
   /** Like `send`, but with an error response, which is sent immediately if the append fails. */
   fail(error: ErrorCode): void
 }

@@ -1,14 +1,14 @@
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { Reply } from './outcome.ts'
 
-export interface Responder<Answer> {
-  respond(answer: Answer): void
+export interface Responder<Res> {
+  respond(response: Res): void
   /** Builds this request's error response. */
-  onError(error: ErrorCode): Answer
+  onError(error: ErrorCode): Res
 }
 
 /** A response that is built but may have to wait for a commit. */
-export interface DecidedAnswer {
+export interface QueuedResponse {
   readonly isError: boolean
   deliver(): void
   /** Sends an error instead, because the commit failed or timed out. */
@@ -21,54 +21,54 @@ export interface OpenReply {
 }
 
 /** A request that is waiting for its response. */
-export class PendingReply<Answer> implements Reply<Answer>, OpenReply {
-  readonly #responder: Responder<Answer>
+export class PendingReply<Res> implements Reply<Res>, OpenReply {
+  readonly #responder: Responder<Res>
   readonly #open: Set<OpenReply>
-  readonly #decide: (answer: DecidedAnswer) => void
-  #isDecided = false
+  readonly #enqueue: (response: QueuedResponse) => void
+  #hasResponse = false
 
   /** Stays in `open` until the response is sent. The callback queues the response for the host. */
   constructor(
-    responder: Responder<Answer>,
+    responder: Responder<Res>,
     open: Set<OpenReply>,
-    decide: (answer: DecidedAnswer) => void,
+    enqueue: (response: QueuedResponse) => void,
   ) {
     this.#responder = responder
     this.#open = open
-    this.#decide = decide
+    this.#enqueue = enqueue
     open.add(this)
   }
 
-  send(answer: Answer): void {
-    this.#decideOnce(answer, false)
+  send(response: Res): void {
+    this.#enqueueOnce(response, false)
   }
 
   fail(error: ErrorCode): void {
-    this.#decideOnce(this.#responder.onError(error), true)
+    this.#enqueueOnce(this.#responder.onError(error), true)
   }
 
   /** Responds immediately. The response must not depend on uncommitted state. */
-  sendNow(answer: Answer): void {
-    this.#isDecided = true
-    this.#deliver(answer)
+  sendNow(response: Res): void {
+    this.#hasResponse = true
+    this.#deliver(response)
   }
 
   abort(error: ErrorCode): void {
-    this.#isDecided = true
+    this.#hasResponse = true
     this.#deliver(this.#responder.onError(error))
   }
 
-  #decideOnce(answer: Answer, isError: boolean): void {
-    if (this.#isDecided) return
-    this.#isDecided = true
-    this.#decide({
+  #enqueueOnce(response: Res, isError: boolean): void {
+    if (this.#hasResponse) return
+    this.#hasResponse = true
+    this.#enqueue({
       isError,
-      deliver: () => this.#deliver(answer),
+      deliver: () => this.#deliver(response),
       deliverError: (error) => this.#deliver(this.#responder.onError(error)),
     })
   }
 
-  #deliver(answer: Answer): void {
-    if (this.#open.delete(this)) this.#responder.respond(answer)
+  #deliver(response: Res): void {
+    if (this.#open.delete(this)) this.#responder.respond(response)
   }
 }

@@ -24,7 +24,7 @@ export interface RuntimeOptions<Shard extends CoordinatorShard> {
   createShard(ports: ShardPorts, partition: ShardPartition): Shard
 }
 
-export interface RuntimeRequest<Shard, Answer> extends ShardRequest<Shard, Answer> {
+export interface RuntimeRequest<Shard, Res> extends ShardRequest<Shard, Res> {
   readonly partition: number
 }
 
@@ -58,8 +58,8 @@ interface Slot<Shard extends CoordinatorShard> {
 export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   readonly #options: RuntimeOptions<Shard>
   readonly #slots = new Map<number, Slot<Shard>>()
-  readonly #entries: (() => void)[] = []
-  #isInside = false
+  readonly #queue: (() => void)[] = []
+  #isRunning = false
   #isClosed = false
 
   constructor(options: RuntimeOptions<Shard>) {
@@ -106,7 +106,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
    * other broker has written to the log.
    */
   onElected(partition: number, leaderEpoch: LeaderEpoch): void {
-    this.#enter(() => {
+    this.#runSerially(() => {
       const slot = this.#slots.get(partition)
       if (slot !== undefined && slot.host.leaderEpoch >= leaderEpoch) return
       if (slot !== undefined && slot.status !== 'failed') {
@@ -118,14 +118,14 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   }
 
   onResigned(partition: number): void {
-    this.#enter(() => this.#unload(partition, ErrorCode.NOT_COORDINATOR))
+    this.#runSerially(() => this.#unload(partition, ErrorCode.NOT_COORDINATOR))
   }
 
   /** Runs a request on its shard, or responds with an error if the shard is not active. */
-  request<Answer>(request: RuntimeRequest<Shard, Answer>): void {
-    this.#enter(() => {
+  request<Res>(request: RuntimeRequest<Shard, Res>): void {
+    this.#runSerially(() => {
       const slot = this.#slots.get(request.partition)
-      const error = this.#refusal(slot)
+      const error = this.#statusError(slot)
       if (slot === undefined || error !== ErrorCode.NONE) request.respond(request.onError(error))
       else slot.host.request(request)
     })
@@ -133,7 +133,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
 
   /** Runs an operation that has no client on every active shard. */
   performOnAll(operation: (shard: Shard) => Outcome<never>): void {
-    this.#enter(() => {
+    this.#runSerially(() => {
       for (const partition of this.activePartitions) {
         const host = this.#slots.get(partition)?.host
         host?.perform(() => operation(host.shard))
@@ -143,7 +143,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
 
   /** Fails pending and future requests with COORDINATOR_NOT_AVAILABLE. */
   close(): void {
-    this.#enter(() => {
+    this.#runSerially(() => {
       this.#isClosed = true
       for (const partition of this.#slots.keys()) {
         this.#unload(partition, ErrorCode.COORDINATOR_NOT_AVAILABLE)
@@ -151,7 +151,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
     })
   }
 
-  #refusal(slot: Slot<Shard> | undefined): ErrorCode {
+  #statusError(slot: Slot<Shard> | undefined): ErrorCode {
     if (this.#isClosed) return ErrorCode.COORDINATOR_NOT_AVAILABLE
     if (slot?.status === 'active') return ErrorCode.NONE
     return slot?.status === 'loading'
@@ -162,7 +162,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   #load(partition: number, leaderEpoch: LeaderEpoch): void {
     const { log, clock, random, events, commitTimeoutMs, loadStepBytes } = this.#options
     const perform = (operation: TimedOperation): void =>
-      this.#enter(() => slot.host.perform(operation))
+      this.#runSerially(() => slot.host.perform(operation))
     const timers = new ShardTimers(clock, perform)
     const shard = this.#options.createShard(
       { partition, clock, random, events, timers },
@@ -187,8 +187,8 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
       shard,
       clock,
       stepBytes: loadStepBytes,
-      onLoaded: (result) => this.#enter(() => this.#onLoaded(partition, slot, result)),
-      onFailed: (reason) => this.#enter(() => this.#onLoadFailed(partition, slot, reason)),
+      onLoaded: (result) => this.#runSerially(() => this.#onLoaded(partition, slot, result)),
+      onFailed: (reason) => this.#runSerially(() => this.#onLoadFailed(partition, slot, reason)),
     })
     const slot: Slot<Shard> = { host, timers, loader, status: 'loading' }
     this.#slots.set(partition, slot)
@@ -239,15 +239,14 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
       .sort((a, b) => a - b)
   }
 
-  #enter(step: () => void): void {
-    this.#entries.push(step)
-    if (this.#isInside) return
-    this.#isInside = true
+  #runSerially(step: () => void): void {
+    this.#queue.push(step)
+    if (this.#isRunning) return
+    this.#isRunning = true
     try {
-      for (let next = this.#entries.shift(); next !== undefined; next = this.#entries.shift())
-        next()
+      for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) next()
     } finally {
-      this.#isInside = false
+      this.#isRunning = false
     }
   }
 }

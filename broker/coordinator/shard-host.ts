@@ -8,7 +8,7 @@ import { coordinatorError } from './append-error.ts'
 import type { CoordinatorLog } from './log-port.ts'
 import {
   PendingReply,
-  type DecidedAnswer,
+  type QueuedResponse,
   type OpenReply,
   type Responder,
 } from './pending-reply.ts'
@@ -38,9 +38,9 @@ interface CommitHook {
   readonly operation: TimedOperation
 }
 
-export interface ShardRequest<Shard, Answer> extends Responder<Answer> {
+export interface ShardRequest<Shard, Res> extends Responder<Res> {
   /** Runs synchronously and must not retain any part of the outcome. */
-  run(shard: Shard, reply: Reply<Answer>): Outcome<Answer>
+  run(shard: Shard, reply: Reply<Res>): Outcome<Res>
   /** Maps a log error to this request's error. Default: `coordinatorError`. */
   readonly mapAppendError?: (error: ErrorCode) => ErrorCode
 }
@@ -63,9 +63,9 @@ export class ShardHost<Shard extends CoordinatorShard> {
   /** Pending requests, including those whose response is waiting for a commit. */
   readonly #open = new Set<OpenReply>()
   /** Responses built by the current operation. */
-  #decided: DecidedAnswer[] = []
+  #queued: QueuedResponse[] = []
   /** Responses keyed by the offset that must be committed first. */
-  readonly #waiting = new Map<Offset, DecidedAnswer[]>()
+  readonly #waiting = new Map<Offset, QueuedResponse[]>()
   /** Operations waiting for a commit. They survive timeouts and leader epoch changes. */
   readonly #hooks = new Set<CommitHook>()
   #isClosed = false
@@ -103,20 +103,20 @@ export class ShardHost<Shard extends CoordinatorShard> {
     this.perform(() => this.shard.onLoaded())
   }
 
-  request<Answer>(request: ShardRequest<Shard, Answer>): void {
-    assert(!this.#isClosed, 'requests go to open shards only')
-    const reply = new PendingReply(request, this.#open, (answer) => this.#decided.push(answer))
+  request<Res>(request: ShardRequest<Shard, Res>): void {
+    assert(!this.#isClosed, 'A closed shard must not receive requests')
+    const reply = new PendingReply(request, this.#open, (response) => this.#queued.push(response))
     const outcome = request.run(this.shard, reply)
     const error = this.#write(outcome)
     if (error === ErrorCode.NONE) {
       this.#onWritten(outcome)
-      if (outcome.answer !== undefined && outcome.leavesAtOnce === true)
-        reply.sendNow(outcome.answer)
-      else if (outcome.answer !== undefined) reply.send(outcome.answer)
+      if (outcome.response !== undefined && outcome.skipsCommitWait === true)
+        reply.sendNow(outcome.response)
+      else if (outcome.response !== undefined) reply.send(outcome.response)
     } else {
       const mapped = (request.mapAppendError ?? coordinatorError)(error)
       outcome.onAppendFailed?.(mapped)
-      if (outcome.answer !== undefined) reply.fail(mapped)
+      if (outcome.response !== undefined) reply.fail(mapped)
     }
     this.#flush(error !== ErrorCode.NONE)
   }
@@ -138,7 +138,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     this.#hooks.clear()
     const open = [...this.#open]
     for (const reply of open) reply.abort(error)
-    assert(this.#open.size === 0, 'a closed shard owes no answer')
+    assert(this.#open.size === 0, 'A closed shard must have no pending requests')
   }
 
   #onWritten({ onAppended, onCommitted }: Outcome<unknown>): void {
@@ -193,7 +193,7 @@ export class ShardHost<Shard extends CoordinatorShard> {
     if (error !== ErrorCode.NONE) return error
     assert(
       lastOffset >= this.#lastOffset + records.length,
-      'a batch is appended after the last one',
+      'A batch must be appended after the last replayed offset',
     )
     const producerId = producer?.producerId ?? NO_PRODUCER_ID
     const firstOffset = lastOffset - records.length + 1
@@ -249,25 +249,25 @@ export class ShardHost<Shard extends CoordinatorShard> {
    * error responses are sent immediately, because they do not depend on the log.
    */
   #flush(hasFailed: boolean): void {
-    const decided = this.#decided
-    if (decided.length === 0) return
-    this.#decided = []
+    const queued = this.#queued
+    if (queued.length === 0) return
+    this.#queued = []
     const isCommitted = this.#log.highWatermark(this.#partition) > this.#lastOffset
-    const mayLeave = (answer: DecidedAnswer): boolean =>
-      isCommitted || (hasFailed && answer.isError)
-    const waiting = decided.filter((answer) => !mayLeave(answer))
+    const canSend = (response: QueuedResponse): boolean =>
+      isCommitted || (hasFailed && response.isError)
+    const waiting = queued.filter((response) => !canSend(response))
     if (waiting.length > 0) this.#awaitCommit(waiting)
-    for (const answer of decided) if (mayLeave(answer)) answer.deliver()
+    for (const response of queued) if (canSend(response)) response.deliver()
   }
 
-  #awaitCommit(answers: readonly DecidedAnswer[]): void {
+  #awaitCommit(responses: readonly QueuedResponse[]): void {
     const offset = this.#lastOffset
     const waiting = this.#waiting.get(offset)
     if (waiting !== undefined) {
-      waiting.push(...answers)
+      waiting.push(...responses)
       return
     }
-    this.#waiting.set(offset, [...answers])
+    this.#waiting.set(offset, [...responses])
     this.#log.whenCommitted(
       this.#partition,
       offset,
@@ -278,12 +278,12 @@ export class ShardHost<Shard extends CoordinatorShard> {
   }
 
   #onCommitEnd(offset: Offset, error: ErrorCode): void {
-    const answers = this.#waiting.get(offset)
-    if (answers === undefined) return
+    const responses = this.#waiting.get(offset)
+    if (responses === undefined) return
     this.#waiting.delete(offset)
-    for (const answer of answers) {
-      if (error === ErrorCode.NONE) answer.deliver()
-      else answer.deliverError(coordinatorError(error))
+    for (const response of responses) {
+      if (error === ErrorCode.NONE) response.deliver()
+      else response.deliverError(coordinatorError(error))
     }
   }
 }

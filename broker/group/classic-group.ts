@@ -132,7 +132,7 @@ export class ClassicGroup implements Group {
   transitionTo(state: GroupState, nowMs: TimestampMs): void {
     assert(
       PREDECESSORS[state].includes(this.state),
-      `group ${this.groupId} cannot go from ${this.state} to ${state}`,
+      `Group ${this.groupId} cannot transition from ${this.state} to ${state}`,
     )
     this.stateTimestampMs = nowMs
     this.#setState(state)
@@ -140,7 +140,7 @@ export class ClassicGroup implements Group {
 
   /** The first member becomes the leader. */
   add(member: Member): void {
-    assert(!this.members.has(member.memberId), `${member.memberId} is a member already`)
+    assert(!this.members.has(member.memberId), `${member.memberId} is already a member`)
     this.leaderId ??= member.memberId
     this.members.set(member.memberId, member)
     if (member.groupInstanceId !== null) {
@@ -201,7 +201,7 @@ export class ClassicGroup implements Group {
    * consumer. Transactional commits are accepted during a rebalance, and without a member ID and
    * generation, which producers before KIP-447 do not send.
    */
-  refusalOfCommit(committer: Committer): ErrorCode {
+  validateOffsetCommit(committer: Committer): ErrorCode {
     const { generation, memberId, groupInstanceId, isTransactional } = committer
     if (generation < 0 && this.isEmpty) return ErrorCode.NONE
     if (generation < 0 && memberId === '' && groupInstanceId === null) {
@@ -214,12 +214,12 @@ export class ClassicGroup implements Group {
     return isSyncPhase ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
   }
 
-  refusalOfFetch(_reader: OffsetReader): ErrorCode {
+  validateOffsetFetch(_reader: OffsetReader): ErrorCode {
     return ErrorCode.NONE
   }
 
   /** The subscriptions of other protocol types are unknown, so their offsets cannot be deleted. */
-  refusalOfOffsetDelete(): ErrorCode {
+  validateOffsetDelete(): ErrorCode {
     return this.isEmpty || this.usesConsumerProtocol ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
   }
 
@@ -258,7 +258,7 @@ export class ClassicGroup implements Group {
 
   /** Ends the join phase. The new generation then waits for the leader's assignment. */
   beginGeneration(nowMs: TimestampMs): void {
-    assert(this.members.size > 0, 'a generation has members')
+    assert(this.members.size > 0, 'A generation must have members')
     this.generation += 1
     this.protocolName = selectProtocol([...this.members.values()].map((each) => each.protocols))
     this.subscribedTopics = this.#readSubscriptions()

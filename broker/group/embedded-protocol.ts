@@ -28,9 +28,9 @@ export function writeAssignment(
   topics: TopicDirectory,
   subscription: Buffer,
 ): Buffer {
-  const isTold = subscription.length >= VERSION_BYTES
-  const told = isTold ? versionOf(consumerProtocolAssignment, new Reader(subscription)) : 0
-  const version = Math.max(told, 0)
+  const hasVersion = subscription.length >= VERSION_BYTES
+  const declared = hasVersion ? versionOf(consumerProtocolAssignment, new Reader(subscription)) : 0
+  const version = Math.max(declared, 0)
   const writer = new Writer()
   writer.int16(version)
   const assignedPartitions = topicPartitionsOf(partitions).flatMap((each) => {

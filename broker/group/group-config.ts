@@ -67,7 +67,7 @@ export function groupConfigFrom(config: Config): GroupConfig {
   if (unknown !== undefined) {
     const known = CONSUMER_ASSIGNORS.join(' and ')
     throw new ConfigError(
-      `group.consumer.assignors: there is no assignor ${unknown}, only ${known}`,
+      `group.consumer.assignors: unknown assignor "${unknown}"; the supported assignors are ${known}`,
     )
   }
   return {

@@ -56,13 +56,13 @@ import type { TransactionEnd } from '../coordinator/outcome.ts'
 import type { ShardRequest } from '../coordinator/shard-host.ts'
 import { gather } from '../coordinator/gather.ts'
 import { describeConsumerGroup } from './consumer/consumer-group-view.ts'
-import { refusalOfHeartbeat } from './consumer/heartbeat-request.ts'
+import { validateHeartbeat } from './consumer/heartbeat-request.ts'
 import type { GroupConfig } from './group-config.ts'
 import type { GroupSetting } from './group-settings.ts'
 import { GroupShard, type TopicChanges } from './group-shard.ts'
 import { describeGroup, describeUnknown, listGroups, undescribed } from './group-views.ts'
 import {
-  joinFetched,
+  mergeFetchResponses,
   splitCommit,
   splitFetch,
   splitTransactionalCommit,
@@ -159,7 +159,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       settingOf,
       topics,
       states: options.shareStates,
-      ask: <Answer>(groupId: string, request: ShardRequest<GroupShard, Answer>) =>
+      request: <Res>(groupId: string, request: ShardRequest<GroupShard, Res>) =>
         this.#request(groupId, request),
     }
     this.shares = new ShareGroupRequests(shareOptions)
@@ -167,7 +167,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 
   onTopicsChanged(changes: TopicChanges): void {
-    for (const name of changes.names) this.#hashes.forget(name)
+    for (const name of changes.names) this.#hashes.invalidate(name)
     this.runtime.performOnAll((shard) => shard.onTopicsChanged(changes))
   }
 
@@ -186,12 +186,12 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
         ? { ...request, rebalanceTimeoutMs: sessionTimeoutMs }
         : request
     this.#request<JoinGroupResponse>(groupId, {
-      refusal: isOutside ? ErrorCode.INVALID_SESSION_TIMEOUT : ErrorCode.NONE,
+      validationError: isOutside ? ErrorCode.INVALID_SESSION_TIMEOUT : ErrorCode.NONE,
       run: (shard, reply) => shard.join({ version, ...client, request: full }, reply),
       onError: (error) => joinErrorWith(error, memberId),
-      respond: (answer) => {
+      respond: (response) => {
         const isNullable = version >= NULLABLE_PROTOCOL_VERSION
-        respond(isNullable ? answer : { ...answer, protocolName: answer.protocolName ?? '' })
+        respond(isNullable ? response : { ...response, protocolName: response.protocolName ?? '' })
       },
     })
   }
@@ -203,9 +203,9 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     respond: Respond<ConsumerGroupHeartbeatResponse>,
   ): void {
     const { consumerAssignors } = this.#options.config
-    const refusal = refusalOfHeartbeat(version, request, consumerAssignors)
-    if (refusal !== null) {
-      respond({ errorCode: refusal.errorCode, errorMessage: refusal.errorMessage })
+    const validationError = validateHeartbeat(version, request, consumerAssignors)
+    if (validationError !== null) {
+      respond({ errorCode: validationError.errorCode, errorMessage: validationError.errorMessage })
       return
     }
     this.#request<Input<ConsumerGroupHeartbeatResponse>>(request.groupId, {
@@ -228,8 +228,8 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       this.#request<Input<DescribedConsumerGroup>>(groupId, {
         run: (shard) => {
           const group = shard.groups.get(groupId)
-          const answer = describeConsumerGroup(groupId, group, topics, config.consumerAssignors)
-          return { records: [], answer }
+          const response = describeConsumerGroup(groupId, group, topics, config.consumerAssignors)
+          return { records: [], response }
         },
         onError: (errorCode) => ({ groupId, errorCode }),
         respond: (described) => put(index, described),
@@ -239,10 +239,10 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
 
   syncGroup(version: number, request: SyncGroupRequest, respond: Respond<SyncGroupResponse>): void {
     const { protocolType, protocolName } = request
-    const isUnnamed =
+    const lacksProtocol =
       version >= SYNC_PROTOCOL_VERSION && (protocolType === null || protocolName === null)
     this.#request<SyncGroupResponse>(request.groupId, {
-      refusal: isUnnamed ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : ErrorCode.NONE,
+      validationError: lacksProtocol ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : ErrorCode.NONE,
       run: (shard, reply) => shard.sync(request, reply),
       onError: syncError,
       respond,
@@ -256,7 +256,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     respond: Respond<HeartbeatResponse>,
   ): void {
     this.#request<ErrorCode>(request.groupId, {
-      run: (shard) => ({ records: [], answer: shard.heartbeat(request) }),
+      run: (shard) => ({ records: [], response: shard.heartbeat(request) }),
       onError: (error) =>
         error === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error,
       respond: (errorCode) => respond({ errorCode }),
@@ -274,9 +274,9 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       : request.members
     this.#request<Input<LeaveGroupResponse>>(request.groupId, {
       run: (shard) => {
-        const { answer: members = [], ...outcome } = shard.leave(request.groupId, leaving)
+        const { response: members = [], ...outcome } = shard.leave(request.groupId, leaving)
         const errorCode = isSingle ? members[0]?.errorCode : ErrorCode.NONE
-        return { ...outcome, answer: { errorCode, members: isSingle ? [] : members } }
+        return { ...outcome, response: { errorCode, members: isSingle ? [] : members } }
       },
       onError: (errorCode) => ({ errorCode }),
       respond,
@@ -288,17 +288,17 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     request: OffsetCommitRequest,
     respond: Respond<OffsetCommitResponse>,
   ): void {
-    const { commit, answer } = splitCommit(version, request, this.#options.topics)
+    const { commit, toResponse } = splitCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
-      respond(answer({ error: ErrorCode.NONE, topics: [] }))
+      respond(toResponse({ error: ErrorCode.NONE, topics: [] }))
       return
     }
     this.#request<CommitResult>(request.groupId, {
-      mayBeUnnamed: true,
+      allowsEmptyGroupId: true,
       run: (shard) => shard.offsets.commit(commit),
       mapAppendError: commitAppendError,
       onError: (error) => ({ error, topics: [] }),
-      respond: (result) => respond(answer(result)),
+      respond: (result) => respond(toResponse(result)),
     })
   }
 
@@ -307,22 +307,22 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     request: TxnOffsetCommitRequest,
     respond: Respond<TxnOffsetCommitResponse>,
   ): void {
-    const { commit, answer } = splitTransactionalCommit(version, request, this.#options.topics)
+    const { commit, toResponse } = splitTransactionalCommit(version, request, this.#options.topics)
     if (commit.topics.length === 0) {
-      respond(answer({ error: ErrorCode.NONE, topics: [] }))
+      respond(toResponse({ error: ErrorCode.NONE, topics: [] }))
       return
     }
     const { groupId, transactionalId, producerId, producerEpoch } = request
     const fail = (error: ErrorCode): void => {
-      const shown = transactionalError(error, version)
-      respond(answer({ error: shown, topics: [] }))
+      const clientError = transactionalError(error, version)
+      respond(toResponse({ error: clientError, topics: [] }))
     }
     const partition = this.partitionFor(groupId)
     if (groupId === '') return fail(ErrorCode.INVALID_GROUP_ID)
     if (partition < 0) return fail(ErrorCode.NOT_COORDINATOR)
     const producer = { transactionalId, producerId, producerEpoch, support: supportOf(version) }
-    this.#options.verifyTransaction(partition, producer, (refusal, guard) => {
-      if (refusal !== ErrorCode.NONE) return fail(verificationError(refusal))
+    this.#options.verifyTransaction(partition, producer, (validationError, guard) => {
+      if (validationError !== ErrorCode.NONE) return fail(verificationError(validationError))
       this.#request<CommitResult>(groupId, {
         run: (shard) =>
           shard.offsets.commitTransactional({
@@ -331,7 +331,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
           }),
         mapAppendError: commitAppendError,
         onError: (error) => ({ error: transactionalError(error, version), topics: [] }),
-        respond: (result) => respond(answer(result)),
+        respond: (result) => respond(toResponse(result)),
       })
     })
   }
@@ -343,7 +343,7 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   endTransaction(partition: number, end: TransactionEnd, done: (error: ErrorCode) => void): void {
     this.runtime.request<ErrorCode>({
       partition,
-      run: () => ({ records: [], end, answer: ErrorCode.NONE }),
+      run: () => ({ records: [], end, response: ErrorCode.NONE }),
       // The caller is a transaction coordinator, which expects log errors.
       mapAppendError: (error) => error,
       onError: (error) => error,
@@ -357,18 +357,18 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     respond: Respond<OffsetFetchResponse>,
   ): void {
     const groups = splitFetch(version, request, this.#options.topics)
-    const put = gather<ReturnType<GroupFetch['fail']>>(groups.length, (answers) =>
-      respond(joinFetched(version, answers)),
+    const put = gather<ReturnType<GroupFetch['fail']>>(groups.length, (results) =>
+      respond(mergeFetchResponses(version, results)),
     )
-    for (const [index, { query, answer, fail }] of groups.entries()) {
+    for (const [index, { query, toResponse, fail }] of groups.entries()) {
       this.#request<ReturnType<GroupFetch['fail']>>(query.groupId, {
-        mayBeUnnamed: true,
+        allowsEmptyGroupId: true,
         run: (shard) => {
-          const error = shard.offsets.refusalOfFetch(query)
-          const isRefused = error !== ErrorCode.NONE
+          const error = shard.offsets.validateFetch(query)
+          const isRejected = error !== ErrorCode.NONE
           return {
             records: [],
-            answer: isRefused ? fail(error) : answer(shard.offsets.fetch(query)),
+            response: isRejected ? fail(error) : toResponse(shard.offsets.fetch(query)),
           }
         },
         onError: fail,
@@ -386,13 +386,13 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     const put = gather<DescribedGroup>(request.groups.length, (groups) => respond({ groups }))
     for (const [index, groupId] of request.groups.entries()) {
       this.#request<DescribedGroup>(groupId, {
-        mayBeUnnamed: true,
+        allowsEmptyGroupId: true,
         run: (shard) => {
           const group = shard.classicGroup(groupId)
           const isUnknown = group === null
           return {
             records: [],
-            answer: isUnknown
+            response: isUnknown
               ? describeUnknown(groupId, version, shard.groups.has(groupId))
               : describeGroup(group),
           }
@@ -414,18 +414,20 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       return
     }
     const partitions = this.runtime.activePartitions
-    const put = gather<ErrorCode | readonly ListedGroup[]>(partitions.length, (answers) => {
-      const errorCode = answers.find((answer) => typeof answer === 'number')
+    const put = gather<ErrorCode | readonly ListedGroup[]>(partitions.length, (results) => {
+      const errorCode = results.find((response) => typeof response === 'number')
       respond(
         errorCode === undefined
-          ? { groups: answers.flatMap((answer) => (typeof answer === 'number' ? [] : answer)) }
+          ? {
+              groups: results.flatMap((response) => (typeof response === 'number' ? [] : response)),
+            }
           : { errorCode },
       )
     })
     for (const [index, partition] of partitions.entries()) {
       this.runtime.request<ErrorCode | readonly ListedGroup[]>({
         partition,
-        run: (shard) => ({ records: [], answer: listGroups(shard.groups.values(), request) }),
+        run: (shard) => ({ records: [], response: listGroups(shard.groups.values(), request) }),
         onError: (error) => (error === ErrorCode.NOT_COORDINATOR ? [] : error),
         respond: (listed) => put(index, listed),
       })
@@ -443,16 +445,20 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
     const put = gather<ErrorCode>(groupsNames.length, (errors) => {
       const results = groupsNames.map((groupId, index) => {
         const errorCode = errors[index] ?? ErrorCode.NONE
-        const isTold = hasMessage && errorCode !== ErrorCode.NONE
-        return { groupId, errorCode, errorMessage: isTold ? errorMessage(errorCode) : null }
+        const includesMessage = hasMessage && errorCode !== ErrorCode.NONE
+        return {
+          groupId,
+          errorCode,
+          errorMessage: includesMessage ? errorMessage(errorCode) : null,
+        }
       })
       respond({ results })
     })
     for (const [index, groupId] of groupsNames.entries()) {
-      this.shareOffsets.deleteStates(groupId, (refusal) => {
+      this.shareOffsets.deleteStates(groupId, (validationError) => {
         this.#request<ErrorCode>(groupId, {
-          refusal,
-          mayBeUnnamed: true,
+          validationError,
+          allowsEmptyGroupId: true,
           run: (shard) => shard.deleteGroup(groupId),
           onError: (error) => error,
           respond: (error) => put(index, error),
@@ -468,12 +474,12 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   ): void {
     const { topics } = this.#options
     const known = request.topics.flatMap(({ name, partitions }) => {
-      const there = partitions.filter(({ partitionIndex }) =>
+      const existing = partitions.filter(({ partitionIndex }) =>
         hasPartition(topics, name, partitionIndex),
       )
-      return there.length === 0 ? [] : [{ name, partitions: there }]
+      return existing.length === 0 ? [] : [{ name, partitions: existing }]
     })
-    const refused = request.topics.flatMap(({ name, partitions }) => {
+    const rejected = request.topics.flatMap(({ name, partitions }) => {
       const missing = partitions.filter(
         ({ partitionIndex }) => !hasPartition(topics, name, partitionIndex),
       )
@@ -485,15 +491,16 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
       respond: ({ error, topics: deleted }) =>
         respond(
           error === ErrorCode.NONE
-            ? { topics: mergeTopics(refused, deleted) }
+            ? { topics: mergeTopics(rejected, deleted) }
             : { errorCode: error },
         ),
     })
   }
 
-  #request<Answer>(groupId: string, request: GroupRequest<Answer>): void {
-    const { refusal = ErrorCode.NONE, mayBeUnnamed = false } = request
-    const error = groupId === '' && !mayBeUnnamed ? ErrorCode.INVALID_GROUP_ID : refusal
+  #request<Res>(groupId: string, request: GroupRequest<Res>): void {
+    const { validationError = ErrorCode.NONE, allowsEmptyGroupId = false } = request
+    const error =
+      groupId === '' && !allowsEmptyGroupId ? ErrorCode.INVALID_GROUP_ID : validationError
     if (error !== ErrorCode.NONE) {
       request.respond(request.onError(error))
       return
@@ -502,11 +509,11 @@ export class GroupCoordinator extends Coordinator<GroupShard> {
   }
 }
 
-interface GroupRequest<Answer> extends ShardRequest<GroupShard, Answer> {
+interface GroupRequest<Res> extends ShardRequest<GroupShard, Res> {
   /** A validation error, which is returned without consulting the shard. */
-  readonly refusal?: ErrorCode
+  readonly validationError?: ErrorCode
   /** Old clients commit offsets under the empty group ID. */
-  readonly mayBeUnnamed?: boolean
+  readonly allowsEmptyGroupId?: boolean
 }
 
 function commitAppendError(error: ErrorCode): ErrorCode {

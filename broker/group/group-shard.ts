@@ -146,7 +146,7 @@ export class GroupShard implements CoordinatorShard {
     if (group instanceof ConsumerGroup) {
       return group.isEmpty
         ? this.#joins.handle(join, reply, group.tombstones())
-        : this.consumer.told(group.groupId, this.consumer.classic.join(group, join))
+        : this.consumer.withStateEvent(group.groupId, this.consumer.classic.join(group, join))
     }
     reply.fail(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     return NO_OUTCOME
@@ -157,8 +157,8 @@ export class GroupShard implements CoordinatorShard {
     if (!(group instanceof ConsumerGroup) || group.isEmpty) {
       return this.#membership.sync(request, reply)
     }
-    const answer = this.consumer.classic.sync(group, request)
-    return { records: [], answer: typeof answer === 'number' ? syncError(answer) : answer }
+    const response = this.consumer.classic.sync(group, request)
+    return { records: [], response: typeof response === 'number' ? syncError(response) : response }
   }
 
   heartbeat(request: HeartbeatRequest): ErrorCode {
@@ -171,17 +171,17 @@ export class GroupShard implements CoordinatorShard {
   leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const group = this.groups.get(groupId)
     return group instanceof ConsumerGroup
-      ? this.consumer.told(groupId, this.consumer.classic.leave(group, leaving))
+      ? this.consumer.withStateEvent(groupId, this.consumer.classic.leave(group, leaving))
       : this.#membership.leave(groupId, leaving)
   }
 
   /** Deletes an empty group with all its offsets. */
   deleteGroup(groupId: string): Outcome<ErrorCode> {
     const group = this.groups.get(groupId)
-    if (group === undefined) return { records: [], answer: ErrorCode.GROUP_ID_NOT_FOUND }
-    if (!group.isEmpty) return { records: [], answer: ErrorCode.NON_EMPTY_GROUP }
+    if (group === undefined) return { records: [], response: ErrorCode.GROUP_ID_NOT_FOUND }
+    if (!group.isEmpty) return { records: [], response: ErrorCode.NON_EMPTY_GROUP }
     const records = [...this.offsets.tombstonesOf(groupId), ...group.tombstones()]
-    return { records, answer: ErrorCode.NONE }
+    return { records, response: ErrorCode.NONE }
   }
 
   /** Deletes the offsets of deleted topics. Groups refresh their metadata on the next heartbeat. */
@@ -221,8 +221,8 @@ export class GroupShard implements CoordinatorShard {
   #classicGroupFor(groupId: string): ClassicGroup {
     const known = this.groups.get(groupId)
     if (known instanceof ClassicGroup) return known
-    assert(known === undefined, `group ${groupId} was a ${known?.type} group and is not deleted`)
-    const group = new ClassicGroup(groupId, (changed) => this.#tell(changed))
+    assert(known === undefined, `Group ${groupId} already exists as a ${known?.type} group`)
+    const group = new ClassicGroup(groupId, (changed) => this.#emitState(changed))
     this.groups.set(groupId, group)
     this.#values.delete(groupId)
     return group
@@ -248,16 +248,16 @@ export class GroupShard implements CoordinatorShard {
   #expire(): Outcome<never> {
     const records: CoordinatorRecord[] = []
     for (const group of this.groups.values()) {
-      const isNothingLeft = this.offsets.expire(group, records)
+      const hasNoOffsets = this.offsets.expire(group, records)
       // Share groups store no offsets here and never expire.
-      const isOver = isNothingLeft && group.isEmpty && group.type !== 'share'
-      if (isOver) records.push(...group.tombstones())
+      const isExpired = hasNoOffsets && group.isEmpty && group.type !== 'share'
+      if (isExpired) records.push(...group.tombstones())
     }
     return { records, isAtomic: false }
   }
 
   /** State changes that are replayed during loading emit no events. */
-  #tell(group: ClassicGroup): void {
+  #emitState(group: ClassicGroup): void {
     if (!this.#isLoaded) return
     this.#ports.events.emit('group.state-changed', {
       group: group.groupId,

@@ -41,9 +41,9 @@ export interface Group {
   readonly memberIds: Iterable<string>
   /** Offsets of subscribed topics do not expire and cannot be deleted. */
   isSubscribedTo(topic: string): boolean
-  refusalOfCommit(committer: Committer, partitions: Iterable<CommittedPartition>): ErrorCode
-  refusalOfFetch(reader: OffsetReader): ErrorCode
-  refusalOfOffsetDelete(): ErrorCode
+  validateOffsetCommit(committer: Committer, partitions: Iterable<CommittedPartition>): ErrorCode
+  validateOffsetFetch(reader: OffsetReader): ErrorCode
+  validateOffsetDelete(): ErrorCode
   /** Returns the start of an offset's retention period (KIP-211), or null if none can expire. */
   expiryBase(): ((offset: CommittedOffset) => number) | null
   /** Tombstones for all of the group's records except its offsets. */

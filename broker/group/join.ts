@@ -12,7 +12,7 @@ import {
 import type { ClassicGroup } from './classic-group.ts'
 import type { GroupConfig } from './group-config.ts'
 import { memberIdFor } from './member-id.ts'
-import { Member, ownedProtocols, type MemberProtocol } from './member.ts'
+import { Member, copyProtocols, type MemberProtocol } from './member.ts'
 import {
   joinedMembers,
   joinErrorWith,
@@ -66,9 +66,9 @@ export class JoinHandler {
     const { request } = join
     const group = this.#options.findGroup(request.groupId)
     if (group !== null) return this.#handleFor({ group, join, reply })
-    if (request.memberId !== NO_MEMBER_ID) return refuse(reply, ErrorCode.UNKNOWN_MEMBER_ID)
+    if (request.memberId !== NO_MEMBER_ID) return reject(reply, ErrorCode.UNKNOWN_MEMBER_ID)
     if (request.protocolType === '' || request.protocols.length === 0) {
-      return refuse(reply, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+      return reject(reply, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     }
     return this.#createGroup(join, reply, before)
   }
@@ -88,9 +88,9 @@ export class JoinHandler {
       ],
       onAppended: () => {
         const group = this.#options.findGroup(groupId)
-        assert(group !== null, `group ${groupId} was made by its record`)
+        assert(group !== null, `Replay did not create group ${groupId}`)
         const { records } = this.#handleFor({ group, join, reply })
-        assert(records.length === 0, 'joining an empty group writes nothing')
+        assert(records.length === 0, 'Joining an empty group must not write records')
       },
       onAppendFailed: (error) => reply.fail(error),
     }
@@ -99,14 +99,14 @@ export class JoinHandler {
   #handleFor(step: JoinStep): Outcome<JoinGroupResponse> {
     const { group, join, reply } = step
     const { memberId, protocolType, protocols } = join.request
-    if (!this.#hasRoom(group, memberId)) {
-      this.#options.rebalance.forgetMember(group.groupId, memberId)
+    if (!this.#acceptsMember(group, memberId)) {
+      this.#options.rebalance.cancelSession(group.groupId, memberId)
       group.remove(memberId)
       reply.send(joinErrorWith(ErrorCode.GROUP_MAX_SIZE_REACHED, NO_MEMBER_ID))
       return NO_OUTCOME
     }
     if (!group.supports(protocolType, protocols)) {
-      return refuse(reply, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+      return reject(reply, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     }
     return memberId === NO_MEMBER_ID ? this.#joinNew(step) : this.#joinKnown(step)
   }
@@ -115,7 +115,7 @@ export class JoinHandler {
    * During the join phase only rejoined members count, so an oversized group loses the members that
    * rejoin last.
    */
-  #hasRoom(group: ClassicGroup, memberId: string): boolean {
+  #acceptsMember(group: ClassicGroup, memberId: string): boolean {
     const { maxSize } = this.#options.config
     switch (group.state) {
       case 'Empty':
@@ -155,8 +155,8 @@ export class JoinHandler {
       return this.#add(step, memberId)
     }
     const error = group.validateMember(memberId, groupInstanceId)
-    this.#options.rebalance.tellRefusal(group.groupId, 'join', error)
-    if (error !== ErrorCode.NONE) return refuse(reply, error)
+    this.#options.rebalance.emitRejection(group.groupId, 'join', error)
+    if (error !== ErrorCode.NONE) return reject(reply, error)
     const member = group.member(memberId)
     switch (group.state) {
       case 'PreparingRebalance':
@@ -173,7 +173,7 @@ export class JoinHandler {
         return NO_OUTCOME
       case 'Empty':
       case 'Dead':
-        return refuse(reply, ErrorCode.UNKNOWN_MEMBER_ID)
+        return reject(reply, ErrorCode.UNKNOWN_MEMBER_ID)
     }
     const isLeader = group.isLeader(memberId)
     return this.#rejoin(step, member, `${isLeader ? 'leader ' : ''}${memberId} joined again`)
@@ -188,7 +188,7 @@ export class JoinHandler {
       clientHost,
       rebalanceTimeoutMs: request.rebalanceTimeoutMs,
       sessionTimeoutMs: request.sessionTimeoutMs,
-      protocols: ownedProtocols(request.protocols),
+      protocols: copyProtocols(request.protocols),
     })
     member.isNew = true
     if (group.members.size === 0) group.protocolType = request.protocolType
@@ -208,7 +208,7 @@ export class JoinHandler {
   }
 
   #update(group: ClassicGroup, member: Member, { request }: Join): void {
-    group.setProtocols(member, ownedProtocols(request.protocols))
+    group.setProtocols(member, copyProtocols(request.protocols))
     member.rebalanceTimeoutMs = request.rebalanceTimeoutMs
     member.sessionTimeoutMs = request.sessionTimeoutMs
   }
@@ -223,15 +223,15 @@ export class JoinHandler {
   #replace(step: JoinStep, oldMemberId: string, newMemberId: string): Outcome<JoinGroupResponse> {
     const { group, join, reply } = step
     const { rebalance } = this.#options
-    const protocols = ownedProtocols(join.request.protocols)
-    rebalance.tellReplaced(group.groupId, oldMemberId)
+    const protocols = copyProtocols(join.request.protocols)
+    rebalance.emitReplaced(group.groupId, oldMemberId)
     if (group.state === 'Stable') {
       const next = group.protocolWith(oldMemberId, protocols)
       if (next === group.protocolName) {
-        return this.#replaceQuietly(step, oldMemberId, newMemberId, protocols)
+        return this.#replaceWithoutRebalance(step, oldMemberId, newMemberId, protocols)
       }
     }
-    rebalance.forgetMember(group.groupId, oldMemberId)
+    rebalance.cancelSession(group.groupId, oldMemberId)
     const member = group.replaceStaticMember(oldMemberId, newMemberId)
     this.#update(group, member, join)
     this.#park(group, member, reply)
@@ -241,7 +241,7 @@ export class JoinHandler {
   }
 
   /** Moves the assignment to the new member ID and persists it, without a rebalance. */
-  #replaceQuietly(
+  #replaceWithoutRebalance(
     { group, join, reply }: JoinStep,
     oldMemberId: string,
     newMemberId: string,
@@ -267,7 +267,7 @@ export class JoinHandler {
       onAppended: () => {
         const member = group.member(newMemberId)
         group.setProtocols(member, protocols)
-        rebalance.forgetMember(group.groupId, oldMemberId)
+        rebalance.cancelSession(group.groupId, oldMemberId)
         rebalance.keepAlive(group, member)
         reply.send(replacedResponse(group, newMemberId, oldLeader, join.version))
       },
@@ -297,7 +297,7 @@ function replacedResponse(
   }
 }
 
-function refuse(reply: Reply<JoinGroupResponse>, error: ErrorCode): Outcome<never> {
+function reject(reply: Reply<JoinGroupResponse>, error: ErrorCode): Outcome<never> {
   reply.fail(error)
   return NO_OUTCOME
 }

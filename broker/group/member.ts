@@ -105,7 +105,7 @@ export function selectProtocol(members: readonly (readonly MemberProtocol[])[]):
 }
 
 /** Copies the metadata, so that a member does not retain the request or log buffer. */
-export function ownedProtocols(
+export function copyProtocols(
   protocols: readonly { readonly name: string; readonly metadata: Buffer }[],
 ): readonly MemberProtocol[] {
   return protocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) }))

@@ -30,15 +30,15 @@ export class MembershipHandler {
   sync(request: SyncGroupRequest, reply: Reply<SyncGroupResponse>): Outcome<SyncGroupResponse> {
     const { memberId } = request
     const group = this.#options.findGroup(request.groupId)
-    const error = group === null ? ErrorCode.UNKNOWN_MEMBER_ID : syncRefusal(group, request)
+    const error = group === null ? ErrorCode.UNKNOWN_MEMBER_ID : validateSync(group, request)
     if (group === null || error !== ErrorCode.NONE) {
-      this.#options.rebalance.tellRefusal(request.groupId, 'sync', error)
+      this.#options.rebalance.emitRejection(request.groupId, 'sync', error)
       reply.fail(error)
       return NO_OUTCOME
     }
     this.#options.rebalance.noteSync(group, memberId)
     if (group.state === 'Stable') {
-      return { records: [], answer: syncResponse(group, group.member(memberId).assignment) }
+      return { records: [], response: syncResponse(group, group.member(memberId).assignment) }
     }
     group.awaitingSync.get(memberId)?.fail(ErrorCode.REBALANCE_IN_PROGRESS)
     group.awaitingSync.set(memberId, reply)
@@ -52,9 +52,9 @@ export class MembershipHandler {
     if (group === null) return ErrorCode.UNKNOWN_MEMBER_ID
     const error = group.validateMember(memberId, groupInstanceId)
     if (error !== ErrorCode.NONE || generationId !== group.generation) {
-      const refusal = error === ErrorCode.NONE ? ErrorCode.ILLEGAL_GENERATION : error
-      this.#options.rebalance.tellRefusal(groupId, 'heartbeat', refusal)
-      return refusal
+      const errorCode = error === ErrorCode.NONE ? ErrorCode.ILLEGAL_GENERATION : error
+      this.#options.rebalance.emitRejection(groupId, 'heartbeat', errorCode)
+      return errorCode
     }
     this.#options.rebalance.keepAlive(group, group.member(memberId))
     return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
@@ -63,15 +63,15 @@ export class MembershipHandler {
   /** Returns one result per member. */
   leave(groupId: string, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const group = this.#options.findGroup(groupId)
-    const answer = leaving.map((identity) => ({
+    const response = leaving.map((identity) => ({
       memberId: identity.memberId,
       groupInstanceId: identity.groupInstanceId,
       errorCode: group === null ? ErrorCode.UNKNOWN_MEMBER_ID : this.#leave(group, identity),
     }))
-    const hasLeft = answer.some(({ errorCode }) => errorCode === ErrorCode.NONE)
-    if (group === null || !hasLeft || group.state === 'Empty') return { records: [], answer }
+    const hasLeft = response.some(({ errorCode }) => errorCode === ErrorCode.NONE)
+    if (group === null || !hasLeft || group.state === 'Empty') return { records: [], response }
     const names = leaving.map((each) => each.groupInstanceId ?? each.memberId).join(', ')
-    return { ...this.#options.rebalance.prepareOrComplete(group, `${names} left`), answer }
+    return { ...this.#options.rebalance.prepareOrComplete(group, `${names} left`), response }
   }
 
   #leave(group: ClassicGroup, { memberId, groupInstanceId }: MemberIdentity): ErrorCode {
@@ -119,7 +119,7 @@ export class MembershipHandler {
   }
 }
 
-function syncRefusal(group: ClassicGroup, request: SyncGroupRequest): ErrorCode {
+function validateSync(group: ClassicGroup, request: SyncGroupRequest): ErrorCode {
   if (group.state === 'Empty') return ErrorCode.UNKNOWN_MEMBER_ID
   const error = group.validateMember(request.memberId, request.groupInstanceId)
   if (error !== ErrorCode.NONE) return error

@@ -34,7 +34,7 @@ type ResolvedTopic =
 export interface SplitCommit {
   readonly commit: Commit
   /** Builds the response from the shard's result and the errors of unknown topics. */
-  readonly answer: (result: CommitResult) => Input<OffsetCommitResponse>
+  readonly toResponse: (result: CommitResult) => Input<OffsetCommitResponse>
 }
 
 /** Resolves the topics of a commit. Unknown topics get an error and are not committed. */
@@ -59,13 +59,13 @@ export function splitCommit(
     retentionMs: request.retentionTimeMs,
     topics,
   }
-  const answer = (result: CommitResult): Input<OffsetCommitResponse> => {
+  const toResponse = (result: CommitResult): Input<OffsetCommitResponse> => {
     const results = result.topics.values()
     return {
       topics: request.topics.flatMap((topic, index) => {
         const error = resolved[index]?.error ?? ErrorCode.NONE
-        const isAsked = error === ErrorCode.NONE && result.error === ErrorCode.NONE
-        const partitions = isAsked ? (results.next().value?.partitions ?? []) : []
+        const isAttempted = error === ErrorCode.NONE && result.error === ErrorCode.NONE
+        const partitions = isAttempted ? (results.next().value?.partitions ?? []) : []
         // Kafka omits topics without partitions from the response.
         if (topic.partitions.length === 0) return []
         if (error !== ErrorCode.NONE) return committedTopic(topic, error)
@@ -74,7 +74,7 @@ export function splitCommit(
       }),
     }
   }
-  return { commit, answer }
+  return { commit, toResponse }
 }
 
 /** TxnOffsetCommit uses the errors of OffsetCommit v0, or of v10 if it has topic IDs. */
@@ -90,7 +90,7 @@ export function splitTransactionalCommit(
 /** One group of an OffsetFetch request, with functions that build its response. */
 export interface GroupFetch {
   readonly query: OffsetQuery
-  readonly answer: (topics: readonly FetchedTopic[]) => Input<OffsetFetchResponseGroup>
+  readonly toResponse: (topics: readonly FetchedTopic[]) => Input<OffsetFetchResponseGroup>
   readonly fail: (error: ErrorCode) => Input<OffsetFetchResponseGroup>
 }
 
@@ -109,7 +109,7 @@ export function splitFetch(
 }
 
 /** Merges the per-group responses into the format of `version`. */
-export function joinFetched(
+export function mergeFetchResponses(
   version: number,
   groups: readonly Input<OffsetFetchResponseGroup>[],
 ): Input<OffsetFetchResponse> {
@@ -136,7 +136,7 @@ function groupFetch(
   )
   return {
     query: { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable },
-    answer: (fetched) => {
+    toResponse: (fetched) => {
       if (resolved === null) return { groupId, topics: namedTopics(version, fetched, directory) }
       const results = fetched.values()
       // Kafka lists unknown topic IDs last.

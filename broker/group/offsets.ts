@@ -101,13 +101,13 @@ export class OffsetHandler {
 
   commit(commit: Commit): Outcome<CommitResult> {
     const group = this.#options.findGroup(commit.groupId)
-    const error = commitRefusal(group, commit, false)
-    this.#options.rebalance.tellRefusal(commit.groupId, 'commit', error)
-    if (error !== ErrorCode.NONE) return { records: [], answer: { error, topics: [] } }
+    const error = validateCommit(group, commit, false)
+    this.#options.rebalance.emitRejection(commit.groupId, 'commit', error)
+    if (error !== ErrorCode.NONE) return { records: [], response: { error, topics: [] } }
     this.#keepSession(group, commit.memberId)
     const records: CoordinatorRecord[] = []
     const topics = this.#commitTopics(commit, records)
-    return { records, answer: { error, topics } }
+    return { records, response: { error, topics } }
   }
 
   /**
@@ -116,17 +116,18 @@ export class OffsetHandler {
    */
   commitTransactional({ commit, producer }: TransactionalCommit): Outcome<CommitResult> {
     const group = this.#options.findGroup(commit.groupId)
-    const error = commitRefusal(group, commit, true)
-    this.#options.rebalance.tellRefusal(commit.groupId, 'txn-commit', error)
-    if (error !== ErrorCode.NONE) return { records: [], answer: { error, topics: [] } }
+    const error = validateCommit(group, commit, true)
+    this.#options.rebalance.emitRejection(commit.groupId, 'txn-commit', error)
+    if (error !== ErrorCode.NONE) return { records: [], response: { error, topics: [] } }
     const records: CoordinatorRecord[] = []
     const topics = this.#commitTopics(commit, records)
-    return { records, producer, answer: { error, topics } }
+    return { records, producer, response: { error, topics } }
   }
 
   /** A group type that stores no offsets is treated like a missing group, which is not an error. */
-  refusalOfFetch(query: OffsetQuery): ErrorCode {
-    const error = this.#options.findGroup(query.groupId)?.refusalOfFetch(query) ?? ErrorCode.NONE
+  validateFetch(query: OffsetQuery): ErrorCode {
+    const error =
+      this.#options.findGroup(query.groupId)?.validateOffsetFetch(query) ?? ErrorCode.NONE
     return error === ErrorCode.GROUP_ID_NOT_FOUND ? ErrorCode.NONE : error
   }
 
@@ -152,9 +153,9 @@ export class OffsetHandler {
   /** Offsets of topics that the group subscribes to cannot be deleted. */
   delete({ groupId, topics }: OffsetDeleteRequest): Outcome<CommitResult> {
     const group = this.#options.findGroup(groupId)
-    const error = group?.refusalOfOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND
+    const error = group?.validateOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND
     if (group === null || error !== ErrorCode.NONE) {
-      return { records: [], answer: { error, topics: [] } }
+      return { records: [], response: { error, topics: [] } }
     }
     const records: CoordinatorRecord[] = []
     const results = topics.map(({ name, partitions }) => ({
@@ -169,7 +170,7 @@ export class OffsetHandler {
         return { partitionIndex, errorCode: ErrorCode.NONE }
       }),
     }))
-    return { records, answer: { error, topics: results } }
+    return { records, response: { error, topics: results } }
   }
 
   /** Tombstones for the group's committed and pending offsets. */
@@ -196,7 +197,7 @@ export class OffsetHandler {
     const topics = store.topicsOf(groupId)
     const baseOf = group.expiryBase()
     if (topics.size > 0 && baseOf === null) return false
-    let isNothingLeft = store.pendingTopicsOf(groupId).length === 0
+    let hasNoOffsets = store.pendingTopicsOf(groupId).length === 0
     for (const [topic, partitions] of topics) {
       const isSubscribed = group.isSubscribedTo(topic)
       for (const [partition, offset] of partitions) {
@@ -205,11 +206,11 @@ export class OffsetHandler {
           baseOf === null ||
           store.isPending(groupId, topic, partition) ||
           !this.#isExpired(offset, baseOf(offset), clock.wallMs())
-        if (isKept) isNothingLeft = false
+        if (isKept) hasNoOffsets = false
         else records.push(offsetTombstone({ group: groupId, topic, partition }))
       }
     }
-    return isNothingLeft
+    return hasNoOffsets
   }
 
   /** Tombstones for the offsets of deleted topics. A re-created topic keeps its offsets. */
@@ -290,9 +291,9 @@ export class OffsetHandler {
 }
 
 /** If the group does not exist, only a standalone consumer may commit. */
-function commitRefusal(group: Group | null, commit: Commit, isTransactional: boolean): ErrorCode {
+function validateCommit(group: Group | null, commit: Commit, isTransactional: boolean): ErrorCode {
   if (group !== null) {
-    return group.refusalOfCommit({ ...commit, isTransactional }, committedPartitions(commit))
+    return group.validateOffsetCommit({ ...commit, isTransactional }, committedPartitions(commit))
   }
   if (commit.generation < 0) return ErrorCode.NONE
   return commit.version >= GROUP_ID_NOT_FOUND_VERSION

@@ -40,13 +40,13 @@ export class Rebalance {
   }
 
   /** Emits an event for a rejected request, unless the code is NONE. */
-  tellRefusal(groupId: string, request: string, errorCode: ErrorCode): void {
+  emitRejection(groupId: string, request: string, errorCode: ErrorCode): void {
     if (errorCode === ErrorCode.NONE) return
     const fields = { group: groupId, request, errorCode }
     this.#options.events.emit('group.request-refused', fields)
   }
 
-  tellReplaced(groupId: string, member: string): void {
+  emitReplaced(groupId: string, member: string): void {
     this.#options.events.emit('group.static-member-replaced', { group: groupId, member })
   }
 
@@ -103,13 +103,13 @@ export class Rebalance {
     )
   }
 
-  forgetMember(groupId: string, memberId: string): void {
+  cancelSession(groupId: string, memberId: string): void {
     this.#options.timers.cancel(sessionTimer(groupId, memberId))
   }
 
   /** Removes a member and fails its pending requests, so that a live client rejoins. */
   removeMember(group: ClassicGroup, memberId: string): void {
-    this.forgetMember(group.groupId, memberId)
+    this.cancelSession(group.groupId, memberId)
     group.awaitingJoin.get(memberId)?.send(joinErrorWith(ErrorCode.UNKNOWN_MEMBER_ID, NO_MEMBER_ID))
     group.awaitingSync.get(memberId)?.fail(ErrorCode.UNKNOWN_MEMBER_ID)
     group.remove(memberId)
@@ -132,7 +132,7 @@ export class Rebalance {
 
   /** Clears the assignments and fails pending SyncGroup requests, so that the members rejoin. */
   resetAssignments(group: ClassicGroup, error: ErrorCode): void {
-    assert(group.state === 'CompletingRebalance', 'only an assignment under way is reset')
+    assert(group.state === 'CompletingRebalance', 'Assignments are reset only in the sync phase')
     for (const member of group.members.values()) member.clearAssignment()
     for (const [memberId, reply] of group.awaitingSync) {
       reply.fail(error)

@@ -32,7 +32,7 @@ import type { CoordinatorLog } from '../coordinator/log-port.ts'
 import type { Outcome } from '../coordinator/outcome.ts'
 import type { ShareKey } from './records.ts'
 import type { ShareCoordinatorConfig } from './share-coordinator-config.ts'
-import { shareError, ShareShard, type ShareError, type StateAnswer } from './share-shard.ts'
+import { shareError, ShareShard, type ShareError, type ReadStateResult } from './share-shard.ts'
 
 const NO_EPOCH = 0
 const NO_OFFSET = -1
@@ -52,25 +52,25 @@ export interface ShareCoordinatorOptions {
 
 type Respond<Response> = (response: Input<Response>) => void
 
-interface AskedTopic<Asked> {
+interface RequestTopic<Fields> {
   readonly topicId: Uuid
-  readonly partitions: readonly (Asked & { readonly partition: number })[]
+  readonly partitions: readonly (Fields & { readonly partition: number })[]
 }
 
-interface Question<Asked, Answer extends ShareError, Told> {
+interface StateRequest<Fields, Result extends ShareError, Output> {
   /** As in "Unable to VERB share group state". */
   readonly verb: string
   readonly groupId: string
-  readonly topics: readonly AskedTopic<Asked>[]
-  ask(shard: ShareShard, key: ShareKey, asked: Asked): Outcome<Answer>
-  refuse(error: ShareError): Answer
-  tell(answer: Answer): Told
-  respond(results: AnsweredTopic<Told>[]): void
+  readonly topics: readonly RequestTopic<Fields>[]
+  run(shard: ShareShard, key: ShareKey, requested: Fields): Outcome<Result>
+  onError(error: ShareError): Result
+  toResponse(result: Result): Output
+  respond(results: ResponseTopic<Output>[]): void
 }
 
-interface AnsweredTopic<Told> {
+interface ResponseTopic<Output> {
   readonly topicId: Uuid
-  readonly partitions: (Told & { readonly partition: number })[]
+  readonly partitions: (Output & { readonly partition: number })[]
 }
 
 /**
@@ -108,13 +108,13 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     { groupId, topics }: InitializeShareGroupStateRequest,
     respond: Respond<InitializeShareGroupStateResponse>,
   ): void {
-    this.#answerEach({
+    this.#handlePartitions({
       verb: 'initialize',
       groupId,
       topics,
-      ask: (shard, key, asked) => shard.initialize(key, asked),
-      refuse: same,
-      tell: same,
+      run: (shard, key, requested) => shard.initialize(key, requested),
+      onError: same,
+      toResponse: same,
       respond: (results) => respond({ results }),
     })
   }
@@ -123,13 +123,13 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     { groupId, topics }: ReadShareGroupStateRequest,
     respond: Respond<ReadShareGroupStateResponse>,
   ): void {
-    this.#answerEach({
+    this.#handlePartitions({
       verb: 'read',
       groupId,
       topics,
-      ask: (shard, key, { leaderEpoch }) => shard.read(key, leaderEpoch),
-      refuse: withoutState,
-      tell: ({ state, ...error }) => ({
+      run: (shard, key, { leaderEpoch }) => shard.read(key, leaderEpoch),
+      onError: withoutState,
+      toResponse: ({ state, ...error }) => ({
         ...error,
         stateEpoch: state?.stateEpoch ?? NO_EPOCH,
         startOffset: state?.startOffset ?? 0,
@@ -143,14 +143,14 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     { groupId, topics }: WriteShareGroupStateRequest,
     respond: Respond<WriteShareGroupStateResponse>,
   ): void {
-    this.#answerEach({
+    this.#handlePartitions({
       verb: 'write',
       groupId,
       topics,
-      ask: (shard, key, { stateEpoch, stateBatches, ...change }) =>
+      run: (shard, key, { stateEpoch, stateBatches, ...change }) =>
         shard.write(key, stateEpoch, { ...change, batches: stateBatches }),
-      refuse: same,
-      tell: same,
+      onError: same,
+      toResponse: same,
       respond: (results) => respond({ results }),
     })
   }
@@ -159,13 +159,13 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     { groupId, topics }: DeleteShareGroupStateRequest,
     respond: Respond<DeleteShareGroupStateResponse>,
   ): void {
-    this.#answerEach({
+    this.#handlePartitions({
       verb: 'delete',
       groupId,
       topics,
-      ask: (shard, key) => shard.delete(key),
-      refuse: same,
-      tell: same,
+      run: (shard, key) => shard.delete(key),
+      onError: same,
+      toResponse: same,
       respond: (results) => respond({ results }),
     })
   }
@@ -174,13 +174,13 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
     { groupId, topics }: ReadShareGroupStateSummaryRequest,
     respond: Respond<ReadShareGroupStateSummaryResponse>,
   ): void {
-    this.#answerEach({
+    this.#handlePartitions({
       verb: 'read',
       groupId,
       topics,
-      ask: (shard, key) => shard.readSummary(key),
-      refuse: withoutState,
-      tell: summaryOf,
+      run: (shard, key) => shard.readSummary(key),
+      onError: withoutState,
+      toResponse: summaryOf,
       respond: (results) => respond({ results }),
     })
   }
@@ -189,39 +189,39 @@ export class ShareCoordinator extends Coordinator<ShareShard> {
    * As in Kafka, the response is empty if the group ID, the topic list or any partition list is
    * empty. A partition that is listed twice is processed twice and reported once.
    */
-  #answerEach<Asked, Answer extends ShareError, Told>(
-    question: Question<Asked, Answer, Told>,
+  #handlePartitions<Fields, Result extends ShareError, Output>(
+    request: StateRequest<Fields, Result, Output>,
   ): void {
-    const { groupId, topics, verb } = question
+    const { groupId, topics, verb } = request
     if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) {
-      return question.respond([])
+      return request.respond([])
     }
-    const asked = topics.flatMap(({ topicId, partitions }) =>
+    const requested = topics.flatMap(({ topicId, partitions }) =>
       partitions.map((each) => ({ each, key: { groupId, topicId, partition: each.partition } })),
     )
-    const put = gather<Answer>(asked.length, (answers) => {
-      const results = new Map<Uuid, Map<number, Told & { readonly partition: number }>>()
-      for (const [index, answer] of answers.entries()) {
-        const { topicId = '', partition = -1 } = asked[index]?.key ?? {}
+    const put = gather<Result>(requested.length, (shardResults) => {
+      const results = new Map<Uuid, Map<number, Output & { readonly partition: number }>>()
+      for (const [index, result] of shardResults.entries()) {
+        const { topicId = '', partition = -1 } = requested[index]?.key ?? {}
         const ofTopic = results.get(topicId) ?? new Map()
-        results.set(topicId, ofTopic.set(partition, { ...question.tell(answer), partition }))
+        results.set(topicId, ofTopic.set(partition, { ...request.toResponse(result), partition }))
       }
-      question.respond(
-        [...results].map(([topicId, told]) => ({ topicId, partitions: [...told.values()] })),
+      request.respond(
+        [...results].map(([topicId, outputs]) => ({ topicId, partitions: [...outputs.values()] })),
       )
     })
-    for (const [index, { each, key }] of asked.entries()) {
-      this.runtime.request<Answer>({
+    for (const [index, { each, key }] of requested.entries()) {
+      this.runtime.request<Result>({
         partition: this.partitionFor(sharePartitionKey(key.groupId, key.topicId, key.partition)),
-        run: (shard) => question.ask(shard, key, each),
-        onError: (error) => question.refuse(refusalOf(verb, error)),
-        respond: (answer) => put(index, answer),
+        run: (shard) => request.run(shard, key, each),
+        onError: (error) => request.onError(operationError(verb, error)),
+        respond: (result) => put(index, result),
       })
     }
   }
 }
 
-function refusalOf(verb: string, error: ErrorCode): ShareError {
+function operationError(verb: string, error: ErrorCode): ShareError {
   const { errorCode, errorMessage } = shareError(error)
   return { errorCode, errorMessage: `Unable to ${verb} share group state: ${errorMessage}` }
 }
@@ -230,11 +230,11 @@ function same(error: ShareError): ShareError {
   return error
 }
 
-function withoutState(error: ShareError): StateAnswer {
+function withoutState(error: ShareError): ReadStateResult {
   return { ...error, state: null }
 }
 
-function summaryOf({ state, ...error }: StateAnswer) {
+function summaryOf({ state, ...error }: ReadStateResult) {
   return {
     ...error,
     stateEpoch: state?.stateEpoch ?? NO_EPOCH,

@@ -33,7 +33,7 @@ export interface ShareError {
   readonly errorMessage: string | null
 }
 
-export interface StateAnswer extends ShareError {
+export interface ReadStateResult extends ShareError {
   readonly state: ShareState | null
 }
 
@@ -106,63 +106,63 @@ export class ShareShard implements CoordinatorShard {
   ): Outcome<ShareError> {
     const before = this.#stateOf(key)
     const problem =
-      problemWithKey(key) ?? this.#stateFence(before, request.stateEpoch) ?? this.#unknown(key)
-    if (problem !== null) return answered(problem)
+      validateKey(key) ?? this.#stateFence(before, request.stateEpoch) ?? this.#unknown(key)
+    if (problem !== null) return withoutRecords(problem)
     const value = initialSnapshot(before, request, this.#options.ports.clock.wallMs())
-    return { records: [snapshotRecord(key, value)], answer: NO_ERROR }
+    return { records: [snapshotRecord(key, value)], response: NO_ERROR }
   }
 
   /** Returns the state to a new leader and persists its epoch, which fences earlier leaders. */
-  read(key: ShareKey, leaderEpoch: LeaderEpoch): Outcome<StateAnswer> {
+  read(key: ShareKey, leaderEpoch: LeaderEpoch): Outcome<ReadStateResult> {
     const state = this.#stateOf(key)
     const problem =
-      problemWithKey(key) ??
+      validateKey(key) ??
       (state === undefined
         ? invalid('Read operation on uninitialized share partition not allowed.')
         : leaderFence(state, leaderEpoch)) ??
       this.#unknown(key)
     if (problem !== null || state === undefined) {
-      return { records: [], answer: { ...(problem ?? NO_ERROR), state: null } }
+      return { records: [], response: { ...(problem ?? NO_ERROR), state: null } }
     }
-    const answer = { ...NO_ERROR, state }
+    const response = { ...NO_ERROR, state }
     if (leaderEpoch === UNKNOWN || state.fence.leaderEpoch === leaderEpoch) {
-      return { records: [], answer }
+      return { records: [], response }
     }
     const { startOffset, deliveryCompleteCount } = state
     const change = { leaderEpoch, startOffset, deliveryCompleteCount, batches: [] }
-    return { records: [this.#recordOf(key, state, change)], answer }
+    return { records: [this.#recordOf(key, state, change)], response }
   }
 
   write(key: ShareKey, stateEpoch: number, change: ShareChange): Outcome<ShareError> {
     const state = this.#stateOf(key)
     const problem =
-      problemWithKey(key) ??
+      validateKey(key) ??
       (state === undefined
         ? invalid('Write operation on uninitialized share partition not allowed.')
         : leaderFence(state, change.leaderEpoch)) ??
       this.#stateFence(state, stateEpoch) ??
       this.#unknown(key)
-    if (problem !== null || state === undefined) return answered(problem ?? NO_ERROR)
+    if (problem !== null || state === undefined) return withoutRecords(problem ?? NO_ERROR)
     const { leaderEpoch } = state
     return {
-      records: [this.#recordOf(key, state, { ...notBefore(state, change), leaderEpoch })],
-      answer: NO_ERROR,
+      records: [this.#recordOf(key, state, { ...clampStartOffset(state, change), leaderEpoch })],
+      response: NO_ERROR,
     }
   }
 
   /** Deleting an uninitialized share partition is not an error. */
   delete(key: ShareKey): Outcome<ShareError> {
-    const problem = problemWithKey(key) ?? this.#unknown(key)
-    if (problem !== null) return answered(problem)
-    const isThere = this.#stateOf(key) !== undefined
-    return { records: isThere ? [shareTombstone(key)] : [], answer: NO_ERROR }
+    const problem = validateKey(key) ?? this.#unknown(key)
+    if (problem !== null) return withoutRecords(problem)
+    const exists = this.#stateOf(key) !== undefined
+    return { records: exists ? [shareTombstone(key)] : [], response: NO_ERROR }
   }
 
   /** An uninitialized share partition has a null state and no error. */
-  readSummary(key: ShareKey): Outcome<StateAnswer> {
-    const problem = problemWithKey(key) ?? this.#unknown(key)
+  readSummary(key: ShareKey): Outcome<ReadStateResult> {
+    const problem = validateKey(key) ?? this.#unknown(key)
     const state = problem === null ? (this.#stateOf(key) ?? null) : null
-    return { records: [], answer: { ...(problem ?? NO_ERROR), state } }
+    return { records: [], response: { ...(problem ?? NO_ERROR), state } }
   }
 
   dropTopics(topicIds: ReadonlySet<Uuid>): Outcome<never> {
@@ -249,7 +249,7 @@ export class ShareShard implements CoordinatorShard {
  * Keeps the start offset from moving back within a state epoch. A lower offset comes from a delayed
  * request on a lost connection, whose retry has already been applied.
  */
-function notBefore(state: ShareState, change: ShareChange): ShareChange {
+function clampStartOffset(state: ShareState, change: ShareChange): ShareChange {
   const { startOffset, deliveryCompleteCount } = state
   const isLate = change.startOffset !== UNKNOWN && change.startOffset < startOffset
   return isLate ? { ...change, startOffset, deliveryCompleteCount } : change
@@ -265,11 +265,11 @@ function invalid(text: string): ShareError {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: text }
 }
 
-function answered(answer: ShareError): Outcome<ShareError> {
-  return { records: [], answer }
+function withoutRecords(response: ShareError): Outcome<ShareError> {
+  return { records: [], response }
 }
 
-function problemWithKey({ partition }: ShareKey): ShareError | null {
+function validateKey({ partition }: ShareKey): ShareError | null {
   return partition < 0 ? invalid('The partition id cannot be a negative number.') : null
 }
 

@@ -14,7 +14,7 @@ export function combineBatches(
   newer: readonly StateBatch[],
   startOffset: Offset,
 ): readonly StateBatch[] {
-  const batches = [...known, ...newer].flatMap((batch) => cutBefore(batch, startOffset))
+  const batches = [...known, ...newer].flatMap((batch) => trimBefore(batch, startOffset))
   if (batches.length < 2) return batches
   const combined: StateBatch[] = []
   // Sorted in descending order, so that both pops and reinsertions happen at the end.
@@ -31,31 +31,31 @@ export function combineBatches(
   return combined
 }
 
-function cutBefore(batch: StateBatch, startOffset: Offset): readonly StateBatch[] {
+function trimBefore(batch: StateBatch, startOffset: Offset): readonly StateBatch[] {
   if (startOffset === NO_OFFSET || batch.firstOffset >= startOffset) return [batch]
   return batch.lastOffset < startOffset ? [] : [{ ...batch, firstOffset: startOffset }]
 }
 
 function isMergeable(first: StateBatch, second: StateBatch): boolean {
   if (second.firstOffset <= first.lastOffset) return true
-  return second.firstOffset === first.lastOffset + 1 && compareFates(first, second) === 0
+  return second.firstOffset === first.lastOffset + 1 && compareStates(first, second) === 0
 }
 
 /** `first` begins no later than `second`, and they touch or overlap. */
 function merge(first: StateBatch, second: StateBatch): readonly StateBatch[] {
-  const order = compareFates(second, first)
+  const order = compareStates(second, first)
   if (order === 0) {
     return [{ ...first, lastOffset: Math.max(first.lastOffset, second.lastOffset) }]
   }
-  if (order < 0) return [first, { ...second, firstOffset: first.lastOffset + 1 }].filter(isSome)
+  if (order < 0) return [first, { ...second, firstOffset: first.lastOffset + 1 }].filter(isNonEmpty)
   return [
     { ...first, lastOffset: second.firstOffset - 1 },
     second,
     { ...first, firstOffset: second.lastOffset + 1 },
-  ].filter(isSome)
+  ].filter(isNonEmpty)
 }
 
-function isSome({ firstOffset, lastOffset }: StateBatch): boolean {
+function isNonEmpty({ firstOffset, lastOffset }: StateBatch): boolean {
   return firstOffset <= lastOffset
 }
 
@@ -69,10 +69,10 @@ function insert(descending: StateBatch[], batch: StateBatch): void {
   descending.splice(index, 0, batch)
 }
 
-function compareFates(a: StateBatch, b: StateBatch): number {
+function compareStates(a: StateBatch, b: StateBatch): number {
   return a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState
 }
 
 function compareBatches(a: StateBatch, b: StateBatch): number {
-  return a.firstOffset - b.firstOffset || a.lastOffset - b.lastOffset || compareFates(a, b)
+  return a.firstOffset - b.firstOffset || a.lastOffset - b.lastOffset || compareStates(a, b)
 }

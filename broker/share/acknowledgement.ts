@@ -54,14 +54,14 @@ export function acknowledge(
   const changes: StateBatch[] = []
   for (const each of acknowledgements) {
     if (each.lastOffset < window.startOffset) continue
-    const problem = missing(window, each) ?? applyTo(window, each, rules, changes)
+    const problem = validateRange(window, each) ?? applyTo(window, each, rules, changes)
     if (problem !== null) return { changes, problem }
   }
   return { changes, problem: null }
 }
 
 /** Returns an error if the range extends beyond the in-flight records. */
-function missing(
+function validateRange(
   { records, startOffset }: ShareWindow,
   { firstOffset, lastOffset }: Acknowledgement,
 ): ShareProblem | null {
@@ -86,14 +86,14 @@ function applyTo(
   const { firstOffset, lastOffset, acknowledgeTypes } = acknowledgement
   const from = Math.max(firstOffset, window.startOffset)
   for (const batch of window.records.within(from, lastOffset)) {
-    const problem = problemWithBatch(batch, rules.memberId)
+    const problem = validateBatch(batch, rules.memberId)
     if (problem !== null) return problem
     if (acknowledgeTypes.length > 1) batch.split()
-    for (const part of batch.partsIn(from, lastOffset, () => true)) {
-      const { delivery } = part
-      const refusal = problemWith(delivery, rules.memberId)
-      if (refusal !== null) return refusal
-      const index = acknowledgeTypes.length > 1 ? part.firstOffset - firstOffset : 0
+    for (const range of batch.rangesIn(from, lastOffset, () => true)) {
+      const { delivery } = range
+      const offsetProblem = validateOffset(delivery, rules.memberId)
+      if (offsetProblem !== null) return offsetProblem
+      const index = acknowledgeTypes.length > 1 ? range.firstOffset - firstOffset : 0
       const type = acknowledgeTypes[index] ?? RENEW
       if (type === RENEW) {
         if (!rules.mayRenew)
@@ -102,24 +102,24 @@ function applyTo(
         continue
       }
       delivery.change(STATE_BY_TYPE.get(type) ?? DeliveryState.ARCHIVED, rules.countLimit)
-      changes.push(stateOf(part.firstOffset, part.lastOffset, delivery))
+      changes.push(stateOf(range.firstOffset, range.lastOffset, delivery))
     }
   }
   return null
 }
 
 /** Validates an unsplit batch before any split. */
-function problemWithBatch(batch: InFlightBatch, memberId: string): ShareProblem | null {
-  const [whole] = batch.parts()
-  if (batch.isSplit || whole === undefined) return null
-  const { delivery } = whole
+function validateBatch(batch: InFlightBatch, memberId: string): ShareProblem | null {
+  const [range] = batch.ranges()
+  if (batch.isSplit || range === undefined) return null
+  const { delivery } = range
   if (delivery.memberId === '') {
     return invalid('The batch cannot be acknowledged. The batch is not in the acquired state.')
   }
   return delivery.memberId === memberId ? null : invalid('Member is not the owner of batch record')
 }
 
-function problemWith(delivery: Delivery, memberId: string): ShareProblem | null {
+function validateOffset(delivery: Delivery, memberId: string): ShareProblem | null {
   if (delivery.state !== DeliveryState.ACQUIRED) {
     return invalid('The offset cannot be acknowledged. The offset is not acquired.')
   }

@@ -2,7 +2,7 @@ import type { Offset, ProducerId } from '../../src/base/ids.ts'
 import type { BatchHeader } from '../../src/wire/record-batch.ts'
 import { DeliveryState } from '../../src/wire/share-state.ts'
 import { Delivery } from './delivery.ts'
-import { InFlightBatch, type BatchPart } from './in-flight-batch.ts'
+import { InFlightBatch, type DeliveryRange } from './in-flight-batch.ts'
 import type { ShareWindow } from './share-window.ts'
 
 /** Records with a lower delivery count are never throttled. */
@@ -58,10 +58,10 @@ export function acquire(window: ShareWindow, request: Acquisition): readonly Acq
     // Compaction has removed these records.
     window.archive(fetchOffset, baseOffset - 1, ({ isAvailable }) => isAvailable)
   }
-  const taking = new Taking(window, request, limits)
-  taking.takeAgain(baseOffset)
-  taking.takeNew(Math.max(baseOffset, window.startOffset))
-  return taking.ranges
+  const acquirer = new Acquirer(window, request, limits)
+  acquirer.acquireInFlight(baseOffset)
+  acquirer.acquireNew(Math.max(baseOffset, window.startOffset))
+  return acquirer.ranges
 }
 
 interface Limits {
@@ -82,7 +82,7 @@ function limitsOf(window: ShareWindow, request: Acquisition, lastOffset: Offset)
   }
 }
 
-class Taking {
+class Acquirer {
   readonly ranges: AcquiredRange[] = []
   readonly #window: ShareWindow
   readonly #request: Acquisition
@@ -101,26 +101,27 @@ class Taking {
     this.#limits = limits
   }
 
-  get #room(): number {
+  get #capacity(): number {
     return this.#isClosed ? 0 : this.#limits.maxRecords - this.#count
   }
 
-  takeAgain(baseOffset: Offset): void {
+  acquireInFlight(baseOffset: Offset): void {
     const { lastOffset } = this.#limits
     const batches = this.#window.records.within(baseOffset, lastOffset)
     this.#seenTo = batches.at(-1)?.lastOffset ?? -1
     for (const batch of batches) {
-      if (this.#room <= 0) return
-      this.#takeBatchAgain(batch, baseOffset, lastOffset)
+      if (this.#capacity <= 0) return
+      this.#acquireInFlightBatch(batch, baseOffset, lastOffset)
     }
   }
 
-  #takeBatchAgain(batch: InFlightBatch, from: Offset, to: Offset): void {
+  #acquireInFlightBatch(batch: InFlightBatch, from: Offset, to: Offset): void {
     const { isStrict, countLimit } = this.#request
     const available = batch
-      .parts()
+      .ranges()
       .filter(
-        (part) => part.delivery.isAvailable && from <= part.lastOffset && part.firstOffset <= to,
+        (range) =>
+          range.delivery.isAvailable && from <= range.lastOffset && range.firstOffset <= to,
       )
     if (available.length === 0) return
     const highest = Math.max(...available.map(({ delivery }) => delivery.count))
@@ -129,45 +130,45 @@ class Taking {
       this.#isClosed = true
       return
     }
-    const isWhole = from <= batch.firstOffset && batch.lastOffset <= to
-    const fits = !isStrict || batch.size <= this.#room
-    if (isWhole && fits && !isThrottled && !batch.isSplit) {
+    const isFullyCovered = from <= batch.firstOffset && batch.lastOffset <= to
+    const fits = !isStrict || batch.size <= this.#capacity
+    if (isFullyCovered && fits && !isThrottled && !batch.isSplit) {
       this.#isJoining = false
-      for (const part of available) this.#take(part)
+      for (const range of available) this.#acquireRange(range)
       return
     }
     batch.split()
-    this.#takeSome(
-      batch.partsIn(from, to, ({ isAvailable }) => isAvailable),
+    this.#acquireRecords(
+      batch.rangesIn(from, to, ({ isAvailable }) => isAvailable),
       batch.size,
     )
     this.#isClosed ||= isThrottled
   }
 
   /** Acquires individual records. The first throttled record determines how many. */
-  #takeSome(parts: readonly BatchPart[], batchSize: number): void {
+  #acquireRecords(ranges: readonly DeliveryRange[], batchSize: number): void {
     const { isStrict, countLimit } = this.#request
-    const isAloneAtLast = countLimit > MIN_THROTTLE_COUNT
-    const maxCount = isStrict ? this.#room : Infinity
+    const isolatesLastAttempt = countLimit > MIN_THROTTLE_COUNT
+    const maxCount = isStrict ? this.#capacity : Infinity
     const throttleCount = throttleCountOf(countLimit)
     let groupSize = Infinity
     let taken = 0
     this.#isJoining = false
-    for (const part of parts) {
-      const { count } = part.delivery
-      const isLastTime = isAloneAtLast && count === countLimit - 1
-      if (isLastTime && taken > 0) return
+    for (const range of ranges) {
+      const { count } = range.delivery
+      const isLastAttempt = isolatesLastAttempt && count === countLimit - 1
+      if (isLastAttempt && taken > 0) return
       if (count >= throttleCount && groupSize === Infinity) {
         groupSize = Math.max(1, batchSize >> (count - throttleCount + 1))
       }
-      this.#take(part)
+      this.#acquireRange(range)
       this.#isJoining = true
       taken += 1
-      if (isLastTime || taken >= Math.min(maxCount, groupSize)) return
+      if (isLastAttempt || taken >= Math.min(maxCount, groupSize)) return
     }
   }
 
-  #take({ firstOffset, lastOffset, delivery }: BatchPart): void {
+  #acquireRange({ firstOffset, lastOffset, delivery }: DeliveryRange): void {
     const { memberId, lockedUntilMs } = this.#request
     delivery.acquire(memberId, lockedUntilMs)
     this.#count += lastOffset - firstOffset + 1
@@ -180,17 +181,17 @@ class Taking {
     }
   }
 
-  takeNew(baseOffset: Offset): void {
+  acquireNew(baseOffset: Offset): void {
     const { lastOffset } = this.#limits
-    if (this.#room <= 0 || this.#seenTo >= lastOffset) return
+    if (this.#capacity <= 0 || this.#seenTo >= lastOffset) return
     const wanted = this.#seenTo === -1 ? baseOffset : this.#seenTo + 1
     // The same log batch may contain completed records that are no longer tracked.
     const first = this.#window.isEmpty ? Math.max(wanted, this.#window.endOffset) : wanted
-    const fitting = first + this.#room - 1
+    const fitting = first + this.#capacity - 1
     const last = fitting >= lastOffset ? lastOffset : this.#endOfBatchAt(fitting)
     if (last < first) return
     if (this.#request.isStrict) this.#addStrictly(first, last, Math.min(last, fitting))
-    else for (const [from, to] of this.#pieces(first, last)) this.#add(from, to)
+    else for (const [from, to] of this.#splitIntoRanges(first, last)) this.#add(from, to)
   }
 
   #endOfBatchAt(offset: Offset): Offset {
@@ -201,7 +202,7 @@ class Taking {
   }
 
   /** Splits [first, last] at log batch boundaries into ranges of about `batchSize` records. */
-  #pieces(first: Offset, last: Offset): readonly (readonly [Offset, Offset])[] {
+  #splitIntoRanges(first: Offset, last: Offset): readonly (readonly [Offset, Offset])[] {
     const pieces: (readonly [Offset, Offset])[] = []
     let from = first
     for (const { baseOffset } of this.#request.fetched) {
@@ -217,12 +218,12 @@ class Taking {
     const delivery = new Delivery(DeliveryState.AVAILABLE, 0)
     this.#window.add(new InFlightBatch(firstOffset, lastOffset, delivery))
     this.#isJoining = false
-    this.#take({ firstOffset, lastOffset, delivery })
+    this.#acquireRange({ firstOffset, lastOffset, delivery })
   }
 
-  /** Tracks the entire batch as in flight, but acquires only the records up to `takenTo`. */
-  #addStrictly(firstOffset: Offset, lastOffset: Offset, takenTo: Offset): void {
-    if (takenTo === lastOffset) return this.#add(firstOffset, lastOffset)
+  /** Tracks the entire batch as in flight, but acquires only the records up to `lastAcquired`. */
+  #addStrictly(firstOffset: Offset, lastOffset: Offset, lastAcquired: Offset): void {
+    if (lastAcquired === lastOffset) return this.#add(firstOffset, lastOffset)
     const batch = new InFlightBatch(
       firstOffset,
       lastOffset,
@@ -230,8 +231,8 @@ class Taking {
     )
     this.#window.add(batch)
     this.#isJoining = false
-    for (const part of batch.partsIn(firstOffset, takenTo, () => true)) {
-      this.#take(part)
+    for (const range of batch.rangesIn(firstOffset, lastAcquired, () => true)) {
+      this.#acquireRange(range)
       this.#isJoining = true
     }
     this.#window.noteAvailable()
@@ -252,7 +253,7 @@ export function withoutAborted(
   let ranges = acquired
   for (const { baseOffset, lastOffset } of abortedBatches(fetched, aborted)) {
     window.archive(baseOffset, lastOffset, ({ state }) => state === DeliveryState.ACQUIRED)
-    ranges = ranges.flatMap((range) => cutOut(range, baseOffset, lastOffset))
+    ranges = ranges.flatMap((range) => excludeRange(range, baseOffset, lastOffset))
   }
   return ranges
 }
@@ -274,7 +275,7 @@ function abortedBatches(
   })
 }
 
-function cutOut(range: AcquiredRange, from: Offset, to: Offset): readonly AcquiredRange[] {
+function excludeRange(range: AcquiredRange, from: Offset, to: Offset): readonly AcquiredRange[] {
   if (range.lastOffset < from || to < range.firstOffset) return [range]
   return [
     { ...range, lastOffset: from - 1 },

@@ -1,11 +1,11 @@
 import { assert } from '../../src/base/assert.ts'
 import { DeliveryState, isFinalState } from '../../src/wire/share-state.ts'
 
-const NOBODY = ''
+const NO_MEMBER_ID = ''
 const NEVER_MS = Infinity
 
 /** The state to restore if a change cannot be persisted. */
-interface Before {
+interface RollbackState {
   readonly state: DeliveryState
   readonly memberId: string
 }
@@ -25,8 +25,8 @@ export class Delivery {
   #count: number
   #memberId: string
   #lockedUntilMs: number
-  #before: Before | null = null
-  #isGone = false
+  #before: RollbackState | null = null
+  #isTerminal = false
 
   constructor(
     state: DeliveryState,
@@ -35,7 +35,7 @@ export class Delivery {
   ) {
     this.#state = state
     this.#count = count
-    this.#memberId = owner?.memberId ?? NOBODY
+    this.#memberId = owner?.memberId ?? NO_MEMBER_ID
     this.#lockedUntilMs = owner?.lockedUntilMs ?? NEVER_MS
   }
 
@@ -75,12 +75,12 @@ export class Delivery {
     const owner = { memberId: this.#memberId, lockedUntilMs: this.#lockedUntilMs }
     const copy = new Delivery(this.#state, this.#count, owner)
     copy.#before = this.#before
-    copy.#isGone = this.#isGone
+    copy.#isTerminal = this.#isTerminal
     return copy
   }
 
   acquire(memberId: string, lockedUntilMs: number): void {
-    assert(this.isAvailable, 'only available records are acquired')
+    assert(this.isAvailable, 'Only available records can be acquired')
     this.#state = DeliveryState.ACQUIRED
     this.#count += 1
     this.#memberId = memberId
@@ -88,17 +88,17 @@ export class Delivery {
   }
 
   renew(lockedUntilMs: number): void {
-    assert(this.#state === DeliveryState.ACQUIRED, 'only a lock that there is can be renewed')
+    assert(this.#state === DeliveryState.ACQUIRED, 'Only acquired records can be renewed')
     this.#lockedUntilMs = lockedUntilMs
   }
 
   /** Applies a provisional change. The lock stays until `settle` or `undo`. */
-  change(wanted: DeliveryState, countLimit: number): void {
-    assert(this.#state === DeliveryState.ACQUIRED, 'only acquired records change by request')
-    assert(!this.isUnsettled, 'one change at a time')
+  change(target: DeliveryState, countLimit: number): void {
+    assert(this.#state === DeliveryState.ACQUIRED, 'Only acquired records can be acknowledged')
+    assert(!this.isUnsettled, 'The previous change must be settled first')
     this.#before = { state: this.#state, memberId: this.#memberId }
-    this.#state = this.#allowed(wanted, countLimit)
-    this.#memberId = NOBODY
+    this.#state = this.#allowed(target, countLimit)
+    this.#memberId = NO_MEMBER_ID
   }
 
   settle(): void {
@@ -112,7 +112,7 @@ export class Delivery {
     const before = this.#before
     if (before === null) return
     this.#before = null
-    if (this.#isGone) return
+    if (this.#isTerminal) return
     if (this.#lockedUntilMs <= nowMs) {
       this.#state = this.#allowed(DeliveryState.AVAILABLE, countLimit)
       this.#lockedUntilMs = NEVER_MS
@@ -123,24 +123,24 @@ export class Delivery {
   }
 
   /** Releases an expired lock, without rollback. Returns false if there is nothing to release. */
-  expire(wanted: DeliveryState, countLimit: number): boolean {
+  expire(target: DeliveryState, countLimit: number): boolean {
     if (this.#state !== DeliveryState.ACQUIRED || this.isUnsettled) return false
-    this.#state = this.#allowed(wanted, countLimit)
-    this.#memberId = NOBODY
+    this.#state = this.#allowed(target, countLimit)
+    this.#memberId = NO_MEMBER_ID
     this.#lockedUntilMs = NEVER_MS
     return true
   }
 
   /** Archives deleted or aborted records. A later `undo` does not restore them. */
   archive(): void {
-    this.#isGone = true
+    this.#isTerminal = true
     this.#state = DeliveryState.ARCHIVED
-    this.#memberId = NOBODY
+    this.#memberId = NO_MEMBER_ID
     this.#lockedUntilMs = NEVER_MS
   }
 
-  #allowed(wanted: DeliveryState, countLimit: number): DeliveryState {
-    const isLast = wanted === DeliveryState.AVAILABLE && this.#count >= countLimit
-    return isLast ? DeliveryState.ARCHIVED : wanted
+  #allowed(target: DeliveryState, countLimit: number): DeliveryState {
+    const isLast = target === DeliveryState.AVAILABLE && this.#count >= countLimit
+    return isLast ? DeliveryState.ARCHIVED : target
   }
 }

@@ -34,8 +34,8 @@ export class EndOffsets {
     const name = `${address.host}:${address.port}`
     const connection = this.#connections.get(name) ?? new MovingConnection(this.#options)
     this.#connections.set(name, connection)
-    const asked = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp: LATEST }
-    const body = { replicaId: CONSUMER, topics: [{ name: topic, partitions: [asked] }] }
+    const requested = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp: LATEST }
+    const body = { replicaId: CONSUMER, topics: [{ name: topic, partitions: [requested] }] }
     const { requestTimeoutMs } = this.#options
     connection
       .to(address)

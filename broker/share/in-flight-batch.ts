@@ -3,7 +3,7 @@ import type { Offset } from '../../src/base/ids.ts'
 import type { Delivery } from './delivery.ts'
 
 /** A range of records in a batch that have the same delivery state. */
-export interface BatchPart {
+export interface DeliveryRange {
   readonly firstOffset: Offset
   readonly lastOffset: Offset
   readonly delivery: Delivery
@@ -17,7 +17,7 @@ export class InFlightBatch {
   #deliveries: readonly Delivery[]
 
   constructor(firstOffset: Offset, lastOffset: Offset, delivery: Delivery) {
-    assert(firstOffset <= lastOffset, 'a batch has records')
+    assert(firstOffset <= lastOffset, 'A batch must not be empty')
     this.firstOffset = firstOffset
     this.lastOffset = lastOffset
     this.#deliveries = [delivery]
@@ -35,12 +35,12 @@ export class InFlightBatch {
   split(): void {
     const { size } = this
     if (this.#deliveries.length === size) return
-    const whole = present(this.#deliveries[0], 'the fate of a batch')
-    this.#deliveries = Array.from({ length: size }, () => whole.copy())
+    const shared = present(this.#deliveries[0], 'the delivery state of a batch')
+    this.#deliveries = Array.from({ length: size }, () => shared.copy())
   }
 
   /** The batch as a single range or, after a split, one range per record. */
-  parts(): readonly BatchPart[] {
+  ranges(): readonly DeliveryRange[] {
     const { firstOffset, lastOffset } = this
     if (!this.isSplit) {
       return this.#deliveries.map((delivery) => ({ firstOffset, lastOffset, delivery }))
@@ -52,21 +52,21 @@ export class InFlightBatch {
   }
 
   /** The matching ranges in [from, to]. Splits a matching batch that only partly overlaps. */
-  partsIn(
+  rangesIn(
     from: Offset,
     to: Offset,
-    isWanted: (delivery: Delivery) => boolean,
-  ): readonly BatchPart[] {
+    matches: (delivery: Delivery) => boolean,
+  ): readonly DeliveryRange[] {
     const isCovered = from <= this.firstOffset && this.lastOffset <= to
     if (!isCovered && !this.isSplit) {
-      if (!this.#deliveries.some(isWanted) || this.lastOffset < from || to < this.firstOffset) {
+      if (!this.#deliveries.some(matches) || this.lastOffset < from || to < this.firstOffset) {
         return []
       }
       this.split()
     }
-    return this.parts().filter(
+    return this.ranges().filter(
       ({ firstOffset, lastOffset, delivery }) =>
-        from <= firstOffset && lastOffset <= to && isWanted(delivery),
+        from <= firstOffset && lastOffset <= to && matches(delivery),
     )
   }
 }

@@ -1,6 +1,6 @@
 import type { Offset } from '../../src/base/ids.ts'
 import type { Delivery } from './delivery.ts'
-import type { BatchPart, InFlightBatch } from './in-flight-batch.ts'
+import type { DeliveryRange, InFlightBatch } from './in-flight-batch.ts'
 
 /** In-flight batches, sorted by offset. They never overlap, but the log can leave gaps. */
 export class InFlightRecords {
@@ -34,12 +34,12 @@ export class InFlightRecords {
   }
 
   /** See `InFlightBatch.partsIn`. */
-  partsIn(
+  rangesIn(
     from: Offset,
     to: Offset,
-    isWanted: (delivery: Delivery) => boolean = () => true,
-  ): readonly BatchPart[] {
-    return this.within(from, to).flatMap((batch) => batch.partsIn(from, to, isWanted))
+    matches: (delivery: Delivery) => boolean = () => true,
+  ): readonly DeliveryRange[] {
+    return this.within(from, to).flatMap((batch) => batch.rangesIn(from, to, matches))
   }
 
   /** Removes the batches that end before `offset`. */

@@ -42,7 +42,7 @@ export interface StatePersister {
 }
 
 /** Maps a share coordinator error to the error that the member receives. */
-export function memberProblem(error: ErrorCode, text: string | null): ShareProblem {
+export function toMemberError(error: ErrorCode, text: string | null): ShareProblem {
   switch (error) {
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

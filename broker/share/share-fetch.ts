@@ -42,7 +42,7 @@ export interface ShareFetchResult extends AskedPartition {
 
 /** A requested share partition, or the error that prevents fetching it. */
 export interface FetchedPartition {
-  readonly asked: AskedPartition
+  readonly requested: AskedPartition
   readonly share: SharePartition | null
   problem: ShareProblem | null
 }
@@ -79,7 +79,12 @@ export class ShareFetch implements DelayedOperation {
     const { input, partitions, respond } = this.#options
     const results: ShareFetchResult[] = partitions
       .filter(({ problem }) => problem !== null)
-      .map(({ asked, problem }) => ({ ...asked, problem, records: NO_RECORDS, acquired: [] }))
+      .map(({ requested, problem }) => ({
+        ...requested,
+        problem,
+        records: NO_RECORDS,
+        acquired: [],
+      }))
     let recordsLeft = input.maxRecords
     for (const read of this.#read()) {
       const result = this.#acquire(read, recordsLeft)
@@ -94,9 +99,9 @@ export class ShareFetch implements DelayedOperation {
   /** Reads each partition that can deliver records, dividing `maxBytes` evenly. */
   #read(): readonly FetchPartitionResult[] {
     const { input, partitions, isCommittedOnly, read } = this.#options
-    const open = partitions.flatMap(({ asked, share, problem }) => {
+    const open = partitions.flatMap(({ requested, share, problem }) => {
       const fetchOffset = problem === null ? (share?.fetchOffset ?? null) : null
-      return fetchOffset === null ? [] : [{ asked, fetchOffset }]
+      return fetchOffset === null ? [] : [{ requested, fetchOffset }]
     })
     if (open.length === 0) return []
     const maxBytes = Math.floor(input.maxBytes / open.length)
@@ -111,8 +116,8 @@ export class ShareFetch implements DelayedOperation {
       clientId: input.clientId,
       rackId: '',
       listenerName: input.listenerName,
-      entries: open.map(({ asked, fetchOffset }): FetchEntry => ({
-        ...asked,
+      entries: open.map(({ requested, fetchOffset }): FetchEntry => ({
+        ...requested,
         currentLeaderEpoch: -1,
         fetchOffset,
         lastFetchedEpoch: -1,
@@ -125,10 +130,10 @@ export class ShareFetch implements DelayedOperation {
   #acquire(read: FetchPartitionResult, maxRecords: number): ShareFetchResult {
     const { input, partitions } = this.#options
     const { topic, topicId, partition, error } = read
-    const asked = { topic, topicId, partition }
-    const nothing = { ...asked, problem: null, records: NO_RECORDS, acquired: [] }
+    const requested = { topic, topicId, partition }
+    const nothing = { ...requested, problem: null, records: NO_RECORDS, acquired: [] }
     const share = partitions.find(
-      (each) => each.asked.topicId === topicId && each.asked.partition === partition,
+      (each) => each.requested.topicId === topicId && each.requested.partition === partition,
     )?.share
     const fetchOffset = share?.fetchOffset ?? null
     if (share === undefined || share === null || fetchOffset === null) return nothing
@@ -146,6 +151,11 @@ export class ShareFetch implements DelayedOperation {
       fetched,
       aborted: read.abortedTransactions,
     })
-    return { ...asked, problem: null, records: slice(read.records, fetched, acquired), acquired }
+    return {
+      ...requested,
+      problem: null,
+      records: slice(read.records, fetched, acquired),
+      acquired,
+    }
   }
 }

@@ -30,7 +30,7 @@ export class ShareLeader {
     if (typeof view === 'number' || epoch !== 0) return view
     whenDisconnected(() => {
       this.endSession(groupId, memberId)
-      if (!this.#sessions.hasGroup(groupId)) this.partitions.forgetGroup(groupId)
+      if (!this.#sessions.hasGroup(groupId)) this.partitions.dropGroup(groupId)
     })
     return view
   }

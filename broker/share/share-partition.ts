@@ -70,8 +70,8 @@ export class SharePartition {
     persister.read(this.id, this.leaderEpoch, (problem, state) => {
       if (this.#isFenced) return done(problemOf(ErrorCode.NOT_LEADER_OR_FOLLOWER))
       if (problem !== null) return done(problem)
-      const isBegun = state.startOffset !== NO_OFFSET
-      const startOffset = isBegun ? state.startOffset : this.#options.initialOffset()
+      const hasStartOffset = state.startOffset !== NO_OFFSET
+      const startOffset = hasStartOffset ? state.startOffset : this.#options.initialOffset()
       if (startOffset === null) return done(problemOf(ErrorCode.OFFSET_NOT_AVAILABLE))
       this.#stateEpoch = state.stateEpoch
       this.#window = new ShareWindow(startOffset, state.batches)
@@ -88,7 +88,7 @@ export class SharePartition {
   /** The next offset to fetch; null if nothing can be delivered now. */
   get fetchOffset(): Offset | null {
     const { window } = this
-    if (window === null || !window.hasRoom(this.#options.settings.maxRecordLocks())) return null
+    if (window === null || !window.canAcquire(this.#options.settings.maxRecordLocks())) return null
     return window.nextFetchOffset()
   }
 
@@ -134,7 +134,7 @@ export class SharePartition {
     if (window === null) return done(problemOf(ErrorCode.NOT_LEADER_OR_FOLLOWER))
     const countLimit = this.#options.settings.deliveryCountLimit()
     const changes = window.records
-      .partsIn(
+      .rangesIn(
         window.startOffset,
         window.endOffset,
         (delivery) => delivery.state === DeliveryState.ACQUIRED && delivery.memberId === memberId,
@@ -148,7 +148,7 @@ export class SharePartition {
 
   /** Called when retention or DeleteRecords has advanced the log start offset. */
   onLogStart(logStartOffset: Offset): void {
-    this.window?.cutBefore(logStartOffset)
+    this.window?.truncateBefore(logStartOffset)
   }
 
   #persist(changes: readonly StateBatch[], done: ShareDone): void {
@@ -163,7 +163,7 @@ export class SharePartition {
 
   #write(batches: readonly StateBatch[], done: ShareDone): void {
     const { window } = this
-    assert(window !== null, 'only a loaded share partition is persisted')
+    assert(window !== null, 'A share partition must be loaded before it is persisted')
     const { startOffset, completeCount } = window
     const { id, leaderEpoch } = this
     this.#options.persister.write(
@@ -182,7 +182,7 @@ export class SharePartition {
   #settle(changes: readonly StateBatch[]): void {
     const window = this.#window
     for (const { firstOffset, lastOffset } of changes) {
-      for (const { delivery } of window?.records.partsIn(firstOffset, lastOffset) ?? []) {
+      for (const { delivery } of window?.records.rangesIn(firstOffset, lastOffset) ?? []) {
         delivery.settle()
       }
     }
@@ -195,7 +195,7 @@ export class SharePartition {
     const nowMs = clock.monoMs()
     const countLimit = settings.deliveryCountLimit()
     for (const { firstOffset, lastOffset } of changes) {
-      for (const { delivery } of this.#window?.records.partsIn(firstOffset, lastOffset) ?? []) {
+      for (const { delivery } of this.#window?.records.rangesIn(firstOffset, lastOffset) ?? []) {
         delivery.undo(nowMs, countLimit)
       }
     }
@@ -224,8 +224,8 @@ export class SharePartition {
     const countLimit = settings.deliveryCountLimit()
     const changes: StateBatch[] = []
     let nextMs = Infinity
-    for (const part of window.records.partsIn(window.startOffset, window.endOffset)) {
-      const { delivery, firstOffset, lastOffset } = part
+    for (const range of window.records.rangesIn(window.startOffset, window.endOffset)) {
+      const { delivery, firstOffset, lastOffset } = range
       if (delivery.lockedUntilMs > nowMs) nextMs = Math.min(nextMs, delivery.lockedUntilMs)
       else if (delivery.expire(DeliveryState.AVAILABLE, countLimit)) {
         changes.push(stateOf(firstOffset, lastOffset, delivery))

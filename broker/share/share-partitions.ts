@@ -31,7 +31,7 @@ export interface SharePartitionsOptions {
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly leadership: (topic: string, partition: number) => LedPartition
   /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
-  readonly initialOffset: (asked: AskedPartition, autoOffsetReset: string) => Offset | null
+  readonly initialOffset: (requested: AskedPartition, autoOffsetReset: string) => Offset | null
   readonly read: (input: FetchInput) => readonly FetchPartitionResult[]
 }
 
@@ -68,7 +68,7 @@ export class SharePartitions {
     if (input.partitions.length === 0 || input.maxRecords === 0 || input.maxBytes === 0) {
       return respond([])
     }
-    const partitions = input.partitions.map((asked) => this.#fetched(input.groupId, asked))
+    const partitions = input.partitions.map((requested) => this.#fetched(input.groupId, requested))
     const operation = new ShareFetch({
       input,
       partitions,
@@ -110,7 +110,7 @@ export class SharePartitions {
   }
 
   /** Drops a group's share partitions after its last session on this broker has closed. */
-  forgetGroup(groupId: string): void {
+  dropGroup(groupId: string): void {
     for (const { share } of [...this.#entries.values()]) {
       if (share.id.groupId === groupId) this.#drop(share)
     }
@@ -132,19 +132,24 @@ export class SharePartitions {
     this.#purgatory.close()
   }
 
-  #fetched(groupId: string, asked: AskedPartition): FetchedPartition {
-    const id = { groupId, topicId: asked.topicId, partition: asked.partition }
+  #fetched(groupId: string, requested: AskedPartition): FetchedPartition {
+    const id = { groupId, topicId: requested.topicId, partition: requested.partition }
     const entry = this.#entries.get(keyOf(id))
-    if (entry !== undefined && !entry.isLoading) return { asked, share: entry.share, problem: null }
-    const { error, leaderEpoch } = this.#options.leadership(asked.topic, asked.partition)
-    if (error !== ErrorCode.NONE) return { asked, share: null, problem: problemOf(error) }
-    const share = entry?.share ?? this.#create(id, asked, leaderEpoch)
-    const fetched: FetchedPartition = { asked, share, problem: null }
+    if (entry !== undefined && !entry.isLoading)
+      return { requested, share: entry.share, problem: null }
+    const { error, leaderEpoch } = this.#options.leadership(requested.topic, requested.partition)
+    if (error !== ErrorCode.NONE) return { requested, share: null, problem: problemOf(error) }
+    const share = entry?.share ?? this.#create(id, requested, leaderEpoch)
+    const fetched: FetchedPartition = { requested, share, problem: null }
     if (entry === undefined) this.#load(share, (problem) => (fetched.problem = problem))
     return fetched
   }
 
-  #create(id: SharePartitionId, asked: AskedPartition, leaderEpoch: LeaderEpoch): SharePartition {
+  #create(
+    id: SharePartitionId,
+    requested: AskedPartition,
+    leaderEpoch: LeaderEpoch,
+  ): SharePartition {
     const { clock, persister, settingsOf, initialOffset } = this.#options
     const settings = settingsOf(id.groupId)
     const key = keyOf(id)
@@ -154,10 +159,10 @@ export class SharePartitions {
       clock,
       persister,
       settings,
-      initialOffset: () => initialOffset(asked, settings.autoOffsetReset()),
+      initialOffset: () => initialOffset(requested, settings.autoOffsetReset()),
       onChange: () => this.#purgatory.check(key),
     })
-    this.#entries.set(key, { share, topic: asked.topic, isLoading: true })
+    this.#entries.set(key, { share, topic: requested.topic, isLoading: true })
     return share
   }
 

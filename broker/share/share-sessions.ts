@@ -7,7 +7,6 @@ export const CLOSING_EPOCH = -1
 const FIRST_EPOCH = 1
 const LAST_EPOCH = 0x7fff_ffff
 
-/** A partition that a member wants records of, by the name its topic had when it was asked for. */
 export interface SessionPartition {
   readonly topicId: Uuid
   readonly partition: number
@@ -37,10 +36,10 @@ export interface OpenShareSession {
 export interface ShareSessionView {
   readonly partitions: readonly SessionPartition[]
   /** Removes unchanged partitions from an incremental response. */
-  select<Answer extends ShareNews>(answers: readonly Answer[]): readonly Answer[]
+  select<Result extends PartitionSummary>(results: readonly Result[]): readonly Result[]
 }
 
-export interface ShareNews {
+export interface PartitionSummary {
   readonly topicId: Uuid
   readonly partition: number
   readonly errorCode: number
@@ -79,7 +78,7 @@ export class ShareSessions {
       const partitions = new Map(wanted.map((each) => [partitionKey(each), each]))
       const awaited = new Set<string>()
       this.#sessions.set(key, { groupId, memberId, epoch: FIRST_EPOCH, partitions, awaited })
-      return { partitions: [...partitions.values()], select: (answers) => answers }
+      return { partitions: [...partitions.values()], select: (results) => results }
     }
     if (session === undefined) return ErrorCode.SHARE_SESSION_NOT_FOUND
     if (session.epoch !== epoch) return ErrorCode.INVALID_SHARE_SESSION_EPOCH
@@ -87,7 +86,7 @@ export class ShareSessions {
     session.epoch = nextEpoch(epoch)
     return {
       partitions: [...session.partitions.values()],
-      select: (answers) => answers.filter((answer) => isNews(session, answer)),
+      select: (results) => results.filter((result) => mustInclude(session, result)),
     }
   }
 
@@ -119,7 +118,7 @@ export class ShareSessions {
   }
 }
 
-const NOTHING: ShareSessionView = { partitions: [], select: (answers) => answers }
+const NOTHING: ShareSessionView = { partitions: [], select: (results) => results }
 
 function update(session: Session, { wanted, forgotten }: OpenShareSession): void {
   for (const each of wanted) {
@@ -132,17 +131,17 @@ function update(session: Session, { wanted, forgotten }: OpenShareSession): void
 }
 
 /** Includes a partition that is new, has records or an error, or has just recovered. */
-function isNews(session: Session, answer: ShareNews): boolean {
-  const key = partitionKey(answer)
+function mustInclude(session: Session, result: PartitionSummary): boolean {
+  const key = partitionKey(result)
   const isAwaited = session.awaited.delete(key)
   const partition = session.partitions.get(key)
-  if (answer.errorCode !== ErrorCode.NONE) session.awaited.add(key)
-  if (answer.hasRecords && partition !== undefined) {
+  if (result.errorCode !== ErrorCode.NONE) session.awaited.add(key)
+  if (result.hasRecords && partition !== undefined) {
     // A partition that returned records moves to the end of the fetch order.
     session.partitions.delete(key)
     session.partitions.set(key, partition)
   }
-  return answer.hasRecords || isAwaited || answer.errorCode !== ErrorCode.NONE
+  return result.hasRecords || isAwaited || result.errorCode !== ErrorCode.NONE
 }
 
 function nextEpoch(epoch: number): number {

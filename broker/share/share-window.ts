@@ -1,7 +1,7 @@
 import type { Offset } from '../../src/base/ids.ts'
 import { isFinalState, type DeliveryState, type StateBatch } from '../../src/wire/share-state.ts'
 import { Delivery } from './delivery.ts'
-import { InFlightBatch, type BatchPart } from './in-flight-batch.ts'
+import { InFlightBatch, type DeliveryRange } from './in-flight-batch.ts'
 import { InFlightRecords } from './in-flight-records.ts'
 
 /**
@@ -47,7 +47,7 @@ export class ShareWindow {
   /** The number of acknowledged or archived records in the window. */
   get completeCount(): number {
     let count = 0
-    for (const { firstOffset, lastOffset, delivery } of this.#parts()) {
+    for (const { firstOffset, lastOffset, delivery } of this.#ranges()) {
       if (lastOffset < this.#startOffset || !isFinalState(delivery.state)) continue
       count += lastOffset - Math.max(firstOffset, this.#startOffset) + 1
     }
@@ -57,7 +57,7 @@ export class ShareWindow {
   /** Records that are available for redelivery come before new records. */
   nextFetchOffset(): Offset {
     if (this.#mayHaveAvailable) {
-      for (const { firstOffset, delivery } of this.#parts()) {
+      for (const { firstOffset, delivery } of this.#ranges()) {
         if (delivery.isAvailable) return firstOffset
       }
       this.#mayHaveAvailable = false
@@ -66,7 +66,7 @@ export class ShareWindow {
   }
 
   /** True if records are available for redelivery or there is room for new ones. */
-  hasRoom(maxRecords: number): boolean {
+  canAcquire(maxRecords: number): boolean {
     return this.nextFetchOffset() !== this.#endOffset + 1 || this.size < maxRecords
   }
 
@@ -97,7 +97,7 @@ export class ShareWindow {
   }
 
   /** Discards the records below a new log start offset. */
-  cutBefore(logStartOffset: Offset): void {
+  truncateBefore(logStartOffset: Offset): void {
     if (logStartOffset <= this.#startOffset) return
     this.records.dropBefore(logStartOffset)
     if (this.isEmpty) return this.#restart(logStartOffset)
@@ -107,8 +107,8 @@ export class ShareWindow {
   }
 
   /** Archives the matching records, which are missing from the log or were aborted. */
-  archive(from: Offset, to: Offset, isWanted: (delivery: Delivery) => boolean): void {
-    for (const { delivery } of this.records.partsIn(from, to, isWanted)) delivery.archive()
+  archive(from: Offset, to: Offset, matches: (delivery: Delivery) => boolean): void {
+    for (const { delivery } of this.records.rangesIn(from, to, matches)) delivery.archive()
   }
 
   get #next(): Offset {
@@ -116,7 +116,7 @@ export class ShareWindow {
   }
 
   #firstOpen(): Offset | null {
-    for (const { firstOffset, lastOffset, delivery } of this.#parts()) {
+    for (const { firstOffset, lastOffset, delivery } of this.#ranges()) {
       if (lastOffset >= this.#startOffset && !delivery.isDone) return firstOffset
     }
     return null
@@ -134,7 +134,7 @@ export class ShareWindow {
     this.#endOffset = last
   }
 
-  *#parts(): Iterable<BatchPart> {
-    for (const batch of this.records.all) yield* batch.parts()
+  *#ranges(): Iterable<DeliveryRange> {
+    for (const batch of this.records.all) yield* batch.ranges()
   }
 }

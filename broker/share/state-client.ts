@@ -11,7 +11,7 @@ import { readShareGroupStateSummaryApi } from '../../src/wire/messages/87-read-s
 import type { Api } from '../../src/wire/schema.ts'
 import { sharePartitionKey, type StateBatch } from '../../src/wire/share-state.ts'
 import {
-  memberProblem,
+  toMemberError,
   type PersistedChange,
   type PersistedState,
   type SharePartitionId,
@@ -21,16 +21,16 @@ import {
 const FIRST_RETRY_MS = 20
 const MAX_RETRY_MS = 1000
 /** The total retry time before a request fails with COORDINATOR_NOT_AVAILABLE. */
-const GIVE_UP_MS = 30_000
+const RETRY_TIMEOUT_MS = 30_000
 
-interface StateApi<Asked> {
-  readonly api: Api<StateRequest<Asked>, StateResponse>
+interface StateApi<Fields> {
+  readonly api: Api<StateRequest<Fields>, StateResponse>
   readonly version: number
 }
 
-interface StateRequest<Asked> {
+interface StateRequest<Fields> {
   groupId: string
-  topics: { topicId: string; partitions: (Asked & { partition: number })[] }[]
+  topics: { topicId: string; partitions: (Fields & { partition: number })[] }[]
 }
 
 interface StateResponse {
@@ -72,9 +72,9 @@ interface Task {
   readonly id: SharePartitionId
   readonly key: string
   readonly name: StateRequestName
-  readonly asked: object
+  readonly fields: object
   readonly done: (result: StateResult) => void
-  readonly giveUpAtMs: number
+  readonly deadlineMs: number
   retryMs: number
 }
 
@@ -86,7 +86,7 @@ export class StateClient implements StatePersister {
   readonly #options: StateClientOptions
   readonly #connections = new Map<string, MovingConnection>()
   /** One queue per share partition. Its head is in flight or waiting for a retry. */
-  readonly #lines = new Map<string, Task[]>()
+  readonly #queues = new Map<string, Task[]>()
   #ready: Task[] = []
   #isSending = false
   #isClosed = false
@@ -118,24 +118,24 @@ export class StateClient implements StatePersister {
   ask(
     name: StateRequestName,
     id: SharePartitionId,
-    asked: object,
+    fields: object,
     done: (result: StateResult) => void,
   ): void {
     const key = sharePartitionKey(id.groupId, id.topicId, id.partition)
-    const giveUpAtMs = this.#options.clock.monoMs() + GIVE_UP_MS
-    const task: Task = { id, key, name, asked, done, giveUpAtMs, retryMs: FIRST_RETRY_MS }
+    const deadlineMs = this.#options.clock.monoMs() + RETRY_TIMEOUT_MS
+    const task: Task = { id, key, name, fields, done, deadlineMs, retryMs: FIRST_RETRY_MS }
     if (this.#isClosed) return this.#later(() => done(unavailable(task)))
-    const line = this.#lines.get(key)
-    if (line === undefined) this.#lines.set(key, [task])
-    else line.push(task)
-    if (line === undefined) this.#send(task)
+    const queue = this.#queues.get(key)
+    if (queue === undefined) this.#queues.set(key, [task])
+    else queue.push(task)
+    if (queue === undefined) this.#send(task)
   }
 
   /** Fails every pending request. */
   close(): void {
     this.#isClosed = true
-    const waiting = [...this.#lines.values()].flat()
-    this.#lines.clear()
+    const waiting = [...this.#queues.values()].flat()
+    this.#queues.clear()
     this.#ready = []
     for (const connection of this.#connections.values()) connection.close()
     for (const task of waiting) task.done(unavailable(task))
@@ -178,19 +178,19 @@ export class StateClient implements StatePersister {
     const body = { groupId: first.id.groupId, topics: topicsOf(tasks) }
     const { requestTimeoutMs } = this.#options
     connection.request(api, version, body, requestTimeoutMs, (_error, response) => {
-      for (const task of tasks) this.#onAnswer(task, resultOf(response, task.id))
+      for (const task of tasks) this.#onResponse(task, resultOf(response, task.id))
     })
   }
 
-  #onAnswer(task: Task, result: StateResult | null): void {
+  #onResponse(task: Task, result: StateResult | null): void {
     if (this.#isClosed) return
-    if (result === null || isMoving(result.errorCode)) this.#retry(task)
+    if (result === null || isRetriable(result.errorCode)) this.#retry(task)
     else this.#finish(task, result)
   }
 
   #retry(task: Task): void {
     const { clock } = this.#options
-    if (clock.monoMs() + task.retryMs >= task.giveUpAtMs) {
+    if (clock.monoMs() + task.retryMs >= task.deadlineMs) {
       return this.#finish(task, unavailable(task))
     }
     clock.after(task.retryMs, 'share-state.retry', () => {
@@ -200,10 +200,10 @@ export class StateClient implements StatePersister {
   }
 
   #finish(task: Task, result: StateResult): void {
-    const line = this.#lines.get(task.key)
-    line?.shift()
-    const next = line?.[0]
-    if (next === undefined) this.#lines.delete(task.key)
+    const queue = this.#queues.get(task.key)
+    queue?.shift()
+    const next = queue?.[0]
+    if (next === undefined) this.#queues.delete(task.key)
     else this.#send(next)
     task.done(result)
   }
@@ -222,8 +222,8 @@ export class StateClient implements StatePersister {
 
 function topicsOf(tasks: readonly Task[]) {
   const topics = new Map<string, (object & { partition: number })[]>()
-  for (const { id, asked } of tasks) {
-    const partition = { ...asked, partition: id.partition }
+  for (const { id, fields } of tasks) {
+    const partition = { ...fields, partition: id.partition }
     const partitions = topics.get(id.topicId)
     if (partitions === undefined) topics.set(id.topicId, [partition])
     else partitions.push(partition)
@@ -241,7 +241,7 @@ function resultOf(response: StateResponse | null, id: SharePartitionId): StateRe
   return found ?? failed(id, ErrorCode.UNKNOWN_SERVER_ERROR)
 }
 
-function isMoving(errorCode: number): boolean {
+function isRetriable(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.NOT_COORDINATOR ||
     errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
@@ -250,7 +250,7 @@ function isMoving(errorCode: number): boolean {
 }
 
 function problemIn({ errorCode, errorMessage: text }: StateResult) {
-  return errorCode === ErrorCode.NONE ? null : memberProblem(errorCode as ErrorCode, text)
+  return errorCode === ErrorCode.NONE ? null : toMemberError(errorCode as ErrorCode, text)
 }
 
 function unavailable({ id }: Task): StateResult {

@@ -3,10 +3,10 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   canRecord,
   NO_IDENTITY,
-  refused,
-  written,
+  respondWith,
+  writeAndRespond,
   type Decision,
-  type Situation,
+  type DecisionContext,
 } from './decision.ts'
 import {
   addPartitions,
@@ -25,19 +25,19 @@ export interface AddPartitions extends ProducerIdentity {
 export function decideAddPartitions(
   request: AddPartitions,
   clientVersion: ClientVersion,
-  { transaction, isPending, nowMs, level }: Situation,
+  { transaction, isPending, nowMs, level }: DecisionContext,
 ): Decision {
-  if (transaction === null) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+  if (transaction === null) return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   // Check this first: the pending transition may be the change to the client's producer ID.
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS)
-  const error = problemWith(transaction, request)
-  if (error !== ErrorCode.NONE) return refused(error)
+  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  const error = validateProducer(transaction, request)
+  if (error !== ErrorCode.NONE) return respondWith(error)
   const { partitions } = request
   if (transaction.state === 'Ongoing' && transaction.partitions.hasAll(partitions)) {
-    return refused(ErrorCode.NONE)
+    return respondWith(ErrorCode.NONE)
   }
-  if (!canRecord(clientVersion, level)) return refused(ErrorCode.UNSUPPORTED_VERSION)
-  return written(addPartitions(transaction, partitions, clientVersion, nowMs), NO_IDENTITY)
+  if (!canRecord(clientVersion, level)) return respondWith(ErrorCode.UNSUPPORTED_VERSION)
+  return writeAndRespond(addPartitions(transaction, partitions, clientVersion, nowMs), NO_IDENTITY)
 }
 
 /**
@@ -49,7 +49,9 @@ export function verifyPartitions(
   transaction: Transaction | null,
 ): ReadonlyMap<TopicPartition, ErrorCode> {
   const error =
-    transaction === null ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : problemWith(transaction, request)
+    transaction === null
+      ? ErrorCode.INVALID_PRODUCER_ID_MAPPING
+      : validateProducer(transaction, request)
   return new Map(
     request.partitions.map((partition) => {
       if (error !== ErrorCode.NONE) return [partition, error]
@@ -59,7 +61,7 @@ export function verifyPartitions(
   )
 }
 
-function problemWith(
+function validateProducer(
   { producerId, producerEpoch, state }: Transaction,
   request: ProducerIdentity,
 ): ErrorCode {

@@ -9,7 +9,7 @@ import {
 } from './transaction.ts'
 
 /** The inputs to a decision about one request. */
-export interface Situation {
+export interface DecisionContext {
   /** Null if the transactional ID is unused or has expired. */
   readonly transaction: Transaction | null
   /** True if the latest record is not committed yet (Kafka's pending state). */
@@ -31,7 +31,7 @@ export type Decision =
       readonly identity: ProducerIdentity
     }
   /** Respond without writing, because the request is invalid or a retry. */
-  | { readonly kind: 'answered'; readonly error: ErrorCode; readonly identity: ProducerIdentity }
+  | { readonly kind: 'unchanged'; readonly error: ErrorCode; readonly identity: ProducerIdentity }
   /** Allocate a producer ID and decide again. */
   | { readonly kind: 'needs-producer-id' }
 
@@ -40,8 +40,8 @@ export const NO_IDENTITY: ProducerIdentity = {
   producerEpoch: NO_PRODUCER_EPOCH,
 }
 
-export function refused(error: ErrorCode): Decision {
-  return { kind: 'answered', error, identity: NO_IDENTITY }
+export function respondWith(error: ErrorCode): Decision {
+  return { kind: 'unchanged', error, identity: NO_IDENTITY }
 }
 
 export function identityOf({ producerId, producerEpoch }: ProducerIdentity): ProducerIdentity {
@@ -54,7 +54,7 @@ export function canRecord(clientVersion: ClientVersion, level: number): boolean 
 }
 
 /** Writes `next` and responds with `identity`, or with an error that makes the client retry. */
-export function written(
+export function writeAndRespond(
   next: Transaction,
   identity: ProducerIdentity,
   error: ErrorCode = ErrorCode.NONE,

@@ -3,10 +3,10 @@ import {
   canRecord,
   identityOf,
   NO_IDENTITY,
-  refused,
-  written,
+  respondWith,
+  writeAndRespond,
   type Decision,
-  type Situation,
+  type DecisionContext,
 } from './decision.ts'
 import {
   completeEnd,
@@ -33,14 +33,14 @@ export interface EndTransaction extends ProducerIdentity {
 export function decideEnd(
   request: EndTransaction,
   clientVersion: ClientVersion,
-  situation: Situation,
+  context: DecisionContext,
 ): Decision {
-  const { transaction, isPending } = situation
-  if (transaction === null) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS)
+  const { transaction, isPending } = context
+  if (transaction === null) return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   return clientVersion === 2
-    ? endWithBump(request, transaction, situation)
-    : endWithoutBump(request, transaction, situation)
+    ? endWithBump(request, transaction, context)
+    : endWithoutBump(request, transaction, context)
 }
 
 /**
@@ -49,87 +49,89 @@ export function decideEnd(
  */
 export function fenceAndAbort(
   transaction: Transaction,
-  { level, newProducerId, nowMs }: Situation,
+  { level, newProducerId, nowMs }: DecisionContext,
   error: ErrorCode,
 ): Decision {
   if (level < EPOCH_BUMP_LEVEL) {
     const plan = planOf(false, 0, NO_PRODUCER_ID)
-    return written(prepareEnd(fenceEpoch(transaction), plan, nowMs), NO_IDENTITY, error)
+    return writeAndRespond(prepareEnd(fenceEpoch(transaction), plan, nowMs), NO_IDENTITY, error)
   }
   const mustRotate = isExhausted(transaction.producerEpoch)
   if (mustRotate && newProducerId === null) return { kind: 'needs-producer-id' }
   const plan = planOf(false, 2, mustRotate ? newProducerId : null)
-  return written(prepareEnd(transaction, plan, nowMs), NO_IDENTITY, error)
+  return writeAndRespond(prepareEnd(transaction, plan, nowMs), NO_IDENTITY, error)
 }
 
 /** Transaction versions 0 and 1: the epoch is unchanged, so a retry looks like the original. */
 function endWithoutBump(
   request: EndTransaction,
   transaction: Transaction,
-  { nowMs }: Situation,
+  { nowMs }: DecisionContext,
 ): Decision {
   const { isCommit } = request
   if (transaction.producerId !== request.producerId) {
-    return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   }
-  if (transaction.producerEpoch !== request.producerEpoch) return refused(ErrorCode.PRODUCER_FENCED)
+  if (transaction.producerEpoch !== request.producerEpoch)
+    return respondWith(ErrorCode.PRODUCER_FENCED)
   const { state } = transaction
   if (state === 'Ongoing') {
     const plan = planOf(isCommit, 0, NO_PRODUCER_ID)
-    return written(prepareEnd(transaction, plan, nowMs), NO_IDENTITY)
+    return writeAndRespond(prepareEnd(transaction, plan, nowMs), NO_IDENTITY)
   }
-  if (!endsSame(state, isCommit)) return refused(ErrorCode.INVALID_TXN_STATE)
-  return refused(isPrepared(state) ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
+  if (!hasSameResult(state, isCommit)) return respondWith(ErrorCode.INVALID_TXN_STATE)
+  return respondWith(isPrepared(state) ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.NONE)
 }
 
 /** Transaction version 2 (KIP-890): each end bumps the epoch, so a retry has the previous epoch. */
 function endWithBump(
   request: EndTransaction,
   transaction: Transaction,
-  situation: Situation,
+  context: DecisionContext,
 ): Decision {
   const { isCommit } = request
   const { state } = transaction
   const isRetryOverRotation = retriesOverRotation(request, transaction)
   if (transaction.producerId !== request.producerId && !isRetryOverRotation) {
-    return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+    return respondWith(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   }
   const isRetryOverBump = transaction.producerEpoch === request.producerEpoch + 1
   const isRetry = isRetryOverBump || isRetryOverRotation
-  const isOfNow = transaction.producerEpoch === request.producerEpoch
+  const isCurrentEpoch = transaction.producerEpoch === request.producerEpoch
   if (isPrepared(state)) {
-    if (!isRetryOverBump) return refused(ErrorCode.PRODUCER_FENCED)
-    const isSame = endsSame(state, isCommit)
-    return refused(isSame ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.INVALID_TXN_STATE)
+    if (!isRetryOverBump) return respondWith(ErrorCode.PRODUCER_FENCED)
+    const isSame = hasSameResult(state, isCommit)
+    return respondWith(isSame ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.INVALID_TXN_STATE)
   }
   if (state === 'Ongoing') {
-    return isOfNow
-      ? prepareBumped(transaction, isCommit, false, situation)
-      : refused(ErrorCode.PRODUCER_FENCED)
+    return isCurrentEpoch
+      ? prepareBumped(transaction, isCommit, false, context)
+      : respondWith(ErrorCode.PRODUCER_FENCED)
   }
-  if (!isOfNow && (state === 'Empty' || !isRetry)) return refused(ErrorCode.PRODUCER_FENCED)
+  if (!isCurrentEpoch && (state === 'Empty' || !isRetry))
+    return respondWith(ErrorCode.PRODUCER_FENCED)
   if (isRetry && state !== 'Empty') {
-    if (!endsSame(state, isCommit)) return refused(ErrorCode.INVALID_TXN_STATE)
-    return { kind: 'answered', error: ErrorCode.NONE, identity: identityOf(transaction) }
+    if (!hasSameResult(state, isCommit)) return respondWith(ErrorCode.INVALID_TXN_STATE)
+    return { kind: 'unchanged', error: ErrorCode.NONE, identity: identityOf(transaction) }
   }
   // An empty transaction cannot commit. It can abort, as the producer may not know it is empty.
-  if (isCommit) return refused(ErrorCode.INVALID_TXN_STATE)
-  return prepareBumped(transaction, false, true, situation)
+  if (isCommit) return respondWith(ErrorCode.INVALID_TXN_STATE)
+  return prepareBumped(transaction, false, true, context)
 }
 
 function prepareBumped(
   transaction: Transaction,
   isCommit: boolean,
   isEmpty: boolean,
-  { newProducerId, nowMs, level }: Situation,
+  { newProducerId, nowMs, level }: DecisionContext,
 ): Decision {
-  if (!canRecord(2, level)) return refused(ErrorCode.UNSUPPORTED_VERSION)
+  if (!canRecord(2, level)) return respondWith(ErrorCode.UNSUPPORTED_VERSION)
   const mustRotate = isExhausted(transaction.producerEpoch)
   if (mustRotate && newProducerId === null) return { kind: 'needs-producer-id' }
   const plan = { ...planOf(isCommit, 2, mustRotate ? newProducerId : null), isEmpty }
   const next = prepareEnd(transaction, plan, nowMs)
   // Return the producer ID and epoch that apply once the transaction completes.
-  return written(next, identityOf(completeEnd(next, nowMs)))
+  return writeAndRespond(next, identityOf(completeEnd(next, nowMs)))
 }
 
 function planOf(isCommit: boolean, clientVersion: ClientVersion, nextProducerId: number | null) {
@@ -150,7 +152,7 @@ function retriesOverRotation(request: EndTransaction, transaction: Transaction):
 }
 
 /** True if the state's result, prepared or complete, matches the requested result. */
-function endsSame(state: Transaction['state'], isCommit: boolean): boolean {
+function hasSameResult(state: Transaction['state'], isCommit: boolean): boolean {
   return isCommit
     ? state === 'PrepareCommit' || state === 'CompleteCommit'
     : state === 'PrepareAbort' || state === 'CompleteAbort'

@@ -1,5 +1,11 @@
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import { identityOf, refused, written, type Decision, type Situation } from './decision.ts'
+import {
+  identityOf,
+  respondWith,
+  writeAndRespond,
+  type Decision,
+  type DecisionContext,
+} from './decision.ts'
 import { fenceAndAbort } from './end-transaction.ts'
 import {
   bumpEpoch,
@@ -23,34 +29,36 @@ export interface InitProducerId {
  * Assigns a producer ID and epoch, fencing earlier producers. An ongoing transaction is aborted
  * first, and the client gets CONCURRENT_TRANSACTIONS until the abort completes.
  */
-export function decideInitProducerId(request: InitProducerId, situation: Situation): Decision {
+export function decideInitProducerId(request: InitProducerId, context: DecisionContext): Decision {
   const { transactionalId, timeoutMs, expected } = request
-  const { newProducerId, nowMs, isPending } = situation
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS)
-  let { transaction } = situation
+  const { newProducerId, nowMs, isPending } = context
+  if (isPending) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
+  let { transaction } = context
   if (transaction === null) {
     if (newProducerId === null) return { kind: 'needs-producer-id' }
     transaction = newTransaction(transactionalId, newProducerId, timeoutMs, nowMs)
   }
   if (expected !== null && !isKnown(transaction, expected)) {
-    return refused(ErrorCode.PRODUCER_FENCED)
+    return respondWith(ErrorCode.PRODUCER_FENCED)
   }
-  if (isPrepared(transaction.state)) return refused(ErrorCode.CONCURRENT_TRANSACTIONS)
+  if (isPrepared(transaction.state)) return respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
   if (transaction.state === 'Ongoing') {
-    return fenceAndAbort(transaction, situation, ErrorCode.CONCURRENT_TRANSACTIONS)
+    return fenceAndAbort(transaction, context, ErrorCode.CONCURRENT_TRANSACTIONS)
   }
   const expectedEpoch = expected?.producerEpoch ?? null
-  const isOfNow = expectedEpoch === null || expectedEpoch === transaction.producerEpoch
-  if (isExhausted(transaction.producerEpoch) && isOfNow) {
+  const isCurrentEpoch = expectedEpoch === null || expectedEpoch === transaction.producerEpoch
+  if (isExhausted(transaction.producerEpoch) && isCurrentEpoch) {
     if (newProducerId === null) return { kind: 'needs-producer-id' }
     const keepsLast = expected !== null
     const next = rotateProducerId(transaction, newProducerId, timeoutMs, keepsLast, nowMs)
-    return written(next, identityOf(next))
+    return writeAndRespond(next, identityOf(next))
   }
   // Kafka fails with an internal error on an old epoch of a producer ID with exhausted epochs.
-  if (isExhausted(transaction.producerEpoch)) return refused(ErrorCode.UNKNOWN_SERVER_ERROR)
+  if (isExhausted(transaction.producerEpoch)) return respondWith(ErrorCode.UNKNOWN_SERVER_ERROR)
   const next = bumpEpoch(transaction, timeoutMs, expectedEpoch, nowMs)
-  return next === null ? refused(ErrorCode.PRODUCER_FENCED) : written(next, identityOf(next))
+  return next === null
+    ? respondWith(ErrorCode.PRODUCER_FENCED)
+    : writeAndRespond(next, identityOf(next))
 }
 
 /** Accepts the current producer ID, the previous one after a rotation, or any ID on first use. */

@@ -21,7 +21,10 @@ export interface MarkerQueueOptions {
   /** The leader's inter-broker address; null while it is unknown. */
   readonly address: () => Address | null
   /** `response` is null if the request failed or could not be sent. */
-  readonly onAnswer: (markers: readonly Marker[], response: WriteTxnMarkersResponse | null) => void
+  readonly onResponse: (
+    markers: readonly Marker[],
+    response: WriteTxnMarkersResponse | null,
+  ) => void
 }
 
 /** The markers of one transaction for one leader. */
@@ -74,11 +77,11 @@ export class MarkerQueue {
   }
 
   #send(): void {
-    const markers = this.#waiting.filter(({ task }) => !task.isOver)
+    const markers = this.#waiting.filter(({ task }) => !task.isFinished)
     this.#waiting = []
     if (markers.length === 0) return
     const connection = this.#connection.to(this.#options.address())
-    if (connection === null) return this.#options.onAnswer(markers, null)
+    if (connection === null) return this.#options.onResponse(markers, null)
     this.#inFlight = markers
     const body = { markers: markers.map(writableMarker) }
     const { requestTimeoutMs } = this.#options
@@ -90,7 +93,7 @@ export class MarkerQueue {
       (error, response) => {
         this.#inFlight = []
         if (this.#isClosed) return
-        this.#options.onAnswer(markers, error === null ? response : null)
+        this.#options.onResponse(markers, error === null ? response : null)
         if (this.#waiting.length > 0) this.#sendSoon()
       },
     )

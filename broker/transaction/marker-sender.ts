@@ -48,7 +48,7 @@ export class MarkerSender {
   /** A task without partitions completes immediately. */
   start(task: MarkerTask): void {
     task.settle([])
-    if (!task.isOver) this.#route(task, [...task.remaining])
+    if (!task.isFinished) this.#route(task, [...task.remaining])
   }
 
   /** Retries leaderless partitions, and abandons requests to brokers that lost leadership. */
@@ -72,7 +72,7 @@ export class MarkerSender {
     const image = this.#options.image()
     return markers.some(
       ({ task, partitions }) =>
-        !task.isOver &&
+        !task.isFinished &&
         partitions.some(
           ({ topic, partition }) => image.partition(topic, partition)?.leader === leader,
         ),
@@ -88,7 +88,7 @@ export class MarkerSender {
   }
 
   #route(task: MarkerTask, partitions: readonly TopicPartition[]): void {
-    if (task.isOver || this.#isClosed) return
+    if (task.isFinished || this.#isClosed) return
     const image = this.#options.image()
     const byLeader = new Map<BrokerId, TopicPartition[]>()
     const deleted: TopicPartition[] = []
@@ -112,15 +112,15 @@ export class MarkerSender {
       clientId,
       requestTimeoutMs,
       address: () => this.#addressOf(leader),
-      onAnswer: (markers, response) => this.#onAnswer(markers, response),
+      onResponse: (markers, response) => this.#onResponse(markers, response),
     })
     this.#queues.set(leader, queue)
     return queue
   }
 
-  #onAnswer(markers: readonly Marker[], response: WriteTxnMarkersResponse | null): void {
+  #onResponse(markers: readonly Marker[], response: WriteTxnMarkersResponse | null): void {
     for (const { task, partitions } of markers) {
-      if (task.isOver) continue
+      if (task.isFinished) continue
       const errors = errorsOf(response, task.transaction.producerId)
       const done: TopicPartition[] = []
       for (const partition of partitions) {
@@ -130,13 +130,13 @@ export class MarkerSender {
         else if (verdict === 'again') this.#postpone({ task, partition })
         else this.#giveUp(task, partition, error)
       }
-      if (!task.isOver && done.length > 0) task.settle(done)
+      if (!task.isFinished && done.length > 0) task.settle(done)
     }
   }
 
   /** As in Kafka, the transaction is left for the holder of the newer epoch to complete. */
   #giveUp(task: MarkerTask, { topic, partition }: TopicPartition, error: ErrorCode): void {
-    if (task.isOver) return
+    if (task.isFinished) return
     task.cancel()
     this.#options.events.emit('transaction.markers-refused', {
       transactionalId: task.transaction.transactionalId,

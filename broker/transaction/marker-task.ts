@@ -18,7 +18,7 @@ export class MarkerTask {
   readonly coordinatorEpoch: () => LeaderEpoch
   readonly #onDone: () => void
   #remaining: PartitionSet
-  #isOver = false
+  #isFinished = false
 
   constructor({ transaction, coordinatorEpoch, onDone }: MarkerTaskOptions) {
     this.transaction = transaction
@@ -33,21 +33,21 @@ export class MarkerTask {
   }
 
   /** True once the task is complete or cancelled. Late responses are then ignored. */
-  get isOver(): boolean {
-    return this.#isOver
+  get isFinished(): boolean {
+    return this.#isFinished
   }
 
   /** Marks partitions as no longer needing a marker. */
   settle(partitions: readonly TopicPartition[]): void {
-    if (this.#isOver) return
+    if (this.#isFinished) return
     this.#remaining = this.#remaining.without(partitions)
     if (this.#remaining.size > 0) return
-    this.#isOver = true
+    this.#isFinished = true
     this.#onDone()
   }
 
   /** Called when another coordinator or a newer producer epoch has taken over. */
   cancel(): void {
-    this.#isOver = true
+    this.#isFinished = true
   }
 }

@@ -43,8 +43,8 @@ export class PartitionSet {
   }
 
   without(removed: readonly TopicPartition[]): PartitionSet {
-    const gone = PartitionSet.of(removed)
-    return PartitionSet.of([...this].filter((partition) => !gone.has(partition)))
+    const excluded = PartitionSet.of(removed)
+    return PartitionSet.of([...this].filter((partition) => !excluded.has(partition)))
   }
 
   [Symbol.iterator](): Iterator<TopicPartition> {

@@ -88,7 +88,7 @@ export function isFlexibleValue(value: Buffer): boolean {
 function transactionOf(transactionalId: string, value: TransactionLogValue): Transaction {
   const state = stateOfId(value.transactionStatus)
   if (state === null) {
-    throw new WireError(`${value.transactionStatus} is no state of a transaction`)
+    throw new WireError(`Unknown transaction state ${value.transactionStatus}`)
   }
   const partitions = (value.transactionPartitions ?? []).flatMap(({ topic, partitionIds }) =>
     partitionIds.map((partition) => ({ topic, partition })),

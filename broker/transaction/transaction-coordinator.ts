@@ -10,7 +10,7 @@ import type { Input } from '../../src/wire/schema.ts'
 import { Coordinator } from '../coordinator/coordinator.ts'
 import type { CoordinatorLog } from '../coordinator/log-port.ts'
 import { decideAddPartitions, type AddPartitions } from './add-partitions.ts'
-import { NO_IDENTITY, refused, type Decision, type Situation } from './decision.ts'
+import { NO_IDENTITY, respondWith, type Decision, type DecisionContext } from './decision.ts'
 import { decideEnd, fenceAndAbort, type EndTransaction } from './end-transaction.ts'
 import { decideInitProducerId, type InitProducerId } from './init-producer-id.ts'
 import type { MarkerSender } from './marker-sender.ts'
@@ -37,7 +37,7 @@ export interface TransactionCoordinatorOptions {
 }
 
 /** An error, or NONE with the producer's new ID and epoch. */
-export interface ProducerAnswer extends ProducerIdentity {
+export interface ProducerResult extends ProducerIdentity {
   readonly error: ErrorCode
 }
 
@@ -87,14 +87,14 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     super.close()
   }
 
-  initProducerId(request: InitProducerId, respond: (answer: ProducerAnswer) => void): void {
+  initProducerId(request: InitProducerId, respond: (result: ProducerResult) => void): void {
     const { transactionalId, timeoutMs } = request
     if (transactionalId === '') {
       respond({ error: ErrorCode.INVALID_REQUEST, ...NO_IDENTITY })
     } else if (timeoutMs <= 0 || timeoutMs > this.#options.config.maxTimeoutMs) {
       respond({ error: ErrorCode.INVALID_TRANSACTION_TIMEOUT, ...NO_IDENTITY })
     } else {
-      this.#decide(transactionalId, (now) => decideInitProducerId(request, now), respond)
+      this.#decide(transactionalId, (context) => decideInitProducerId(request, context), respond)
     }
   }
 
@@ -108,7 +108,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     if (transactionalId === '') return respond(ErrorCode.INVALID_REQUEST)
     this.#decide(
       transactionalId,
-      (now) => decideAddPartitions(request, clientVersion, now),
+      (context) => decideAddPartitions(request, clientVersion, context),
       ({ error }) => respond(error),
     )
   }
@@ -123,7 +123,7 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
     if (transactionalId === '') return respond(all(ErrorCode.INVALID_REQUEST))
     this.runtime.request<ReadonlyMap<TopicPartition, ErrorCode>>({
       partition: this.partitionFor(transactionalId),
-      run: (shard) => ({ records: [], answer: shard.verify(request) }),
+      run: (shard) => ({ records: [], response: shard.verify(request) }),
       onError: all,
       respond,
     })
@@ -133,13 +133,13 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
   endTransaction(
     request: EndTransaction,
     clientVersion: ClientVersion,
-    respond: (answer: ProducerAnswer) => void,
+    respond: (result: ProducerResult) => void,
   ): void {
     if (request.transactionalId === '') {
       return respond({ error: ErrorCode.INVALID_REQUEST, ...NO_IDENTITY })
     }
     const { transactionalId } = request
-    this.#decide(transactionalId, (now) => decideEnd(request, clientVersion, now), respond)
+    this.#decide(transactionalId, (context) => decideEnd(request, clientVersion, context), respond)
   }
 
   describe(
@@ -155,11 +155,11 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
       partition: this.partitionFor(transactionalId),
       run: (shard) => {
         const transaction = shard.transaction(transactionalId)
-        const answer =
+        const result =
           transaction === null
             ? onError(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
             : describeTransaction(transaction, shard.partitionsOf(transaction))
-        return { records: [], answer }
+        return { records: [], response: result }
       },
       onError,
       respond,
@@ -182,10 +182,10 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
   abortTimedOut(): void {
     for (const transaction of this.#activeShards().flatMap((shard) => shard.timedOut())) {
       const { transactionalId } = transaction
-      const decideOn = (now: Situation): Decision =>
-        isStill(transaction, now)
-          ? fenceAndAbort(transaction, now, ErrorCode.NONE)
-          : refused(ErrorCode.CONCURRENT_TRANSACTIONS)
+      const decideOn = (context: DecisionContext): Decision =>
+        isUnchanged(transaction, context)
+          ? fenceAndAbort(transaction, context, ErrorCode.NONE)
+          : respondWith(ErrorCode.CONCURRENT_TRANSACTIONS)
       this.#decide(transactionalId, decideOn, ({ error }) => {
         this.#options.events.emit('transaction.timed-out', { transactionalId, error })
       })
@@ -198,14 +198,14 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
 
   #decide(
     transactionalId: string,
-    decideOn: (situation: Situation) => Decision,
-    respond: (answer: ProducerAnswer) => void,
+    decideOn: (context: DecisionContext) => Decision,
+    respond: (result: ProducerResult) => void,
     newProducerId: ProducerId | null = null,
   ): void {
     this.runtime.request<Decision>({
       partition: this.partitionFor(transactionalId),
       run: (shard) => shard.decide(transactionalId, newProducerId, decideOn),
-      onError: refused,
+      onError: respondWith,
       respond: (decision) => {
         if (decision.kind !== 'needs-producer-id') {
           respond({ error: decision.error, ...decision.identity })
@@ -246,6 +246,6 @@ export class TransactionCoordinator extends Coordinator<TransactionShard> {
   }
 }
 
-function isStill(before: Transaction, { transaction, isPending }: Situation): boolean {
+function isUnchanged(before: Transaction, { transaction, isPending }: DecisionContext): boolean {
   return !isPending && transaction === before
 }

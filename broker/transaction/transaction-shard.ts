@@ -9,7 +9,7 @@ import type {
   ShardPorts,
 } from '../coordinator/shard.ts'
 import { verifyPartitions, type AddPartitions } from './add-partitions.ts'
-import type { Decision, Situation } from './decision.ts'
+import type { Decision, DecisionContext } from './decision.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import { MarkerTask } from './marker-task.ts'
 import type { PartitionSet } from './partition-set.ts'
@@ -21,7 +21,7 @@ import {
 } from './records.ts'
 import { completeEnd, type Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
-import { isAtRest, isPrepared } from './transaction-state.ts'
+import { isIdle, isPrepared } from './transaction-state.ts'
 
 /** The backoff after a failed write of a CompleteCommit or CompleteAbort record. */
 const COMPLETE_RETRY_MS = 50
@@ -110,7 +110,7 @@ export class TransactionShard implements CoordinatorShard {
   decide(
     transactionalId: string,
     newProducerId: number | null,
-    decideOn: (situation: Situation) => Decision,
+    decideOn: (context: DecisionContext) => Decision,
   ): Outcome<Decision> {
     const decision = decideOn({
       transaction: this.transaction(transactionalId),
@@ -120,14 +120,14 @@ export class TransactionShard implements CoordinatorShard {
       level: this.#options.level(),
     })
     if (decision.kind === 'needs-producer-id') {
-      return { records: [], answer: decision, leavesAtOnce: true }
+      return { records: [], response: decision, skipsCommitWait: true }
     }
-    if (decision.kind === 'answered') {
+    if (decision.kind === 'unchanged') {
       // The client retries this error, so the response need not wait for the commit.
       const leavesAtOnce = decision.error === ErrorCode.CONCURRENT_TRANSACTIONS
-      return { records: [], answer: decision, leavesAtOnce }
+      return { records: [], response: decision, skipsCommitWait: leavesAtOnce }
     }
-    return { ...this.#write(decision.next), answer: decision }
+    return { ...this.#write(decision.next), response: decision }
   }
 
   verify(request: AddPartitions): ReadonlyMap<TopicPartition, ErrorCode> {
@@ -157,7 +157,7 @@ export class TransactionShard implements CoordinatorShard {
     const records: CoordinatorRecord[] = []
     for (const { transaction } of this.#entries.values()) {
       const { transactionalId, state, lastUpdateMs } = transaction
-      if (!isAtRest(state) || lastUpdateMs > latestMs || this.isPending(transactionalId)) continue
+      if (!isIdle(state) || lastUpdateMs > latestMs || this.isPending(transactionalId)) continue
       records.push(transactionTombstone(transactionalId))
     }
     return { records, isAtomic: false }
@@ -182,7 +182,7 @@ export class TransactionShard implements CoordinatorShard {
     const entry = this.#entries.get(transaction.transactionalId)
     if (entry === undefined) return
     this.#entries.set(transaction.transactionalId, { ...entry, transaction })
-    this.#tell(transaction)
+    this.#emitState(transaction)
   }
 
   #startMarkers(transaction: Transaction): void {
@@ -222,7 +222,7 @@ export class TransactionShard implements CoordinatorShard {
   }
 
   /** State changes that are replayed during loading emit no events. */
-  #tell({ transactionalId, state, producerId, producerEpoch }: Transaction): void {
+  #emitState({ transactionalId, state, producerId, producerEpoch }: Transaction): void {
     if (!this.#isLoaded) return
     const fields = { transactionalId, state, producerId, producerEpoch }
     this.#options.ports.events.emit('transaction.state-changed', fields)

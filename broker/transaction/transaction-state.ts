@@ -38,7 +38,7 @@ export function stateNamed(name: string): TransactionState | null {
   return STATES.find((state) => state === name) ?? null
 }
 
-export function mayFollow(before: TransactionState, after: TransactionState): boolean {
+export function isValidTransition(before: TransactionState, after: TransactionState): boolean {
   return PREVIOUS[after].includes(before)
 }
 
@@ -47,6 +47,6 @@ export function isPrepared(state: TransactionState): state is 'PrepareCommit' | 
 }
 
 /** True if no transaction is in progress. Only IDs in these states can expire. */
-export function isAtRest(state: TransactionState): boolean {
+export function isIdle(state: TransactionState): boolean {
   return state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort'
 }

@@ -42,7 +42,7 @@ export function listTransactions(
   nowMs: number,
 ): Input<ListTransactionsResponse> {
   const { stateNames, producerIds, durationMs, pattern } = filter
-  const isShown = ({ transactionalId, producerId, state, startMs }: Transaction): boolean =>
+  const matches = ({ transactionalId, producerId, state, startMs }: Transaction): boolean =>
     (producerIds.length === 0 || producerIds.includes(producerId)) &&
     (stateNames.length === 0 || stateNames.includes(state)) &&
     (durationMs < 0 || nowMs - startMs > durationMs) &&
@@ -51,7 +51,7 @@ export function listTransactions(
     errorCode: ErrorCode.NONE,
     unknownStateFilters: stateNames.filter((name) => stateNamed(name) === null),
     transactionStates: transactions
-      .filter(isShown)
+      .filter(matches)
       .map(({ transactionalId, producerId, state }) => ({
         transactionalId,
         producerId,

@@ -2,7 +2,7 @@ import { assert } from '../../src/base/assert.ts'
 import type { ProducerId } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { PartitionSet } from './partition-set.ts'
-import { mayFollow, type TransactionState } from './transaction-state.ts'
+import { isValidTransition, type TransactionState } from './transaction-state.ts'
 
 export const NO_PRODUCER_ID = -1
 export const NO_PRODUCER_EPOCH = -1
@@ -75,7 +75,7 @@ export function bumpEpoch(
   expectedEpoch: number | null,
   nowMs: number,
 ): Transaction | null {
-  assert(!isExhausted(before.producerEpoch), `no epoch is left of producer ${before.producerId}`)
+  assert(!isExhausted(before.producerEpoch), `Producer ${before.producerId} has no epochs left`)
   const epochs = nextEpochs(before, expectedEpoch)
   if (epochs === null) return null
   return step(before, 'Empty', nowMs, {
@@ -187,6 +187,9 @@ function step(
   lastUpdateMs: number,
   changes: Partial<Transaction>,
 ): Transaction {
-  assert(mayFollow(before.state, state), `${before.state} is not followed by ${state}`)
+  assert(
+    isValidTransition(before.state, state),
+    `Invalid transition from ${before.state} to ${state}`,
+  )
   return { ...before, previousProducerId: before.producerId, state, lastUpdateMs, ...changes }
 }

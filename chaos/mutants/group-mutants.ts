@@ -57,8 +57,8 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     invariants: ['G9', 'L4', 'G6'],
     profile: 'groups',
     file: 'broker/group/membership.ts',
-    find: 'answer: syncResponse(group, group.member(memberId).assignment) }',
-    replace: 'answer: syncResponse(group, NO_BYTES) }',
+    find: 'response: syncResponse(group, group.member(memberId).assignment) }',
+    replace: 'response: syncResponse(group, NO_BYTES) }',
     maxSeeds: 1000,
   },
   {
@@ -115,9 +115,9 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     invariants: ['G7', 'G1'],
     profile: 'groups',
     file: 'broker/group/join.ts',
-    find: 'group.setProtocols(member, ownedProtocols(request.protocols))',
+    find: 'group.setProtocols(member, copyProtocols(request.protocols))',
     replace:
-      'if (!request.protocols.length) group.setProtocols(member, ownedProtocols(request.protocols))',
+      'if (!request.protocols.length) group.setProtocols(member, copyProtocols(request.protocols))',
     maxSeeds: 1000,
   },
   {

@@ -94,10 +94,10 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     invariants: ['T1', 'T2', 'T3', 'T5', 'T4', 'T8'],
     profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
-    find: `    return isOfNow
-      ? prepareBumped(transaction, isCommit, false, situation)`,
-    replace: `    return isOfNow || isRetryOverBump
-      ? prepareBumped(transaction, isCommit, false, situation)`,
+    find: `    return isCurrentEpoch
+      ? prepareBumped(transaction, isCommit, false, context)`,
+    replace: `    return isCurrentEpoch || isRetryOverBump
+      ? prepareBumped(transaction, isCommit, false, context)`,
     maxSeeds: 1000,
   },
   {

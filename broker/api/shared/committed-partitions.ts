@@ -12,7 +12,7 @@ interface CommittedTopic {
 }
 
 /** OffsetCommit and TxnOffsetCommit responses have the same shape. */
-type Answer = NonNullable<Input<OffsetCommitResponse>['topics']>[number]
+type TopicResponse = NonNullable<Input<OffsetCommitResponse>['topics']>[number]
 export type RespondCommit = (response: Input<OffsetCommitResponse>) => void
 
 /**
@@ -38,7 +38,10 @@ export function commitExisting<
   commit(existing, (response) => {
     // Kafka lists topics with unknown partitions first, in request order.
     const order = rejected.map(({ name, topicId }) => ({ name, topicId }))
-    respond({ ...response, topics: joined([...order, ...missing, ...(response.topics ?? [])]) })
+    respond({
+      ...response,
+      topics: mergeByTopic([...order, ...missing, ...(response.topics ?? [])]),
+    })
   })
 }
 
@@ -64,8 +67,11 @@ function existingPartitions<Topic extends CommittedTopic>(
   return partitions.filter(({ partitionIndex }) => image.partition(topic.name, partitionIndex))
 }
 
-function missingPartitions(context: RequestContext, topics: readonly CommittedTopic[]): Answer[] {
-  const missing: Answer[] = []
+function missingPartitions(
+  context: RequestContext,
+  topics: readonly CommittedTopic[],
+): TopicResponse[] {
+  const missing: TopicResponse[] = []
   for (const topic of topics) {
     const existing = new Set(existingPartitions(context, topic))
     const partitions = topic.partitions
@@ -81,12 +87,12 @@ function missingPartitions(context: RequestContext, topics: readonly CommittedTo
 }
 
 /** Merges the entries of each topic. */
-function joined(answers: readonly Answer[]): Answer[] {
-  const byTopic = new Map<string, Answer>()
-  for (const answer of answers) {
-    const key = `${answer.topicId ?? ZERO_UUID}/${answer.name ?? ''}`
+function mergeByTopic(responses: readonly TopicResponse[]): TopicResponse[] {
+  const byTopic = new Map<string, TopicResponse>()
+  for (const response of responses) {
+    const key = `${response.topicId ?? ZERO_UUID}/${response.name ?? ''}`
     const earlier = byTopic.get(key)?.partitions ?? []
-    byTopic.set(key, { ...answer, partitions: [...earlier, ...(answer.partitions ?? [])] })
+    byTopic.set(key, { ...response, partitions: [...earlier, ...(response.partitions ?? [])] })
   }
   return [...byTopic.values()]
 }

@@ -3,7 +3,7 @@ import { ResourceType } from '../../metadata/configs-image.ts'
 import type { NodeServices } from '../request-context.ts'
 
 /** The result of preprocessing a resource on the broker, as in Kafka's ConfigAdminManager. */
-export interface Refusal {
+export interface ResourceResult {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
@@ -13,30 +13,30 @@ export interface ResourceName {
   readonly resourceName: string
 }
 
-export const DONE: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null }
+export const DONE: ResourceResult = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-export function invalidRequest(errorMessage: string): Refusal {
+export function invalidRequest(errorMessage: string): ResourceResult {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage }
 }
 
-export function invalidConfig(errorMessage: string): Refusal {
+export function invalidConfig(errorMessage: string): ResourceResult {
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage }
 }
 
 /** Rejects or handles resources locally. The callback returns null to forward a resource. */
-export function answeredHere<Resource extends ResourceName>(
+export function preprocessResources<Resource extends ResourceName>(
   resources: readonly Resource[],
-  answerOf: (resource: Resource) => Refusal | null,
-): ReadonlyMap<Resource, Refusal> {
+  preprocess: (resource: Resource) => ResourceResult | null,
+): ReadonlyMap<Resource, ResourceResult> {
   const repeated = repeatedResources(resources)
-  const answers = new Map<Resource, Refusal>()
+  const results = new Map<Resource, ResourceResult>()
   for (const resource of resources) {
-    const answer = repeated.has(resource)
+    const result = repeated.has(resource)
       ? invalidRequest('Each resource must appear at most once.')
-      : answerOf(resource)
-    if (answer !== null) answers.set(resource, answer)
+      : preprocess(resource)
+    if (result !== null) results.set(resource, result)
   }
-  return answers
+  return results
 }
 
 function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<ResourceName> {
@@ -49,40 +49,40 @@ function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<Reso
 }
 
 /** Rejects duplicate keys, and null values among the `valued` entries. */
-export function problemWithConfigs(
+export function validateConfigs(
   configs: readonly { readonly name: string }[],
-  valued: readonly { readonly name: string; readonly value: string | null }[],
-): Refusal | null {
+  needingValue: readonly { readonly name: string; readonly value: string | null }[],
+): ResourceResult | null {
   if (new Set(configs.map(({ name }) => name)).size !== configs.length) {
     return invalidRequest('Error due to duplicate config keys')
   }
-  const without = valued.filter(({ value }) => value === null).map(({ name }) => name)
+  const without = needingValue.filter(({ value }) => value === null).map(({ name }) => name)
   return without.length === 0
     ? null
     : invalidRequest(`Null value not supported for : ${without.join(', ')}`)
 }
 
 /** Checks that the resource name is this node's ID. */
-export function problemWithBrokerName(
+export function validateBrokerName(
   services: NodeServices,
   name: string,
-  words: (id: string) => string,
-): Refusal | null {
+  mismatchMessage: (id: string) => string,
+): ResourceResult | null {
   if (!/^[+-]?\d+$/.test(name)) {
     return invalidRequest(`Node id must be an integer, but it is: ${name}`)
   }
-  return Number(name) === services.nodeId ? null : invalidRequest(words(name))
+  return Number(name) === services.nodeId ? null : invalidRequest(mismatchMessage(name))
 }
 
-export function problemWithBroker(
+export function validateBrokerConfigs(
   services: NodeServices,
   name: string,
   values: ReadonlyMap<string, string>,
-): Refusal | null {
+): ResourceResult | null {
   const isPerBroker = name !== ''
   const unexpected = (id: string): string =>
     `Unexpected broker id, expected ${services.nodeId}, but received ${id}`
-  const wrongBroker = isPerBroker ? problemWithBrokerName(services, name, unexpected) : null
+  const wrongBroker = isPerBroker ? validateBrokerName(services, name, unexpected) : null
   if (wrongBroker !== null) return wrongBroker
   const problem = services.brokerConfigs.problemWith(values, isPerBroker)
   return problem === null ? null : invalidRequest(problem)
@@ -98,11 +98,11 @@ export function isForController(resourceType: number): boolean {
 }
 
 /** Merges the broker's and the controller's results in request order. */
-export function merged<Resource extends ResourceName>(
+export function mergeResults<Resource extends ResourceName>(
   resources: readonly Resource[],
-  local: ReadonlyMap<Resource, Refusal>,
-  remote: readonly Partial<Refusal>[],
-): (ResourceName & Refusal)[] {
+  local: ReadonlyMap<Resource, ResourceResult>,
+  remote: readonly Partial<ResourceResult>[],
+): (ResourceName & ResourceResult)[] {
   let next = 0
   return resources.map((resource) => {
     const { errorCode = DONE.errorCode, errorMessage = null } =
@@ -112,11 +112,11 @@ export function merged<Resource extends ResourceName>(
 }
 
 /** Gives every resource the same error, for a request that could not be forwarded. */
-export function failedAlike(
+export function failAll(
   resources: readonly ResourceName[],
   errorCode: number,
   errorMessage: string | null,
-): (ResourceName & Refusal)[] {
+): (ResourceName & ResourceResult)[] {
   return resources.map((resource) => ({ ...nameOf(resource), errorCode, errorMessage }))
 }
 

@@ -39,49 +39,50 @@ export function acknowledgeAll(
   done: (results: readonly AcknowledgedPartition[]) => void,
 ): void {
   const image = services.image()
-  const asked = askedPartitions(request)
+  const requested = requestedPartitions(request)
   const isRenewAllowed = apiVersion >= RENEW_VERSION && request.isRenewAck
-  let isAnyPassedOn = false
-  const put = gather<AcknowledgedPartition>(asked.length, (results) => {
+  let isAnyApplied = false
+  const put = gather<AcknowledgedPartition>(requested.length, (results) => {
     // If no acknowledgement reached a share partition, Kafka returns only the errors.
-    done(isAnyPassedOn ? results : results.filter(({ problem }) => problem !== null))
+    done(isAnyApplied ? results : results.filter(({ problem }) => problem !== null))
   })
-  for (const [index, { topicId, partition, batches }] of asked.entries()) {
-    const answer = (problem: ShareProblem | null): void =>
+  for (const [index, { topicId, partition, batches }] of requested.entries()) {
+    const complete = (problem: ShareProblem | null): void =>
       put(index, { topicId, partition, problem })
     const topic = image.topicsById.get(topicId)
-    if (topic === undefined) answer(refusal(ErrorCode.UNKNOWN_TOPIC_ID))
-    else if (!areValid(batches, isRenewAllowed)) answer(refusal(ErrorCode.INVALID_REQUEST))
+    if (topic === undefined) complete(validationError(ErrorCode.UNKNOWN_TOPIC_ID))
+    else if (!areValid(batches, isRenewAllowed))
+      complete(validationError(ErrorCode.INVALID_REQUEST))
     else if (!topic.partitions.has(partition)) {
-      answer(refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
-    } else if (batches.length === 0) answer(null)
+      complete(validationError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+    } else if (batches.length === 0) complete(null)
     else {
-      isAnyPassedOn = true
+      isAnyApplied = true
       const id = { groupId: member.groupId, topicId, partition }
-      services.shareLeader.partitions.acknowledge(id, member.memberId, batches, answer)
+      services.shareLeader.partitions.acknowledge(id, member.memberId, batches, complete)
     }
   }
 }
 
-interface AskedPartition {
+interface RequestedPartition {
   readonly topicId: Uuid
   readonly partition: number
   readonly batches: readonly Acknowledgement[]
 }
 
 /** If a request lists a partition twice, the last entry wins. */
-function askedPartitions({ topics }: AcknowledgingRequest): readonly AskedPartition[] {
-  const asked = new Map<string, AskedPartition>()
+function requestedPartitions({ topics }: AcknowledgingRequest): readonly RequestedPartition[] {
+  const requested = new Map<string, RequestedPartition>()
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
-      asked.set(`${topicId}-${partition}`, { topicId, partition, batches })
+      requested.set(`${topicId}-${partition}`, { topicId, partition, batches })
     }
   }
-  return [...asked.values()]
+  return [...requested.values()]
 }
 
 /** Kafka sends no message with these validation errors. */
-function refusal(error: ErrorCode): ShareProblem {
+function validationError(error: ErrorCode): ShareProblem {
   return { error, text: null }
 }
 

@@ -11,10 +11,10 @@ export function areSharesEnabled({ services }: RequestContext): boolean {
 
 /** Groups partitions by topic, in order of first appearance. */
 export function byTopic<Partition>(
-  answers: readonly { readonly topicId: Uuid; readonly partition: Partition }[],
+  results: readonly { readonly topicId: Uuid; readonly partition: Partition }[],
 ): { readonly topicId: Uuid; readonly partitions: Partition[] }[] {
   const topics = new Map<Uuid, Partition[]>()
-  for (const { topicId, partition } of answers) {
+  for (const { topicId, partition } of results) {
     const partitions = topics.get(topicId)
     if (partitions === undefined) topics.set(topicId, [partition])
     else partitions.push(partition)
@@ -22,17 +22,17 @@ export function byTopic<Partition>(
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
 }
 
-interface Moved {
+interface LeaderHints {
   /** Returns the `currentLeader` field for a partition, and adds the leader to `nodeEndpoints`. */
   readonly currentLeaderOf: (
-    asked: { readonly topicId: Uuid; readonly partition: number },
+    id: { readonly topicId: Uuid; readonly partition: number },
     error: ErrorCode,
   ) => { readonly currentLeader?: { readonly leaderId: number; readonly leaderEpoch: number } }
   readonly nodeEndpoints: () => readonly NodeEndpoint[]
 }
 
 /** Collects the leader hints for partitions that this broker does not lead (KIP-951). */
-export function movedLeaders(context: RequestContext): Moved {
+export function leaderHints(context: RequestContext): LeaderHints {
   const leaders = new Set<number>()
   return {
     currentLeaderOf: ({ topicId, partition }, error) => {

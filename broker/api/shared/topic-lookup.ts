@@ -7,11 +7,11 @@ export interface ResolvedTopic extends TopicRef {
 }
 
 /** Looks up a topic by name or ID in the committed metadata. An unknown topic is unchanged. */
-export function resolveTopic({ services }: RequestContext, given: TopicRef): ResolvedTopic {
+export function resolveTopic({ services }: RequestContext, ref: TopicRef): ResolvedTopic {
   const image = services.image()
   const topic =
-    given.id === ZERO_UUID ? image.topicsByName.get(given.name) : image.topicsById.get(given.id)
-  if (topic === undefined) return { ...given, isKnown: false }
+    ref.id === ZERO_UUID ? image.topicsByName.get(ref.name) : image.topicsById.get(ref.id)
+  if (topic === undefined) return { ...ref, isKnown: false }
   return { name: topic.name, id: topic.id, isKnown: true }
 }
 

@@ -22,7 +22,7 @@ interface Topic {
  * partitions go to the least loaded subscriber, and then each topic's partitions move from the most
  * to the least loaded subscribers until the balance stops improving.
  */
-export function assignMixed(spec: GroupSpec): ReadonlyMap<string, Assignment> {
+export function assignHeterogeneous(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   const loads = spec.members.map(({ memberId, topicIds, assignment }): Load => {
     const kept = [...assignment].filter(([topicId]) => topicIds.has(topicId))
     const count = kept.reduce((sum, [, partitions]) => sum + partitions.size, 0)
@@ -34,7 +34,7 @@ export function assignMixed(spec: GroupSpec): ReadonlyMap<string, Assignment> {
       topic.subscribers.flatMap((load) => [...(load.assignment.get(topic.id) ?? [])]),
     )
     for (let partition = 0; partition < topic.partitionCount; partition += 1) {
-      if (!taken.has(partition)) give(leastLoaded(topic), topic.id, partition)
+      if (!taken.has(partition)) assignPartition(leastLoaded(topic), topic.id, partition)
     }
   }
   balance(topics)
@@ -75,21 +75,21 @@ function balance(topics: readonly Topic[]): void {
 function balanceTopic(topic: Topic): boolean {
   let hasMoved = false
   for (let left = topic.partitionCount; left > 0; left -= 1) {
-    const giver = mostLoadedOwner(topic)
-    const taker = leastLoaded(topic)
-    if (giver === null || giver.count - taker.count < 2) return hasMoved
-    const partitions = giver.assignment.get(topic.id) ?? new Set<number>()
+    const source = mostLoadedOwner(topic)
+    const destination = leastLoaded(topic)
+    if (source === null || source.count - destination.count < 2) return hasMoved
+    const partitions = source.assignment.get(topic.id) ?? new Set<number>()
     const partition = Math.max(...partitions)
     partitions.delete(partition)
-    if (partitions.size === 0) giver.assignment.delete(topic.id)
-    giver.count -= 1
-    give(taker, topic.id, partition)
+    if (partitions.size === 0) source.assignment.delete(topic.id)
+    source.count -= 1
+    assignPartition(destination, topic.id, partition)
     hasMoved = true
   }
   return hasMoved
 }
 
-function give(load: Load, topicId: Uuid, partition: number): void {
+function assignPartition(load: Load, topicId: Uuid, partition: number): void {
   const partitions = load.assignment.get(topicId) ?? new Set<number>()
   load.assignment.set(topicId, partitions.add(partition))
   load.count += 1

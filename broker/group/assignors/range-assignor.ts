@@ -3,7 +3,7 @@ import type { Assignment } from '../modern/assignment.ts'
 import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
 
 /** The progress of one topic's assignment. */
-interface Deal {
+interface TopicRanges {
   readonly partitionCount: number
   /** Partitions that every subscriber gets; the first `extra` ones get one more. */
   readonly quota: number
@@ -19,33 +19,36 @@ export const rangeAssignor: Assignor = {
   name: 'range',
   assign(spec) {
     const members = spec.members.toSorted(compareMembers)
-    const deals = dealsOf(spec)
-    return new Map(members.map((member) => [member.memberId, assignRanges(member, deals)]))
+    const rangesByTopic = planRanges(spec)
+    return new Map(members.map((member) => [member.memberId, assignRanges(member, rangesByTopic)]))
   },
 }
 
-function dealsOf(spec: GroupSpec): ReadonlyMap<Uuid, Deal> {
+function planRanges(spec: GroupSpec): ReadonlyMap<Uuid, TopicRanges> {
   const subscribers = new Map<Uuid, number>()
   for (const { topicIds } of spec.members) {
     for (const topicId of topicIds) subscribers.set(topicId, (subscribers.get(topicId) ?? 0) + 1)
   }
-  const deals = [...subscribers].map(([topicId, count]) => {
+  const rangesByTopic = [...subscribers].map(([topicId, count]) => {
     const total = spec.partitionCount(topicId)
-    const deal = { partitionCount: total, quota: Math.floor(total / count), extra: total % count }
-    return [topicId, { ...deal, next: 0 }] as const
+    const ranges = { partitionCount: total, quota: Math.floor(total / count), extra: total % count }
+    return [topicId, { ...ranges, next: 0 }] as const
   })
-  return new Map(deals)
+  return new Map(rangesByTopic)
 }
 
-function assignRanges({ topicIds }: AssignorMember, deals: ReadonlyMap<Uuid, Deal>): Assignment {
+function assignRanges(
+  { topicIds }: AssignorMember,
+  rangesByTopic: ReadonlyMap<Uuid, TopicRanges>,
+): Assignment {
   const assignment = new Map<Uuid, Set<number>>()
   for (const topicId of topicIds) {
-    const deal = deals.get(topicId)
-    if (deal === undefined) continue
-    const start = deal.next
-    deal.next = Math.min(start + deal.quota + (deal.extra > 0 ? 1 : 0), deal.partitionCount)
-    if (deal.extra > 0) deal.extra -= 1
-    const count = deal.next - start
+    const ranges = rangesByTopic.get(topicId)
+    if (ranges === undefined) continue
+    const start = ranges.next
+    ranges.next = Math.min(start + ranges.quota + (ranges.extra > 0 ? 1 : 0), ranges.partitionCount)
+    if (ranges.extra > 0) ranges.extra -= 1
+    const count = ranges.next - start
     const range = Array.from({ length: count }, (_, index) => start + index)
     if (count > 0) assignment.set(topicId, new Set(range))
   }

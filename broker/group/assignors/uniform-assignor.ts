@@ -1,7 +1,7 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
-import { assignMixed } from './mixed-subscriptions.ts'
+import { assignHeterogeneous } from './mixed-subscriptions.ts'
 
 /**
  * The `uniform` assignor. It balances partition counts and moves as few partitions as possible,
@@ -9,10 +9,10 @@ import { assignMixed } from './mixed-subscriptions.ts'
  */
 export const uniformAssignor: Assignor = {
   name: 'uniform',
-  assign: (spec) => (spec.isHomogeneous ? assignAlike(spec) : assignMixed(spec)),
+  assign: (spec) => (spec.isHomogeneous ? assignHomogeneous(spec) : assignHeterogeneous(spec)),
 }
 
-interface Share {
+interface MemberQuota {
   readonly member: AssignorMember
   readonly assignment: Map<Uuid, Set<number>>
   /** The number of partitions that the member still needs. */
@@ -20,7 +20,7 @@ interface Share {
 }
 
 /** Gives every member the quota, and the remainder to as many members, one partition each. */
-function assignAlike(spec: GroupSpec): ReadonlyMap<string, Assignment> {
+function assignHomogeneous(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   const { members } = spec
   const topicIds = members[0]?.topicIds ?? new Set<Uuid>()
   const unassigned = unassignedOf(spec, topicIds)
@@ -28,25 +28,25 @@ function assignAlike(spec: GroupSpec): ReadonlyMap<string, Assignment> {
   for (const topicId of topicIds) total += spec.partitionCount(topicId)
   const quota = Math.floor(total / members.length)
   let extra = total % members.length
-  const shares = members.map((member, index): Share => {
+  const quotas = members.map((member, index): MemberQuota => {
     const most = quota + (extra > 0 ? 1 : 0)
     const assignment = keptOf(member, topicIds, most, unassigned)
     let missing = most - sizeOf(assignment)
     // A member that does not already own an extra partition passes it to a later member, unless
     // every remaining member must take one.
-    const leavesExtra = extra > 0 && missing > 0 && members.length - index > extra
-    if (leavesExtra) missing -= 1
+    const skipsExtra = extra > 0 && missing > 0 && members.length - index > extra
+    if (skipsExtra) missing -= 1
     else if (extra > 0) extra -= 1
     return { member, assignment, missing }
   })
   let next = 0
-  for (const { assignment, missing } of shares) {
+  for (const { assignment, missing } of quotas) {
     for (const [topicId, partition] of unassigned.slice(next, next + missing)) {
       assignment.set(topicId, (assignment.get(topicId) ?? new Set<number>()).add(partition))
     }
     next += missing
   }
-  return new Map(shares.map(({ member, assignment }) => [member.memberId, assignment]))
+  return new Map(quotas.map(({ member, assignment }) => [member.memberId, assignment]))
 }
 
 function unassignedOf(spec: GroupSpec, topicIds: ReadonlySet<Uuid>): [Uuid, number][] {

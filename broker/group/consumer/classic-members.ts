@@ -11,24 +11,24 @@ import { readSubscription, writeAssignment } from '../embedded-protocol.ts'
 import type { ShardContext } from '../shard-context.ts'
 import type { Join } from '../join.ts'
 import { joinErrorWith } from '../rebalance.ts'
-import { ownedProtocols } from '../member.ts'
+import { copyProtocols } from '../member.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
-import type { Departure } from './departure.ts'
+import type { MemberRemover } from './departure.ts'
 import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
 import type { MemberUpdate, MemberUpdater, Subscribed } from './member-update.ts'
 import { mayDowngrade } from './migration.ts'
-import { Refusal } from './refusal.ts'
+import { GroupError } from './refusal.ts'
 
 /** First version in which a new member must rejoin with its assigned ID (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4
 const CONSUMER = 'consumer'
 
-export interface ClassicMembersParts {
+export interface ClassicMembersDependencies {
   readonly timers: ConsumerTimers
   readonly updater: MemberUpdater
-  readonly departure: Departure
+  readonly remover: MemberRemover
   readonly newMemberId: () => string
 }
 
@@ -38,36 +38,36 @@ export interface ClassicMembersParts {
  */
 export class ClassicMembers {
   readonly #context: ShardContext
-  readonly #parts: ClassicMembersParts
+  readonly #dependencies: ClassicMembersDependencies
 
-  constructor(context: ShardContext, parts: ClassicMembersParts) {
+  constructor(context: ShardContext, dependencies: ClassicMembersDependencies) {
     this.#context = context
-    this.#parts = parts
+    this.#dependencies = dependencies
   }
 
   join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> {
     const outcome = this.#join(group, join)
-    if (!(outcome instanceof Refusal)) return outcome
-    return { records: [], answer: joinErrorWith(outcome.errorCode, '') }
+    if (!(outcome instanceof GroupError)) return outcome
+    return { records: [], response: joinErrorWith(outcome.errorCode, '') }
   }
 
   sync(group: ConsumerGroup, request: SyncGroupRequest): ErrorCode | SyncGroupResponse {
     const { memberId, protocolType, protocolName } = request
     const member = classicMemberOf(group, request)
-    if (member instanceof Refusal) return member.errorCode
+    if (member instanceof GroupError) return member.errorCode
     const [own] = member.classic.supportedProtocols
     if (own === undefined || (protocolType ?? CONSUMER) !== CONSUMER) {
       return ErrorCode.INCONSISTENT_GROUP_PROTOCOL
     }
     if ((protocolName ?? own.name) !== own.name) return ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-    const { timers } = this.#parts
+    const { timers } = this.#dependencies
     // A member that is revoking partitions has already rejoined, and finishes revoking first.
     if (group.assignmentEpoch > member.memberEpoch && member.state !== 'unrevoked') {
       timers.expectJoin(group.groupId, member)
       return ErrorCode.REBALANCE_IN_PROGRESS
     }
-    timers.done(group.groupId, memberId, 'sync')
-    timers.keepSession(group.groupId, member)
+    timers.cancel(group.groupId, memberId, 'sync')
+    timers.restartSession(group.groupId, member)
     return {
       throttleTimeMs: 0,
       errorCode: ErrorCode.NONE,
@@ -79,11 +79,11 @@ export class ClassicMembers {
 
   heartbeat(group: ConsumerGroup, request: HeartbeatRequest): ErrorCode {
     const member = classicMemberOf(group, request)
-    if (member instanceof Refusal) return member.errorCode
-    const { timers } = this.#parts
-    timers.keepSession(group.groupId, member)
+    if (member instanceof GroupError) return member.errorCode
+    const { timers } = this.#dependencies
+    timers.restartSession(group.groupId, member)
     const isBehind = member.memberEpoch < group.assignmentEpoch
-    const mayHaveMore = member.state === 'unreleased' && !group.isWaiting(member)
+    const mayHaveMore = member.state === 'unreleased' && !group.hasUnreleasedPartitions(member)
     if (!isBehind && member.state !== 'unrevoked' && !mayHaveMore) return ErrorCode.NONE
     timers.expectJoin(group.groupId, member)
     return ErrorCode.REBALANCE_IN_PROGRESS
@@ -92,36 +92,36 @@ export class ClassicMembers {
   /** Returns one result per member. Consumer-protocol members can be removed this way too. */
   leave(group: ConsumerGroup, leaving: readonly MemberIdentity[]): Outcome<MemberResponse[]> {
     const members = new Set<ConsumerMember>()
-    const answer = leaving.map(({ memberId, groupInstanceId }) => {
+    const response = leaving.map(({ memberId, groupInstanceId }) => {
       const member = leavingMemberOf(group, memberId, groupInstanceId)
-      const isThere = !(member instanceof Refusal)
-      if (isThere) members.add(member)
-      return { memberId, groupInstanceId, errorCode: isThere ? ErrorCode.NONE : member.errorCode }
+      const exists = !(member instanceof GroupError)
+      if (exists) members.add(member)
+      return { memberId, groupInstanceId, errorCode: exists ? ErrorCode.NONE : member.errorCode }
     })
-    return { ...this.#parts.departure.remove(group, [...members]), answer }
+    return { ...this.#dependencies.remover.remove(group, [...members]), response }
   }
 
-  #join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> | Refusal {
+  #join(group: ConsumerGroup, join: Join): Outcome<JoinGroupResponse> | GroupError {
     const { request, version } = join
     const { groupInstanceId, protocolType, protocols } = request
     const { config, topics } = this.#context
     const isNew = request.memberId === ''
-    const memberId = isNew ? this.#parts.newMemberId() : request.memberId
+    const memberId = isNew ? this.#dependencies.newMemberId() : request.memberId
     if (config.consumerMigrationPolicy === 'disabled') return inconsistent()
     if (group.members.size >= config.consumerMaxSize && !group.members.has(memberId)) {
-      return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, '')
+      return new GroupError(ErrorCode.GROUP_MAX_SIZE_REACHED, '')
     }
     if (protocolType !== CONSUMER || !group.supportsClassic(protocols)) return inconsistent()
     if (isNew && groupInstanceId === null && version >= MEMBER_ID_REQUIRED_VERSION) {
-      return { records: [], answer: joinErrorWith(ErrorCode.MEMBER_ID_REQUIRED, memberId) }
+      return { records: [], response: joinErrorWith(ErrorCode.MEMBER_ID_REQUIRED, memberId) }
     }
     const subscription = readSubscription(protocols[0]?.metadata ?? Buffer.alloc(0))
-    if (subscription === null) return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, '')
+    if (subscription === null) return new GroupError(ErrorCode.UNKNOWN_SERVER_ERROR, '')
     const records: CoordinatorRecord[] = []
     const isJoining = groupInstanceId === null || isNew
     const sender = { memberId, instanceId: groupInstanceId, epoch: null, owned: null, isJoining }
     const before = senderOf(group, sender, records)
-    if (before instanceof Refusal) return before
+    if (before instanceof GroupError) return before
     const owned = subscription.ownedPartitions.flatMap(({ topic, partitions }) => {
       const known = topics.byName(topic)
       return known === null ? [] : [{ topicId: known.id, partitions }]
@@ -140,27 +140,30 @@ export class ClassicMembers {
       clientHost: join.clientHost,
       classic: {
         sessionTimeoutMs: request.sessionTimeoutMs,
-        supportedProtocols: [...ownedProtocols(protocols)],
+        supportedProtocols: [...copyProtocols(protocols)],
       },
     }
     const update = { group, before, member, owned, records }
-    const subscribed = this.#parts.updater.subscribe(update, true)
-    if (subscribed instanceof Refusal) return subscribed
+    const subscribed = this.#dependencies.updater.subscribe(update, true)
+    if (subscribed instanceof GroupError) return subscribed
     return this.#isLastConsumer(group, groupInstanceId)
       ? this.#joinDowngrading(update, subscribed)
-      : this.#joinStaying(update, subscribed)
+      : this.#joinConsumerGroup(update, subscribed)
   }
 
-  #joinStaying(update: MemberUpdate, subscribed: Subscribed): Outcome<JoinGroupResponse> | Refusal {
+  #joinConsumerGroup(
+    update: MemberUpdate,
+    subscribed: Subscribed,
+  ): Outcome<JoinGroupResponse> | GroupError {
     const { group, records } = update
-    const member = this.#parts.updater.assign(update, subscribed)
-    if (member instanceof Refusal) return member
-    const { timers } = this.#parts
+    const member = this.#dependencies.updater.assign(update, subscribed)
+    if (member instanceof GroupError) return member
+    const { timers } = this.#dependencies
     return {
       records,
-      answer: joinedAnswer(member),
+      response: joinSuccess(member),
       onAppended: () => {
-        timers.keepSession(group.groupId, member)
+        timers.restartSession(group.groupId, member)
         timers.expectSync(group.groupId, member)
       },
     }
@@ -170,26 +173,26 @@ export class ClassicMembers {
   #joinDowngrading(
     update: MemberUpdate,
     { groupEpoch, hasChanged }: Subscribed,
-  ): Outcome<JoinGroupResponse> | Refusal {
+  ): Outcome<JoinGroupResponse> | GroupError {
     const { group, records } = update
     const replaced = group.staticMember(update.member.instanceId)
     const target = group.targetOf(replaced?.memberId ?? '')
     const isStale = group.assignmentEpoch < groupEpoch
     const member = isStale
       ? update.member
-      : this.#parts.updater.reconcile(update, group.assignmentEpoch, target, hasChanged)
-    if (member instanceof Refusal) return member
+      : this.#dependencies.updater.reconcile(update, group.assignmentEpoch, target, hasChanged)
+    if (member instanceof GroupError) return member
     const staying = [...group.membersWith(member)].map((each) => ({
       member: each,
       target: each === member ? target : group.targetOf(each.memberId),
     }))
     const ids = staying.map((each) => each.member.memberId)
     const reason = isStale ? 'its assignment is stale' : null
-    const downgraded = this.#parts.departure.downgrade(group, staying, ids, reason)
+    const downgraded = this.#dependencies.remover.downgrade(group, staying, ids, reason)
     return {
       ...downgraded,
       records: [...records, ...downgraded.records],
-      answer: joinedAnswer(member),
+      response: joinSuccess(member),
     }
   }
 
@@ -211,18 +214,18 @@ type ClassicMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMe
 function classicMemberOf(
   group: ConsumerGroup,
   request: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
-): ClassicMember | Refusal {
+): ClassicMember | GroupError {
   const { memberId, groupInstanceId, generationId } = request
   const member =
     groupInstanceId === null
       ? (group.members.get(memberId) ?? unknownMember(group, memberId))
       : staticMemberOf(group, groupInstanceId, memberId)
-  if (member instanceof Refusal) return member
+  if (member instanceof GroupError) return member
   const { classic } = member
   if (classic === null) return unknownMember(group, memberId)
   return generationId === member.memberEpoch
     ? { ...member, classic }
-    : new Refusal(ErrorCode.ILLEGAL_GENERATION, '')
+    : new GroupError(ErrorCode.ILLEGAL_GENERATION, '')
 }
 
 /** An admin client can remove a static member without knowing its member ID. */
@@ -230,18 +233,18 @@ function leavingMemberOf(
   group: ConsumerGroup,
   memberId: string,
   instanceId: string | null,
-): ConsumerMember | Refusal {
+): ConsumerMember | GroupError {
   if (instanceId === null) return group.members.get(memberId) ?? unknownMember(group, memberId)
   if (memberId !== '') return staticMemberOf(group, instanceId, memberId)
   return group.staticMember(instanceId) ?? unknownMember(group, instanceId)
 }
 
-function inconsistent(): Refusal {
-  return new Refusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '')
+function inconsistent(): GroupError {
+  return new GroupError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '')
 }
 
 /** The response names no leader, because the coordinator computes the assignment. */
-function joinedAnswer({ memberId, memberEpoch, classic }: ConsumerMember): JoinGroupResponse {
+function joinSuccess({ memberId, memberEpoch, classic }: ConsumerMember): JoinGroupResponse {
   return {
     ...joinErrorWith(ErrorCode.NONE, memberId),
     generationId: memberEpoch,

@@ -85,7 +85,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   }
 
   /** True if other members still own partitions in this member's target assignment. */
-  isWaiting({ memberId, state, assigned }: ConsumerMember): boolean {
+  hasUnreleasedPartitions({ memberId, state, assigned }: ConsumerMember): boolean {
     if (state !== 'unreleased') return false
     for (const [topicId, partitions] of this.targetOf(memberId)) {
       for (const partition of partitions) {
@@ -155,7 +155,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
    * The epoch must be the current member epoch. Because a commit can race with a heartbeat, an
    * older epoch is accepted for partitions that the member has owned since that epoch.
    */
-  refusalOfCommit(
+  validateOffsetCommit(
     { version, generation, memberId, groupInstanceId, isTransactional }: Committer,
     partitions: Iterable<CommittedPartition>,
   ): ErrorCode {
@@ -177,14 +177,14 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
     return ErrorCode.NONE
   }
 
-  refusalOfFetch({ memberId, memberEpoch }: OffsetReader): ErrorCode {
+  validateOffsetFetch({ memberId, memberEpoch }: OffsetReader): ErrorCode {
     if (memberId === null && memberEpoch < 0) return ErrorCode.NONE
     const member = this.members.get(memberId ?? '')
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
     return memberEpoch === member.memberEpoch ? ErrorCode.NONE : staleError(member)
   }
 
-  refusalOfOffsetDelete(): ErrorCode {
+  validateOffsetDelete(): ErrorCode {
     return ErrorCode.NONE
   }
 

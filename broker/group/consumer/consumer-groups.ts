@@ -24,13 +24,13 @@ import {
 import { currentRecord } from './consumer-records.ts'
 import { consumerReplays } from './consumer-replay.ts'
 import { ClassicMembers } from './classic-members.ts'
-import { ConsumerTimers, type Duty } from './consumer-timers.ts'
-import { Departure } from './departure.ts'
-import { refusalOfUpgrade, upgraded, wholeGroupRecords } from './migration.ts'
+import { ConsumerTimers, type MemberDeadline } from './consumer-timers.ts'
+import { MemberRemover } from './departure.ts'
+import { validateUpgrade, toConsumerGroup, fullGroupRecords } from './migration.ts'
 import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
 import { MemberUpdater } from './member-update.ts'
-import { Refusal } from './refusal.ts'
-import { Regexes } from './regexes.ts'
+import { GroupError } from './refusal.ts'
+import { RegexResolver } from './regexes.ts'
 
 export interface ConsumerHeartbeat {
   readonly clientId: string
@@ -38,7 +38,7 @@ export interface ConsumerHeartbeat {
   readonly request: ConsumerGroupHeartbeatRequest
 }
 
-type Answer = Input<ConsumerGroupHeartbeatResponse>
+type HeartbeatResponse = Input<ConsumerGroupHeartbeatResponse>
 
 /** Manages the consumer groups (KIP-848) of one shard. */
 export class ConsumerGroups implements GroupKind {
@@ -46,12 +46,12 @@ export class ConsumerGroups implements GroupKind {
   readonly classic: ClassicMembers
   readonly #context: ShardContext
   readonly #timers: ConsumerTimers
-  readonly #regexes: Regexes
+  readonly #regexes: RegexResolver
   readonly #updater: MemberUpdater
-  readonly #departure: Departure
+  readonly #remover: MemberRemover
   readonly #rebalance: Rebalance
   /** The last state emitted for each group. */
-  readonly #told = new Map<string, string>()
+  readonly #emittedStates = new Map<string, string>()
   #isLoaded = false
 
   constructor(context: ShardContext, rebalance: Rebalance) {
@@ -60,17 +60,17 @@ export class ConsumerGroups implements GroupKind {
     this.#timers = new ConsumerTimers(context.timers, context.settingOf, (groupId, memberId, why) =>
       this.#expire(groupId, memberId, why),
     )
-    this.#regexes = new Regexes(context)
+    this.#regexes = new RegexResolver(context)
     this.#updater = new MemberUpdater(context, this.#regexes, this.#timers)
-    const parts = { rebalance, timers: this.#timers, regexes: this.#regexes }
-    this.#departure = new Departure(context, parts)
+    const dependencies = { rebalance, timers: this.#timers, regexes: this.#regexes }
+    this.#remover = new MemberRemover(context, dependencies)
     this.classic = new ClassicMembers(context, {
       timers: this.#timers,
       updater: this.#updater,
-      departure: this.#departure,
+      remover: this.#remover,
       newMemberId: () => this.#newMemberId(),
     })
-    this.replays = consumerReplays(context.groups, (groupId) => this.#tellDeleted(groupId))
+    this.replays = consumerReplays(context.groups, (groupId) => this.#emitDeleted(groupId))
   }
 
   onLoaded(): Outcome<never> {
@@ -79,7 +79,7 @@ export class ConsumerGroups implements GroupKind {
     for (const group of this.#context.groups.values()) {
       if (!(group instanceof ConsumerGroup)) continue
       for (const member of group.members.values()) {
-        this.#timers.keepSession(group.groupId, member)
+        this.#timers.restartSession(group.groupId, member)
         if (member.state === 'unrevoked') this.#timers.expectRevocation(group.groupId, member)
       }
     }
@@ -90,60 +90,64 @@ export class ConsumerGroups implements GroupKind {
     this.#regexes.onNewTopics()
   }
 
-  heartbeat(heartbeat: ConsumerHeartbeat): Outcome<Answer> {
+  heartbeat(heartbeat: ConsumerHeartbeat): Outcome<HeartbeatResponse> {
     const { groupId, memberEpoch } = heartbeat.request
     const before = this.#context.groups.get(groupId)
     const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
     const outcome = isLeaving ? this.#leave(heartbeat.request) : this.#heartbeat(heartbeat)
-    if (!(outcome instanceof Refusal)) {
+    if (!(outcome instanceof GroupError)) {
       const isUpgrade = before instanceof ClassicGroup && !isLeaving
       const onAppended = (): void => (isUpgrade ? this.#afterUpgrade(before) : undefined)
-      return this.told(groupId, { onAppended, ...outcome })
+      return this.withStateEvent(groupId, { onAppended, ...outcome })
     }
     const { errorCode, errorMessage } = outcome
     const fields = { group: groupId, request: 'consumer-heartbeat', errorCode }
     this.#context.events.emit('group.request-refused', fields)
-    return { records: [], answer: { errorCode, errorMessage } }
+    return { records: [], response: { errorCode, errorMessage } }
   }
 
   /** Adds a step to the outcome that emits the group's new state after the append. */
-  told<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
+  withStateEvent<Result>(groupId: string, outcome: Outcome<Result>): Outcome<Result> {
     if (outcome.records.length === 0) return outcome
     const onAppended = (): void => {
       outcome.onAppended?.()
-      this.#tell(groupId)
+      this.#emitState(groupId)
     }
     return { ...outcome, onAppended }
   }
 
-  #heartbeat({ request, clientId, clientHost }: ConsumerHeartbeat): Outcome<Answer> | Refusal {
+  #heartbeat({
+    request,
+    clientId,
+    clientHost,
+  }: ConsumerHeartbeat): Outcome<HeartbeatResponse> | GroupError {
     const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request
     const records: CoordinatorRecord[] = []
     const isJoining = memberEpoch === JOIN_EPOCH
     const group = this.#groupFor(groupId, isJoining, records)
-    if (group instanceof Refusal) return group
-    const refusal = this.#refusalOfSize(group, request.memberId)
-    if (refusal !== null) return refusal
+    if (group instanceof GroupError) return group
+    const sizeError = this.#validateSize(group, request.memberId)
+    if (sizeError !== null) return sizeError
     const memberId = request.memberId === '' ? this.#newMemberId() : request.memberId
     const sender = { memberId, instanceId, epoch: memberEpoch, owned, isJoining }
     const before = senderOf(group, sender, records)
-    if (before instanceof Refusal) return before
-    const told = { ...subscribedMember(before, request), clientId, clientHost, classic: null }
-    const update = { group, before, member: told, owned, records }
+    if (before instanceof GroupError) return before
+    const requested = { ...subscribedMember(before, request), clientId, clientHost, classic: null }
+    const update = { group, before, member: requested, owned, records }
     const subscribed = this.#updater.subscribe(update, false)
-    if (subscribed instanceof Refusal) return subscribed
+    if (subscribed instanceof GroupError) return subscribed
     const member = this.#updater.assign(update, subscribed)
-    if (member instanceof Refusal) return member
-    this.#timers.keepSession(groupId, member)
+    if (member instanceof GroupError) return member
+    this.#timers.restartSession(groupId, member)
     const isAssigned =
       isJoining || isFullRequest(request) || !isSameOwned(before.assigned, member.assigned)
-    const answer = {
+    const response = {
       memberId,
       memberEpoch: member.memberEpoch,
       heartbeatIntervalMs: this.#context.settingOf(groupId, 'consumer.heartbeat.interval.ms'),
-      assignment: isAssigned ? assignmentAnswer(member.assigned) : null,
+      assignment: isAssigned ? responseAssignment(member.assigned) : null,
     }
-    return { records, answer }
+    return { records, response }
   }
 
   /** Looks up the group. A join creates it, replacing or upgrading a classic group if needed. */
@@ -151,7 +155,7 @@ export class ConsumerGroups implements GroupKind {
     groupId: string,
     isJoining: boolean,
     records: CoordinatorRecord[],
-  ): ConsumerGroup | Refusal {
+  ): ConsumerGroup | GroupError {
     const group = this.#context.groups.get(groupId)
     if (group instanceof ConsumerGroup) return group
     if (group === undefined && !isJoining) {
@@ -161,16 +165,16 @@ export class ConsumerGroups implements GroupKind {
     if (!isJoining || !(group instanceof ClassicGroup)) {
       return notFound(`Group ${groupId} is not a consumer group.`)
     }
-    return group.isEmpty ? replaced(group, records) : this.#upgrade(group, records)
+    return group.isEmpty ? replaceEmptyGroup(group, records) : this.#upgrade(group, records)
   }
 
   /** Converts a non-empty classic group to a consumer group (online upgrade). */
-  #upgrade(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup | Refusal {
-    const refusal = refusalOfUpgrade(group, this.#context.config)
-    if (refusal !== null) return refusal
-    const next = upgraded(group, this.#context)
-    if (next instanceof Refusal) return next
-    records.push(...group.tombstones(), ...wholeGroupRecords(next))
+  #upgrade(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup | GroupError {
+    const sizeError = validateUpgrade(group, this.#context.config)
+    if (sizeError !== null) return sizeError
+    const next = toConsumerGroup(group, this.#context)
+    if (next instanceof GroupError) return next
+    records.push(...group.tombstones(), ...fullGroupRecords(next))
     return next
   }
 
@@ -180,11 +184,11 @@ export class ConsumerGroups implements GroupKind {
     const group = this.#context.groups.get(before.groupId)
     if (!(group instanceof ConsumerGroup)) return
     for (const member of group.members.values()) {
-      if (member.classic !== null) this.#timers.keepSession(group.groupId, member)
+      if (member.classic !== null) this.#timers.restartSession(group.groupId, member)
     }
   }
 
-  #leave(request: ConsumerGroupHeartbeatRequest): Outcome<Answer> | Refusal {
+  #leave(request: ConsumerGroupHeartbeatRequest): Outcome<HeartbeatResponse> | GroupError {
     const { groupId, memberId, memberEpoch, instanceId } = request
     const group = this.#context.groups.get(groupId)
     if (group === undefined) return notFound(`Group ${groupId} not found.`)
@@ -195,36 +199,36 @@ export class ConsumerGroups implements GroupKind {
       instanceId === null
         ? (group.members.get(memberId) ?? unknownMember(group, memberId))
         : staticMemberOf(group, instanceId, memberId)
-    if (member instanceof Refusal) return member
-    const answer = { memberId, memberEpoch }
+    if (member instanceof GroupError) return member
+    const response = { memberId, memberEpoch }
     if (instanceId === null || memberEpoch !== STATIC_LEAVE_EPOCH) {
-      return { ...this.#departure.remove(group, [member]), answer }
+      return { ...this.#remover.remove(group, [member]), response }
     }
-    return { records: [currentRecord(groupId, leftForNow(member))], answer }
+    return { records: [currentRecord(groupId, afterTemporaryLeave(member))], response }
   }
 
   /** Removes a member that missed a deadline. */
-  #expire(groupId: string, memberId: string, duty: Duty): Outcome<never> {
+  #expire(groupId: string, memberId: string, deadline: MemberDeadline): Outcome<never> {
     const group = this.#context.groups.get(groupId)
     const member = group instanceof ConsumerGroup ? group.members.get(memberId) : undefined
     if (!(group instanceof ConsumerGroup) || member === undefined) return NO_OUTCOME
-    if (duty === 'rebalance' && member.state !== 'unrevoked') return NO_OUTCOME
+    if (deadline === 'rebalance' && member.state !== 'unrevoked') return NO_OUTCOME
     this.#context.events.emit('group.member-expired', {
       group: groupId,
       member: memberId,
-      reason: duty,
+      reason: deadline,
     })
     return {
-      ...this.told(groupId, this.#departure.remove(group, [member])),
-      onAppendFailed: () => this.#timers.expireAgain(groupId, memberId, duty),
+      ...this.withStateEvent(groupId, this.#remover.remove(group, [member])),
+      onAppendFailed: () => this.#timers.retryExpiry(groupId, memberId, deadline),
     }
   }
 
-  #refusalOfSize(group: ConsumerGroup, memberId: string): Refusal | null {
+  #validateSize(group: ConsumerGroup, memberId: string): GroupError | null {
     const { consumerMaxSize } = this.#context.config
     if (group.members.size < consumerMaxSize || group.members.has(memberId)) return null
     const message = `The consumer group has reached its maximum capacity of ${consumerMaxSize} members.`
-    return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
+    return new GroupError(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
   }
 
   /** Only v0 clients need a generated ID. The format is Kafka's. */
@@ -233,31 +237,32 @@ export class ConsumerGroups implements GroupKind {
   }
 
   /** Deletions that are replayed during loading emit no events. */
-  #tellDeleted(groupId: string): void {
-    this.#told.delete(groupId)
+  #emitDeleted(groupId: string): void {
+    this.#emittedStates.delete(groupId)
     if (!this.#isLoaded) return
     const fields = { group: groupId, state: 'Dead', generation: 0, members: 0 }
     this.#context.events.emit('group.state-changed', fields)
   }
 
-  #tell(groupId: string): void {
+  #emitState(groupId: string): void {
     const group = this.#context.groups.get(groupId)
-    if (!(group instanceof ConsumerGroup) || this.#told.get(groupId) === group.state) return
+    if (!(group instanceof ConsumerGroup) || this.#emittedStates.get(groupId) === group.state)
+      return
     const { state, generation, members } = group
-    this.#told.set(groupId, state)
+    this.#emittedStates.set(groupId, state)
     const fields = { group: groupId, state, generation, members: members.size }
     this.#context.events.emit('group.state-changed', fields)
   }
 }
 
 /** Replaces an empty classic group. Its offsets are kept. */
-function replaced(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup {
+function replaceEmptyGroup(group: ClassicGroup, records: CoordinatorRecord[]): ConsumerGroup {
   records.push(...group.tombstones())
   return new ConsumerGroup(group.groupId)
 }
 
-function notFound(message: string): Refusal {
-  return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message)
+function notFound(message: string): GroupError {
+  return new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, message)
 }
 
 /** Fields that the request omits keep their previous values. */
@@ -289,7 +294,7 @@ function isFullRequest(request: ConsumerGroupHeartbeatRequest): boolean {
  * A static member that left temporarily keeps its partitions. Their assignment epochs are reset to
  * 0, so that they are valid for the member that replaces it.
  */
-function leftForNow(member: ConsumerMember): ConsumerMember {
+function afterTemporaryLeave(member: ConsumerMember): ConsumerMember {
   const assigned = [...member.assigned].map(
     ([topicId, partitions]) =>
       [topicId, new Map([...partitions.keys()].map((partition) => [partition, 0]))] as const,
@@ -302,6 +307,6 @@ function leftForNow(member: ConsumerMember): ConsumerMember {
   }
 }
 
-function assignmentAnswer(assigned: OwnedPartitions): Answer['assignment'] {
+function responseAssignment(assigned: OwnedPartitions): HeartbeatResponse['assignment'] {
   return { topicPartitions: topicPartitionsOf(assigned) }
 }

@@ -29,45 +29,46 @@ export function consumerReplays(
   groups: Map<string, Group>,
   onDeleted: (groupId: string) => void,
 ): GroupKind['replays'] {
-  const found = (groupId: string): ConsumerGroup | null => {
+  const find = (groupId: string): ConsumerGroup | null => {
     const group = groups.get(groupId)
     return group instanceof ConsumerGroup ? group : null
   }
-  const made = (groupId: string): ConsumerGroup => found(groupId) ?? makeGroup(groups, groupId)
+  const getOrCreate = (groupId: string): ConsumerGroup =>
+    find(groupId) ?? createGroup(groups, groupId)
   return new Map<number, (record: CoordinatorRecord) => void>([
     replayOf(GROUP, ({ groupId }, value) => {
       if (value === null) {
-        if (dropGroup(groups, found(groupId))) onDeleted(groupId)
+        if (dropGroup(groups, find(groupId))) onDeleted(groupId)
         return
       }
-      const group = made(groupId)
+      const group = getOrCreate(groupId)
       group.groupEpoch = value.epoch
       group.metadataHash = value.metadataHash
     }),
     replayOf(MEMBER, ({ groupId, memberId }, value) => {
-      if (value === null) return found(groupId)?.dropMember(memberId)
-      const group = made(groupId)
+      if (value === null) return find(groupId)?.dropMember(memberId)
+      const group = getOrCreate(groupId)
       const { subscribedTopicNames, classicMemberMetadata, ...metadata } = value
       group.putMember({
         ...(group.members.get(memberId) ?? newMember(memberId)),
         ...metadata,
         subscribedTopicNames: new Set(subscribedTopicNames),
-        classic: classicMemberMetadata && ownedClassic(classicMemberMetadata),
+        classic: classicMemberMetadata && copyClassicMetadata(classicMemberMetadata),
       })
     }),
     replayOf(TARGET, ({ groupId }, value) => {
-      if (value === null) found(groupId)?.dropTargetEpoch()
-      else made(groupId).putTargetEpoch(value.assignmentEpoch, value.assignmentTimestamp)
+      if (value === null) find(groupId)?.dropTargetEpoch()
+      else getOrCreate(groupId).putTargetEpoch(value.assignmentEpoch, value.assignmentTimestamp)
     }),
     replayOf(TARGET_MEMBER, ({ groupId, memberId }, value) => {
-      if (value === null) found(groupId)?.dropTarget(memberId)
-      else made(groupId).putTarget(memberId, assignmentOf(value.topicPartitions))
+      if (value === null) find(groupId)?.dropTarget(memberId)
+      else getOrCreate(groupId).putTarget(memberId, assignmentOf(value.topicPartitions))
     }),
     replayOf(CURRENT, ({ groupId, memberId }, value) => {
-      const group = value === null ? found(groupId) : made(groupId)
+      const group = value === null ? find(groupId) : getOrCreate(groupId)
       const member = group?.members.get(memberId)
       if (value === null) {
-        if (member !== undefined) group?.putMember({ ...member, ...GONE })
+        if (member !== undefined) group?.putMember({ ...member, ...CLEARED_ASSIGNMENT })
         return
       }
       const { memberEpoch, previousMemberEpoch, state } = value
@@ -81,19 +82,19 @@ export function consumerReplays(
       })
     }),
     replayOf(REGEX, ({ groupId, regularExpression }, value) => {
-      if (value === null) return found(groupId)?.dropRegex(regularExpression)
+      if (value === null) return find(groupId)?.dropRegex(regularExpression)
       const { topics, version, timestamp } = value
       const resolved = { topics: new Set(topics), version, timestampMs: timestamp }
-      made(groupId).putRegex(regularExpression, resolved)
+      getOrCreate(groupId).putRegex(regularExpression, resolved)
     }),
     replayOf(OLD_METADATA, ({ groupId }, value) => {
-      const group = value === null ? found(groupId) : made(groupId)
+      const group = value === null ? find(groupId) : getOrCreate(groupId)
       if (group !== null) group.hasOldMetadataRecord = value !== null
     }),
   ])
 }
 
-const GONE: Partial<ConsumerMember> = {
+const CLEARED_ASSIGNMENT: Partial<ConsumerMember> = {
   memberEpoch: LEAVE_EPOCH,
   previousMemberEpoch: LEAVE_EPOCH,
   assigned: NOTHING_OWNED,
@@ -101,10 +102,10 @@ const GONE: Partial<ConsumerMember> = {
 }
 
 /** May replace a simple classic group, which earlier offset records in the log created. */
-function makeGroup(groups: Map<string, Group>, groupId: string): ConsumerGroup {
+function createGroup(groups: Map<string, Group>, groupId: string): ConsumerGroup {
   const before = groups.get(groupId)
   const mayReplace = before === undefined || (before instanceof ClassicGroup && before.isSimple)
-  assert(mayReplace, `group ${groupId} was a ${before?.type} group and is not deleted`)
+  assert(mayReplace, `Group ${groupId} already exists as a ${before?.type} group`)
   const group = new ConsumerGroup(groupId)
   groups.set(groupId, group)
   return group
@@ -112,7 +113,7 @@ function makeGroup(groups: Map<string, Group>, groupId: string): ConsumerGroup {
 
 function dropGroup(groups: Map<string, Group>, group: ConsumerGroup | null): boolean {
   if (group === null) return false
-  assert(group.isEmpty, `group ${group.groupId} is deleted and still has members`)
+  assert(group.isEmpty, `Deleted group ${group.groupId} still has members`)
   return groups.delete(group.groupId)
 }
 
@@ -132,16 +133,16 @@ function ownedOf(
 ): OwnedPartitions {
   return new Map(
     topics.map(({ topicId, partitions, assignmentEpochs }) => {
-      const isWhole = assignmentEpochs?.length === partitions.length
+      const hasEpochs = assignmentEpochs?.length === partitions.length
       const epochOf = (index: number): number =>
-        (isWhole ? assignmentEpochs[index] : undefined) ?? Math.max(memberEpoch, 0)
+        (hasEpochs ? assignmentEpochs[index] : undefined) ?? Math.max(memberEpoch, 0)
       return [topicId, new Map(partitions.map((partition, index) => [partition, epochOf(index)]))]
     }),
   )
 }
 
 /** Copies the metadata, so that a member does not retain its record's batch. */
-function ownedClassic({
+function copyClassicMetadata({
   sessionTimeoutMs,
   supportedProtocols,
 }: NonNullable<ConsumerMember['classic']>): ConsumerMember['classic'] {

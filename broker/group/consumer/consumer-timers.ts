@@ -10,11 +10,15 @@ const WRITE_RETRY_MS = 500
  * A member's deadlines: to heartbeat (`session`), to revoke partitions (`rebalance`) and, for
  * classic members, to send JoinGroup (`join`) and SyncGroup (`sync`).
  */
-export type Duty = 'session' | 'rebalance' | 'join' | 'sync'
-const DUTIES: readonly Duty[] = ['session', 'rebalance', 'join', 'sync']
+export type MemberDeadline = 'session' | 'rebalance' | 'join' | 'sync'
+const DEADLINES: readonly MemberDeadline[] = ['session', 'rebalance', 'join', 'sync']
 
 /** Removes a member, unless the member or its group no longer exists. */
-export type FenceMember = (groupId: string, memberId: string, duty: Duty) => Outcome<never>
+export type FenceMember = (
+  groupId: string,
+  memberId: string,
+  deadline: MemberDeadline,
+) => Outcome<never>
 
 /**
  * The timers of consumer group members. The session timer has the same name as in a classic group,
@@ -31,7 +35,7 @@ export class ConsumerTimers {
     this.#fence = fence
   }
 
-  keepSession(groupId: string, { memberId, classic }: ConsumerMember): void {
+  restartSession(groupId: string, { memberId, classic }: ConsumerMember): void {
     const timeoutMs =
       classic?.sessionTimeoutMs ?? this.#settingOf(groupId, 'consumer.session.timeout.ms')
     this.#schedule(groupId, memberId, 'session', timeoutMs)
@@ -47,30 +51,30 @@ export class ConsumerTimers {
   }
 
   expectSync(groupId: string, { memberId, rebalanceTimeoutMs }: ConsumerMember): void {
-    this.done(groupId, memberId, 'join')
+    this.cancel(groupId, memberId, 'join')
     this.#schedule(groupId, memberId, 'sync', rebalanceTimeoutMs)
   }
 
-  done(groupId: string, memberId: string, duty: Duty): void {
-    this.#timers.cancel(timerName(groupId, memberId, duty))
+  cancel(groupId: string, memberId: string, deadline: MemberDeadline): void {
+    this.#timers.cancel(timerName(groupId, memberId, deadline))
   }
 
   /** Retries a removal whose records could not be written. */
-  expireAgain(groupId: string, memberId: string, duty: Duty): void {
-    this.#schedule(groupId, memberId, duty, WRITE_RETRY_MS)
+  retryExpiry(groupId: string, memberId: string, deadline: MemberDeadline): void {
+    this.#schedule(groupId, memberId, deadline, WRITE_RETRY_MS)
   }
 
-  forget(groupId: string, memberId: string): void {
-    for (const duty of DUTIES) this.done(groupId, memberId, duty)
+  cancelAll(groupId: string, memberId: string): void {
+    for (const deadline of DEADLINES) this.cancel(groupId, memberId, deadline)
   }
 
-  #schedule(groupId: string, memberId: string, duty: Duty, timeoutMs: number): void {
-    this.#timers.schedule(timerName(groupId, memberId, duty), timeoutMs, () =>
-      this.#fence(groupId, memberId, duty),
+  #schedule(groupId: string, memberId: string, deadline: MemberDeadline, timeoutMs: number): void {
+    this.#timers.schedule(timerName(groupId, memberId, deadline), timeoutMs, () =>
+      this.#fence(groupId, memberId, deadline),
     )
   }
 }
 
-function timerName(groupId: string, memberId: string, duty: Duty): string {
-  return `group-${duty} ${groupId} ${memberId}`
+function timerName(groupId: string, memberId: string, deadline: MemberDeadline): string {
+  return `group-${deadline} ${groupId} ${memberId}`
 }

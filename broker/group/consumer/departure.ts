@@ -9,27 +9,27 @@ import type { ConsumerMember } from './consumer-member.ts'
 import { consumerGroupTombstones, groupEpochRecord, memberTombstones } from './consumer-records.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { downgradedValue, mayDowngrade, protocolsOf, type DowngradedMember } from './migration.ts'
-import type { Regexes } from './regexes.ts'
+import type { RegexResolver } from './regexes.ts'
 
 /** Removes members, and downgrades the group when its last consumer-protocol member leaves. */
-export class Departure {
+export class MemberRemover {
   readonly #context: ShardContext
   readonly #rebalance: Rebalance
   readonly #timers: ConsumerTimers
-  readonly #regexes: Regexes
+  readonly #regexes: RegexResolver
 
   constructor(
     context: ShardContext,
-    parts: {
+    dependencies: {
       readonly rebalance: Rebalance
       readonly timers: ConsumerTimers
-      readonly regexes: Regexes
+      readonly regexes: RegexResolver
     },
   ) {
     this.#context = context
-    this.#rebalance = parts.rebalance
-    this.#timers = parts.timers
-    this.#regexes = parts.regexes
+    this.#rebalance = dependencies.rebalance
+    this.#timers = dependencies.timers
+    this.#regexes = dependencies.regexes
   }
 
   /** Bumps the group epoch, so that the members' partitions are reassigned. */
@@ -43,7 +43,7 @@ export class Departure {
       const ids = [...group.members.keys()]
       return this.downgrade(group, kept, ids, 'its last consumer left', leaving)
     }
-    const hash = this.#context.hashes.ofAll(group.topicsWithout(leaving))
+    const hash = this.#context.hashes.groupHash(group.topicsWithout(leaving))
     return {
       records: [
         ...[...leaving].flatMap((memberId) => memberTombstones(groupId, memberId)),
@@ -51,7 +51,7 @@ export class Departure {
         groupEpochRecord(groupId, group.groupEpoch + 1, hash),
       ],
       onAppended: () => {
-        for (const memberId of leaving) this.#timers.forget(groupId, memberId)
+        for (const memberId of leaving) this.#timers.cancelAll(groupId, memberId)
       },
     }
   }
@@ -76,13 +76,13 @@ export class Departure {
       ],
       onAppended: () => {
         const classic = this.#context.groups.get(groupId)
-        assert(classic instanceof ClassicGroup, `group ${groupId} is a classic one by its record`)
-        for (const memberId of leaving) this.#timers.forget(groupId, memberId)
+        assert(classic instanceof ClassicGroup, `Replay did not downgrade group ${groupId}`)
+        for (const memberId of leaving) this.#timers.cancelAll(groupId, memberId)
         for (const { member } of staying) {
           const own = classic.member(member.memberId)
           // The record stores only the selected protocol, so restore the member's full list.
           classic.setProtocols(own, protocolsOf(member))
-          this.#timers.forget(groupId, member.memberId)
+          this.#timers.cancelAll(groupId, member.memberId)
           this.#rebalance.keepAlive(classic, own)
         }
         if (reason !== null) this.#rebalance.prepare(classic, `downgraded: ${reason}`)

@@ -1,32 +1,32 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../../src/wire/messages/68-consumer-group-heartbeat.ts'
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
-import { Refusal } from './refusal.ts'
+import { GroupError } from './refusal.ts'
 
 /** First version in which clients generate their member ID (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
 
 /** Validates a request before it reaches the group. The order and messages match Kafka's. */
-export function refusalOfHeartbeat(
+export function validateHeartbeat(
   version: number,
   request: ConsumerGroupHeartbeatRequest,
   assignors: readonly string[],
-): Refusal | null {
+): GroupError | null {
   const { memberEpoch, serverAssignor } = request
-  const problem = problemWithNames(version, request) ?? problemWithEpoch(request)
-  if (problem !== null) return new Refusal(ErrorCode.INVALID_REQUEST, problem)
+  const problem = validateIds(version, request) ?? validateEpochFields(request)
+  if (problem !== null) return new GroupError(ErrorCode.INVALID_REQUEST, problem)
   if (memberEpoch < STATIC_LEAVE_EPOCH) {
-    return new Refusal(ErrorCode.INVALID_REQUEST, 'MemberEpoch is invalid.')
+    return new GroupError(ErrorCode.INVALID_REQUEST, 'MemberEpoch is invalid.')
   }
   if (serverAssignor === null || assignors.includes(serverAssignor)) return null
   const supported = `Supported assignors: ${assignors.join(', ')}.`
-  return new Refusal(
+  return new GroupError(
     ErrorCode.UNSUPPORTED_ASSIGNOR,
     `ServerAssignor ${serverAssignor} is not supported. ${supported}`,
   )
 }
 
-function problemWithNames(version: number, request: ConsumerGroupHeartbeatRequest): string | null {
+function validateIds(version: number, request: ConsumerGroupHeartbeatRequest): string | null {
   const { memberId, memberEpoch, groupId, instanceId, rackId } = request
   const isIdNeeded =
     version >= OWN_MEMBER_ID_VERSION || memberEpoch > JOIN_EPOCH || memberEpoch === LEAVE_EPOCH
@@ -36,7 +36,7 @@ function problemWithNames(version: number, request: ConsumerGroupHeartbeatReques
   return isBlank(rackId) ? "RackId can't be empty." : null
 }
 
-function problemWithEpoch(request: ConsumerGroupHeartbeatRequest): string | null {
+function validateEpochFields(request: ConsumerGroupHeartbeatRequest): string | null {
   const { memberEpoch, instanceId, rebalanceTimeoutMs, topicPartitions } = request
   if (memberEpoch === STATIC_LEAVE_EPOCH) {
     return instanceId === null ? "InstanceId can't be null." : null

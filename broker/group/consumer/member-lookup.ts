@@ -15,7 +15,7 @@ import {
   memberTombstones,
   targetMemberRecord,
 } from './consumer-records.ts'
-import { Refusal } from './refusal.ts'
+import { GroupError } from './refusal.ts'
 
 export interface Sender {
   readonly memberId: string
@@ -32,17 +32,17 @@ export function senderOf(
   group: ConsumerGroup,
   sender: Sender,
   records: CoordinatorRecord[],
-): ConsumerMember | Refusal {
+): ConsumerMember | GroupError {
   const { memberId, instanceId, isJoining } = sender
   if (instanceId !== null) return staticSenderOf(group, instanceId, sender, records)
   const member = group.members.get(memberId)
-  if (member !== undefined) return refusalOfEpoch(member, sender) ?? member
+  if (member !== undefined) return validateEpoch(member, sender) ?? member
   return isJoining ? newMember(memberId) : unknownMember(group, memberId)
 }
 
-export function unknownMember({ groupId }: ConsumerGroup, memberId: string): Refusal {
+export function unknownMember({ groupId }: ConsumerGroup, memberId: string): GroupError {
   const message = `Member ${memberId} is not a member of group ${groupId}.`
-  return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, message)
+  return new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, message)
 }
 
 /** Looks up a static member and checks that it has this member ID. */
@@ -50,14 +50,14 @@ export function staticMemberOf(
   group: ConsumerGroup,
   instanceId: string,
   memberId: string,
-): ConsumerMember | Refusal {
+): ConsumerMember | GroupError {
   const member = group.staticMember(instanceId)
   if (member === undefined) {
-    return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
+    return new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`)
   }
   if (member.memberId === memberId) return member
   const who = `Static member ${memberId} with instance id ${instanceId}`
-  return new Refusal(
+  return new GroupError(
     ErrorCode.FENCED_INSTANCE_ID,
     `${who} was fenced by member ${member.memberId}.`,
   )
@@ -68,11 +68,11 @@ function staticSenderOf(
   instanceId: string,
   sender: Sender,
   records: CoordinatorRecord[],
-): ConsumerMember | Refusal {
+): ConsumerMember | GroupError {
   const { memberId, isJoining } = sender
   if (!isJoining) {
     const member = staticMemberOf(group, instanceId, memberId)
-    return member instanceof Refusal ? member : (refusalOfEpoch(member, sender) ?? member)
+    return member instanceof GroupError ? member : (validateEpoch(member, sender) ?? member)
   }
   const before = group.staticMember(instanceId)
   if (before === undefined) return group.members.get(memberId) ?? newMember(memberId)
@@ -80,7 +80,7 @@ function staticSenderOf(
   if (sender.epoch !== null && !isReleased) {
     const who = `Static member ${memberId} with instance id ${instanceId}`
     const owner = `because the instance id is owned by ${before.memberId} member.`
-    return new Refusal(ErrorCode.UNRELEASED_INSTANCE_ID, `${who} cannot join the group ${owner}`)
+    return new GroupError(ErrorCode.UNRELEASED_INSTANCE_ID, `${who} cannot join the group ${owner}`)
   }
   const member = { ...before, memberId, memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH }
   records.push(...replacementRecords(group, before, member))
@@ -106,14 +106,14 @@ function replacementRecords(
  * The epoch must be current. Because a response can be lost, the previous epoch is also accepted if
  * the member owns only partitions that are assigned to it.
  */
-function refusalOfEpoch(
+function validateEpoch(
   { memberEpoch, previousMemberEpoch, assigned }: ConsumerMember,
   { epoch, owned }: Sender,
-): Refusal | null {
+): GroupError | null {
   if (epoch === null || epoch === JOIN_EPOCH || epoch === memberEpoch) return null
   if (epoch === previousMemberEpoch && epoch < memberEpoch && isWithin(owned, assigned)) return null
   const relation = epoch > memberEpoch ? 'greater' : 'smaller'
-  return new Refusal(
+  return new GroupError(
     ErrorCode.FENCED_MEMBER_EPOCH,
     `The consumer group member has a ${relation} member epoch (${epoch}) than the one known by the group ` +
       `coordinator (${memberEpoch}). The member must abandon all its partitions and rejoin.`,

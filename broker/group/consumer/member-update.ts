@@ -25,8 +25,8 @@ import {
 } from './consumer-records.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { reconcile } from './reconcile.ts'
-import { Refusal } from './refusal.ts'
-import type { Regexes } from './regexes.ts'
+import { GroupError } from './refusal.ts'
+import type { RegexResolver } from './regexes.ts'
 
 const ASSIGNORS: readonly Assignor[] = [uniformAssignor, rangeAssignor]
 
@@ -50,22 +50,22 @@ export interface Subscribed {
 /** Turns a member's request into subscription, target assignment and current assignment records. */
 export class MemberUpdater {
   readonly #context: ShardContext
-  readonly #regexes: Regexes
+  readonly #regexes: RegexResolver
   readonly #timers: ConsumerTimers
 
-  constructor(context: ShardContext, regexes: Regexes, timers: ConsumerTimers) {
+  constructor(context: ShardContext, regexes: RegexResolver, timers: ConsumerTimers) {
     this.#context = context
     this.#regexes = regexes
     this.#timers = timers
   }
 
   /** Records the subscription, and bumps the group epoch if it or the topic metadata changed. */
-  subscribe(update: MemberUpdate, isClassic: boolean): Subscribed | Refusal {
+  subscribe(update: MemberUpdate, isClassic: boolean): Subscribed | GroupError {
     const { group, before, member, records } = update
     if (!hasSameMetadata(before, member)) records.push(memberRecord(group.groupId, member))
     const namesChanged = !isSameSet(before.subscribedTopicNames, member.subscribedTopicNames)
     const regex = this.#regexes.update(group, before, member, records)
-    if (regex instanceof Refusal) return regex
+    if (regex instanceof GroupError) return regex
     const hasChanged = namesChanged || regex !== 'same'
     // An unresolved regex bumps the epoch later, when it is resolved.
     const isBumped = namesChanged || regex === 'resolved' || (isClassic && regex !== 'same')
@@ -75,7 +75,10 @@ export class MemberUpdater {
   }
 
   /** Recomputes the target assignment if it is stale and due, then reconciles the member. */
-  assign(update: MemberUpdate, { groupEpoch, hasChanged }: Subscribed): ConsumerMember | Refusal {
+  assign(
+    update: MemberUpdate,
+    { groupEpoch, hasChanged }: Subscribed,
+  ): ConsumerMember | GroupError {
     const { group, member } = update
     const isDue = group.assignmentEpoch < groupEpoch && this.#mayAssign(group)
     if (!isDue)
@@ -90,7 +93,7 @@ export class MemberUpdater {
     targetEpoch: number,
     target: Assignment,
     hasSubscriptionChanged: boolean,
-  ): ConsumerMember | Refusal {
+  ): ConsumerMember | GroupError {
     if (!hasSubscriptionChanged && isReconciledTo(member, targetEpoch)) return member
     const subscribed = idsOf(topicsOfMembers([member], group.regexes), this.#context.topics)
     const next = reconcile(member, {
@@ -102,7 +105,7 @@ export class MemberUpdater {
       isOwned: (topicId, partition) => group.isOwned(topicId, partition),
     })
     if (next === null) {
-      return new Refusal(
+      return new GroupError(
         ErrorCode.FENCED_MEMBER_EPOCH,
         'The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.',
       )
@@ -116,13 +119,13 @@ export class MemberUpdater {
   /** Only for consumer-protocol members. Classic members have join and sync timers instead. */
   #timeRevocation(groupId: string, member: ConsumerMember): void {
     if (member.state === 'unrevoked') this.#timers.expectRevocation(groupId, member)
-    else this.#timers.done(groupId, member.memberId, 'rebalance')
+    else this.#timers.cancel(groupId, member.memberId, 'rebalance')
   }
 
   /** Refreshes the metadata hash. Returns the group epoch, bumped if forced or the hash changed. */
   #bump({ group, member, records }: MemberUpdate, mustBump: boolean): number {
     const topics = topicsOfMembers(group.membersWith(member), group.regexes)
-    const hash = this.#context.hashes.ofAll(topics)
+    const hash = this.#context.hashes.groupHash(topics)
     const isBumped = mustBump || hash !== group.metadataHash
     const groupEpoch = group.groupEpoch + (isBumped ? 1 : 0)
     if (isBumped) records.push(groupEpochRecord(group.groupId, groupEpoch, hash))

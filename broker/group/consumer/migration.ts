@@ -20,7 +20,7 @@ import {
   targetMemberRecord,
   targetRecord,
 } from './consumer-records.ts'
-import { Refusal } from './refusal.ts'
+import { GroupError } from './refusal.ts'
 
 export interface DowngradedMember {
   readonly member: ConsumerMember
@@ -28,20 +28,20 @@ export interface DowngradedMember {
 }
 
 /** Returns the reason why a classic group cannot be upgraded, or null. */
-export function refusalOfUpgrade(group: ClassicGroup, config: GroupConfig): Refusal | null {
+export function validateUpgrade(group: ClassicGroup, config: GroupConfig): GroupError | null {
   const { consumerMigrationPolicy, consumerMaxSize } = config
-  const refuse = (why: string): Refusal => {
+  const reject = (why: string): GroupError => {
     const what = `Cannot upgrade classic group ${group.groupId} to consumer group`
-    return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `${what} because ${why}.`)
+    return new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `${what} because ${why}.`)
   }
   if (consumerMigrationPolicy !== 'upgrade' && consumerMigrationPolicy !== 'bidirectional') {
-    return refuse('online upgrade is disabled')
+    return reject('online upgrade is disabled')
   }
   if (!group.usesConsumerProtocol) {
-    return refuse('the group does not use the consumer embedded protocol')
+    return reject('the group does not use the consumer embedded protocol')
   }
   if (group.members.size > consumerMaxSize) {
-    return refuse('the group size exceeds the consumer group maximum size')
+    return reject('the group size exceeds the consumer group maximum size')
   }
   return null
 }
@@ -50,17 +50,17 @@ export function refusalOfUpgrade(group: ClassicGroup, config: GroupConfig): Refu
  * Builds the consumer group that replaces a non-empty classic group. The generation becomes the
  * epoch, and members keep their partitions and continue to use the classic protocol.
  */
-export function upgraded(
+export function toConsumerGroup(
   group: ClassicGroup,
   { topics, hashes }: ShardContext,
-): ConsumerGroup | Refusal {
+): ConsumerGroup | GroupError {
   const { groupId, generation, protocolName } = group
   const next = new ConsumerGroup(groupId)
   next.groupEpoch = generation
   next.putTargetEpoch(generation, 0)
   for (const member of group.members.values()) {
     const assignment = readOwned(groupId, member, topics)
-    if (assignment instanceof Refusal) return assignment
+    if (assignment instanceof GroupError) return assignment
     const subscription = subscriptionOf(member, protocolName)
     if (subscription === null) return malformed(groupId)
     next.putTarget(member.memberId, assignment)
@@ -81,12 +81,12 @@ export function upgraded(
       },
     })
   }
-  next.metadataHash = hashes.ofAll(next.subscribedTopics)
+  next.metadataHash = hashes.groupHash(next.subscribedTopics)
   return next
 }
 
 /** The records that persist an entire group. */
-export function wholeGroupRecords(group: ConsumerGroup): readonly CoordinatorRecord[] {
+export function fullGroupRecords(group: ConsumerGroup): readonly CoordinatorRecord[] {
   const { groupId, groupEpoch, metadataHash, assignmentEpoch, assignmentTimestampMs } = group
   const members = [...group.members.values()]
   return [
@@ -159,7 +159,7 @@ function readOwned(
   groupId: string,
   { assignment }: Member,
   topics: TopicDirectory,
-): Assignment | Refusal {
+): Assignment | GroupError {
   const owned = new Map<Uuid, ReadonlySet<number>>()
   if (assignment.length === 0) return owned
   const read = readAssignment(assignment)
@@ -168,7 +168,7 @@ function readOwned(
     const message =
       `Cannot upgrade classic group ${groupId} to consumer group because an unsupported custom assignor is in use. ` +
       'Please refer to the documentation or switch to a default assignor before re-attempting the upgrade.'
-    return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message)
+    return new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, message)
   }
   for (const { topic, partitions } of read.assignedPartitions) {
     const known = topics.byName(topic)
@@ -180,7 +180,7 @@ function readOwned(
   return owned
 }
 
-function malformed(groupId: string): Refusal {
+function malformed(groupId: string): GroupError {
   const message = `Cannot upgrade classic group ${groupId} to consumer group because the embedded consumer protocol is malformed.`
-  return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message)
+  return new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, message)
 }

@@ -66,14 +66,14 @@ function nextStep(
     }
   }
   if (revoking.size > 0 && ownsAnyOf(revoking, to.owned)) {
-    return { ...moved(member, currentEpoch), state: 'unrevoked', assigned: kept, revoking }
+    return { ...atEpoch(member, currentEpoch), state: 'unrevoked', assigned: kept, revoking }
   }
   for (const [topicId, partition] of free) {
     const partitions = kept.get(topicId) ?? new Map<number, number>()
     kept.set(topicId, partitions.set(partition, to.targetEpoch))
   }
   return {
-    ...moved(member, to.targetEpoch),
+    ...atEpoch(member, to.targetEpoch),
     state: isWaiting ? 'unreleased' : 'stable',
     assigned: kept,
     revoking: new Map(),
@@ -90,12 +90,12 @@ function withoutUnsubscribed(member: ConsumerMember, to: Reconciliation): Consum
     assigned.delete(topicId)
     revoking.set(topicId, new Map([...(revoking.get(topicId) ?? []), ...partitions]))
   }
-  const next = { ...moved(member, member.memberEpoch), assigned }
+  const next = { ...atEpoch(member, member.memberEpoch), assigned }
   return ownsAnyOf(revoking, to.owned) ? { ...next, state: 'unrevoked', revoking } : next
 }
 
 /** Keeps the previous epoch, because the response with the new one may be lost. */
-function moved(member: ConsumerMember, memberEpoch: number): ConsumerMember {
+function atEpoch(member: ConsumerMember, memberEpoch: number): ConsumerMember {
   return { ...member, memberEpoch, previousMemberEpoch: member.memberEpoch }
 }
 
@@ -103,7 +103,7 @@ function moved(member: ConsumerMember, memberEpoch: number): ConsumerMember {
 function ownsAnyOf(partitions: OwnedPartitions, owned: readonly TopicPartitions[] | null): boolean {
   if (owned === null) return true
   return owned.some((topic) => {
-    const asked = partitions.get(topic.topicId)
-    return topic.partitions.some((partition) => asked?.has(partition) === true)
+    const candidates = partitions.get(topic.topicId)
+    return topic.partitions.some((partition) => candidates?.has(partition) === true)
   })
 }

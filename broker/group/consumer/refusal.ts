@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../src/wire/error-codes.ts'
 
 /** An error for a consumer group request. It is returned, not thrown. Messages match Kafka's. */
-export class Refusal {
+export class GroupError {
   readonly errorCode: ErrorCode
   readonly errorMessage: string
 

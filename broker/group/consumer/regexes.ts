@@ -7,7 +7,7 @@ import { isSameSet } from '../modern/assignment.ts'
 import { ConsumerGroup, topicsOfMembers } from './consumer-group.ts'
 import { regexOf, type ConsumerMember } from './consumer-member.ts'
 import { groupEpochRecord, regexRecord, regexTombstone } from './consumer-records.ts'
-import { Refusal } from './refusal.ts'
+import { GroupError } from './refusal.ts'
 import type { ResolvedRegex } from './resolved-regex.ts'
 
 const MIN_REFRESH_INTERVAL_MS = 10_000
@@ -19,7 +19,7 @@ export type RegexChange = 'same' | 'updated' | 'resolved'
  * Resolves RE2 subscriptions to topics. All regexes of a group are resolved together in a separate
  * operation, and assignments use the persisted result.
  */
-export class Regexes {
+export class RegexResolver {
   readonly #context: ShardContext
   /** The metadata offset at which a topic was last created. */
   #newTopicsVersion = -1
@@ -38,13 +38,13 @@ export class Regexes {
     before: ConsumerMember,
     member: ConsumerMember,
     records: CoordinatorRecord[],
-  ): RegexChange | Refusal {
+  ): RegexChange | GroupError {
     const [oldRegex, newRegex] = [regexOf(before), regexOf(member)]
     const isNew = newRegex !== oldRegex && newRegex !== null && group.regexMembers(newRegex) === 0
     const problem = isNew ? re2Problem(newRegex) : null
     if (problem !== null) {
       const what = `SubscribedTopicRegex \`${newRegex}\` is not a valid regular expression`
-      return new Refusal(ErrorCode.INVALID_REGULAR_EXPRESSION, `${what}: ${problem}.`)
+      return new GroupError(ErrorCode.INVALID_REGULAR_EXPRESSION, `${what}: ${problem}.`)
     }
     if (oldRegex !== null && newRegex !== oldRegex && group.regexMembers(oldRegex) === 1) {
       records.push(regexTombstone(group.groupId, oldRegex))
@@ -59,8 +59,8 @@ export class Regexes {
   tombstonesFor(group: ConsumerGroup, leaving: ReadonlySet<string>): readonly CoordinatorRecord[] {
     const staying = [...group.members.values()].filter(({ memberId }) => !leaving.has(memberId))
     const kept = new Set(staying.map(regexOf))
-    const gone = new Set([...leaving].map((memberId) => regexOf(group.members.get(memberId))))
-    return [...gone].flatMap((regex) =>
+    const released = new Set([...leaving].map((memberId) => regexOf(group.members.get(memberId))))
+    return [...released].flatMap((regex) =>
       regex === null || kept.has(regex) ? [] : [regexTombstone(group.groupId, regex)],
     )
   }
@@ -108,7 +108,7 @@ export class Regexes {
       resolved.set(regex, next)
       records.push(regexRecord(groupId, regex, next))
     }
-    const hash = hashes.ofAll(topicsOfMembers(group.members.values(), resolved))
+    const hash = hashes.groupHash(topicsOfMembers(group.members.values(), resolved))
     if (hasChanged || hash !== group.metadataHash) {
       const groupEpoch = group.groupEpoch + 1
       records.push(groupEpochRecord(groupId, groupEpoch, hash))

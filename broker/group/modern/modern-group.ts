@@ -122,12 +122,12 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
   }
 
   abstract isSubscribedTo(topic: string): boolean
-  abstract refusalOfCommit(
+  abstract validateOffsetCommit(
     committer: Committer,
     partitions: Iterable<CommittedPartition>,
   ): ErrorCode
-  abstract refusalOfFetch(reader: OffsetReader): ErrorCode
-  abstract refusalOfOffsetDelete(): ErrorCode
+  abstract validateOffsetFetch(reader: OffsetReader): ErrorCode
+  abstract validateOffsetDelete(): ErrorCode
   abstract expiryBase(): ((offset: CommittedOffset) => number) | null
   abstract tombstones(): readonly CoordinatorRecord[]
   /** Canonical text of a member's persistent state. */

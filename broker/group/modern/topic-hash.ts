@@ -18,15 +18,15 @@ export class TopicHashes {
   }
 
   /** Invalidates the hash of a changed or deleted topic. */
-  forget(name: string): void {
+  invalidate(name: string): void {
     this.#byName.delete(name)
   }
 
   /** The combined hash of the topics in `names` that exist, or 0 if none does. */
-  ofAll(names: Iterable<string>): bigint {
+  groupHash(names: Iterable<string>): bigint {
     const hashes = [...names].sort().flatMap((name) => {
       const topic = this.#topics.byName(name)
-      return topic === null ? [] : [this.#of(topic)]
+      return topic === null ? [] : [this.#topicHash(topic)]
     })
     if (hashes.length === 0) return 0n
     const bytes = Buffer.alloc(hashes.length * 8)
@@ -34,7 +34,7 @@ export class TopicHashes {
     return BigInt.asIntN(64, xxh3(bytes))
   }
 
-  #of(topic: KnownTopic): bigint {
+  #topicHash(topic: KnownTopic): bigint {
     const known = this.#byName.get(topic.name)
     if (known !== undefined) return known
     const hash = xxh3(hashedBytes(topic))

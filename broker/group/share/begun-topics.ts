@@ -3,37 +3,37 @@ import type { ShareGroupStatePartitionMetadataValue } from '../../../src/wire/re
 import type { TopicPartitions } from '../modern/assignment.ts'
 
 /** Partitions of one topic, with the time when they were recorded. */
-export interface BegunTopic {
+export interface TrackedTopic {
   readonly name: string
   readonly partitions: ReadonlySet<number>
   readonly atMs: number
 }
 
-export type BegunPartitions = ReadonlyMap<Uuid, BegunTopic>
+export type TrackedPartitions = ReadonlyMap<Uuid, TrackedTopic>
 
 /**
  * Tracks which of a group's share partitions have state in the share coordinator. A partition is
  * not assigned before its state is initialized, and is tracked until that state is deleted.
  */
-export interface BegunTopics {
+export interface StatePartitionMetadata {
   /** Initialization has been requested but not confirmed. */
-  readonly initializing: BegunPartitions
-  readonly initialized: BegunPartitions
+  readonly initializing: TrackedPartitions
+  readonly initialized: TrackedPartitions
   /** Names, by ID, of the topics whose state is being deleted. */
   readonly deleting: ReadonlyMap<Uuid, string>
 }
 
-export const NOTHING_BEGUN: BegunTopics = {
+export const NO_STATE_PARTITIONS: StatePartitionMetadata = {
   initializing: new Map(),
   initialized: new Map(),
   deleting: new Map(),
 }
 
-export function begunTopicsOf(
+export function statePartitionsOf(
   value: ShareGroupStatePartitionMetadataValue,
   nowMs: number,
-): BegunTopics {
-  const begun = (topics: typeof value.initializingTopics): BegunPartitions =>
+): StatePartitionMetadata {
+  const track = (topics: typeof value.initializingTopics): TrackedPartitions =>
     new Map(
       topics.map(({ topicId, topicName, partitions }) => [
         topicId,
@@ -41,19 +41,19 @@ export function begunTopicsOf(
       ]),
     )
   return {
-    initializing: begun(value.initializingTopics),
-    initialized: begun(value.initializedTopics),
+    initializing: track(value.initializingTopics),
+    initialized: track(value.initializedTopics),
     deleting: new Map(value.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName])),
   }
 }
 
-export function begunTopicsValue({
+export function statePartitionsValue({
   initializing,
   initialized,
   deleting,
-}: BegunTopics): ShareGroupStatePartitionMetadataValue {
+}: StatePartitionMetadata): ShareGroupStatePartitionMetadataValue {
   const infos = (
-    topics: BegunPartitions,
+    topics: TrackedPartitions,
   ): ShareGroupStatePartitionMetadataValue['initializingTopics'] =>
     [...topics].map(([topicId, { name, partitions }]) => ({
       topicId,
@@ -68,7 +68,7 @@ export function begunTopicsValue({
 }
 
 /** The union of both maps. A topic's name and timestamp come from `more`. */
-export function joined(topics: BegunPartitions, more: BegunPartitions): BegunPartitions {
+export function union(topics: TrackedPartitions, more: TrackedPartitions): TrackedPartitions {
   const all = new Map(topics)
   for (const [topicId, { name, partitions, atMs }] of more) {
     const known = all.get(topicId)?.partitions ?? []
@@ -79,9 +79,9 @@ export function joined(topics: BegunPartitions, more: BegunPartitions): BegunPar
 
 /** Removes partitions, and any topic that has none left. */
 export function without(
-  topics: BegunPartitions,
+  topics: TrackedPartitions,
   removed: readonly TopicPartitions[],
-): BegunPartitions {
+): TrackedPartitions {
   const left = new Map(topics)
   for (const { topicId, partitions } of removed) {
     const topic = left.get(topicId)

@@ -17,8 +17,8 @@ import { topicPartitionsOf } from '../modern/assignment.ts'
 import type { TopicDirectory } from '../topic-directory.ts'
 import type { ShareGroup, ShareMember } from './share-group.ts'
 import type { ShareGroups } from './share-groups.ts'
-import { errorOf, type HeartbeatAnswer } from './share-heartbeat.ts'
-import { askAll, type ShareStates } from './share-states-port.ts'
+import { errorOf, type HeartbeatResult } from './share-heartbeat.ts'
+import { requestAll, type ShareStates } from './share-states-port.ts'
 import { SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 
 type Respond<Response> = (response: Input<Response>) => void
@@ -32,7 +32,7 @@ export interface ShareGroupRequestsOptions {
   readonly topics: TopicDirectory
   readonly states: ShareStates
   /** Runs a request on the group's shard. */
-  readonly ask: <Answer>(groupId: string, request: ShardRequest<ShardWithShares, Answer>) => void
+  readonly request: <Res>(groupId: string, request: ShardRequest<ShardWithShares, Res>) => void
 }
 
 /** Handles ShareGroupHeartbeat and ShareGroupDescribe. */
@@ -49,16 +49,16 @@ export class ShareGroupRequests {
     respond: Respond<ShareGroupHeartbeatResponse>,
   ): void {
     const { groupId, memberId } = request
-    const problem = problemWith(request)
+    const problem = validateHeartbeat(request)
     if (problem !== null) {
       respond({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem })
       return
     }
-    this.#options.ask<HeartbeatAnswer>(groupId, {
+    this.#options.request<HeartbeatResult>(groupId, {
       run: (shard) => shard.shares.heartbeat({ ...request, ...client }),
       onError: (error) => errorOf(error),
-      respond: (answer) => {
-        const { error, memberEpoch, assignment, toBegin } = answer
+      respond: (response) => {
+        const { error, memberEpoch, assignment, toInitialize: toBegin } = response
         if (error !== null) return respond(error)
         const heartbeatIntervalMs =
           memberEpoch < 0 ? 0 : this.#options.settingOf(groupId, 'share.heartbeat.interval.ms')
@@ -68,7 +68,7 @@ export class ShareGroupRequests {
           heartbeatIntervalMs,
           assignment: assignment === null ? null : { topicPartitions: assignment },
         })
-        if (toBegin !== null) this.#begin(groupId, toBegin.groupEpoch, toBegin.topics)
+        if (toBegin !== null) this.#initialize(groupId, toBegin.groupEpoch, toBegin.topics)
       },
     })
   }
@@ -79,11 +79,11 @@ export class ShareGroupRequests {
   ): void {
     const put = gather<Input<DescribedGroup>>(groupIds.length, (groups) => respond({ groups }))
     for (const [index, groupId] of groupIds.entries()) {
-      this.#options.ask<Input<DescribedGroup>>(groupId, {
+      this.#options.request<Input<DescribedGroup>>(groupId, {
         run: (shard) => {
           const group = shard.shares.find(groupId)
-          const answer = group === null ? undescribed(groupId) : this.#described(group)
-          return { records: [], answer }
+          const response = group === null ? undescribed(groupId) : this.#described(group)
+          return { records: [], response }
         },
         onError: (errorCode) => ({ groupId, errorCode, errorMessage: errorMessage(errorCode) }),
         respond: (described) => put(index, described),
@@ -92,29 +92,29 @@ export class ShareGroupRequests {
   }
 
   /** Initializes share partition state. A later heartbeat assigns the partitions. */
-  #begin(groupId: string, stateEpoch: number, topics: readonly TopicPartitions[]): void {
+  #initialize(groupId: string, stateEpoch: number, topics: readonly TopicPartitions[]): void {
     const wanted = topics.flatMap(({ topicId, partitions }) =>
       partitions.map((partition) => ({
         topicId,
         partition,
-        asked: { stateEpoch, startOffset: -1 },
+        fields: { stateEpoch, startOffset: -1 },
       })),
     )
-    askAll(this.#options.states, 'initialize', groupId, wanted, (results) => {
-      const isBegun = results.every(({ errorCode }) => errorCode === ErrorCode.NONE)
-      this.settle(groupId, topics, isBegun, () => undefined)
+    requestAll(this.#options.states, 'initialize', groupId, wanted, (results) => {
+      const isInitialized = results.every(({ errorCode }) => errorCode === ErrorCode.NONE)
+      this.completeInitialization(groupId, topics, isInitialized, () => undefined)
     })
   }
 
   /** Records the result of initializing share partitions. */
-  settle(
+  completeInitialization(
     groupId: string,
     topics: readonly TopicPartitions[],
-    isBegun: boolean,
+    isInitialized: boolean,
     done: () => void,
   ): void {
-    this.#options.ask<null>(groupId, {
-      run: (shard) => shard.shares.states.settle(groupId, topics, isBegun),
+    this.#options.request<null>(groupId, {
+      run: (shard) => shard.shares.states.completeInitialization(groupId, topics, isInitialized),
       // A later heartbeat retries the initialization.
       onError: () => null,
       respond: done,
@@ -151,7 +151,7 @@ export class ShareGroupRequests {
   }
 }
 
-function problemWith(request: ShareGroupHeartbeatRequest): string | null {
+function validateHeartbeat(request: ShareGroupHeartbeatRequest): string | null {
   const { memberId, groupId, rackId, memberEpoch, subscribedTopicNames } = request
   if (memberId === '') return "MemberId can't be empty."
   if (groupId === '') return "GroupId can't be empty."

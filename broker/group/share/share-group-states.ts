@@ -6,17 +6,17 @@ import type { ShardContext } from '../shard-context.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import { recordOf } from '../records.ts'
 import {
-  begunTopicsValue,
-  joined,
+  statePartitionsValue,
+  union,
   without,
   withoutTopics,
-  type BegunPartitions,
-  type BegunTopic,
-  type BegunTopics,
+  type TrackedPartitions,
+  type TrackedTopic,
+  type StatePartitionMetadata,
 } from './begun-topics.ts'
 import { ShareGroup } from './share-group.ts'
-import { beginning, partitionsOf, type ShareProblem } from './share-heartbeat.ts'
-import { BEGUN_TOPICS } from './share-records.ts'
+import { withInitializing, partitionsOf, type ShareGroupError } from './share-heartbeat.ts'
+import { STATE_PARTITIONS } from './share-records.ts'
 
 /** New start offsets by partition. */
 export interface AlteredTopic {
@@ -26,11 +26,11 @@ export interface AlteredTopic {
 }
 
 export interface StateDeletion {
-  readonly problem: ShareProblem | null
+  readonly problem: ShareGroupError | null
   /** The partitions whose state the share coordinator must delete. */
   readonly topics: readonly TopicPartitions[]
   /** Errors, by name, for topics that have no state to delete. */
-  readonly unknown: ReadonlyMap<string, ShareProblem>
+  readonly unknown: ReadonlyMap<string, ShareGroupError>
 }
 
 /**
@@ -45,42 +45,46 @@ export class ShareGroupStates {
   }
 
   /** Records the result of initializing share partitions. */
-  settle(groupId: string, topics: readonly TopicPartitions[], isBegun: boolean): Outcome<null> {
+  completeInitialization(
+    groupId: string,
+    topics: readonly TopicPartitions[],
+    isInitialized: boolean,
+  ): Outcome<null> {
     const group = this.#find(groupId)
-    if (group === null) return { records: [], answer: null }
-    const { initializing, initialized, deleting } = group.begun
+    if (group === null) return { records: [], response: null }
+    const { initializing, initialized, deleting } = group.statePartitions
     const initializingNow = without(initializing, topics)
-    const initializedNow = isBegun ? joined(initialized, this.#named(topics)) : initialized
-    const begun = { initializing: initializingNow, initialized: initializedNow, deleting }
-    return { records: [recordFor(groupId, begun)], answer: null }
+    const initializedNow = isInitialized ? union(initialized, this.#named(topics)) : initialized
+    const statePartitions = { initializing: initializingNow, initialized: initializedNow, deleting }
+    return { records: [recordFor(groupId, statePartitions)], response: null }
   }
 
   /** Starts altering the offsets of an empty group, creating the group if needed. */
   alter(
     groupId: string,
     topics: readonly AlteredTopic[],
-  ): Outcome<{ readonly problem: ShareProblem | null; readonly stateEpoch: number }> {
+  ): Outcome<{ readonly problem: ShareGroupError | null; readonly stateEpoch: number }> {
     const group = this.#context.groups.has(groupId) ? this.#find(groupId) : new ShareGroup(groupId)
-    const problem = this.#problemWith(groupId, group)
+    const problem = this.#validateEmptyGroup(groupId, group)
     if (problem !== null || group === null) {
-      return { records: [], answer: { problem, stateEpoch: 0 } }
+      return { records: [], response: { problem, stateEpoch: 0 } }
     }
-    const answer = { problem: null, stateEpoch: group.groupEpoch }
+    const response = { problem: null, stateEpoch: group.groupEpoch }
     const atMs = this.#context.clock.wallMs()
     const wanted = topics.map(
       ({ topicId, name, offsets }) =>
         [topicId, { name, partitions: new Set(offsets.keys()), atMs }] as const,
     )
-    if (wanted.length === 0) return { records: [], answer }
-    return { records: [recordFor(groupId, beginning(group, new Map(wanted)))], answer }
+    if (wanted.length === 0) return { records: [], response }
+    return { records: [recordFor(groupId, withInitializing(group, new Map(wanted)))], response }
   }
 
   /** Marks the state of these topics for deletion. Null selects every topic. */
   beginDeletion(groupId: string, topicNames: readonly string[] | null): Outcome<StateDeletion> {
     const group = this.#find(groupId)
-    const problem = this.#problemWith(groupId, group)
+    const problem = this.#validateEmptyGroup(groupId, group)
     if (problem !== null || group === null) {
-      return { records: [], answer: { problem, topics: [], unknown: new Map() } }
+      return { records: [], response: { problem, topics: [], unknown: new Map() } }
     }
     return topicNames === null ? this.#deleteAll(group) : this.#deleteSome(group, topicNames)
   }
@@ -88,9 +92,9 @@ export class ShareGroupStates {
   /** Records that the share coordinator has deleted the state of these topics. */
   endDeletion(groupId: string, topicIds: readonly Uuid[]): Outcome<null> {
     const group = this.#find(groupId)
-    if (group === null) return { records: [], answer: null }
-    const deleting = withoutTopics(group.begun.deleting, topicIds)
-    return { records: [recordFor(groupId, { ...group.begun, deleting })], answer: null }
+    if (group === null) return { records: [], response: null }
+    const deleting = withoutTopics(group.statePartitions.deleting, topicIds)
+    return { records: [recordFor(groupId, { ...group.statePartitions, deleting })], response: null }
   }
 
   /** Stops tracking deleted topics. The share coordinator deletes their state by itself. */
@@ -98,7 +102,7 @@ export class ShareGroupStates {
     const records: CoordinatorRecord[] = []
     for (const group of this.#context.groups.values()) {
       if (!(group instanceof ShareGroup)) continue
-      const { initializing, initialized, deleting } = group.begun
+      const { initializing, initialized, deleting } = group.statePartitions
       const ids = [...initializing.keys(), ...initialized.keys(), ...deleting.keys()]
       if (!ids.some((id) => deleted.has(id))) continue
       const left = {
@@ -113,26 +117,26 @@ export class ShareGroupStates {
 
   /** Includes topics left over from an earlier, incomplete deletion. */
   #deleteAll(group: ShareGroup): Outcome<StateDeletion> {
-    const { initializing, initialized, deleting } = group.begun
-    const left = [...deleting.keys()].flatMap((topicId) => this.#whole(topicId))
-    const all = joined(joined(initialized, initializing), new Map(left))
+    const { initializing, initialized, deleting } = group.statePartitions
+    const left = [...deleting.keys()].flatMap((topicId) => this.#allPartitions(topicId))
+    const all = union(union(initialized, initializing), new Map(left))
     const names = new Map([...all].map(([topicId, { name }]) => [topicId, name]))
-    const begun = { initializing: new Map(), initialized: new Map(), deleting: names }
+    const statePartitions = { initializing: new Map(), initialized: new Map(), deleting: names }
     return {
-      records: [recordFor(group.groupId, begun)],
-      answer: { problem: null, topics: partitionsOf(all), unknown: new Map() },
+      records: [recordFor(group.groupId, statePartitions)],
+      response: { problem: null, topics: partitionsOf(all), unknown: new Map() },
     }
   }
 
   #deleteSome(group: ShareGroup, topicNames: readonly string[]): Outcome<StateDeletion> {
-    const { initialized, deleting } = group.begun
-    const topics = new Map<Uuid, BegunTopic>()
-    const unknown = new Map<string, ShareProblem>()
+    const { initialized, deleting } = group.statePartitions
+    const topics = new Map<Uuid, TrackedTopic>()
+    const unknown = new Map<string, ShareGroupError>()
     for (const name of topicNames) {
       const topicId = this.#context.topics.byName(name)?.id ?? ''
-      const begun = initialized.get(topicId)
-      const [again] = deleting.has(topicId) ? this.#whole(topicId) : []
-      const topic = begun ?? again?.[1]
+      const statePartitions = initialized.get(topicId)
+      const [retried] = deleting.has(topicId) ? this.#allPartitions(topicId) : []
+      const topic = statePartitions ?? retried?.[1]
       if (topic !== undefined) topics.set(topicId, topic)
       else {
         const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -142,25 +146,25 @@ export class ShareGroupStates {
       }
     }
     const names = [...topics].map(([topicId, { name }]) => [topicId, name] as const)
-    const begun = {
-      initializing: group.begun.initializing,
+    const statePartitions = {
+      initializing: group.statePartitions.initializing,
       initialized: withoutTopics(initialized, topics.keys()),
       deleting: new Map([...deleting, ...names]),
     }
     return {
-      records: [recordFor(group.groupId, begun)],
-      answer: { problem: null, topics: partitionsOf(topics), unknown },
+      records: [recordFor(group.groupId, statePartitions)],
+      response: { problem: null, topics: partitionsOf(topics), unknown },
     }
   }
 
-  #whole(topicId: Uuid) {
+  #allPartitions(topicId: Uuid) {
     const topic = this.#context.topics.byId(topicId)
     if (topic === null) return []
     const partitions = new Set(Array.from({ length: topic.partitionCount }, (_, index) => index))
     return [[topicId, { name: topic.name, partitions, atMs: 0 }] as const]
   }
 
-  #named(topics: readonly TopicPartitions[]): BegunPartitions {
+  #named(topics: readonly TopicPartitions[]): TrackedPartitions {
     const atMs = this.#context.clock.wallMs()
     return new Map(
       topics.map(({ topicId, partitions }) => {
@@ -171,7 +175,7 @@ export class ShareGroupStates {
   }
 
   /** Returns an error if the group is missing, has another type or has members. */
-  #problemWith(groupId: string, group: ShareGroup | null): ShareProblem | null {
+  #validateEmptyGroup(groupId: string, group: ShareGroup | null): ShareGroupError | null {
     if (group === null) {
       const isOther = this.#context.groups.has(groupId)
       const text = `Group ${groupId} ${isOther ? 'is not a share group' : 'not found'}.`
@@ -188,6 +192,6 @@ export class ShareGroupStates {
   }
 }
 
-function recordFor(groupId: string, begun: BegunTopics): CoordinatorRecord {
-  return recordOf(BEGUN_TOPICS, { groupId }, begunTopicsValue(begun))
+function recordFor(groupId: string, statePartitions: StatePartitionMetadata): CoordinatorRecord {
+  return recordOf(STATE_PARTITIONS, { groupId }, statePartitionsValue(statePartitions))
 }

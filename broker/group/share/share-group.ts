@@ -3,9 +3,13 @@ import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import { assignmentText, ModernGroup, type ModernMember } from '../modern/modern-group.ts'
 import { recordOf } from '../records.ts'
-import { begunTopicsValue, NOTHING_BEGUN, type BegunTopics } from './begun-topics.ts'
 import {
-  BEGUN_TOPICS,
+  statePartitionsValue,
+  NO_STATE_PARTITIONS,
+  type StatePartitionMetadata,
+} from './begun-topics.ts'
+import {
+  STATE_PARTITIONS,
   CURRENT,
   GROUP_EPOCH,
   MEMBER,
@@ -24,7 +28,7 @@ const NO_EPOCH = -1
 export class ShareGroup extends ModernGroup<ShareMember> {
   readonly type = 'share'
   readonly protocolType = 'share'
-  begun: BegunTopics = NOTHING_BEGUN
+  statePartitions: StatePartitionMetadata = NO_STATE_PARTITIONS
 
   get state(): string {
     return this.isEmpty ? 'Empty' : 'Stable'
@@ -35,15 +39,15 @@ export class ShareGroup extends ModernGroup<ShareMember> {
   }
 
   /** Share groups store no offsets in `__consumer_offsets`. */
-  refusalOfCommit(): ErrorCode {
+  validateOffsetCommit(): ErrorCode {
     return ErrorCode.GROUP_ID_NOT_FOUND
   }
 
-  refusalOfFetch(): ErrorCode {
+  validateOffsetFetch(): ErrorCode {
     return ErrorCode.GROUP_ID_NOT_FOUND
   }
 
-  refusalOfOffsetDelete(): ErrorCode {
+  validateOffsetDelete(): ErrorCode {
     return ErrorCode.GROUP_ID_NOT_FOUND
   }
 
@@ -59,14 +63,14 @@ export class ShareGroup extends ModernGroup<ShareMember> {
       ...ids.map((memberId) => recordOf(TARGET, { groupId, memberId }, null)),
       recordOf(TARGET_EPOCH, { groupId }, null),
       ...ids.map((memberId) => recordOf(MEMBER, { groupId, memberId }, null)),
-      recordOf(BEGUN_TOPICS, { groupId }, null),
+      recordOf(STATE_PARTITIONS, { groupId }, null),
       recordOf(GROUP_EPOCH, { groupId }, null),
     ]
   }
 
   override dump(): readonly string[] {
-    const begun = JSON.stringify(begunTopicsValue(this.begun))
-    return [...super.dump(), `begun ${JSON.stringify(this.groupId)} ${begun}`]
+    const statePartitions = JSON.stringify(statePartitionsValue(this.statePartitions))
+    return [...super.dump(), `begun ${JSON.stringify(this.groupId)} ${statePartitions}`]
   }
 
   protected memberText(member: ShareMember): string {

@@ -4,18 +4,18 @@ import type { GroupKind } from '../group.ts'
 import type { ShardContext } from '../shard-context.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import { replayOf } from '../records.ts'
-import { begunTopicsOf, NOTHING_BEGUN } from './begun-topics.ts'
+import { statePartitionsOf, NO_STATE_PARTITIONS } from './begun-topics.ts'
 import { newMember, ShareGroup, type ShareMember } from './share-group.ts'
 import {
-  beat,
+  handleHeartbeat,
   errorOf,
   leave,
-  type HeartbeatAnswer,
+  type HeartbeatResult,
   type ShareHeartbeat,
 } from './share-heartbeat.ts'
 import { ShareGroupStates } from './share-group-states.ts'
 import {
-  BEGUN_TOPICS,
+  STATE_PARTITIONS,
   CURRENT,
   GROUP_EPOCH,
   MEMBER,
@@ -38,7 +38,7 @@ export class ShareGroups implements GroupKind {
       replayOf(GROUP_EPOCH, ({ groupId }, value) => {
         if (value === null) this.#drop(groupId)
         else {
-          const group = this.#made(groupId)
+          const group = this.#getOrCreate(groupId)
           group.groupEpoch = value.epoch
           group.metadataHash = value.metadataHash
         }
@@ -53,11 +53,15 @@ export class ShareGroups implements GroupKind {
       }),
       replayOf(TARGET_EPOCH, ({ groupId }, value) => {
         if (value === null) this.find(groupId)?.dropTargetEpoch()
-        else this.#made(groupId).putTargetEpoch(value.assignmentEpoch, value.assignmentTimestamp)
+        else
+          this.#getOrCreate(groupId).putTargetEpoch(
+            value.assignmentEpoch,
+            value.assignmentTimestamp,
+          )
       }),
       replayOf(TARGET, ({ groupId, memberId }, value) => {
         if (value === null) this.find(groupId)?.dropTarget(memberId)
-        else this.#made(groupId).putTarget(memberId, assignmentOf(value.topicPartitions))
+        else this.#getOrCreate(groupId).putTarget(memberId, assignmentOf(value.topicPartitions))
       }),
       replayOf(CURRENT, ({ groupId, memberId }, value) => {
         if (value === null) {
@@ -70,11 +74,12 @@ export class ShareGroups implements GroupKind {
         const assigned = assignmentOf(assignedPartitions)
         this.#change(groupId, memberId, { memberEpoch, previousMemberEpoch, assigned })
       }),
-      replayOf(BEGUN_TOPICS, ({ groupId }, value) => {
-        const group = value === null ? this.find(groupId) : this.#made(groupId)
+      replayOf(STATE_PARTITIONS, ({ groupId }, value) => {
+        const group = value === null ? this.find(groupId) : this.#getOrCreate(groupId)
         if (group === null) return
         const nowMs = this.#context.clock.wallMs()
-        group.begun = value === null ? NOTHING_BEGUN : begunTopicsOf(value, nowMs)
+        group.statePartitions =
+          value === null ? NO_STATE_PARTITIONS : statePartitionsOf(value, nowMs)
       }),
     ])
   }
@@ -94,13 +99,13 @@ export class ShareGroups implements GroupKind {
     return NO_OUTCOME
   }
 
-  heartbeat(request: ShareHeartbeat): Outcome<HeartbeatAnswer> {
+  heartbeat(request: ShareHeartbeat): Outcome<HeartbeatResult> {
     const { groupId, memberId } = request
     const known = this.#context.groups.get(groupId)
     const isOther = known !== undefined && !(known instanceof ShareGroup)
     if (isOther) {
       const text = `Group ${groupId} is not a share group.`
-      return answered(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
+      return withoutRecords(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
     }
     const group = this.find(groupId)
     if (group === null && request.memberEpoch !== 0) {
@@ -108,20 +113,20 @@ export class ShareGroups implements GroupKind {
         request.memberEpoch < 0
           ? `Group ${groupId} not found.`
           : `Share group ${groupId} not found.`
-      return answered(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
+      return withoutRecords(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
     }
     const present = group ?? new ShareGroup(groupId)
     const isLeaving = request.memberEpoch < 0
-    const { records, answer } = isLeaving
+    const { records, response } = isLeaving
       ? leave(this.#context, present, request)
-      : beat(this.#context, present, request)
-    if (answer.error !== null) return answered(answer)
+      : handleHeartbeat(this.#context, present, request)
+    if (response.error !== null) return withoutRecords(response)
     const onAppended = (): void => {
       if (isLeaving) this.#context.timers.cancel(sessionTimer(groupId, memberId))
       else this.#watchSession(groupId, memberId)
-      if (records.length > 0) this.#tell(groupId)
+      if (records.length > 0) this.#emitState(groupId)
     }
-    return { records, answer, onAppended }
+    return { records, response, onAppended }
   }
 
   #watchSession(groupId: string, memberId: string): void {
@@ -131,11 +136,11 @@ export class ShareGroups implements GroupKind {
       const group = this.find(groupId)
       if (group?.members.has(memberId) !== true) return NO_OUTCOME
       const { records } = leave(this.#context, group, { groupId, memberId, memberEpoch: -1 })
-      return { records, onAppended: () => this.#tell(groupId) }
+      return { records, onAppended: () => this.#emitState(groupId) }
     })
   }
 
-  #made(groupId: string): ShareGroup {
+  #getOrCreate(groupId: string): ShareGroup {
     const known = this.find(groupId)
     if (known !== null) return known
     const group = new ShareGroup(groupId)
@@ -148,11 +153,11 @@ export class ShareGroups implements GroupKind {
   }
 
   #change(groupId: string, memberId: string, changes: Partial<ShareMember>): void {
-    const group = this.#made(groupId)
+    const group = this.#getOrCreate(groupId)
     group.putMember({ ...(group.members.get(memberId) ?? newMember(memberId)), ...changes })
   }
 
-  #tell(groupId: string): void {
+  #emitState(groupId: string): void {
     const group = this.find(groupId)
     if (group === null) return
     const { state, generation, members } = group
@@ -161,8 +166,8 @@ export class ShareGroups implements GroupKind {
   }
 }
 
-function answered(answer: HeartbeatAnswer): Outcome<HeartbeatAnswer> {
-  return { records: [], answer }
+function withoutRecords(response: HeartbeatResult): Outcome<HeartbeatResult> {
+  return { records: [], response }
 }
 
 function sessionTimer(groupId: string, memberId: string): string {

@@ -12,10 +12,15 @@ import {
 } from '../modern/assignment.ts'
 import { changedTargets, computeTarget, idsOf } from '../modern/target-assignment.ts'
 import { recordOf } from '../records.ts'
-import { begunTopicsValue, joined, type BegunPartitions, type BegunTopics } from './begun-topics.ts'
+import {
+  statePartitionsValue,
+  union,
+  type TrackedPartitions,
+  type StatePartitionMetadata,
+} from './begun-topics.ts'
 import { newMember, type ShareGroup, type ShareMember } from './share-group.ts'
 import {
-  BEGUN_TOPICS,
+  STATE_PARTITIONS,
   CURRENT,
   GROUP_EPOCH,
   MEMBER,
@@ -38,38 +43,42 @@ export interface ShareHeartbeat {
   readonly clientHost: string
 }
 
-export interface ShareProblem {
+export interface ShareGroupError {
   readonly errorCode: ErrorCode
   readonly errorMessage: string
 }
 
-export interface HeartbeatAnswer {
-  readonly error: ShareProblem | null
+export interface HeartbeatResult {
+  readonly error: ShareGroupError | null
   readonly memberEpoch: number
   /** Null if unchanged. */
   readonly assignment: readonly TopicPartitions[] | null
   /** Share partitions whose state must be initialized before they can be assigned. */
-  readonly toBegin: {
+  readonly toInitialize: {
     readonly groupEpoch: number
     readonly topics: readonly TopicPartitions[]
   } | null
 }
 
-interface Decided {
+interface HeartbeatOutcome {
   readonly records: readonly CoordinatorRecord[]
-  readonly answer: HeartbeatAnswer
+  readonly response: HeartbeatResult
 }
 
-export function errorOf(errorCode: ErrorCode, text = errorMessage(errorCode)): HeartbeatAnswer {
+export function errorOf(errorCode: ErrorCode, text = errorMessage(errorCode)): HeartbeatResult {
   const error = { errorCode, errorMessage: text }
-  return { error, memberEpoch: 0, assignment: null, toBegin: null }
+  return { error, memberEpoch: 0, assignment: null, toInitialize: null }
 }
 
 /** Handles a join or a regular heartbeat. The member gets its target assignment immediately. */
-export function beat(context: ShardContext, group: ShareGroup, request: ShareHeartbeat): Decided {
+export function handleHeartbeat(
+  context: ShardContext,
+  group: ShareGroup,
+  request: ShareHeartbeat,
+): HeartbeatOutcome {
   const known = group.members.get(request.memberId) ?? null
-  const problem = refusalOf(context, group, known, request)
-  if (problem !== null) return { records: [], answer: problem }
+  const problem = validateMember(context, group, known, request)
+  if (problem !== null) return { records: [], response: problem }
   const records: CoordinatorRecord[] = []
   const { groupId } = group
   const before = known ?? newMember(request.memberId)
@@ -90,19 +99,27 @@ export function beat(context: ShardContext, group: ShareGroup, request: ShareHea
     records.push(recordOf(CURRENT, { groupId, memberId: member.memberId }, value))
   }
   const isFull = request.memberEpoch === 0 || request.subscribedTopicNames !== null
-  const isTold = isFull || !isSameAssignment(before.assigned, current.assigned)
-  const toBegin = unbegun(context, group, members)
-  if (toBegin.size > 0) {
-    records.push(recordOf(BEGUN_TOPICS, { groupId }, begunTopicsValue(beginning(group, toBegin))))
+  const includesAssignment = isFull || !isSameAssignment(before.assigned, current.assigned)
+  const toInitialize = uninitializedPartitions(context, group, members)
+  if (toInitialize.size > 0) {
+    records.push(
+      recordOf(
+        STATE_PARTITIONS,
+        { groupId },
+        statePartitionsValue(withInitializing(group, toInitialize)),
+      ),
+    )
   }
   return {
     records,
-    answer: {
+    response: {
       error: null,
       memberEpoch: current.memberEpoch,
-      assignment: isTold ? topicPartitionsOf(current.assigned) : null,
-      toBegin:
-        toBegin.size === 0 ? null : { groupEpoch: epoch.groupEpoch, topics: partitionsOf(toBegin) },
+      assignment: includesAssignment ? topicPartitionsOf(current.assigned) : null,
+      toInitialize:
+        toInitialize.size === 0
+          ? null
+          : { groupEpoch: epoch.groupEpoch, topics: partitionsOf(toInitialize) },
     },
   }
 }
@@ -112,14 +129,14 @@ export function leave(
   { hashes }: ShardContext,
   group: ShareGroup,
   { memberId, memberEpoch }: Pick<ShareHeartbeat, 'groupId' | 'memberId' | 'memberEpoch'>,
-): Decided {
+): HeartbeatOutcome {
   const { groupId } = group
   if (!group.members.has(memberId)) {
     const text = `Member ${memberId} is not a member of group ${groupId}.`
-    return { records: [], answer: errorOf(ErrorCode.UNKNOWN_MEMBER_ID, text) }
+    return { records: [], response: errorOf(ErrorCode.UNKNOWN_MEMBER_ID, text) }
   }
   const others = [...group.members.values()].filter((member) => member.memberId !== memberId)
-  const metadataHash = hashes.ofAll(topicNamesOf(others))
+  const metadataHash = hashes.groupHash(topicNamesOf(others))
   return {
     records: [
       recordOf(CURRENT, { groupId, memberId }, null),
@@ -127,16 +144,16 @@ export function leave(
       recordOf(MEMBER, { groupId, memberId }, null),
       recordOf(GROUP_EPOCH, { groupId }, { epoch: group.groupEpoch + 1, metadataHash }),
     ],
-    answer: { error: null, memberEpoch, assignment: null, toBegin: null },
+    response: { error: null, memberEpoch, assignment: null, toInitialize: null },
   }
 }
 
-function refusalOf(
+function validateMember(
   { config }: ShardContext,
   group: ShareGroup,
   member: ShareMember | null,
   { memberId, memberEpoch }: ShareHeartbeat,
-): HeartbeatAnswer | null {
+): HeartbeatResult | null {
   const { groupId } = group
   if (member === null && group.members.size >= config.shareMaxSize) {
     const text = `The share group has reached its maximum capacity of ${config.shareMaxSize} members.`
@@ -195,7 +212,7 @@ function nextEpoch(
   const isUpToDate = group.assignmentEpoch >= groupEpoch
   const isDue = isSubscriptionNew || (isUpToDate && isAssignmentPending(group))
   if (!isDue && !group.needsRefresh) return { groupEpoch, isBumped: false }
-  const metadataHash = hashes.ofAll(topicNamesOf(members.values()))
+  const metadataHash = hashes.groupHash(topicNamesOf(members.values()))
   const isBumped = isDue || metadataHash !== group.metadataHash
   const epoch = isBumped ? groupEpoch + 1 : groupEpoch
   if (isBumped) records.push(recordOf(GROUP_EPOCH, { groupId }, { epoch, metadataHash }))
@@ -212,7 +229,7 @@ function isAssignmentPending(group: ShareGroup): boolean {
       assigned.set(topicId, new Set([...(assigned.get(topicId) ?? []), ...partitions]))
     }
   }
-  return [...group.begun.initialized].some(([topicId, { name, partitions }]) => {
+  return [...group.statePartitions.initialized].some(([topicId, { name, partitions }]) => {
     const own = assigned.get(topicId)
     return group.isSubscribedTo(name) && (own === undefined || !isSameSet(own, partitions))
   })
@@ -236,7 +253,7 @@ function nextTarget(
   const nowMs = clock.wallMs()
   const intervalMs = settingOf(groupId, 'share.assignment.interval.ms')
   if (!group.isAssignmentDue(nowMs, intervalMs)) return present
-  const { initialized } = group.begun
+  const { initialized } = group.statePartitions
   const assignments = computeTarget(
     SIMPLE_ASSIGNOR,
     [...members.values()].map(({ memberId, rackId, subscribedTopicNames }) => ({
@@ -277,22 +294,22 @@ function reconciled(
 }
 
 /** Subscribed partitions that are neither initialized nor recently requested. */
-function unbegun(
+function uninitializedPartitions(
   { clock, topics, config }: ShardContext,
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
-): BegunPartitions {
+): TrackedPartitions {
   const nowMs = clock.wallMs()
-  const { initializing, initialized } = group.begun
-  const asked = [...initializing].filter(
+  const { initializing, initialized } = group.statePartitions
+  const requested = [...initializing].filter(
     ([, { atMs }]) => nowMs - atMs < config.shareInitializeRetryMs,
   )
-  const begun = joined(initialized, new Map(asked))
+  const covered = union(initialized, new Map(requested))
   const missing = new Map<Uuid, { name: string; partitions: Set<number>; atMs: number }>()
   for (const name of new Set(topicNamesOf(members.values()))) {
     const topic = topics.byName(name)
     if (topic === null) continue
-    const known = begun.get(topic.id)?.partitions ?? new Set()
+    const known = covered.get(topic.id)?.partitions ?? new Set()
     if (known.size >= topic.partitionCount) continue
     const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
     const partitions = new Set(all.filter((partition) => !known.has(partition)))
@@ -302,9 +319,12 @@ function unbegun(
 }
 
 /** Marks partitions as initializing, and cancels any pending deletion of their topics. */
-export function beginning(group: ShareGroup, topics: BegunPartitions): BegunTopics {
-  const { initializing, initialized, deleting } = group.begun
-  const all = joined(initializing, topics)
+export function withInitializing(
+  group: ShareGroup,
+  topics: TrackedPartitions,
+): StatePartitionMetadata {
+  const { initializing, initialized, deleting } = group.statePartitions
+  const all = union(initializing, topics)
   return {
     initializing: all,
     initialized,
@@ -312,7 +332,7 @@ export function beginning(group: ShareGroup, topics: BegunPartitions): BegunTopi
   }
 }
 
-export function partitionsOf(topics: BegunPartitions): readonly TopicPartitions[] {
+export function partitionsOf(topics: TrackedPartitions): readonly TopicPartitions[] {
   return [...topics].map(([topicId, { partitions }]) => ({ topicId, partitions: [...partitions] }))
 }
 

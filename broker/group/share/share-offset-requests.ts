@@ -18,8 +18,12 @@ import { gather } from '../../coordinator/gather.ts'
 import type { TopicPartitions } from '../modern/assignment.ts'
 import type { AlteredTopic, StateDeletion } from './share-group-states.ts'
 import type { ShareGroupRequests, ShareGroupRequestsOptions } from './share-group-requests.ts'
-import type { ShareProblem } from './share-heartbeat.ts'
-import { askAll, type AskedState, type ShareStateResult } from './share-states-port.ts'
+import type { ShareGroupError } from './share-heartbeat.ts'
+import {
+  requestAll,
+  type PartitionStateRequest,
+  type ShareStateResult,
+} from './share-states-port.ts'
 
 const UNKNOWN = -1
 
@@ -51,23 +55,23 @@ export class ShareOffsetRequests {
       const named = new Map(topics.map(({ topicName, partitions }) => [topicName, partitions]))
       if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) {
         // Kafka's share coordinator returns no results here, which causes an unexpected error.
-        return respond({ groupId, ...problemOf(ErrorCode.UNKNOWN_SERVER_ERROR) })
+        return respond({ groupId, ...errorOf(ErrorCode.UNKNOWN_SERVER_ERROR) })
       }
-      const asked = [...named].map(([topicName, partitions]) => {
+      const requested = [...named].map(([topicName, partitions]) => {
         const topicId = this.#options.topics.byName(topicName)?.id ?? ZERO_UUID
         return { topicName, topicId, partitions: [...new Set(partitions)] }
       })
-      return this.#describe(groupId, asked, respond)
+      return this.#describe(groupId, requested, respond)
     }
-    this.#options.ask<ErrorCode | readonly DescribedTopic[]>(groupId, {
+    this.#options.request<ErrorCode | readonly DescribedTopic[]>(groupId, {
       run: (shard) => {
-        const begun = shard.shares.find(groupId)?.begun.initialized ?? new Map()
-        const all = [...begun].flatMap(([topicId, { partitions }]) => {
+        const initialized = shard.shares.find(groupId)?.statePartitions.initialized ?? new Map()
+        const all = [...initialized].flatMap(([topicId, { partitions }]) => {
           const topic = this.#options.topics.byId(topicId)
           if (topic === null) return []
           return [{ topicName: topic.name, topicId, partitions: [...partitions] }]
         })
-        return { records: [], answer: all }
+        return { records: [], response: all }
       },
       onError: (error) => error,
       respond: (all) => {
@@ -88,36 +92,36 @@ export class ShareOffsetRequests {
       const offsets = new Map(known.map((each) => [each.partitionIndex, each.startOffset]))
       return [{ topicId: topic.id, name, offsets }]
     })
-    this.#options.ask<{ readonly problem: ShareProblem | null; readonly stateEpoch: number }>(
-      groupId,
-      {
-        run: (shard) => shard.shares.states.alter(groupId, altered),
-        onError: (errorCode) => ({ problem: problemOf(errorCode), stateEpoch: 0 }),
-        respond: ({ problem, stateEpoch }) => {
-          if (problem !== null) return respond(problem)
-          this.#restart(groupId, stateEpoch, altered, (results) => {
-            respond({ responses: alteredTopics(topics, altered, results) })
-          })
-        },
+    this.#options.request<{
+      readonly problem: ShareGroupError | null
+      readonly stateEpoch: number
+    }>(groupId, {
+      run: (shard) => shard.shares.states.alter(groupId, altered),
+      onError: (errorCode) => ({ problem: errorOf(errorCode), stateEpoch: 0 }),
+      respond: ({ problem, stateEpoch }) => {
+        if (problem !== null) return respond(problem)
+        this.#reinitialize(groupId, stateEpoch, altered, (results) => {
+          respond({ responses: alteredTopics(topics, altered, results) })
+        })
       },
-    )
+    })
   }
 
   /** Reinitializes the state at the new offsets, then records that in the group. */
-  #restart(
+  #reinitialize(
     groupId: string,
     stateEpoch: number,
     altered: readonly AlteredTopic[],
     done: (results: ReadonlyMap<string, ShareStateResult>) => void,
   ): void {
-    const states: readonly AskedState[] = altered.flatMap(({ topicId, offsets }) =>
+    const states: readonly PartitionStateRequest[] = altered.flatMap(({ topicId, offsets }) =>
       [...offsets].map(([partition, startOffset]) => ({
         topicId,
         partition,
-        asked: { stateEpoch, startOffset },
+        fields: { stateEpoch, startOffset },
       })),
     )
-    askAll(this.#options.states, 'initialize', groupId, states, (results) => {
+    requestAll(this.#options.states, 'initialize', groupId, states, (results) => {
       const byPartition = resultsOf(states, results)
       const isAltered = results.every(({ errorCode }) => errorCode === ErrorCode.NONE)
       if (!isAltered || states.length === 0) return done(byPartition)
@@ -125,7 +129,7 @@ export class ShareOffsetRequests {
         topicId,
         partitions: [...offsets.keys()],
       }))
-      this.#groups.settle(groupId, topics, true, () => done(byPartition))
+      this.#groups.completeInitialization(groupId, topics, true, () => done(byPartition))
     })
   }
 
@@ -134,45 +138,47 @@ export class ShareOffsetRequests {
     respond: Respond<DeleteShareGroupOffsetsResponse>,
   ): void {
     const names = topics.map(({ topicName }) => topicName)
-    this.#forget(groupId, names, ({ problem, unknown }, deleted) => {
+    this.#deleteState(groupId, names, ({ problem, unknown }, deleted) => {
       if (problem !== null) return respond(problem)
-      const told = [...deleted].map(([topicId, error]) => ({
+      const fields = [...deleted].map(([topicId, error]) => ({
         topicId,
         topicName: this.#options.topics.byId(topicId)?.name ?? '',
         errorCode: error,
         errorMessage: error === ErrorCode.NONE ? null : errorMessage(error),
       }))
-      const refused = [...unknown].map(([topicName, why]) => ({ topicName, ...why }))
-      respond({ responses: [...told, ...refused] })
+      const rejected = [...unknown].map(([topicName, why]) => ({ topicName, ...why }))
+      respond({ responses: [...fields, ...rejected] })
     })
   }
 
   /** Deletes a share group's state before the group is deleted. Other group types have none. */
   deleteStates(groupId: string, done: (error: ErrorCode) => void): void {
     if (groupId === '') return done(ErrorCode.NONE)
-    this.#forget(groupId, null, ({ problem }, deleted) => {
+    this.#deleteState(groupId, null, ({ problem }, deleted) => {
       const isOther = problem?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
       if (problem !== null && !isOther) return done(problem.errorCode)
       done([...deleted.values()].find((error) => error !== ErrorCode.NONE) ?? ErrorCode.NONE)
     })
   }
 
-  #forget(
+  #deleteState(
     groupId: string,
     topicNames: readonly string[] | null,
     done: (deletion: StateDeletion, results: ReadonlyMap<Uuid, ErrorCode>) => void,
   ): void {
-    this.#options.ask<StateDeletion>(groupId, {
+    this.#options.request<StateDeletion>(groupId, {
       run: (shard) => shard.shares.states.beginDeletion(groupId, topicNames),
-      onError: (error) => ({ problem: problemOf(error), topics: [], unknown: new Map() }),
+      onError: (error) => ({ problem: errorOf(error), topics: [], unknown: new Map() }),
       respond: (deletion) => {
         const states = statesOf(deletion.topics)
-        askAll(this.#options.states, 'delete', groupId, states, (results) => {
+        requestAll(this.#options.states, 'delete', groupId, states, (results) => {
           const errors = errorsByTopic(states, results)
-          const gone = [...errors].flatMap(([id, error]) => (error === ErrorCode.NONE ? id : []))
-          if (gone.length === 0) return done(deletion, errors)
-          this.#options.ask<null>(groupId, {
-            run: (shard) => shard.shares.states.endDeletion(groupId, gone),
+          const deletedIds = [...errors].flatMap(([id, error]) =>
+            error === ErrorCode.NONE ? id : [],
+          )
+          if (deletedIds.length === 0) return done(deletion, errors)
+          this.#options.request<null>(groupId, {
+            run: (shard) => shard.shares.states.endDeletion(groupId, deletedIds),
             onError: () => null,
             respond: () => done(deletion, errors),
           })
@@ -195,7 +201,7 @@ export class ShareOffsetRequests {
           topics: topics.map(({ topicName, topicId, partitions }) => ({
             topicName,
             topicId,
-            partitions: partitions.map((index) => left.next().value ?? nothing(index)),
+            partitions: partitions.map((index) => left.next().value ?? unknownOffset(index)),
           })),
         })
       },
@@ -205,7 +211,7 @@ export class ShareOffsetRequests {
       for (const partition of partitions) {
         const place = index
         index += 1
-        if (topicId === ZERO_UUID) put(place, nothing(partition))
+        if (topicId === ZERO_UUID) put(place, unknownOffset(partition))
         else {
           const id = { groupId, topicId, partition }
           this.#describePartition(topicName, id, (described) => put(place, described))
@@ -223,13 +229,13 @@ export class ShareOffsetRequests {
     const { partition } = id
     states.ask('summarize', id, { leaderEpoch: UNKNOWN }, (result) => {
       const { startOffset = UNKNOWN, leaderEpoch = 0, deliveryCompleteCount = UNKNOWN } = result
-      if (result.errorCode !== ErrorCode.NONE) return done(nothing(partition))
+      if (result.errorCode !== ErrorCode.NONE) return done(unknownOffset(partition))
       const described = { partitionIndex: partition, startOffset, leaderEpoch, lag: UNKNOWN }
       if (startOffset === UNKNOWN || deliveryCompleteCount === UNKNOWN) return done(described)
       states.endOffset(topic, partition, (errorCode, endOffset) => {
         if (errorCode !== ErrorCode.NONE) {
-          const told = { errorCode, errorMessage: errorMessage(errorCode) }
-          return done({ partitionIndex: partition, ...told })
+          const fields = { errorCode, errorMessage: errorMessage(errorCode) }
+          return done({ partitionIndex: partition, ...fields })
         }
         done({ ...described, lag: endOffset - startOffset - deliveryCompleteCount })
       })
@@ -237,22 +243,22 @@ export class ShareOffsetRequests {
   }
 }
 
-function nothing(partitionIndex: number): DescribedPartition {
+function unknownOffset(partitionIndex: number): DescribedPartition {
   return { partitionIndex, startOffset: UNKNOWN, leaderEpoch: 0, lag: UNKNOWN }
 }
 
-function problemOf(errorCode: ErrorCode): ShareProblem {
+function errorOf(errorCode: ErrorCode): ShareGroupError {
   return { errorCode, errorMessage: errorMessage(errorCode) }
 }
 
-function statesOf(topics: readonly TopicPartitions[]): readonly AskedState[] {
+function statesOf(topics: readonly TopicPartitions[]): readonly PartitionStateRequest[] {
   return topics.flatMap(({ topicId, partitions }) =>
-    partitions.map((partition) => ({ topicId, partition, asked: {} })),
+    partitions.map((partition) => ({ topicId, partition, fields: {} })),
   )
 }
 
 function resultsOf(
-  states: readonly AskedState[],
+  states: readonly PartitionStateRequest[],
   results: readonly ShareStateResult[],
 ): ReadonlyMap<string, ShareStateResult> {
   return new Map(
@@ -262,7 +268,7 @@ function resultsOf(
 
 /** The first error of each topic, or NONE. */
 function errorsByTopic(
-  states: readonly AskedState[],
+  states: readonly PartitionStateRequest[],
   results: readonly ShareStateResult[],
 ): ReadonlyMap<Uuid, ErrorCode> {
   const errors = new Map<Uuid, ErrorCode>()
@@ -286,7 +292,7 @@ function alteredTopics(
       topicId,
       partitions: partitions.map(({ partitionIndex }) => {
         const result = results.get(`${topicId}-${partitionIndex}`)
-        const unknown = problemOf(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+        const unknown = errorOf(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
         const { errorCode, errorMessage: text } = result ?? unknown
         return { partitionIndex, errorCode, errorMessage: text }
       }),

@@ -34,7 +34,7 @@ export const CURRENT = {
   key: shareGroupCurrentMemberAssignmentKey,
   value: shareGroupCurrentMemberAssignmentValue,
 } as const
-export const BEGUN_TOPICS = {
+export const STATE_PARTITIONS = {
   key: shareGroupStatePartitionMetadataKey,
   value: shareGroupStatePartitionMetadataValue,
 } as const

@@ -19,7 +19,7 @@ export interface ShareStates {
   ask(
     name: 'initialize' | 'delete' | 'summarize',
     id: { readonly groupId: string; readonly topicId: Uuid; readonly partition: number },
-    asked: object,
+    fields: object,
     done: (result: ShareStateResult) => void,
   ): void
   /** Fetches a partition's end offset from its leader, to compute lag. */
@@ -30,23 +30,23 @@ export interface ShareStates {
   ): void
 }
 
-export interface AskedState {
+export interface PartitionStateRequest {
   readonly topicId: Uuid
   readonly partition: number
   /** The remaining per-partition fields of the request. */
-  readonly asked: object
+  readonly fields: object
 }
 
 /** Sends a request for several share partitions. Results are in the order of `states`. */
-export function askAll(
+export function requestAll(
   port: ShareStates,
   name: 'initialize' | 'delete' | 'summarize',
   groupId: string,
-  states: readonly AskedState[],
+  states: readonly PartitionStateRequest[],
   done: (results: readonly ShareStateResult[]) => void,
 ): void {
   const put = gather<ShareStateResult>(states.length, done)
-  for (const [index, { topicId, partition, asked }] of states.entries()) {
-    port.ask(name, { groupId, topicId, partition }, asked, (result) => put(index, result))
+  for (const [index, { topicId, partition, fields }] of states.entries()) {
+    port.ask(name, { groupId, topicId, partition }, fields, (result) => put(index, result))
   }
 }

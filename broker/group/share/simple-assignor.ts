@@ -21,12 +21,12 @@ export const SIMPLE_ASSIGNOR: Assignor = {
     const topicIds = new Set(spec.members.flatMap((member) => [...member.topicIds]))
     if (spec.isHomogeneous) {
       const partitions = [...topicIds].flatMap((topicId) => assignable(spec, topicId))
-      shareOut(spec.members, partitions, shares)
+      distribute(spec.members, partitions, shares)
       return shares
     }
     for (const topicId of topicIds) {
       const members = spec.members.filter((member) => member.topicIds.has(topicId))
-      shareOut(members, assignable(spec, topicId), shares)
+      distribute(members, assignable(spec, topicId), shares)
     }
     return shares
   },
@@ -39,7 +39,7 @@ function assignable(spec: GroupSpec, topicId: Uuid): TopicPartition[] {
   })).filter(({ partition }) => spec.isAssignable(topicId, partition))
 }
 
-function shareOut(
+function distribute(
   members: readonly AssignorMember[],
   partitions: readonly TopicPartition[],
   shares: Shares,
@@ -47,17 +47,17 @@ function shareOut(
   if (members.length === 0 || partitions.length === 0) return
   const holdersEach = Math.ceil(members.length / partitions.length)
   const perMember = (holdersEach * partitions.length) / members.length
-  const room = new Map(
+  const capacity = new Map(
     members.map(({ memberId }, index) => [
       memberId,
       Math.ceil(perMember * (index + 1)) - Math.ceil(perMember * index),
     ]),
   )
   const holders = partitions.map(() => new Set<string>())
-  const give = (memberId: string, index: number): void => {
+  const assignTo = (memberId: string, index: number): void => {
     const { topicId, partition } = partitions[index] ?? { topicId: '', partition: -1 }
     holders[index]?.add(memberId)
-    room.set(memberId, (room.get(memberId) ?? 0) - 1)
+    capacity.set(memberId, (capacity.get(memberId) ?? 0) - 1)
     const share = shares.get(memberId) ?? new Map<Uuid, Set<number>>()
     shares.set(memberId, share)
     const ofTopic = share.get(topicId) ?? new Set()
@@ -66,8 +66,8 @@ function shareOut(
   for (const { memberId, assignment } of members) {
     for (const [index, { topicId, partition }] of partitions.entries()) {
       const isHeld = assignment.get(topicId)?.has(partition) === true
-      const isFair = (room.get(memberId) ?? 0) > 0 && (holders[index]?.size ?? 0) < holdersEach
-      if (isHeld && isFair) give(memberId, index)
+      const isFair = (capacity.get(memberId) ?? 0) > 0 && (holders[index]?.size ?? 0) < holdersEach
+      if (isHeld && isFair) assignTo(memberId, index)
     }
   }
   let next = 0
@@ -75,8 +75,8 @@ function shareOut(
     for (let tried = 0; tried < members.length && held.size < holdersEach; tried += 1) {
       const memberId = members[next]?.memberId ?? ''
       next = (next + 1) % members.length
-      if (held.has(memberId) || (room.get(memberId) ?? 0) <= 0) continue
-      give(memberId, index)
+      if (held.has(memberId) || (capacity.get(memberId) ?? 0) <= 0) continue
+      assignTo(memberId, index)
       tried = -1
     }
   }

@@ -112,7 +112,7 @@ export class SharePartitionWorld {
   /** Start, end, and what is in flight: `0..9 [0-4:1x1 5-9:0x1]`. */
   state(): string {
     const { startOffset, endOffset, records } = this.window
-    const parts = records.all.flatMap((batch) => batch.parts())
+    const parts = records.all.flatMap((batch) => batch.ranges())
     const joined: StateBatch[] = []
     for (const { firstOffset, lastOffset, delivery } of parts) {
       const before = joined.at(-1)

@@ -9,7 +9,7 @@ import {
 } from '../../../broker/transaction/transaction-config.ts'
 import {
   TransactionCoordinator,
-  type ProducerAnswer,
+  type ProducerResult,
 } from '../../../broker/transaction/transaction-coordinator.ts'
 import { transactionRecord } from '../../../broker/transaction/records.ts'
 import { newTransaction, type Transaction } from '../../../broker/transaction/transaction.ts'
@@ -197,7 +197,7 @@ export class TransactionWorld {
     return dumpOfTransactionReplay(read, this.log.logStartOffset(0), endOffset)
   }
 
-  #told(ask: (respond: (answer: ProducerAnswer) => void) => void): Told[] {
+  #told(ask: (respond: (answer: ProducerResult) => void) => void): Told[] {
     const told: Told[] = []
     ask(({ error, producerId, producerEpoch }) =>
       told.push(error === ErrorCode.NONE ? `${producerId}/${producerEpoch}` : errorName(error)),

@@ -94,8 +94,8 @@ function fixture({ isElected = true, loadStepBytes = 1000 } = {}): Fixture {
     answers,
     kinds,
     ask,
-    write: (key) => ask(() => ({ records: [record(key)], answer: `wrote ${key}` })),
-    read: () => ask((shard) => ({ records: [], answer: `saw ${shard.seen.length}` })),
+    write: (key) => ask(() => ({ records: [record(key)], response: `wrote ${key}` })),
+    read: () => ask((shard) => ({ records: [], response: `saw ${shard.seen.length}` })),
     active: () => runtime.shardOf(0)!,
   }
 }
@@ -138,7 +138,7 @@ describe('CoordinatorRuntime', () => {
     const { log, write, ask, answers } = fixture()
     log.isHeld = true
     write('a')
-    ask(() => ({ records: [], answer: 'later, please', leavesAtOnce: true }))
+    ask(() => ({ records: [], response: 'later, please', skipsCommitWait: true }))
     expect(answers).toEqual(['later, please'])
     log.commit(0)
     expect(answers).toEqual(['later, please', 'wrote a'])
@@ -191,7 +191,7 @@ describe('CoordinatorRuntime', () => {
 
   it('answers NOT_COORDINATOR for a partition that it does not lead', () => {
     const { ask, answers } = fixture()
-    ask(() => ({ records: [], answer: 'never' }), 7)
+    ask(() => ({ records: [], response: 'never' }), 7)
     expect(answers).toEqual([errorAnswer(ErrorCode.NOT_COORDINATOR)])
   })
 
@@ -259,7 +259,7 @@ describe('CoordinatorRuntime', () => {
     log.maxBatchBytes = 100
     runtime.request<string>({
       partition: 0,
-      run: () => ({ records: [record('a', 200)], answer: 'wrote' }),
+      run: () => ({ records: [record('a', 200)], response: 'wrote' }),
       respond: (answer) => answers.push(answer),
       onError: (error) => `error ${error}`,
       mapAppendError: () => ErrorCode.INVALID_COMMIT_OFFSET_SIZE,
@@ -272,7 +272,7 @@ describe('CoordinatorRuntime', () => {
     const { log, ask, answers, active } = fixture()
     log.maxBatchBytes = 200
     const records = ['a', 'b', 'c', 'd'].map((key) => record(key, 60))
-    ask(() => ({ records, answer: 'wrote', isAtomic: false }))
+    ask(() => ({ records, response: 'wrote', isAtomic: false }))
     expect(answers).toEqual(['wrote'])
     expect(log.batchCount(0)).toBe(4)
     expect(active().seen).toEqual(['0 a', '1 b', '2 c', '3 d'])
@@ -281,7 +281,7 @@ describe('CoordinatorRuntime', () => {
   it('writes transactional records under their producer', () => {
     const { ask, active } = fixture()
     const producer = { producerId: 9, producerEpoch: 1 }
-    ask(() => ({ records: [record('a')], answer: 'wrote', producer }))
+    ask(() => ({ records: [record('a')], response: 'wrote', producer }))
     expect(active().seen).toEqual(['0 a of 9'])
   })
 
@@ -289,7 +289,7 @@ describe('CoordinatorRuntime', () => {
     const { runtime, answers, write, log } = fixture()
     runtime.request<string>({
       partition: 0,
-      run: () => ({ records: [record('a')], answer: 'first' }),
+      run: () => ({ records: [record('a')], response: 'first' }),
       respond: (answer) => {
         answers.push(answer)
         write('b')

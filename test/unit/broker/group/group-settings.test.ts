@@ -42,7 +42,7 @@ describe('the settings of all groups', () => {
     ],
     [
       { 'group.consumer.assignors': 'uniform,mine' },
-      'group.consumer.assignors: there is no assignor mine, only uniform and range',
+      'group.consumer.assignors: unknown assignor "mine"; the supported assignors are uniform and range',
     ],
   ])('%o are refused', (properties, message) => {
     expect(() => groupConfigFrom(brokerConfig(properties))).toThrow(message)

@@ -95,6 +95,6 @@ describe('records of __transaction_state', () => {
   it('are refused with a state that does not exist', () => {
     const record = transactionRecord(ONGOING, 0)
     record.value!.writeInt8(8, 16)
-    expect(() => decodeTransactionRecord(record)).toThrow('8 is no state of a transaction')
+    expect(() => decodeTransactionRecord(record)).toThrow('Unknown transaction state 8')
   })
 })

@@ -5,7 +5,7 @@ import {
   decideAddPartitions,
   verifyPartitions,
 } from '../../../../broker/transaction/add-partitions.ts'
-import type { Decision, Situation } from '../../../../broker/transaction/decision.ts'
+import type { Decision, DecisionContext } from '../../../../broker/transaction/decision.ts'
 import { decideEnd, fenceAndAbort } from '../../../../broker/transaction/end-transaction.ts'
 import { decideInitProducerId } from '../../../../broker/transaction/init-producer-id.ts'
 import { PartitionSet } from '../../../../broker/transaction/partition-set.ts'
@@ -16,7 +16,7 @@ import {
 } from '../../../../broker/transaction/transaction.ts'
 import {
   isPrepared,
-  mayFollow,
+  isValidTransition,
   stateId,
   stateOfId,
   type TransactionState,
@@ -41,7 +41,7 @@ function transaction(state: TransactionState, changes: Partial<Transaction> = {}
   }
 }
 
-function situation(changes: Partial<Situation>): Situation {
+function situation(changes: Partial<DecisionContext>): DecisionContext {
   return {
     transaction: null,
     isPending: false,
@@ -60,7 +60,7 @@ function told(decision: Decision): string {
     decision.error === ErrorCode.NONE && producerId !== -1
       ? `${producerId}/${producerEpoch}`
       : errorName(decision.error)
-  if (decision.kind === 'answered') return answer
+  if (decision.kind === 'unchanged') return answer
   const { next } = decision
   return `${next.state} ${next.producerId}/${next.producerEpoch} last ${next.lastProducerEpoch} -> ${answer}`
 }
@@ -370,7 +370,7 @@ describe('the states', () => {
       null,
     ])
     expect(stateId('PrepareAbort')).toBe(3)
-    expect(mayFollow('PrepareCommit', 'CompleteAbort')).toBe(false)
+    expect(isValidTransition('PrepareCommit', 'CompleteAbort')).toBe(false)
   })
 })
 
