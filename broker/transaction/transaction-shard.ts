@@ -124,8 +124,8 @@ export class TransactionShard implements CoordinatorShard {
     }
     if (decision.kind === 'unchanged') {
       // The client retries this error, so the response need not wait for the commit.
-      const leavesAtOnce = decision.error === ErrorCode.CONCURRENT_TRANSACTIONS
-      return { records: [], response: decision, skipsCommitWait: leavesAtOnce }
+      const skipsCommitWait = decision.error === ErrorCode.CONCURRENT_TRANSACTIONS
+      return { records: [], response: decision, skipsCommitWait }
     }
     return { ...this.#write(decision.next), response: decision }
   }

@@ -1,5 +1,5 @@
-// What a client asks first: versions, brokers, coordinators, a producer id. The expected answers were
-// compared field by field with those of Apache Kafka 4.3.1.
+// The APIs that a client calls first. The expected responses were compared field by field with
+// those of Apache Kafka 4.3.1.
 import { describe, expect, it } from 'vitest'
 import { findCoordinatorHandler } from '../../../../broker/api/10-find-coordinator.ts'
 import { apiVersionsHandler } from '../../../../broker/api/18-api-versions.ts'
@@ -11,7 +11,7 @@ import { ApiWorld, CLUSTER } from '../../../support/broker/api-world.ts'
 const SOFTWARE = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.3.1' }
 
 describe('ApiVersions', () => {
-  it.each([0, 1, 2, 3, 4, 5])('v%i advertises Produce from 0 on (KAFKA-18659)', (version) => {
+  it.each([0, 1, 2, 3, 4, 5])('v%i advertises Produce from version 0 (KAFKA-18659)', (version) => {
     const answer = new ApiWorld()
       .broker(1)
       .ask(apiVersionsHandler, version, version < 3 ? {} : SOFTWARE)
@@ -19,7 +19,7 @@ describe('ApiVersions', () => {
     expect(answer.apiKeys).toEqual([{ apiKey: 0, minVersion: 0, maxVersion: 13 }])
   })
 
-  it('shows a feature that begins at level 0 from version 4 on only', () => {
+  it('reports features with minimum level 0 only from version 4', () => {
     const world = new ApiWorld().broker(1)
     const names = (version: number): string[] =>
       world.ask(apiVersionsHandler, version, SOFTWARE).supportedFeatures.map(({ name }) => name)
@@ -32,7 +32,7 @@ describe('ApiVersions', () => {
     })
   })
 
-  it.each(['', '-x', 'x-', 'a b', 'ä'])('refuses "%s" as the name of a client', (name) => {
+  it.each(['', '-x', 'x-', 'a b', 'ä'])('rejects the client software name "%s"', (name) => {
     const body = { ...SOFTWARE, clientSoftwareName: name }
     const answer = new ApiWorld().ask(apiVersionsHandler, 3, body)
     expect([answer.errorCode, answer.apiKeys]).toEqual([ErrorCode.INVALID_REQUEST, []])
@@ -43,7 +43,7 @@ describe('ApiVersions', () => {
     [{ clusterId: null, nodeId: -1 }, ErrorCode.NONE],
     [{ clusterId: CLUSTER, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED],
     [{ clusterId: 'another', nodeId: -1 }, ErrorCode.REBOOTSTRAP_REQUIRED],
-  ])('v5 with %j answers %i (KIP-1242)', (meant, code) => {
+  ])('v5 with %j returns %i (KIP-1242)', (meant, code) => {
     expect(new ApiWorld().ask(apiVersionsHandler, 5, { ...SOFTWARE, ...meant }).errorCode).toBe(
       code,
     )
@@ -60,7 +60,7 @@ describe('FindCoordinator', () => {
     expect(answer.errorMessage).toBe(version >= 1 ? 'NONE' : '')
   })
 
-  it.each([4, 5, 6])('v%i finds those of several groups', (version) => {
+  it.each([4, 5, 6])('v%i finds the coordinators of several groups', (version) => {
     const answer = world().ask(findCoordinatorHandler, version, { coordinatorKeys: ['g', 'h'] })
     expect(answer.coordinators).toEqual(
       ['g', 'h'].map((key) => ({
@@ -74,7 +74,7 @@ describe('FindCoordinator', () => {
     )
   })
 
-  it('has the offsets topic created and lets the client ask again', () => {
+  it('creates the offsets topic and makes the client retry', () => {
     const empty = new ApiWorld().broker(1)
     expect(empty.ask(findCoordinatorHandler, 3, { key: 'g' })).toMatchObject({
       errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -101,7 +101,7 @@ describe('FindCoordinator', () => {
     [1, ErrorCode.COORDINATOR_NOT_AVAILABLE, ''],
     [2, ErrorCode.INVALID_REQUEST, ''],
     [9, ErrorCode.INVALID_REQUEST, errorMessage(ErrorCode.INVALID_REQUEST)],
-  ])('refuses key type %i, which has no coordinator here', (keyType, code, message) => {
+  ])('rejects the unknown key type %i', (keyType, code, message) => {
     const body = { keyType, coordinatorKeys: ['g:t:0'] }
     const [found] = world().ask(findCoordinatorHandler, 6, body).coordinators
     expect(found).toMatchObject({ errorCode: code, errorMessage: message, nodeId: -1, port: -1 })
@@ -118,7 +118,7 @@ describe('DescribeCluster', () => {
     expect(answer.clusterAuthorizedOperations).toBe(-2_147_483_648)
   })
 
-  it('lists fenced brokers too when asked, and allows every operation', () => {
+  it('lists fenced brokers on request, and authorizes every operation', () => {
     const answer = world().ask(describeClusterHandler, 2, {
       includeFencedBrokers: true,
       includeClusterAuthorizedOperations: true,
@@ -144,7 +144,7 @@ describe('DescribeCluster', () => {
       'The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER',
     ],
     [3, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, 'Unsupported endpoint type 3'],
-  ])('refuses endpoint type %i on a broker listener', (endpointType, code, message) => {
+  ])('rejects endpoint type %i on a broker listener', (endpointType, code, message) => {
     const answer = world().ask(describeClusterHandler, 1, { endpointType })
     expect(answer).toMatchObject({ errorCode: code, errorMessage: message, brokers: [] })
   })
@@ -165,21 +165,24 @@ describe('InitProducerId', () => {
   it.each([
     [5, -1],
     [-1, 2],
-  ])('refuses id %i with epoch %i: one without the other', (producerId, producerEpoch) => {
-    const body = { transactionalId: null, producerId, producerEpoch }
-    expect(world().ask(initProducerIdHandler, 3, body)).toMatchObject({
-      errorCode: ErrorCode.INVALID_REQUEST,
-      producerId: -1,
-      producerEpoch: -1,
-    })
-  })
+  ])(
+    'rejects ID %i with epoch %i, because both or neither must be set',
+    (producerId, producerEpoch) => {
+      const body = { transactionalId: null, producerId, producerEpoch }
+      expect(world().ask(initProducerIdHandler, 3, body)).toMatchObject({
+        errorCode: ErrorCode.INVALID_REQUEST,
+        producerId: -1,
+        producerEpoch: -1,
+      })
+    },
+  )
 
   it('gives a new id to a producer that had one (KIP-360)', () => {
     const body = { transactionalId: null, producerId: 5, producerEpoch: 3 }
     expect(world().ask(initProducerIdHandler, 3, body).producerId).toBe(77)
   })
 
-  it('passes on that there is no id now', () => {
+  it('returns the error if no ID can be allocated', () => {
     const code = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     const busy = new ApiWorld({ services: { producerIds: { next: (done) => done(code, -1) } } })
     expect(busy.ask(initProducerIdHandler, 4, { transactionalId: null })).toMatchObject({

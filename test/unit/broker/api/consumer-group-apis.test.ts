@@ -30,7 +30,7 @@ describe('consumer groups', () => {
   it.each([
     [0, 'classic,consumer'],
     [1, 'classic'],
-  ])('are not at level %i with the protocols %s', (level, protocols) => {
+  ])('are not served at level %i with the protocols %s', (level, protocols) => {
     const refused = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: null }
     const node = world(level, protocols)
     expect(node.ask(consumerGroupHeartbeatHandler, 1, { groupId: 'g' })).toMatchObject(refused)
@@ -41,7 +41,7 @@ describe('consumer groups', () => {
     ])
   })
 
-  it('are described with the operations that are allowed, when that is asked for', () => {
+  it('are described with their authorized operations on request', () => {
     const asked = { groupIds: ['a', 'b'], includeAuthorizedOperations: true }
     const { groups } = world(1).ask(consumerGroupDescribeHandler, 1, asked)
     expect(groups.map(({ authorizedOperations }) => authorizedOperations > 0)).toEqual([

@@ -24,13 +24,13 @@ describe('DescribeConfigs', () => {
     expect([configType, documentation]).toEqual(version >= 3 ? [5, null] : [0, ''])
   })
 
-  it.each([[null], [[]]])('takes %j for all settings', (configurationKeys) => {
+  it.each([[null], [[]]])('treats %j as all configs', (configurationKeys) => {
     const resources = [{ resourceType: TOPIC, resourceName: 't', configurationKeys }]
     const [result] = world().ask(describeConfigsHandler, 4, { resources }).results
     expect(result!.configs.length).toBeGreaterThan(30)
   })
 
-  it('describes only what was asked for, with synonyms on request, and passes over unknown names', () => {
+  it('describes only the requested keys, adds synonyms on request, and skips unknown keys', () => {
     const configurationKeys = ['retention.ms', 'segment.bytes', 'bogus']
     const resources = [{ resourceType: TOPIC, resourceName: 't', configurationKeys }]
     const body = { resources, includeSynonyms: true }
@@ -80,7 +80,7 @@ describe('DescribeConfigs', () => {
     [32, '', ErrorCode.INVALID_REQUEST, 'Group name must not be empty'],
     [8, '', ErrorCode.INVALID_REQUEST, 'Broker id must not be empty'],
     [8, '9', ErrorCode.INVALID_REQUEST, 'Unexpected broker id, expected 1 but received 9'],
-  ])('refuses resource %i "%s" alone', (resourceType, resourceName, code, message) => {
+  ])('rejects only resource %i "%s"', (resourceType, resourceName, code, message) => {
     const resources = [
       { resourceType, resourceName },
       { resourceType: TOPIC, resourceName: 't' },
@@ -90,7 +90,7 @@ describe('DescribeConfigs', () => {
     expect(results[1]!.errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('refuses the whole request when one resource is of no known type, as Kafka does', () => {
+  it('rejects the entire request if a resource type is unknown, as Kafka does', () => {
     const resources = [
       { resourceType: 99, resourceName: 'x' },
       { resourceType: TOPIC, resourceName: 't' },

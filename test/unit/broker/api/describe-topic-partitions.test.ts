@@ -43,7 +43,7 @@ function ask(world: ApiWorld, { topics = [], limit = 2000, cursor }: Asked) {
 }
 
 describe('DescribeTopicPartitions', () => {
-  it('gives the topics in the order of their names, each once, with their operations', () => {
+  it('returns each topic once, in name order, with its authorized operations', () => {
     const { answer, seen, next } = ask(twoTopics(), { topics: ['b', 'a', 'b'] })
     expect(seen).toEqual([
       ['a', 0, 1, 2],
@@ -86,12 +86,12 @@ describe('DescribeTopicPartitions', () => {
     expect(ask(twoTopics(), asked)).toMatchObject({ seen, next })
   })
 
-  it('goes by the limit of the broker', () => {
+  it("applies the broker's partition limit", () => {
     const world = twoTopics({ 'max.request.partition.size.limit': '1' })
     expect(ask(world, { limit: 100 })).toMatchObject({ seen: [['a', 0]], next: ['a', 1] })
   })
 
-  it('refuses a cursor outside of what is asked for', () => {
+  it('rejects a cursor outside the requested topics', () => {
     for (const cursor of [
       ['a', 0],
       ['b', -1],
@@ -103,7 +103,7 @@ describe('DescribeTopicPartitions', () => {
     }
   })
 
-  it('says which names are unknown, and which no topic can have', () => {
+  it('distinguishes unknown from invalid topic names', () => {
     const { answer } = ask(twoTopics(), { topics: ['none', 'in valid', '__consumer_offsets'] })
     expect(
       answer.topics.map(({ name, errorCode, isInternal }) => [name, errorCode, isInternal]),
@@ -114,7 +114,7 @@ describe('DescribeTopicPartitions', () => {
     ])
   })
 
-  it('says when nobody leads, and when the leader does not listen there', () => {
+  it('reports a missing leader, and a leader without this listener', () => {
     const fenced = twoTopics().broker(1, { fenced: true })
     expect(ask(fenced, { topics: ['b'] }).answer.topics[0]!.partitions).toMatchObject([
       { errorCode: ErrorCode.LEADER_NOT_AVAILABLE, leaderId: -1, offlineReplicas: [1] },
@@ -158,13 +158,13 @@ describe('ListConfigResources', () => {
     expect(listed(0)).toEqual(['16:m'])
   })
 
-  it('lists all types, or those asked for, in the order that Kafka has', () => {
+  it("lists all or the requested types, in Kafka's order", () => {
     const all = ['32:g', '16:m', '8:1', '8:2', '4:1', '4:2', '2:b', '2:a']
     expect(listed(1, [])).toEqual(all)
     expect(listed(1, [2, 4, 4])).toEqual(['4:1', '4:2', '2:b', '2:a'])
   })
 
-  it('refuses a type that there is not', () => {
+  it('rejects an unknown type', () => {
     const answer = configured().ask(listConfigResourcesHandler, 1, { resourceTypes: [2, 3] })
     expect(answer).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] })
   })

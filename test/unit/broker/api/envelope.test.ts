@@ -10,7 +10,7 @@ import { ApiWorld } from '../../../support/broker/api-world.ts'
 const withoutSize = (chunks: readonly Buffer[]): Buffer => Buffer.concat(chunks).subarray(4)
 const REQUEST = withoutSize(encodeRequest(createTopicsApi, 7, 3, 'c', { topics: [{ name: 't' }] }))
 
-/** The envelope's answer when the request inside is answered like this. */
+/** The envelope's response when the inner request gets this response. */
 function envelopeOf(answer: Buffer | null | WireError, isActive = true): EnvelopeResponse {
   const world = new ApiWorld({
     services: {
@@ -33,7 +33,7 @@ const created = (errorCode: number): Buffer =>
   withoutSize(encodeResponse(createTopicsApi, 7, 3, { topics: [{ name: 't', errorCode }] }))
 
 describe('Envelope', () => {
-  it('carries the answer back as it is, errors of the request among it', () => {
+  it('returns the inner response unchanged, including its errors', () => {
     const { errorCode, responseData } = envelopeOf(created(ErrorCode.TOPIC_ALREADY_EXISTS))
     expect(errorCode).toBe(ErrorCode.NONE)
     const { correlationId, body } = decodeResponse(createTopicsApi, 7, responseData!)
@@ -55,7 +55,7 @@ describe('Envelope', () => {
     },
   )
 
-  it('refuses a request inside that cannot be read', () => {
+  it('rejects a malformed inner request', () => {
     expect(envelopeOf(new WireError('cut short')).errorCode).toBe(ErrorCode.INVALID_REQUEST)
   })
 })

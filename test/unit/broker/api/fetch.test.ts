@@ -55,7 +55,7 @@ describe('Fetch', () => {
     },
   )
 
-  it('tells who leads instead, and where that broker listens from version 16 on (KIP-951)', () => {
+  it('returns the current leader and its endpoint from version 16 (KIP-951)', () => {
     const error = ErrorCode.NOT_LEADER_OR_FOLLOWER
     const answer = fetch(error, 16)
     expect(answer.responses[0]!.partitions[0]!.currentLeader).toEqual({
@@ -67,7 +67,7 @@ describe('Fetch', () => {
     expect(fetch(error, 15).responses[0]!.partitions[0]!.currentLeader.leaderId).toBe(-1)
   })
 
-  it('refuses what it does not know by name, and by id from version 13 on', () => {
+  it('rejects unknown topics by name, and by ID from version 13', () => {
     const partitions = [{ partition: 3, fetchOffset: 0 }]
     const byName = worldOf(0).ask(fetchHandler, 12, { topics: [{ topic: 'nope', partitions }] })
     expect(byName.responses.at(-1)!.partitions[0]).toMatchObject({
@@ -82,7 +82,7 @@ describe('Fetch', () => {
     })
   })
 
-  it('gives a session, tells in it only what is news, and refuses what does not fit it (KIP-227)', () => {
+  it('creates a session, returns only changes, and rejects mismatched requests (KIP-227)', () => {
     const world = worldOf(ErrorCode.NONE)
     const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 9 }] }]
     const full = world.ask(fetchHandler, 12, { sessionId: 0, sessionEpoch: 0, topics })
@@ -120,8 +120,8 @@ describe('Fetch', () => {
   })
 })
 
-describe('Fetch of what cannot be', () => {
-  it('is an unexpected error with an isolation level that does not exist, as in Kafka', () => {
+describe('an invalid Fetch request', () => {
+  it('gets an unexpected error for an unknown isolation level, as in Kafka', () => {
     const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0 }] }]
     const answer = worldOf(0).ask(fetchHandler, 12, { isolationLevel: 7, topics })
     const error = ErrorCode.UNKNOWN_SERVER_ERROR
@@ -129,7 +129,7 @@ describe('Fetch of what cannot be', () => {
     expect(answer.responses[0]!.partitions[0]!.errorCode).toBe(error)
   })
 
-  it('counts a partition once that is listed twice', () => {
+  it('has a duplicate partition fetched once', () => {
     const partitions = [0, 3].map((fetchOffset) => ({ partition: 0, fetchOffset }))
     const answer = worldOf(0).ask(fetchHandler, 12, { topics: [{ topic: 't', partitions }] })
     expect(answer.responses.flatMap((each) => each.partitions)).toHaveLength(1)

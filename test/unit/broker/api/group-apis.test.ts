@@ -1,4 +1,4 @@
-// What the handlers add to the group coordinator: operations that are allowed, and partitions that do not exist.
+// The handlers' additions to the group coordinator: authorized operations and unknown partitions.
 import { describe, expect, it } from 'vitest'
 import { offsetCommitHandler } from '../../../../broker/api/08-offset-commit.ts'
 import { describeGroupsHandler } from '../../../../broker/api/15-describe-groups.ts'
@@ -7,7 +7,7 @@ import { ApiWorld, TOPIC_ID } from '../../../support/broker/api-world.ts'
 
 type Commit = Parameters<typeof offsetCommitHandler.handle>[1]
 
-/** A coordinator that takes every offset it is given, and tells which. */
+/** A coordinator that accepts and records every offset. */
 class Committed {
   readonly seen: [topic: string, partition: number][] = []
   readonly world = new ApiWorld({
@@ -52,7 +52,7 @@ describe('OffsetCommit', () => {
     },
   )
 
-  it('does not ask the coordinator when no partition exists', () => {
+  it('skips the coordinator if no partition exists', () => {
     const { world, seen } = new Committed()
     const body = { groupId: 'g', topics: [{ name: 't', partitions: offsets(4) }] }
     const { topics } = world.ask(offsetCommitHandler, 9, body)
@@ -90,7 +90,7 @@ describe('DescribeGroups', () => {
     return answer.groups.map(({ authorizedOperations }) => authorizedOperations)
   }
 
-  it('tells the operations that are allowed, all of them, when asked', () => {
+  it('reports every operation as authorized on request', () => {
     expect(operations(true)).toEqual([3400, -2_147_483_648])
     expect(operations(false)).toEqual([-2_147_483_648, -2_147_483_648])
   })

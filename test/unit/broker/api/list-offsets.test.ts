@@ -4,7 +4,7 @@ import type { ListOffsetsInput } from '../../../../broker/replica/offset-lookup.
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { ApiWorld } from '../../../support/broker/api-world.ts'
 
-it('refuses a partition that is listed twice once, after the others', () => {
+it('returns one error for a duplicate partition, after the other results', () => {
   const replicas = {
     listOffsets: ({ entries }: ListOffsetsInput) =>
       entries.map(({ topic, partition }) => ({

@@ -27,13 +27,13 @@ describe('Metadata', () => {
     expect(version >= 1 ? [1, 2] : [-1]).toContain(answer.controllerId)
   })
 
-  it('takes null for all topics, and an empty list for all in version 0 and for none later', () => {
+  it('treats null as all topics, and an empty list as all only in version 0', () => {
     expect(cluster().ask(metadataHandler, 0, { topics: [] }).topics).toHaveLength(1)
     expect(cluster().ask(metadataHandler, 1, { topics: [] }).topics).toEqual([])
     expect(cluster().ask(metadataHandler, 12, { topics: null }).topics).toHaveLength(1)
   })
 
-  it.each(['', '.', '..', 'a/b', 'x'.repeat(250), 'ä'])('refuses the illegal name "%s"', (name) => {
+  it.each(['', '.', '..', 'a/b', 'x'.repeat(250), 'ä'])('rejects the illegal name "%s"', (name) => {
     const world = cluster()
     const { topics } = world.ask(metadataHandler, 12, { topics: [{ name }] })
     expect(topics[0]).toMatchObject({
@@ -75,7 +75,7 @@ describe('Metadata', () => {
     ])
   })
 
-  it('refuses ids in versions 10 and 11, which have the field but not the meaning', () => {
+  it('rejects IDs in versions 10 and 11, which have the field but do not support it', () => {
     const topics = [{ name: 't', topicId: TOPIC_ID }]
     for (const version of [10, 11]) {
       const answer = cluster().ask(metadataHandler, version, { topics })
@@ -84,13 +84,13 @@ describe('Metadata', () => {
     }
   })
 
-  it('refuses a topic with neither name nor id', () => {
+  it('rejects a topic with neither a name nor an ID', () => {
     const answer = cluster().ask(metadataHandler, 13, { topics: [{ name: null }] })
     expect(answer.errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
     expect(answer.topics[0]).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, name: '' })
   })
 
-  it('tells the operations that are allowed, all of them, when asked', () => {
+  it('reports every operation as authorized on request', () => {
     const topics = [{ name: 't' }]
     const plain = cluster().ask(metadataHandler, 10, { topics })
     expect(plain.clusterAuthorizedOperations).toBe(NOT_ASKED)
@@ -104,7 +104,7 @@ describe('Metadata', () => {
     expect(asked.topics[0]!.topicAuthorizedOperations).toBe(3576)
   })
 
-  it('shows a partition without a living leader as one without a leader', () => {
+  it('reports a partition whose leader is not alive as leaderless', () => {
     const world = new ApiWorld().broker(1).broker(3, { fenced: true }).topic('t', 3, [3, 1])
     const { topics } = world.ask(metadataHandler, 12, { topics: null })
     expect(topics[0]!.partitions[0]).toMatchObject({

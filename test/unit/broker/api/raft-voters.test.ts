@@ -1,4 +1,4 @@
-// The expected answers were compared with those of Apache Kafka 4.3.1, a quorum with static voters.
+// The expected responses were compared with those of Apache Kafka 4.3.1 with static voters.
 import { describe, expect, it } from 'vitest'
 import { addRaftVoterHandler } from '../../../../broker/api/80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from '../../../../broker/api/81-remove-raft-voter.ts'
@@ -18,7 +18,7 @@ function leader(): ApiWorld {
 }
 
 describe('AddRaftVoter and RemoveRaftVoter', () => {
-  it('are refused, what is asked being right or not', () => {
+  it('are rejected whether or not the request is valid', () => {
     const world = leader()
     const add = (change: object): object =>
       world.ask(addRaftVoterHandler, 0, { ...VOTER, listeners: LISTENERS, ...change }, 'controller')
@@ -48,7 +48,7 @@ describe('UpdateRaftVoter', () => {
     [{ currentLeaderEpoch: 2 }, ErrorCode.FENCED_LEADER_EPOCH],
     [{ currentLeaderEpoch: 4 }, ErrorCode.UNKNOWN_LEADER_EPOCH],
     [{ voterDirectoryId: ZERO_UUID }, ErrorCode.INVALID_REQUEST],
-  ])('with %j answers %i and the leader', (change, errorCode) => {
+  ])('with %j returns %i and the leader', (change, errorCode) => {
     const body = { ...VOTER, currentLeaderEpoch: 3, listeners: LISTENERS, ...FEATURE, ...change }
     expect(leader().ask(updateRaftVoterHandler, 0, body, 'controller')).toMatchObject({
       errorCode,

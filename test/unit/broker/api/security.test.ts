@@ -1,4 +1,4 @@
-// What a node without an authorizer and without SASL says. The expected answers were compared with those of Apache
+// A node without an authorizer or SASL. The expected responses were compared with those of Apache
 // Kafka 4.3.1.
 import { describe, expect, it } from 'vitest'
 import { saslHandshakeHandler } from '../../../../broker/api/17-sasl-handshake.ts'
@@ -27,7 +27,7 @@ const FILTER = {
 const HMAC = Buffer.from('token')
 
 describe('SASL on a plain listener', () => {
-  it('is out of place', () => {
+  it('gets ILLEGAL_SASL_STATE', () => {
     const world = new ApiWorld()
     const { ILLEGAL_SASL_STATE: illegal } = ErrorCode
     const handshake = world.ask(saslHandshakeHandler, 1, { mechanism: 'PLAIN' })
@@ -54,7 +54,7 @@ describe('ACLs without an authorizer', () => {
     })
   })
 
-  it('end the connection when a code is that of the unknown', () => {
+  it('close the connection if a code is UNKNOWN', () => {
     const world = new ApiWorld()
     const creations = [{ ...ACL, resourceType: 0 }]
     const filters = [{ ...FILTER, permissionType: 0 }]
@@ -67,7 +67,7 @@ describe('ACLs without an authorizer', () => {
 describe('delegation tokens on a listener without authentication', () => {
   const { DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: errorCode } = ErrorCode
 
-  it('are not given, renewed, expired or told of', () => {
+  it('cannot be created, renewed, expired or described', () => {
     const world = new ApiWorld()
     const asked = { renewers: [], maxLifetimeMs: 1000 }
     expect(world.ask(createDelegationTokenHandler, 1, asked)).toMatchObject({

@@ -1,5 +1,5 @@
-// What the handlers add to the transaction coordinator: the errors that old versions know, partitions that do not exist,
-// the shapes of the versions. Method: requests of each version to a coordinator over a log in memory.
+// The handlers' additions to the transaction coordinator: errors for old versions, unknown
+// partitions and response formats. Each version is sent to a coordinator with an in-memory log.
 import { describe, expect, it } from 'vitest'
 import { findCoordinatorHandler } from '../../../../broker/api/10-find-coordinator.ts'
 import { initProducerIdHandler } from '../../../../broker/api/22-init-producer-id.ts'
@@ -48,7 +48,7 @@ describe('InitProducerId', () => {
     [3, INVALID_PRODUCER_EPOCH],
     [4, PRODUCER_FENCED],
     [5, PRODUCER_FENCED],
-  ])('v%i answers %i to a producer of former times', (version, errorCode) => {
+  ])('v%i returns %i to a fenced producer', (version, errorCode) => {
     const body = { transactionalId: 't', transactionTimeoutMs: 1000, ...identity('7/0') }
     expect(started().api.ask(initProducerIdHandler, version, body)).toMatchObject({
       errorCode,
@@ -57,7 +57,7 @@ describe('InitProducerId', () => {
   })
 })
 
-describe('AddPartitionsToTxn of clients', () => {
+describe('AddPartitionsToTxn from clients', () => {
   const add = (
     world: TransactionWorld,
     version: number,
@@ -97,7 +97,7 @@ describe('AddPartitionsToTxn of clients', () => {
     [0, INVALID_PRODUCER_EPOCH],
     [1, INVALID_PRODUCER_EPOCH],
     [2, PRODUCER_FENCED],
-  ])('v%i answers %i to a fenced producer', (version, error) => {
+  ])('v%i returns %i to a fenced producer', (version, error) => {
     expect(add(started(), version, '100/0', 1)).toEqual([['foo', 1, error]])
   })
 
@@ -114,7 +114,7 @@ describe('AddPartitionsToTxn of clients', () => {
   })
 })
 
-describe('AddPartitionsToTxn of leaders', () => {
+describe('AddPartitionsToTxn from brokers', () => {
   const transaction = (transactionalId: string, verifyOnly: boolean, partitions: number[]) => ({
     transactionalId,
     ...identity('100/1'),
@@ -122,7 +122,7 @@ describe('AddPartitionsToTxn of leaders', () => {
     topics: [{ name: 'foo', partitions }],
   })
 
-  it.each([4, 5])('v%i verifies and adds, each transaction by itself', (version) => {
+  it.each([4, 5])('v%i verifies or adds each transaction independently', (version) => {
     const world = started()
     const ask = (...transactions: ReturnType<typeof transaction>[]) =>
       world.api
@@ -145,7 +145,7 @@ describe('AddPartitionsToTxn of leaders', () => {
     expect(ask()).toEqual([])
   })
 
-  it('is refused as a whole under transaction.version 0, which has no record for protocol 2', () => {
+  it('is rejected entirely under transaction.version 0, which cannot store version 2 clients', () => {
     const world = started()
     world.level = 0
     const transactions = [transaction('t', false, [0])]
@@ -164,7 +164,7 @@ describe('AddOffsetsToTxn', () => {
     [1, '100/0', INVALID_PRODUCER_EPOCH],
     [2, '100/0', PRODUCER_FENCED],
     [4, '99/0', ErrorCode.INVALID_PRODUCER_ID_MAPPING],
-  ])('v%i of producer %s answers %i', (version, producer, errorCode) => {
+  ])('v%i from producer %s returns %i', (version, producer, errorCode) => {
     const world = started()
     const body = { transactionalId: 't', ...identity(producer), groupId: 'g' }
     expect(world.api.ask(addOffsetsToTxnHandler, version, body).errorCode).toBe(errorCode)
@@ -182,14 +182,14 @@ describe('EndTxn', () => {
     [2, '100/0', PRODUCER_FENCED],
     [4, '100/1', NONE],
     [5, '100/0', PRODUCER_FENCED],
-  ])('v%i of producer %s answers %i', (version, producer, errorCode) => {
+  ])('v%i from producer %s returns %i', (version, producer, errorCode) => {
     const world = started()
     world.add('100/1', [0])
     const body = { transactionalId: 't', ...identity(producer), committed: true }
     expect(world.api.ask(endTxnHandler, version, body).errorCode).toBe(errorCode)
   })
 
-  it('tells from v5 on who the producer is now', () => {
+  it('returns the new producer ID and epoch from v5', () => {
     const world = started()
     world.add('100/1', [0])
     const body = { transactionalId: 't', ...identity('100/1'), committed: true }
@@ -202,7 +202,7 @@ describe('EndTxn', () => {
 })
 
 describe('DescribeTransactions', () => {
-  it('shows each id, or why not, and of a decided end the partitions that miss their marker', () => {
+  it('returns a state or error per ID, and the partitions that still need a marker', () => {
     const world = started()
     world.add('100/1', [0, 1, 2])
     const describe = () =>
@@ -229,7 +229,7 @@ describe('DescribeTransactions', () => {
     })
   })
 
-  it('answers nothing to nothing', () => {
+  it('returns an empty response to an empty request', () => {
     const answer = started().api.ask(describeTransactionsHandler, 0, { transactionalIds: [] })
     expect(answer.transactionStates).toEqual([])
   })
@@ -268,7 +268,7 @@ describe('ListTransactions', () => {
     ).toEqual(expected)
   })
 
-  it('tells unknown states back, and patterns that are none', () => {
+  it('reports unknown states and invalid patterns', () => {
     const world = started()
     const { unknownStateFilters } = list(world, 0, { stateFilters: ['Ongoing', 'Foo'] })
     expect(unknownStateFilters).toEqual(['Foo'])

@@ -11,7 +11,9 @@ import { ReplicaCluster } from '../../../support/broker/replica-cluster.ts'
 
 const OFFSETS = '__consumer_offsets'
 
-/** One broker with `orders` (two partitions) and a partition of the offsets topic, and a group coordinator by script. */
+/**
+ * One broker with `orders` (two partitions), one offsets partition and a stub group coordinator.
+ */
 class World {
   readonly cluster = new ReplicaCluster({
     seed: 4,
@@ -102,7 +104,7 @@ class World {
 }
 
 describe('WriteTxnMarkers', () => {
-  it('writes no marker of a producer that is none', () => {
+  it('writes no marker for an invalid producer', () => {
     const world = new World()
     const refused = [['orders', [0, ErrorCode.UNKNOWN_SERVER_ERROR]]]
     expect(world.end({ producerId: -1 })).toEqual(refused)
@@ -125,7 +127,7 @@ describe('WriteTxnMarkers', () => {
     expect([world.log(0).lastStableOffset, world.log(1).lastStableOffset]).toEqual([2, 2])
   })
 
-  it('notes what was aborted', () => {
+  it('records aborted transactions', () => {
     const world = new World()
     world.produce(7)
     world.end({ isCommit: false })
@@ -145,7 +147,7 @@ describe('WriteTxnMarkers', () => {
     ])
   })
 
-  it('has the group coordinator end what concerns offsets', () => {
+  it('passes markers for the offsets topic to the group coordinator', () => {
     const world = new World()
     const topics = [{ name: OFFSETS, partitionIndexes: [0] }]
     const marker = { epoch: 4, isCommit: false, coordinatorEpoch: 2, transactionVersion: 2 }
@@ -158,14 +160,14 @@ describe('WriteTxnMarkers', () => {
     [ErrorCode.NOT_COORDINATOR, ErrorCode.NOT_LEADER_OR_FOLLOWER],
     [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NOT_LEADER_OR_FOLLOWER],
     [ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.INVALID_PRODUCER_EPOCH],
-  ])('tells error %i of the group coordinator as %i', (error, shown) => {
+  ])('maps group coordinator error %i to %i', (error, shown) => {
     const world = new World()
     world.groupError = error
     const topics = [{ name: OFFSETS, partitionIndexes: [0] }]
     expect(world.end({}, topics)).toEqual([[OFFSETS, [0, shown]]])
   })
 
-  it('answers a request without markers', () => {
+  it('responds to a request without markers', () => {
     const { cluster } = new World()
     const replicas = cluster.broker(1).manager
     const api = new ApiWorld({ services: { replicas } })
@@ -174,7 +176,7 @@ describe('WriteTxnMarkers', () => {
 })
 
 describe('DescribeProducers', () => {
-  it('shows what a partition knows, and where an open transaction began', () => {
+  it("returns a partition's producers and the start offset of an open transaction", () => {
     const world = new World()
     world.produce(6)
     world.end({ producerId: 6, coordinatorEpoch: 3 })

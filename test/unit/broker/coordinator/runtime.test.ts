@@ -1,5 +1,5 @@
-// Goal: the promises of the runtime, whatever the shard is. Method: a shard that only remembers what
-// it has replayed, over a log whose high watermark the test moves.
+// Tests the runtime's guarantees with a shard that only records what it replays, over a log whose
+// high watermark the test controls.
 import { describe, expect, it } from 'vitest'
 import { CoordinatorRuntime } from '../../../../broker/coordinator/runtime.ts'
 import {
@@ -109,7 +109,7 @@ function errorAnswer(error: ErrorCode): string {
 }
 
 describe('CoordinatorRuntime', () => {
-  it('replays at once and answers when the write is committed', () => {
+  it('replays immediately and responds once the write is committed', () => {
     const { log, write, answers, active } = fixture()
     log.isHeld = true
     write('a')
@@ -134,7 +134,7 @@ describe('CoordinatorRuntime', () => {
     expect(answers.slice(3)).toEqual(['wrote b', 'saw 2'])
   })
 
-  it('lets an answer that tells nothing of the log leave at once', () => {
+  it('responds immediately if the outcome skips the commit wait', () => {
     const { log, write, ask, answers } = fixture()
     log.isHeld = true
     write('a')
@@ -189,13 +189,13 @@ describe('CoordinatorRuntime', () => {
     })
   })
 
-  it('answers NOT_COORDINATOR for a partition that it does not lead', () => {
+  it('returns NOT_COORDINATOR for a partition that it does not lead', () => {
     const { ask, answers } = fixture()
     ask(() => ({ records: [], response: 'never' }), 7)
     expect(answers).toEqual([errorAnswer(ErrorCode.NOT_COORDINATOR)])
   })
 
-  it('answers every open request once when it resigns', () => {
+  it('responds once to every pending request when it resigns', () => {
     const { log, world, runtime, write, read, ask, answers } = fixture()
     log.isHeld = true
     write('a')
@@ -212,7 +212,7 @@ describe('CoordinatorRuntime', () => {
     expect(runtime.openCount).toBe(0)
   })
 
-  it('tells COORDINATOR_NOT_AVAILABLE when the commit does not come in time, and keeps the record', () => {
+  it('returns COORDINATOR_NOT_AVAILABLE if the commit times out, and keeps the record', () => {
     const { log, world, write, answers, active } = fixture()
     log.isHeld = true
     write('a')
@@ -238,7 +238,7 @@ describe('CoordinatorRuntime', () => {
     expect(active().seen).toEqual([])
   })
 
-  it('tells a failed append at once even while older writes wait for their commit', () => {
+  it('reports a failed append immediately, even while older writes await their commit', () => {
     const { log, write, answers } = fixture()
     log.isHeld = true
     write('a')
@@ -247,7 +247,7 @@ describe('CoordinatorRuntime', () => {
     expect(answers).toEqual([errorAnswer(ErrorCode.COORDINATOR_NOT_AVAILABLE)])
   })
 
-  it('runs the hook of an append that failed, which may answer a kept reply', () => {
+  it('runs the hook of a failed append, which can respond through a kept reply', () => {
     const { log, ask, answers } = fixture()
     log.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
     ask((_, reply) => ({ records: [record('a')], onAppendFailed: (error) => reply.fail(error) }))
@@ -285,7 +285,7 @@ describe('CoordinatorRuntime', () => {
     expect(active().seen).toEqual(['0 a of 9'])
   })
 
-  it('takes a request that an answer leads to after the step, not in the middle of it', () => {
+  it('queues a request that a response triggers until the current operation ends', () => {
     const { runtime, answers, write, log } = fixture()
     runtime.request<string>({
       partition: 0,
@@ -301,7 +301,7 @@ describe('CoordinatorRuntime', () => {
     expect(log.records(0)).toHaveLength(2)
   })
 
-  it('answers COORDINATOR_NOT_AVAILABLE once it is closed', () => {
+  it('returns COORDINATOR_NOT_AVAILABLE once it is closed', () => {
     const { runtime, log, write, answers } = fixture()
     log.isHeld = true
     write('a')
@@ -314,7 +314,7 @@ describe('CoordinatorRuntime', () => {
 })
 
 describe('elections', () => {
-  it('answers COORDINATOR_LOAD_IN_PROGRESS until the log is replayed, in steps', () => {
+  it('returns COORDINATOR_LOAD_IN_PROGRESS until the log is replayed, in steps', () => {
     const { world, log, runtime, read, answers, kinds, active } = fixture({
       isElected: false,
       loadStepBytes: 2000,
@@ -334,7 +334,7 @@ describe('elections', () => {
     expect(kinds).toContain('coordinator.loaded')
   })
 
-  it('replays what is not committed yet, and holds answers until it is', () => {
+  it('replays uncommitted records, and holds responses until they are committed', () => {
     const { world, log, runtime, read, answers } = fixture({ isElected: false })
     log.isHeld = true
     log.inject(0, writeBatch({ records: [record('a')], timestampMs: 1 }))
@@ -346,7 +346,7 @@ describe('elections', () => {
     expect(answers).toEqual(['saw 1'])
   })
 
-  it('begins at the log start and takes up the middle of a log with gaps', () => {
+  it('starts at the log start offset and handles gaps in the log', () => {
     const { world, log, runtime, active } = fixture({ isElected: false })
     for (const key of ['a', 'b', 'c']) {
       log.inject(0, writeBatch({ records: [record(key)], timestampMs: 1 }))
@@ -357,7 +357,7 @@ describe('elections', () => {
     expect(active().seen).toEqual(['1 b', '2 c'])
   })
 
-  it('tells a shard of transactions and how they ended', () => {
+  it('replays transactional records and their markers', () => {
     const { world, log, runtime, active } = fixture({ isElected: false })
     const producer = { producerId: 5, producerEpoch: 0, isTransactional: true, timestampMs: 1 }
     log.inject(0, writeBatch({ ...producer, records: [record('a')], baseSequence: 0 }))

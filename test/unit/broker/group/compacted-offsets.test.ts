@@ -1,6 +1,6 @@
-// Goal: a coordinator that is loaded from a compacted partition of __consumer_offsets holds what one
-// holds that is loaded from the whole log. Method: random commits, generations and tombstones; the
-// dump of a replay before and after each of several compactions.
+// Loading a compacted __consumer_offsets partition must give the same state as loading the full
+// log. The test writes random commits, generations and tombstones, and compares replays before and
+// after each compaction.
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
@@ -45,7 +45,7 @@ function dump(log: PartitionLog): string {
 }
 
 describe('the groups of a compacted partition', () => {
-  it.each([1, 2, 3])('are those of the whole log (seed %i)', async (seed) => {
+  it.each([1, 2, 3])('match those of the full log (seed %i)', async (seed) => {
     const random = new SimRandom(seed, 1)
     const config = { cleanupPolicy: ['compact'], segmentBytes: 1500, deleteRetentionMs: 100 }
     const log = openLog(new MemoryDisk(), { config })

@@ -21,7 +21,7 @@ describe('a group whose coordinator moves', () => {
     expect(world.shard.persisted()).toEqual(world.replayed())
   })
 
-  it('gives its members a whole session after loading', () => {
+  it('gives its members a full session timeout after loading', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     world.run(9000)
@@ -33,7 +33,7 @@ describe('a group whose coordinator moves', () => {
     expect([...world.shard.classicGroup('g')!.members.keys()]).toEqual([memberIds[0]])
   })
 
-  it('is back at its last assignment when a rebalance was under way', () => {
+  it('returns to its last assignment if a rebalance was in progress', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     const late = world.joinNew()
@@ -70,7 +70,7 @@ describe('a group whose coordinator moves', () => {
     expect(again[0]!.response.members).toHaveLength(3)
   })
 
-  it('loses a commit that never was committed, and the client was not told that it was', () => {
+  it('loses an offset commit that was neither replicated nor acknowledged', () => {
     const world = new GroupWorld()
     world.commit(1)
     world.log.isHeld = true
@@ -81,7 +81,7 @@ describe('a group whose coordinator moves', () => {
     expect(world.committedOffset()).toBe(1)
   })
 
-  it('keeps a commit that the new coordinator had, and answers it when it is committed', () => {
+  it('keeps an offset commit that the new coordinator has, and returns it once committed', () => {
     const world = new GroupWorld()
     world.commit(1)
     world.log.isHeld = true
@@ -93,7 +93,7 @@ describe('a group whose coordinator moves', () => {
     expect(fetched.response.groups[0]!.topics[0]!.partitions[0]!.committedOffset).toBe(2)
   })
 
-  it('asks for a rebalance when it is larger than the new coordinator allows', () => {
+  it('rebalances if it is larger than the new coordinator allows', () => {
     const small = { maxSize: 2 }
     const world = new GroupWorld()
     world.stableGroup(3)
@@ -102,7 +102,7 @@ describe('a group whose coordinator moves', () => {
     expect(world.shard.classicGroup('g')!.state).toBe('PreparingRebalance')
   })
 
-  it('tells of loading and unloading', () => {
+  it('emits events for loading and unloading', () => {
     const world = new GroupWorld()
     world.commit(1)
     world.failOver()
@@ -120,7 +120,7 @@ describe('a group whose coordinator moves', () => {
     expect(states).toEqual([])
   })
 
-  it('is loaded in steps when its log is large, and refuses requests meanwhile', () => {
+  it('is loaded in steps if its log is large, and rejects requests meanwhile', () => {
     const world = new GroupWorld({ config: { offsetsLoadBufferBytes: 10_000 } })
     for (let index = 0; index < 3000; index += 1) world.commit(index, { groupId: `g${index % 50}` })
     world.log.readCount = 0

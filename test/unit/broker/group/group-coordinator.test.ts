@@ -65,7 +65,7 @@ describe('DescribeGroups', () => {
     expect(group!.members.map(({ memberMetadata }) => memberMetadata.length)).toEqual([0, 0])
   })
 
-  it('calls an unknown group Dead, and an error from v6 on', () => {
+  it('reports an unknown group as Dead, with an error from v6', () => {
     const world = new GroupWorld()
     expect(describeGroups(world, 5, ['x'])[0]).toMatchObject({ groupState: 'Dead', errorCode: 0 })
     expect(describeGroups(world, 6, ['x'])[0]).toMatchObject({
@@ -75,7 +75,7 @@ describe('DescribeGroups', () => {
     })
   })
 
-  it('answers each group by itself, in the order asked, also when there is none', () => {
+  it('returns one result per group in request order, and none for an empty request', () => {
     const world = new GroupWorld({ partitionCount: 3 })
     const groups = ['a', 'b', 'c', 'd']
     const described = describeGroups(world, 6, groups)
@@ -188,7 +188,7 @@ describe('the group coordinator', () => {
     expect(world.join().response.errorCode).toBe(ErrorCode.NOT_COORDINATOR)
   })
 
-  it('answers everything once when it is closed', () => {
+  it('responds once to every pending request when it is closed', () => {
     const world = new GroupWorld()
     const join = world.joinNew()
     world.coordinator.close()

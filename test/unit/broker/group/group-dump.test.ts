@@ -1,6 +1,5 @@
-// Goal: the dump of a shard is what a replay of its log gives (G5), and tells every change of what replay determines.
-// Method: groups with members, offsets and a rebalance under way; then memory is changed field by field.
-// The model test of groups compares both after every step of its random runs.
+// A shard's dump must match a replay of its log and reflect every persistent field. The tests
+// change memory field by field. The group model test also compares both after every step.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../broker/group/group-dump.ts'
 import { GroupWorld } from '../../../support/broker/group-world.ts'
@@ -13,7 +12,7 @@ function stableWorld(): GroupWorld {
 }
 
 describe('the dump of a group shard', () => {
-  it('is that of a replay', () => {
+  it('matches that of a replay', () => {
     const world = stableWorld()
     const dump = dumpOfGroups(world.shard)
     expect(dump).toBe(world.replayedDump())
@@ -22,7 +21,7 @@ describe('the dump of a group shard', () => {
     expect(dump).toMatch(/^offset "g" .* 77 epoch /m)
   })
 
-  it('leaves out a rebalance under way and who waits to join', () => {
+  it('omits a rebalance in progress and pending members', () => {
     const world = stableWorld()
     const before = dumpOfGroups(world.shard)
     world.joinNew()

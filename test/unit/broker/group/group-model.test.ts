@@ -1,6 +1,6 @@
-// Goal: the invariants G1 to G5 (and in the end G9) hold for one group under any order of joins, syncs,
-// commits, crashes, lost commits, failed writes, slow replication and changes of the coordinator.
-// Method: random lists of actions drive model clients; GroupModel checks after each action.
+// Random actions drive model clients: joins, syncs, commits, crashes, lost commits, failed writes,
+// slow replication and coordinator changes. GroupModel checks the group invariants after each
+// action, and that the group finally stabilizes.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
@@ -92,7 +92,7 @@ function play(list: readonly (readonly [ActionName, number])[], seed: number): G
 }
 
 describe('a group under random events', () => {
-  it('keeps its invariants and comes to rest', { timeout: 60_000 }, () => {
+  it('keeps its invariants and stabilizes', { timeout: 60_000 }, () => {
     fc.assert(
       fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {
         play(list, seed)

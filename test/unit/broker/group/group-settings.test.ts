@@ -44,11 +44,11 @@ describe('the settings of all groups', () => {
       { 'group.consumer.assignors': 'uniform,mine' },
       'group.consumer.assignors: unknown assignor "mine"; the supported assignors are uniform and range',
     ],
-  ])('%o are refused', (properties, message) => {
+  ])('%o are rejected', (properties, message) => {
     expect(() => groupConfigFrom(brokerConfig(properties))).toThrow(message)
   })
 
-  it('name the policy of migrations in any case', () => {
+  it('accept the migration policy in any letter case', () => {
     const config = brokerConfig({ 'group.consumer.migration.policy': 'Upgrade' })
     expect(groupConfigFrom(config).consumerMigrationPolicy).toBe('upgrade')
     expect(groupConfigFrom(brokerConfig())).toEqual(DEFAULT_GROUP_CONFIG)

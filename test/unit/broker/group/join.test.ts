@@ -5,7 +5,7 @@ import { GroupWorld, subscription } from '../../../support/broker/group-world.ts
 const MEMBER_ID = /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/
 
 describe('a first join', () => {
-  it.each([4, 5, 6, 7, 8, 9])('of v%i is told to come back with a member id', (version) => {
+  it.each([4, 5, 6, 7, 8, 9])('of v%i must rejoin with its assigned member ID', (version) => {
     const world = new GroupWorld()
     const first = world.join({}, version).response
     expect(first.errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED)
@@ -27,7 +27,7 @@ describe('a first join', () => {
     ])
   })
 
-  it.each([0, 1, 2, 3])('of v%i is accepted at once', (version) => {
+  it.each([0, 1, 2, 3])('of v%i is accepted immediately', (version) => {
     const world = new GroupWorld()
     const join = world.join({}, version)
     world.run(1)
@@ -42,13 +42,13 @@ describe('a first join', () => {
     expect([...world.shard.classicGroup('g')!.members.values()][0]!.rebalanceTimeoutMs).toBe(12_345)
   })
 
-  it('of an unknown client id has a member id all the same', () => {
+  it('gets a member ID even without a client ID', () => {
     const world = new GroupWorld()
     const join = world.join({}, 9, { clientId: '', clientHost: '/::1' })
     expect(join.response.memberId).toMatch(/^-[0-9a-f]{8}-/)
   })
 
-  it('makes the group by a record, so that it survives the coordinator', () => {
+  it('persists the new group, so that it survives a coordinator change', () => {
     const world = new GroupWorld()
     world.join()
     expect(world.log.records(0)).toHaveLength(1)
@@ -64,7 +64,7 @@ describe('a first join', () => {
   })
 })
 
-describe('a join that cannot be taken', () => {
+describe('a rejected join', () => {
   it.each([
     ['an empty group id', { groupId: '' }, 'INVALID_GROUP_ID'],
     ['a session timeout that is too short', { sessionTimeoutMs: 5999 }, 'INVALID_SESSION_TIMEOUT'],
@@ -145,7 +145,7 @@ describe('the initial delay', () => {
     expect(first.isAnswered).toBe(true)
   })
 
-  it('is over at once when it is 0', () => {
+  it('is skipped when it is 0', () => {
     const world = new GroupWorld()
     const join = world.joinNew()
     world.run(1)
@@ -212,7 +212,7 @@ describe('a rebalance', () => {
     expect(again.response.generationId).toBe(2)
   })
 
-  it('ends in an empty group when nobody comes back', () => {
+  it('ends in an empty group if no member rejoins', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     world.leave({ members: [{ memberId: memberIds[1] }] })
@@ -243,7 +243,7 @@ describe('a rebalance', () => {
     )
   })
 
-  it('tells of every state in an event', () => {
+  it('emits an event for every state', () => {
     const world = new GroupWorld()
     world.stableGroup(1)
     const states = world.events
@@ -282,7 +282,7 @@ describe('a member that joins again', () => {
     expect(world.shard.classicGroup('g')!.state).toBe('PreparingRebalance')
   })
 
-  it('takes the place of its own join that still waits', () => {
+  it('replaces its own pending join', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     const first = world.join({ memberId: memberIds[0] })
@@ -292,7 +292,7 @@ describe('a member that joins again', () => {
     expect(second.response.generationId).toBe(2)
   })
 
-  it('is forgotten when it is new and waits for more than five minutes', () => {
+  it('is removed if it is new and waits for more than five minutes', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     const stay = {

@@ -17,7 +17,7 @@ describe('selectProtocol', () => {
     expect(selectProtocol(members.map((names) => protocols(names.split(' '))))).toBe(expected)
   })
 
-  it('never chooses what somebody does not support, and always what most prefer of the rest', () => {
+  it('chooses the most preferred of the protocols that every member supports', () => {
     const names = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd'), { minLength: 1 })
     fc.assert(
       fc.property(fc.array(names, { minLength: 1, maxLength: 6 }), (lists) => {

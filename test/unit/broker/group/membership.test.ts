@@ -39,7 +39,7 @@ describe('SyncGroup', () => {
     },
   )
 
-  it('answers nobody before the assignment is committed', () => {
+  it('does not respond before the assignment is committed', () => {
     const world = new GroupWorld()
     const [leader, follower] = joined(world, 2)
     world.log.isHeld = true
@@ -87,7 +87,7 @@ describe('SyncGroup', () => {
     expect(sync.response.errorCode).toBe(ErrorCode[error])
   })
 
-  it('is refused while a rebalance is under way, which also ends those that wait', () => {
+  it('is rejected during a rebalance, which also fails pending syncs', () => {
     const world = new GroupWorld()
     const [leader, follower] = joined(world, 2)
     const waiting = world.sync({ memberId: follower, generationId: 1 })
@@ -112,7 +112,7 @@ describe('SyncGroup', () => {
 })
 
 describe('Heartbeat', () => {
-  it.each([0, 1, 2, 3, 4])('v%i is answered NONE by a stable group', (version) => {
+  it.each([0, 1, 2, 3, 4])('v%i returns NONE in a stable group', (version) => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     for (const memberId of memberIds) {
@@ -120,7 +120,7 @@ describe('Heartbeat', () => {
     }
   })
 
-  it('is answered NONE while the assignment is awaited', () => {
+  it('returns NONE during the sync phase', () => {
     const world = new GroupWorld()
     const [leader] = joined(world, 1)
     expect(world.heartbeat({ memberId: leader, generationId: 1 }).response.errorCode).toBe(0)
@@ -161,7 +161,7 @@ describe('Heartbeat', () => {
     expect(joins.map((each) => each.response.leader)).toEqual([memberIds[1], memberIds[1]])
   })
 
-  it('is answered NONE while the partition is loading', () => {
+  it('returns NONE while the partition is loading', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     world.failOver({ isLoading: true })
@@ -172,7 +172,7 @@ describe('Heartbeat', () => {
 })
 
 describe('LeaveGroup', () => {
-  it.each([0, 1, 2])('v%i takes one member out', (version) => {
+  it.each([0, 1, 2])('v%i removes one member', (version) => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     expect(world.leave({ memberId: memberIds[1] }, version).response).toMatchObject({
@@ -185,7 +185,7 @@ describe('LeaveGroup', () => {
     expect(beat.response.errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
   })
 
-  it.each([3, 4, 5])('v%i takes several out and has an error for each', (version) => {
+  it.each([3, 4, 5])('v%i removes several members, with a result for each', (version) => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     const members = [{ memberId: memberIds[1] }, { memberId: 'm' }]
@@ -199,7 +199,7 @@ describe('LeaveGroup', () => {
     })
   })
 
-  it('leaves an empty group behind at once when the last member goes, and its answer waits', () => {
+  it('empties the group immediately when the last member leaves, but responds after the commit', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     world.log.isHeld = true
@@ -219,7 +219,7 @@ describe('LeaveGroup', () => {
     expect(world.shard.classicGroup('g')!.state).toBe('Empty')
   })
 
-  it('answers a join of the member that still waits', () => {
+  it("fails the member's pending join", () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(2)
     const join = world.join({ memberId: memberIds[0] })
@@ -227,7 +227,7 @@ describe('LeaveGroup', () => {
     expect(join.response).toMatchObject({ errorCode: ErrorCode.UNKNOWN_MEMBER_ID, memberId: '' })
   })
 
-  it('forgets a member id that was given out and never used', () => {
+  it('removes a member ID that was issued but never used', () => {
     const world = new GroupWorld()
     world.stableGroup(1)
     const { memberId } = world.join().response

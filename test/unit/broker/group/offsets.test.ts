@@ -92,7 +92,7 @@ describe('OffsetCommit', () => {
     expect(fetched.response.groups[0]!.topics[0]!.partitions[0]!.committedOffset).toBe(42)
   })
 
-  it('refuses topics that do not exist and commits the others', () => {
+  it('rejects unknown topics and commits the others', () => {
     const world = new GroupWorld()
     const partitions = [{ partitionIndex: 0, committedOffset: 1 }]
     const { response } = commit(world, 8, {
@@ -110,7 +110,7 @@ describe('OffsetCommit', () => {
     expect(world.shard.groups.has('new')).toBe(false)
   })
 
-  it('refuses metadata that is too long, for its partition only', () => {
+  it('rejects only the partition whose metadata is too long', () => {
     const world = new GroupWorld({ config: { offsetMetadataMaxBytes: 5 } })
     const { response } = commit(world, 8, {
       topics: [
@@ -140,7 +140,7 @@ describe('OffsetCommit', () => {
     )
   })
 
-  it('tells the error of the log for every partition', () => {
+  it("returns the log's error for every partition", () => {
     const world = new GroupWorld()
     world.log.appendError = ErrorCode.NOT_LEADER_OR_FOLLOWER
     const error = world.commit(1).response.topics[0]!.partitions[0]!.errorCode
@@ -171,7 +171,7 @@ describe('OffsetCommit', () => {
     expect(world.committedOffset()).toBe(-1)
   })
 
-  it('is taken from the current generation only, and not before the assignment is known', () => {
+  it('is accepted only from the current generation, and not during the sync phase', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     const [memberId] = memberIds
@@ -189,7 +189,7 @@ describe('OffsetCommit', () => {
     expect(errorOf(1)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  it('shows that the member lives', () => {
+  it("extends the member's session", () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     for (let step = 0; step < 5; step += 1) {
@@ -199,7 +199,7 @@ describe('OffsetCommit', () => {
     expect(world.shard.classicGroup('g')!.state).toBe('Stable')
   })
 
-  it('is taken by an empty group without a member', () => {
+  it('is accepted by an empty group without a member ID', () => {
     const world = new GroupWorld()
     const { memberIds } = world.stableGroup(1)
     world.leave({ members: [{ memberId: memberIds[0] }] })
@@ -226,7 +226,7 @@ describe('OffsetFetch', () => {
     return world
   }
 
-  it.each([1, 2, 3, 4, 5, 6, 7])('v%i answers for one group', (version) => {
+  it.each([1, 2, 3, 4, 5, 6, 7])('v%i returns the offsets of one group', (version) => {
     const topics = [{ name: 'foo', partitionIndexes: [1, 9] }]
     const { response } = fetch(filled(), version, { groupId: 'g', topics })
     const epoch = version >= 5 ? 4 : -1
@@ -265,7 +265,7 @@ describe('OffsetFetch', () => {
     },
   )
 
-  it.each([8, 9])('v%i answers for several groups', (version) => {
+  it.each([8, 9])('v%i returns the offsets of several groups', (version) => {
     const { response } = fetch(filled(), version, {
       groups: [
         { groupId: 'g', topics: null },
@@ -306,7 +306,7 @@ describe('OffsetFetch', () => {
     expect(named[1]!.topics.map(({ topicId }) => topicId)).toEqual([FOO_ID, BAR_ID])
   })
 
-  it('has its error where the version has a place for it', () => {
+  it('puts its error in the field that the version provides', () => {
     const world = new GroupWorld({ isIdle: true })
     const topics = [{ name: 'foo', partitionIndexes: [1] }]
     const one = (version: number) => fetch(world, version, { groupId: 'g', topics }).response
@@ -316,7 +316,7 @@ describe('OffsetFetch', () => {
     expect(several.groups).toMatchObject([{ errorCode: ErrorCode.NOT_COORDINATOR, topics: [] }])
   })
 
-  it('refuses unstable offsets to those who ask for stable ones', () => {
+  it('rejects pending offsets if stable offsets are required', () => {
     const world = filled()
     const producer = { producerId: 7, producerEpoch: 0, isTransactional: true, timestampMs: 1 }
     const key = { group: 'g', topic: 'foo', partition: 0 }
@@ -388,7 +388,7 @@ describe('OffsetDelete', () => {
     expect(world.log.appendCount).toBe(before)
   })
 
-  it('is refused for an unknown group, and for members of a protocol it cannot read', () => {
+  it('is rejected for an unknown group, and for an active group of another protocol type', () => {
     const world = new GroupWorld()
     expect(deleteOffsets(world, ['foo']).response.errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     expect(deleteOffsets(world, ['foo'], '').response.errorCode).toBe(ErrorCode.INVALID_GROUP_ID)
@@ -443,7 +443,7 @@ describe('expiry', () => {
     expect(groups[0]!.topics.map(({ name }) => name)).toEqual(['foo'])
   })
 
-  it('follows the retention that an old commit asked for, in the old record version', () => {
+  it('applies the retention that an old commit requested, in the old record version', () => {
     const world = new GroupWorld(CONFIG)
     const partitions = [{ partitionIndex: 0, committedOffset: 1 }]
     commit(world, 2, { retentionTimeMs: 1_000_000, topics: [{ name: 'foo', partitions }] })

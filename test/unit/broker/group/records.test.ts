@@ -113,12 +113,12 @@ describe('records of __consumer_offsets', () => {
     })
   })
 
-  it('of types from elsewhere are told apart', () => {
+  it('of other types are recognized as such', () => {
     const key = encodeCoordinatorKey(consumerGroupMetadataKey, { groupId: 'g' })
     expect(decodeGroupRecord({ key, value: null })).toEqual({ kind: 'other', type: 3 })
   })
 
-  it('that are cut short or of an unknown version are refused, never half read', () => {
+  it('that are truncated or of an unknown version are rejected, never partly read', () => {
     const { key, value } = offsetCommitRecord(KEY, { offset: 5, metadata: 'some text' })
     fc.assert(
       fc.property(fc.nat({ max: value!.length - 1 }), (length) => {

@@ -17,7 +17,7 @@ function staticGroup(world: GroupWorld): { readonly a: string; readonly b: strin
 }
 
 describe('a static member', () => {
-  it('joins at once, with an id made of its instance id', () => {
+  it('joins immediately, with an ID based on its instance ID', () => {
     const world = new GroupWorld()
     const join = world.join({ groupInstanceId: 'a' })
     world.run(1)
@@ -37,7 +37,7 @@ describe('a static member', () => {
     expect(sync.response.assignment.toString()).toBe('B')
   })
 
-  it('fences its former self', () => {
+  it('fences its previous member ID', () => {
     const world = new GroupWorld()
     const { b } = staticGroup(world)
     world.join({ groupInstanceId: 'b' })
@@ -50,7 +50,7 @@ describe('a static member', () => {
     expect(leave.response.members[0]!.errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  it('as a leader skips the assignment from v9 on; before, it takes itself for a follower', () => {
+  it('as leader skips the assignment from v9, and acts as a follower in older versions', () => {
     const world = new GroupWorld()
     const { a } = staticGroup(world)
     const old = world.join({ groupInstanceId: 'a' }, 8).response
@@ -69,7 +69,7 @@ describe('a static member', () => {
     expect(beat.response.errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('is told when its new id cannot be written, and the old id stays', () => {
+  it('gets an error and keeps the old ID if the new one cannot be written', () => {
     const world = new GroupWorld()
     const { b } = staticGroup(world)
     world.log.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
@@ -79,7 +79,7 @@ describe('a static member', () => {
     expect(beat.response.errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('makes a rebalance when it comes back with protocols that change the choice', () => {
+  it('triggers a rebalance if it returns with protocols that change the selection', () => {
     const world = new GroupWorld()
     const metadata = subscription(['foo'])
     const both = [
@@ -93,7 +93,7 @@ describe('a static member', () => {
     expect(again.response).toMatchObject({ generationId: 2, protocolName: 'sticky' })
   })
 
-  it('makes a rebalance when it comes back while the assignment is made', () => {
+  it('triggers a rebalance if it returns during the sync phase', () => {
     const world = new GroupWorld()
     const joins = ['a', 'b'].map((groupInstanceId) => world.join({ groupInstanceId }))
     world.run(1)
@@ -124,7 +124,7 @@ describe('a static member', () => {
     expect(world.shard.classicGroup('g')!.members.has(b)).toBe(false)
   })
 
-  it('does not complete a rebalance while nobody but absent static members is left', () => {
+  it('does not complete a rebalance while only absent static members remain', () => {
     const world = new GroupWorld()
     const { b } = staticGroup(world)
     world.leave({ members: [{ groupInstanceId: 'a' }] })

@@ -1,5 +1,5 @@
-// Goal: offsets committed with a transaction count when its marker says so, and never before; a replay of the log gives
-// the same at every step.
+// Transactional offsets take effect with the commit marker and never earlier. A replay of the log
+// must give the same state at every step.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../broker/group/group-dump.ts'
@@ -58,7 +58,7 @@ function end(world: GroupWorld, producerId: number, isCommit: boolean): ErrorCod
   return outcome
 }
 
-/** Offset and error of a partition of foo, for who asks for stable ones or not. */
+/** The offset and error of a partition of foo, with or without `requireStable`. */
 function ask(world: GroupWorld, requireStable: boolean, partition = 0) {
   const request = {
     groupId: 'g',
@@ -105,7 +105,7 @@ describe('TxnOffsetCommit', () => {
     expect(marker).toMatchObject({ producerId: 7, isTransactional: true, isControl: true })
   })
 
-  it('is answered when it is in the log for good, and so is the marker', () => {
+  it('responds once the write is committed, as does the marker', () => {
     const world = new GroupWorld()
     world.log.isHeld = true
     const held = commitHeld(world, 7, 42)
@@ -123,7 +123,7 @@ describe('TxnOffsetCommit', () => {
     expect(ask(world, true)).toEqual([50, ErrorCode.NONE])
   })
 
-  it('believes a producer that names no member, and checks one that does', () => {
+  it('accepts a producer without a member ID, and validates one that has it', () => {
     const world = new GroupWorld()
     const { memberIds, generation } = world.stableGroup(1)
     const [memberId] = memberIds
@@ -141,7 +141,7 @@ describe('TxnOffsetCommit', () => {
     expect(as({ groupId: '' })).toBe(ErrorCode.INVALID_GROUP_ID)
   })
 
-  it('v6 tells an unknown topic id, an unknown group and a stale epoch by their names', () => {
+  it('v6 returns specific errors for an unknown topic ID, an unknown group and a stale epoch', () => {
     const world = new GroupWorld()
     const topics = [{ topicId: 'bm9uZW5vbmVub25lbm9uZQ', partitions: [{ partitionIndex: 0 }] }]
     expect(commit(world, 7, 42, { version: 6, request: { topics } })).toBe(
@@ -161,7 +161,7 @@ describe('TxnOffsetCommit', () => {
     expect(errors()).toEqual([ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH])
   })
 
-  it('refuses long metadata and topics that do not exist alone', () => {
+  it('rejects only the partitions with long metadata or unknown topics', () => {
     const world = new GroupWorld()
     expect(commit(world, 7, 42, { metadata: 'x'.repeat(4097) })).toBe(
       ErrorCode.OFFSET_METADATA_TOO_LARGE,
@@ -170,7 +170,7 @@ describe('TxnOffsetCommit', () => {
     expect(world.log.logEndOffset(0)).toBe(0)
   })
 
-  it('asks the transaction coordinator as its client understands it', () => {
+  it("verifies the transaction according to the client's version", () => {
     const world = new GroupWorld()
     const asked: unknown[] = []
     world.verifyTransaction = (partition, producer, done) => {
@@ -191,14 +191,14 @@ describe('TxnOffsetCommit', () => {
     [ErrorCode.TRANSACTION_ABORTABLE, 5, ErrorCode.TRANSACTION_ABORTABLE],
     [ErrorCode.CONCURRENT_TRANSACTIONS, 5, ErrorCode.CONCURRENT_TRANSACTIONS],
     [ErrorCode.INVALID_PRODUCER_EPOCH, 3, ErrorCode.INVALID_PRODUCER_EPOCH],
-  ])('answers error %i of the verification in v%i with %i', (error, version, shown) => {
+  ])('maps verification error %i in v%i to %i', (error, version, shown) => {
     const world = new GroupWorld()
     world.verifyTransaction = (_partition, _producer, done) => done(error, null)
     expect(commit(world, 7, 42, { version })).toBe(shown)
     expect(world.log.logEndOffset(0)).toBe(0)
   })
 
-  it('passes on what the log says of the producer', () => {
+  it("returns the log's producer errors", () => {
     const world = new GroupWorld()
     world.log.appendError = ErrorCode.INVALID_PRODUCER_EPOCH
     expect(commit(world, 7, 42)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -255,7 +255,7 @@ describe('a group with offsets in an open transaction', () => {
   })
 })
 
-it('says that it coordinates no such partition when a marker comes too late', () => {
+it('returns NOT_COORDINATOR for a marker that arrives after it has resigned', () => {
   const world = new GroupWorld({ isIdle: true })
   expect(end(world, 7, true)).toBe(ErrorCode.NOT_COORDINATOR)
 })

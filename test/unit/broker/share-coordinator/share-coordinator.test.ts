@@ -1,5 +1,5 @@
-// Goal: what leaders of share partitions and offsets tools get from the share coordinator, after the rules of Kafka's
-// ShareCoordinatorShardTest. Method: one coordinator over a log in memory.
+// Follows the rules in Kafka's ShareCoordinatorShardTest, with one coordinator and an in-memory
+// log.
 import { describe, expect, it } from 'vitest'
 import { decodeShareRecord } from '../../../../broker/share-coordinator/records.ts'
 import { present } from '../../../../src/base/assert.ts'
@@ -19,7 +19,7 @@ function written(world: ShareCoordinatorWorld): readonly string[] {
 }
 
 describe('the state of a share partition', () => {
-  it('is begun, written and read', () => {
+  it('is initialized, written and read', () => {
     const world = new ShareCoordinatorWorld()
     expect(world.initialize(3)).toEqual(['NONE'])
     expect(world.read()).toEqual(['3 from -1:'])
@@ -31,7 +31,7 @@ describe('the state of a share partition', () => {
     expect(written(world)).toEqual(['snapshot 0', 'update', 'update'])
   })
 
-  it('does not go back for a request that was under way while its repetition was answered', () => {
+  it('is not moved back by a delayed request whose retry has completed', () => {
     const world = new ShareCoordinatorWorld()
     world.initialize(1)
     world.write('3-3:2x1', { startOffset: 3, deliveryCompleteCount: 1 })
@@ -41,7 +41,7 @@ describe('the state of a share partition', () => {
     expect(world.state()?.deliveryCompleteCount).toBe(3)
   })
 
-  it('begins anew at an offset under a higher epoch, with nothing of before', () => {
+  it('is reinitialized at a new offset under a higher epoch, discarding the old state', () => {
     const world = new ShareCoordinatorWorld()
     world.initialize(1)
     world.write('0-4:2x1', { startOffset: 0 })
@@ -52,7 +52,7 @@ describe('the state of a share partition', () => {
     expect(world.write('0-4:2x1')).toEqual(['FENCED_STATE_EPOCH'])
   })
 
-  it('is not read or written before it is begun', () => {
+  it('cannot be read or written before it is initialized', () => {
     const world = new ShareCoordinatorWorld()
     expect(world.read()).toEqual(['INVALID_REQUEST'])
     expect(world.write('0-4:2x1')).toEqual(['INVALID_REQUEST'])
@@ -61,7 +61,7 @@ describe('the state of a share partition', () => {
     expect(written(world)).toEqual([])
   })
 
-  it('belongs to a partition of a topic that there is', () => {
+  it('requires an existing partition', () => {
     const world = new ShareCoordinatorWorld()
     expect(world.initialize(1, -1, 4)).toEqual(['UNKNOWN_TOPIC_OR_PARTITION'])
     expect(world.initialize(1, -1, -1)).toEqual(['INVALID_REQUEST'])
@@ -82,7 +82,7 @@ describe('the state of a share partition', () => {
     expect(written(world)).toEqual(['snapshot 0', 'snapshot 0', 'tombstone', 'tombstone'])
   })
 
-  it('fences a leader that is no more, from the first read of the next on', () => {
+  it("fences the old leader from the new leader's first read", () => {
     const world = new ShareCoordinatorWorld()
     world.initialize()
     world.read(5)
@@ -95,7 +95,7 @@ describe('the state of a share partition', () => {
     expect(world.write('0-4:2x1', { leaderEpoch: 5 })).toEqual(['NONE'])
   })
 
-  it('answers with what is committed', () => {
+  it('is returned only once it is committed', () => {
     const world = new ShareCoordinatorWorld()
     world.initialize()
     world.log.isHeld = true
@@ -108,7 +108,7 @@ describe('the state of a share partition', () => {
 })
 
 describe('the log', () => {
-  it('gets a snapshot after so many updates', () => {
+  it('gets a snapshot after the configured number of updates', () => {
     const world = new ShareCoordinatorWorld({ updatesPerSnapshot: 2 })
     world.initialize()
     for (const first of [0, 1, 2, 3]) world.write(`${first}-${first}:2x1`, { startOffset: 0 })
@@ -116,7 +116,7 @@ describe('the log', () => {
     expect(world.read()).toEqual(['1 from 0: 0-3:2x1'])
   })
 
-  it('loses what newer snapshots repeat, once they are committed', () => {
+  it('is pruned below newer snapshots once they are committed', () => {
     const world = new ShareCoordinatorWorld({ updatesPerSnapshot: 1, pruneIntervalMs: 1000 })
     world.initialize()
     world.initialize(1, -1, 1)
@@ -134,7 +134,7 @@ describe('the log', () => {
     expect(world.replayedDump()).toBe(world.dump())
   })
 
-  it('repeats what nobody writes, so that it can be pruned, until all is quiet', () => {
+  it('gets new snapshots of idle partitions for pruning, until all are idle', () => {
     const world = new ShareCoordinatorWorld({ coldSnapshotIntervalMs: 1000 })
     world.initialize()
     world.world.runFor(1500)
@@ -148,7 +148,7 @@ describe('the log', () => {
   })
 })
 
-it('answers nothing at all to a request that is incomplete, as Kafka does', () => {
+it('returns an empty response to an incomplete request, as Kafka does', () => {
   const { coordinator } = new ShareCoordinatorWorld()
   const answers: unknown[] = []
   const partitions = [{ partition: 0 }]

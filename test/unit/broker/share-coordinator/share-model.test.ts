@@ -1,5 +1,5 @@
-// Goal: under any order of requests, lost commits, pruning and changes of the coordinator, memory is the fold of what is
-// left of the log. Method: random lists of actions over a log in memory.
+// Runs random requests, lost commits, pruning and coordinator changes over an in-memory log. Memory
+// must always match a replay of the remaining log.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { ShareCoordinatorWorld } from '../../../support/broker/share-coordinator-world.ts'
@@ -26,7 +26,7 @@ const ACTIONS: Readonly<Record<string, (world: ShareCoordinatorWorld, choice: nu
   failOverWithLoss: (world) => world.failOver(true),
 }
 
-it('is the fold of its log', () => {
+it('matches a replay of its log', () => {
   const action = fc.tuple(fc.constantFrom(...Object.keys(ACTIONS)), fc.nat({ max: 40 }))
   fc.assert(
     fc.property(fc.array(action, { minLength: 20, maxLength: 80 }), (steps) => {

@@ -1,5 +1,5 @@
-// Goal: batches put together as Kafka's PersisterStateBatchCombiner does. Method: its cases as a table, and for any batches
-// what an offset would get if each had its own entry.
+// Checks the cases of Kafka's PersisterStateBatchCombiner, and compares random batches with a
+// per-offset model.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { combineBatches } from '../../../../broker/share-coordinator/state-batches.ts'
@@ -35,7 +35,7 @@ describe('combineBatches', () => {
     })
     .map(({ length, ...rest }) => ({ ...rest, lastOffset: rest.firstOffset + length - 1 }))
 
-  it('gives every offset its highest fate once', () => {
+  it('gives every offset its highest state exactly once', () => {
     fc.assert(
       fc.property(
         fc.array(batch),

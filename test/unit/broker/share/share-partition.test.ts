@@ -1,5 +1,5 @@
-// Goal: who gets which records, for how long and how often, after the rules that Kafka's SharePartitionTest shows. Method: one
-// share partition; the test says what was read from the log, and when the share coordinator answers.
+// Follows the rules in Kafka's SharePartitionTest for locks and delivery counts. The tests control
+// what is read from the log and when the share coordinator responds.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { fetchedOf, SharePartitionWorld } from '../../../support/broker/share-partition-world.ts'
@@ -9,8 +9,8 @@ const RELEASE = 2
 const REJECT = 3
 const RENEW = 4
 
-describe('what is delivered', () => {
-  it('is held by one member until it is done with it', () => {
+describe('acquisition', () => {
+  it('locks records for one member until it acknowledges them', () => {
     const world = new SharePartitionWorld()
     expect(world.acquire('a', '0-4 5-9')).toBe('0-9x1')
     expect(world.acquire('b', '10-14')).toBe('10-14x1')
@@ -20,14 +20,14 @@ describe('what is delivered', () => {
     expect(world.state()).toBe('10..14 [10-14:1x1]')
   })
 
-  it('comes as whole batches of the log, in pieces of the wanted size', () => {
+  it('takes complete log batches, in ranges of the requested size', () => {
     const world = new SharePartitionWorld()
     const log = '0-4 5-9 10-14 15-19'
     expect(world.acquire('a', log, { maxRecords: 12, batchSize: 5 })).toBe('0-4x1 5-9x1 10-14x1')
     expect(world.acquire('b', log)).toBe('15-19x1')
   })
 
-  it('keeps to the number of records when that is strict, and gives the rest to the next', () => {
+  it('respects a strict record limit, and gives the rest to the next member', () => {
     const world = new SharePartitionWorld()
     expect(world.acquire('a', '0-9', { maxRecords: 3, isStrict: true })).toBe('0-2x1')
     expect(world.share.fetchOffset).toBe(3)
@@ -35,7 +35,7 @@ describe('what is delivered', () => {
     expect(world.state()).toBe('0..9 [0-6:1x1 7-9:0x0]')
   })
 
-  it('ends where all locks are in use, and goes on with what is given back', () => {
+  it('stops when all locks are in use, and continues with released records', () => {
     const world = new SharePartitionWorld({ maxLocks: 10 })
     expect(world.acquire('a', '0-4 5-9')).toBe('0-9x1')
     expect(world.acquire('b', '10-14')).toBe('full')
@@ -46,7 +46,7 @@ describe('what is delivered', () => {
     expect(world.acquire('b', '10-14')).toBe('10-14x1')
   })
 
-  it('leaves out what compaction has taken', () => {
+  it('skips compacted records', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4 5-9')
     world.release('a')
@@ -55,7 +55,7 @@ describe('what is delivered', () => {
     expect(world.state()).toBe('10..10 []')
   })
 
-  it('leaves out aborted transactions', () => {
+  it('skips aborted transactions', () => {
     const world = new SharePartitionWorld()
     const fetched = fetchedOf('0-2 3-5 6-6 7-9').map((batch, index) => ({
       ...batch,
@@ -82,7 +82,7 @@ describe('what is delivered', () => {
 })
 
 describe('an acknowledgement', () => {
-  it('has a word for every record', () => {
+  it('can have one type per record', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
     expect(world.acknowledge('a', 0, 4, [ACCEPT, RELEASE, REJECT, 0, ACCEPT])).toEqual(['NONE'])
@@ -101,7 +101,7 @@ describe('an acknowledgement', () => {
     expect(world.acknowledge('a', first, last, [ACCEPT])).toEqual([told])
   })
 
-  it('holds as a whole or not at all', () => {
+  it('is atomic', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
     world.acquire('b', '5-9')
@@ -133,7 +133,7 @@ describe('an acknowledgement', () => {
 })
 
 describe('a lock', () => {
-  it('runs out, and the records go to others', () => {
+  it('expires, and other members can acquire the records', () => {
     const world = new SharePartitionWorld({ lockMs: 1000 })
     world.acquire('a', '0-4')
     world.world.runFor(999)
@@ -190,8 +190,8 @@ describe('a lock', () => {
   })
 })
 
-describe('records that fail again and again', () => {
-  it('are given up after so many deliveries', () => {
+describe('records that fail repeatedly', () => {
+  it('are archived at the delivery limit', () => {
     const world = new SharePartitionWorld({ countLimit: 2 })
     for (const count of [1, 2]) {
       expect(world.acquire('a', '0-0')).toBe(`0-0x${count}`)
@@ -201,7 +201,7 @@ describe('records that fail again and again', () => {
     expect(world.written.at(-1)).toBe('from 0 complete 1: 0-0:4x2')
   })
 
-  it('go in smaller groups, and alone the last time', () => {
+  it('are delivered in smaller groups, and alone on the last attempt', () => {
     const world = new SharePartitionWorld({ countLimit: 5 })
     const log = '0-7'
     const deliveries: string[] = []
@@ -215,7 +215,7 @@ describe('records that fail again and again', () => {
 })
 
 describe('a new leader', () => {
-  it('goes on from what is persisted, and delivers again what it knows nothing of', () => {
+  it('resumes from the persisted state, and redelivers unacknowledged records', () => {
     const world = new SharePartitionWorld({ startOffset: 5, persisted: '8-9:2x1 12-14:0x2' })
     expect(world.state()).toBe('5..14 [5-7:0x0 8-9:2x1 10-11:0x0 12-14:0x2]')
     expect(world.acquire('a', '5-14')).toBe('5-7x1 10-11x1 12-14x3')
@@ -230,7 +230,7 @@ describe('a new leader', () => {
 })
 
 describe('the start of the log', () => {
-  it('takes along what lies below it, whoever has it', () => {
+  it('discards the records below it, even if they are acquired', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
     world.acquire('b', '5-9')
@@ -243,7 +243,7 @@ describe('the start of the log', () => {
     expect(world.state()).toBe('10..10 []')
   })
 
-  it('begins anew when nothing is left', () => {
+  it('resets the window if no in-flight records remain', () => {
     const world = new SharePartitionWorld()
     world.acquire('a', '0-4')
     world.share.onLogStart(20)

@@ -1,11 +1,11 @@
-// Goal: every partition of a decided transaction gets its marker, whatever its leaders do. Method: a coordinator with two
-// leaders that answer by script; the test moves leaderships, breaks connections and refuses markers.
+// Every partition of a prepared transaction must get its marker. The tests use two stub leaders,
+// and move leadership, break connections and reject markers.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { writeTxnMarkersApi } from '../../../../src/wire/messages/27-write-txn-markers.ts'
 import { TransactionWorld } from '../../../support/broker/transaction-world.ts'
 
-/** A transaction over three partitions whose commit has just been decided. */
+/** A transaction over three partitions that has just reached PrepareCommit. */
 function decided(
   setUp: (world: TransactionWorld) => void = () => undefined,
   partitions = [0, 1, 2],
@@ -21,7 +21,7 @@ function decided(
 const ALL = [0, 1, 2].map((partition) => `foo-${partition} commit 100/1 by 1`)
 
 describe('markers', () => {
-  it('go to each leader in one request, with all that Kafka tells of them', () => {
+  it('go to each leader in one request, with every field that Kafka sends', () => {
     const world = decided()
     world.run(10)
     const [first, second] = world.leaders.map((leader) => leader.requests(writeTxnMarkersApi))
@@ -70,7 +70,7 @@ describe('markers', () => {
     ErrorCode.REQUEST_TIMED_OUT,
     ErrorCode.KAFKA_STORAGE_ERROR,
     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  ])('are written again after error %i, those that were taken are not', (error) => {
+  ])('are retried after error %i, except those that were accepted', (error) => {
     const world = decided((it) => {
       it.markerError = (_, __, partition) => (partition === 2 ? error : ErrorCode.NONE)
     })
@@ -114,7 +114,7 @@ describe('markers', () => {
     expect(world.markers.sort()).toEqual(ALL)
   })
 
-  it('do not wait for the answer of who leads no more', () => {
+  it('do not wait for a response from a former leader', () => {
     const world = decided((it) => {
       it.leaders[1]!.on(writeTxnMarkersApi, () => undefined)
     })
@@ -135,7 +135,7 @@ describe('markers', () => {
     expect(world.state()).toBe('CompleteCommit 100/1')
   })
 
-  it('are written again over a new connection, when the answer was lost', () => {
+  it('are retried over a new connection if the response was lost', () => {
     const world = decided((it) => {
       it.leaders[0]!.next(writeTxnMarkersApi, (_, reply) => reply.drop())
     })
@@ -144,7 +144,7 @@ describe('markers', () => {
     expect(world.markers.sort()).toEqual(ALL)
   })
 
-  it('are written again where the answer does not speak of them', () => {
+  it('are retried if the response omits them', () => {
     const world = decided((it) => {
       it.leaders[0]!.next(writeTxnMarkersApi, (_, reply) => reply({ markers: [] }))
     })
@@ -152,13 +152,13 @@ describe('markers', () => {
     expect(world.markers.sort()).toEqual(ALL)
   })
 
-  it('are not needed of partitions that are gone', () => {
+  it('are not needed for deleted partitions', () => {
     const world = decided((it) => it.deleteTopic())
     world.run(10)
     expect([world.state(), world.markers]).toEqual(['CompleteCommit 100/1', []])
   })
 
-  it('are not needed of partitions that go while they wait', () => {
+  it('are not needed for partitions that are deleted while they wait', () => {
     const world = decided((it) => {
       it.markerError = () => ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     })
@@ -168,7 +168,7 @@ describe('markers', () => {
     expect(world.state()).toBe('CompleteCommit 100/1')
   })
 
-  it('are sent no more by who lost the partition, or has ended', () => {
+  it('are no longer sent once the coordinator has resigned or closed', () => {
     for (const stop of ['onResigned', 'close'] as const) {
       const world = decided((it) => (it.markerError = () => ErrorCode.NOT_ENOUGH_REPLICAS))
       world.run(100)

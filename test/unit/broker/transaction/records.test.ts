@@ -76,7 +76,7 @@ describe('records of __transaction_state', () => {
     },
   )
 
-  it('have no partitions at rest', () => {
+  it('have no partitions in the Empty state', () => {
     const empty = { ...newTransaction('t', 7, 1, 1), producerEpoch: 0 }
     const { value } = transactionRecord(empty, 0)
     expect(value!.subarray(17, 21).toString('hex')).toBe('ffffffff')
@@ -92,7 +92,7 @@ describe('records of __transaction_state', () => {
     expect(decodeTransactionRecord({ key, value: null })).toEqual({ kind: 'unknown', type: 9 })
   })
 
-  it('are refused with a state that does not exist', () => {
+  it('are rejected if their state is unknown', () => {
     const record = transactionRecord(ONGOING, 0)
     record.value!.writeInt8(8, 16)
     expect(() => decodeTransactionRecord(record)).toThrow('Unknown transaction state 8')

@@ -1,5 +1,5 @@
-// Goal: the coordinator as its clients and the leaders see it. Method: one coordinator over a log in memory, whose commits
-// the test holds back where it matters, and leaders that answer by script.
+// The coordinator as clients and partition leaders see it, with stub leaders and an in-memory log
+// whose commits the tests can delay.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { foo, identity, TransactionWorld } from '../../../support/broker/transaction-world.ts'
@@ -18,13 +18,13 @@ describe('InitProducerId', () => {
     ['t', 0, 'INVALID_TRANSACTION_TIMEOUT'],
     ['t', -1, 'INVALID_TRANSACTION_TIMEOUT'],
     ['t', 900_001, 'INVALID_TRANSACTION_TIMEOUT'],
-  ])('refuses id "%s" with time-out %i', (transactionalId, timeoutMs, error) => {
+  ])('rejects ID "%s" with timeout %i', (transactionalId, timeoutMs, error) => {
     const world = new TransactionWorld()
     expect(world.init(null, { transactionalId, timeoutMs })).toEqual([error])
     expect(world.log.appendCount).toBe(0)
   })
 
-  it('tells why there is no producer id, and takes nothing for given', () => {
+  it('returns the error and changes nothing if no producer ID can be allocated', () => {
     const world = new TransactionWorld()
     world.producerIdError = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     expect(world.init()).toEqual(['COORDINATOR_LOAD_IN_PROGRESS'])
@@ -32,7 +32,7 @@ describe('InitProducerId', () => {
     expect(world.init()).toEqual(['100/0'])
   })
 
-  it('aborts a transaction under way and fences its producer', () => {
+  it('aborts an ongoing transaction and fences its producer', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0, 1])
@@ -46,7 +46,7 @@ describe('InitProducerId', () => {
     expect(world.init()).toEqual(['100/2'])
   })
 
-  it('answers only when the record is committed, and CONCURRENT_TRANSACTIONS at once meanwhile', () => {
+  it('responds after the commit, and returns CONCURRENT_TRANSACTIONS immediately until then', () => {
     const world = new TransactionWorld()
     world.init()
     world.log.isHeld = true
@@ -61,7 +61,7 @@ describe('InitProducerId', () => {
 })
 
 describe('EndTxn', () => {
-  it('answers when the decision is durable, then writes markers, then completes', () => {
+  it('responds once the decision is durable, then writes markers, then completes', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0, 1, 2])
@@ -97,7 +97,7 @@ describe('EndTxn', () => {
     expect(world.end('100/0', true)).toEqual(['100/1'])
   })
 
-  it('gives a producer whose epochs are used up a new id, also when it asks again', () => {
+  it('gives a producer with exhausted epochs a new ID, also on a retry', () => {
     const world = new TransactionWorld()
     world.writeEmpty('100/32766')
     world.add('100/32766', [0])
@@ -111,7 +111,7 @@ describe('EndTxn', () => {
     expect(world.end('100/32766', false)).toEqual(['INVALID_TXN_STATE'])
   })
 
-  it('needs no leader to abort what was never begun', () => {
+  it('needs no leader to abort an empty transaction', () => {
     const world = new TransactionWorld()
     world.init()
     expect(world.end('100/0', false)).toEqual(['100/1'])
@@ -120,7 +120,7 @@ describe('EndTxn', () => {
     expect(world.markers).toEqual([])
   })
 
-  it('tries again to write the completion that was refused', () => {
+  it('retries a failed write of the completion', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0])
@@ -147,7 +147,7 @@ describe('EndTxn', () => {
 })
 
 describe('a change of the coordinator', () => {
-  it('resumes the markers of a decided end in the new epoch', () => {
+  it('resumes the markers of a prepared transaction in the new epoch', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0, 1])
@@ -174,7 +174,7 @@ describe('a change of the coordinator', () => {
     expect([world.state(), world.markers]).toEqual(['Ongoing 100/0', []])
   })
 
-  it('goes on with the markers when it is elected again', () => {
+  it('continues writing markers when it is re-elected', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0])
@@ -189,8 +189,8 @@ describe('a change of the coordinator', () => {
   })
 })
 
-describe('time-outs', () => {
-  it('aborts what is open for too long and fences the producer', () => {
+describe('timeouts', () => {
+  it('aborts a timed-out transaction and fences its producer', () => {
     const world = new TransactionWorld()
     world.init(null, { timeoutMs: 15_000 })
     world.add('100/0', [1])
@@ -212,7 +212,7 @@ describe('time-outs', () => {
     expect(world.markers).toEqual(['foo-0 abort 100/32767 by 2'])
   })
 
-  it('forgets ids that nobody uses, but none with a transaction', () => {
+  it('expires idle IDs, but not those with an open transaction', () => {
     const config = { idExpirationMs: 10_000, removeExpiredIntervalMs: 5000 }
     const world = new TransactionWorld({ config })
     world.init(null, { timeoutMs: 900_000 })
@@ -226,7 +226,7 @@ describe('time-outs', () => {
 })
 
 describe('verification', () => {
-  it('tells leaders which partitions belong to the transaction', () => {
+  it('reports which partitions belong to the transaction', () => {
     const world = new TransactionWorld()
     world.init()
     world.add('100/0', [0])

@@ -1,12 +1,13 @@
-// Goal: under any order of requests, retries, slow and lost commits, refused writes, refused markers and changes of the
-// coordinator, memory is the fold of the log, no transaction gets two outcomes, a commit that was promised is written
-// everywhere, and every request is answered once. Method: random lists of actions over a log in memory.
+// Runs random requests, retries, slow and lost commits, rejected writes and markers, and
+// coordinator changes over an in-memory log. Memory must match a replay of the log, no transaction
+// may have two outcomes, an acknowledged commit must reach every partition, and every request must
+// get exactly one response.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { TransactionWorld, type Told } from '../../../support/broker/transaction-world.ts'
 
-/** What protocols 0 and 1 answer to an end that is decided. */
+/** The responses of transaction versions 0 and 1 to an EndTxn that has taken effect. */
 const NO_IDENTITY = '-1/-1'
 const IDS = ['t', 'u'] as const
 const ACTIONS = {
@@ -54,7 +55,7 @@ class Producers {
   readonly answers: Told[][] = []
   readonly ends: AskedEnd[] = []
   readonly #identities = new Map<string, string>()
-  /** Answers that may still come, each with what it means. */
+  /** Pending responses, each with its handler. */
   #open: (readonly [Told[], () => void])[] = []
   readonly #added = new Map<string, number[]>()
   readonly #lastEnd = new Map<string, () => Told[]>()
@@ -104,7 +105,7 @@ class Producers {
     if (ask !== undefined) this.answers.push(ask())
   }
 
-  /** Takes up the answers that have come since. */
+  /** Processes the responses that have arrived. */
   listen(): void {
     const open = this.#open
     this.#open = open.filter(([told]) => told.length === 0)
@@ -184,7 +185,7 @@ function outcomes(world: TransactionWorld): ReadonlyMap<string, string> {
   return found
 }
 
-/** Nothing stands in the way any more, and what waits is carried out. */
+/** Clears all faults and lets pending work finish. */
 function mend(world: TransactionWorld): void {
   world.markerError = () => ErrorCode.NONE
   world.log.appendError = ErrorCode.NONE
@@ -222,7 +223,7 @@ function check(list: readonly (readonly [ActionName, number])[], seed: number): 
 }
 
 describe('the transaction coordinator', () => {
-  it('keeps its promises under any order of events', () => {
+  it('keeps its guarantees under any order of events', () => {
     let promised = 0
     fc.assert(
       fc.property(actions, fc.nat({ max: 1000 }), (list, seed) => {

@@ -1,5 +1,5 @@
-// Goal: what each request does in each state, as Kafka 4.3 has it. Method: a table for each request; the decision is a pure
-// function, so no log and no clock is needed.
+// Tables of what each request does in each state, as in Kafka 4.3. Decisions are pure functions, so
+// the tests need no log or clock.
 import { describe, expect, it } from 'vitest'
 import {
   decideAddPartitions,
@@ -52,7 +52,7 @@ function situation(changes: Partial<DecisionContext>): DecisionContext {
   }
 }
 
-/** `ERROR`, or `STATE producer/epoch last LAST` of what is written, then what the client is told. */
+/** `ERROR`, or the written `STATE producer/epoch last LAST` followed by the response. */
 function told(decision: Decision): string {
   if (decision.kind === 'needs-producer-id') return 'needs id'
   const { producerId, producerEpoch } = decision.identity
@@ -85,12 +85,12 @@ describe('InitProducerId', () => {
     ['Ongoing', null, 'PrepareAbort 7/4 last 3 -> CONCURRENT_TRANSACTIONS'],
     ['PrepareCommit', null, 'CONCURRENT_TRANSACTIONS'],
     ['PrepareAbort', null, 'CONCURRENT_TRANSACTIONS'],
-    // A producer that goes on after an error (KIP-360).
+    // A producer that resumes after an error (KIP-360).
     ['Empty', '7/3', 'Empty 7/4 last 3 -> 7/4'],
     ['CompleteAbort', '7/3', 'Empty 7/4 last 3 -> 7/4'],
     ['Ongoing', '7/3', 'PrepareAbort 7/4 last 3 -> CONCURRENT_TRANSACTIONS'],
     ['PrepareAbort', '7/3', 'CONCURRENT_TRANSACTIONS'],
-    // It asks again: the epoch has been bumped before.
+    // A retry: the epoch has already been bumped.
     ['Empty', '7/2', 'Empty 7/3 last 2 -> 7/3'],
     ['Empty', '7/1', 'PRODUCER_FENCED'],
     ['Empty', '7/4', 'PRODUCER_FENCED'],
@@ -101,7 +101,7 @@ describe('InitProducerId', () => {
     expect(decide(transaction(state, { lastProducerEpoch: 2 }), expected)).toBe(outcome)
   })
 
-  it('makes an id that nobody has used, whoever the producer believes to be', () => {
+  it('creates an unused ID, whatever ID and epoch the producer sends', () => {
     expect(decide(null, null)).toBe('needs id')
     expect(decide(null, null, { newProducerId: 9 })).toBe('Empty 9/0 last -1 -> 9/0')
     expect(decide(null, '5/8', { newProducerId: 9 })).toBe('Empty 9/0 last -1 -> 9/0')
@@ -126,7 +126,7 @@ describe('InitProducerId', () => {
     expect(decide(now, expected)).toBe(rotates ? 'needs id' : outcome)
   })
 
-  it('knows a producer that missed the change of producer ids', () => {
+  it('recognizes a producer that missed the producer ID rotation', () => {
     const now = transaction('Empty', {
       producerId: 9,
       producerEpoch: 0,
@@ -145,7 +145,7 @@ describe('InitProducerId', () => {
     expect(decide(now, null, { level: 0 })).toBe(`${start} last -1 -> CONCURRENT_TRANSACTIONS`)
   })
 
-  it('begins anew: time-out, partitions and start', () => {
+  it('resets the timeout, partitions and start time', () => {
     const request = { transactionalId: 't', timeoutMs: 1000, expected: null }
     const now = transaction('CompleteCommit')
     const decision = decideInitProducerId(request, situation({ transaction: now }))
@@ -181,7 +181,7 @@ describe('AddPartitionsToTxn', () => {
     expect(decide(transaction(state), producer)).toBe(outcome)
   })
 
-  it('writes nothing for partitions that are in, and nothing while a record is pending', () => {
+  it('writes nothing for partitions that are already added, or while a record is pending', () => {
     expect(decide(transaction('Ongoing'), '7/3', 0)).toBe('NONE')
     expect(decide(null, '7/3')).toBe('INVALID_PRODUCER_ID_MAPPING')
     const pending = { isPending: true }
@@ -216,7 +216,7 @@ describe('AddPartitionsToTxn', () => {
   })
 })
 
-describe('EndTxn of protocols 0 and 1', () => {
+describe('EndTxn in transaction versions 0 and 1', () => {
   it.each<[TransactionState, string, string, string]>([
     ['Ongoing', '7/3', 'PrepareCommit 7/3 last -1 -> NONE', 'PrepareAbort 7/3 last -1 -> NONE'],
     ['Empty', '7/3', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE'],
@@ -236,14 +236,14 @@ describe('EndTxn of protocols 0 and 1', () => {
   })
 })
 
-describe('EndTxn of protocol 2', () => {
+describe('EndTxn in transaction version 2', () => {
   const ITS = 'INVALID_TXN_STATE'
   const PF = 'PRODUCER_FENCED'
   const AGAIN = 'CONCURRENT_TRANSACTIONS'
   const BUMPED = 'PrepareAbort 7/4 last 3 -> 7/4'
 
   it.each<[TransactionState, string, string, string]>([
-    // The epoch of now is the next end, the one before is a retry.
+    // The current epoch ends the next transaction, and the previous epoch is a retry.
     ['Ongoing', '7/3', 'PrepareCommit 7/4 last 3 -> 7/4', BUMPED],
     ['Ongoing', '7/2', PF, PF],
     ['Empty', '7/3', ITS, BUMPED],
@@ -276,14 +276,14 @@ describe('EndTxn of protocol 2', () => {
     )
   })
 
-  it('lets a producer abort that has the last epoch of all', () => {
+  it('lets a producer at the maximum epoch abort', () => {
     const changes = { producerEpoch: 32_767 }
     expect(end('Empty', '7/32767', false, 2, changes, 9)).toBe(
       'PrepareAbort 7/32767 last 32767 -> 9/0',
     )
   })
 
-  it('begins and ends at once what has no partitions', () => {
+  it('starts and ends an empty transaction at the same time', () => {
     const decision = decideEnd(
       { transactionalId: 't', ...identity('7/3'), isCommit: false },
       2,
@@ -305,8 +305,8 @@ describe('EndTxn', () => {
   )
 })
 
-describe('protocol 2 under transaction.version 0', () => {
-  it('is refused where a record would have to tell of it', () => {
+describe('a version 2 client under transaction.version 0', () => {
+  it('is rejected if a record would have to store its version', () => {
     const now = situation({ transaction: transaction('Ongoing'), level: 0 })
     const request = { transactionalId: 't', ...identity('7/3') }
     expect(told(decideEnd({ ...request, isCommit: true }, 2, now))).toBe('UNSUPPORTED_VERSION')
@@ -316,7 +316,7 @@ describe('protocol 2 under transaction.version 0', () => {
   })
 })
 
-describe('an abort of the coordinator', () => {
+describe('a coordinator-initiated abort', () => {
   it.each([
     [0, 3, null, 'PrepareAbort 7/4 last -1 -> NONE', 0],
     [1, 3, null, 'PrepareAbort 7/4 last -1 -> NONE', 0],
@@ -352,7 +352,7 @@ describe('completion', () => {
   })
 
   it('comes after a decision only', () => {
-    expect(() => completeEnd(transaction('Ongoing'), NOW_MS)).toThrow('Ongoing is not followed')
+    expect(() => completeEnd(transaction('Ongoing'), NOW_MS)).toThrow('Invalid transition from Ongoing')
   })
 })
 

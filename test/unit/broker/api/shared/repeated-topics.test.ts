@@ -18,9 +18,9 @@ function merged(topics: readonly Topic[]): readonly Topic[] {
   })
 }
 
-// As Apache Kafka 4.3.1 answers.
+// The expected results match Apache Kafka 4.3.1.
 describe('topics that a request names twice, or without partitions', () => {
-  it('count once, in the order of the first time', () => {
+  it('are merged in order of first appearance', () => {
     const topics = [
       { name: 'a', partitions: [0] },
       { name: 'none', partitions: [] },
@@ -34,7 +34,7 @@ describe('topics that a request names twice, or without partitions', () => {
     expect(topics[0]).toEqual({ name: 'a', partitions: [0] })
   })
 
-  it('are answered once by ListOffsets', () => {
+  it('appear once in a ListOffsets response', () => {
     const replicas = {
       listOffsets: ({ entries }: { entries: readonly { topic: string; partition: number }[] }) =>
         entries.map(({ topic, partition }) => ({

@@ -42,7 +42,7 @@ const alike = fc
   .map(([each, size]) => Array.from({ length: size }, () => each))
 
 describe.each([uniformAssignor, rangeAssignor])('the assignor $name', (assignor) => {
-  it('gives every partition that somebody subscribes to exactly one owner, who subscribes to it', () => {
+  it('assigns every subscribed partition to exactly one subscriber', () => {
     const property = fc.property(
       counts,
       fc.oneof(mixed, alike),
@@ -69,7 +69,7 @@ describe.each([uniformAssignor, rangeAssignor])('the assignor $name', (assignor)
 })
 
 describe('the uniform assignor', () => {
-  it('gives members alike as many partitions, one more or less, and moves no more than it must', () => {
+  it('balances homogeneous members to within one partition, with minimal movement', () => {
     const property = fc.property(
       counts,
       alike,
@@ -110,7 +110,7 @@ describe('the uniform assignor', () => {
 })
 
 describe('the range assignor', () => {
-  it('cuts each topic into ranges, the first of them longer', () => {
+  it('splits each topic into ranges, with the longer ones first', () => {
     const target = assign(rangeAssignor, [5, 3], [['a', 'b'], ['a', 'b'], ['a']])
     expect([...target.values()].map(owned)).toEqual([
       ['a0', 'a1', 'b0', 'b1'],

@@ -1,11 +1,11 @@
-// Goal: a coordinator here takes over what one of Apache Kafka has written. Method: its log, replayed into a shard.
+// Replays a log that Apache Kafka wrote into a shard.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { dumpOfReplay } from '../../../../../broker/group/group-replay.ts'
 
 const VECTOR = new URL('../../../../vectors/consumer-group-log.json', import.meta.url)
 
-it('the log of a consumer group of Apache Kafka is read', () => {
+it('loads a consumer group from a log that Apache Kafka wrote', () => {
   const { log } = JSON.parse(readFileSync(VECTOR, 'utf8')) as { readonly log: string }
   const bytes = Buffer.from(log, 'base64')
   const dump = dumpOfReplay((offset) => (offset === 0 ? bytes : Buffer.alloc(0)), 0, 1_000_000)

@@ -1,4 +1,4 @@
-// Goal: the check that memory is the fold of the log (G5) notices every change of a consumer group.
+// The comparison of memory with a replay of the log must detect every change to a consumer group.
 import { expect, it } from 'vitest'
 import type { ConsumerGroup } from '../../../../../broker/group/consumer/consumer-group.ts'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
@@ -26,7 +26,7 @@ it.each<readonly [string, (group: ConsumerGroup) => unknown]>([
     (group) => change(group, { classic: { sessionTimeoutMs: 1, supportedProtocols: [] } }),
   ],
   ['the topics of an expression', (group) => group.dropRegex('b.r')],
-])('a change of %s shows', (_name, alter) => {
+])('detects a change of %s', (_name, alter) => {
   const world = new GroupWorld()
   const subscription = { subscribedTopicNames: ['foo'], subscribedTopicRegex: 'b.r' }
   new ConsumerClient(world, 'a', subscription).beat()

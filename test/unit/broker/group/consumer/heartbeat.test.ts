@@ -1,4 +1,4 @@
-// Behaviour of Kafka's GroupMetadataManager, seen through the answers to ConsumerGroupHeartbeat.
+// The behaviour of Kafka's GroupMetadataManager, as seen in ConsumerGroupHeartbeat responses.
 import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import {
@@ -15,7 +15,7 @@ import {
   knownTopic,
 } from '../../../../support/broker/group-world.ts'
 
-/** Assigns at once: what follows an interval has a test of its own. */
+/** Assigns immediately. The assignment interval has its own test. */
 function newWorld(options: ConstructorParameters<typeof GroupWorld>[0] = {}): GroupWorld {
   const properties = { 'group.consumer.assignment.interval.ms': '0', ...options.properties }
   return new GroupWorld({ ...options, properties })
@@ -30,7 +30,7 @@ const JOIN = {
 }
 const ALL = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
 
-describe('a heartbeat that is wrong in itself', () => {
+describe('an invalid heartbeat', () => {
   it.each([
     [{ memberId: '' }, "MemberId can't be empty."],
     [{ groupId: ' ' }, "GroupId can't be empty."],
@@ -44,7 +44,7 @@ describe('a heartbeat that is wrong in itself', () => {
     ],
     [{ memberEpoch: -2 }, "InstanceId can't be null."],
     [{ memberEpoch: -3 }, 'MemberEpoch is invalid.'],
-  ])('%o is refused', (change, errorMessage) => {
+  ])('%o is rejected', (change, errorMessage) => {
     const answer = heartbeat(newWorld(), { ...JOIN, ...change })
     expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
   })
@@ -64,7 +64,7 @@ describe('a heartbeat that is wrong in itself', () => {
 })
 
 describe('a member of a consumer group', () => {
-  it('that is alone has everything with its first heartbeat', () => {
+  it('gets every partition with its first heartbeat if it is alone', () => {
     const world = newWorld()
     expect(heartbeat(world, JOIN)).toMatchObject({
       errorCode: ErrorCode.NONE,
@@ -76,7 +76,7 @@ describe('a member of a consumer group', () => {
     expect(describeConsumers(world)).toMatchObject({ groupState: 'Stable', groupEpoch: 2 })
   })
 
-  it('is told its assignment only when that changes or it tells everything', () => {
+  it('receives its assignment only after a change or a full request', () => {
     const world = newWorld()
     const client = new ConsumerClient(world, 'a')
     client.beat()
@@ -85,7 +85,7 @@ describe('a member of a consumer group', () => {
     expect(client.beat(full).assignment).not.toBeNull()
   })
 
-  it('gives up partitions before another one gets them', () => {
+  it('revokes partitions before another member gets them', () => {
     const world = newWorld()
     const [a, b] = [new ConsumerClient(world, 'a'), new ConsumerClient(world, 'b')]
     a.beat()
@@ -103,7 +103,7 @@ describe('a member of a consumer group', () => {
     expect(describeConsumers(world).groupState).toBe('Stable')
   })
 
-  it('is fenced when it does not give them up in its rebalance time-out', () => {
+  it('is fenced if it does not revoke them within its rebalance timeout', () => {
     const world = newWorld()
     const [a, b] = [new ConsumerClient(world, 'a'), new ConsumerClient(world, 'b')]
     a.beat()
@@ -123,7 +123,7 @@ describe('a member of a consumer group', () => {
     expect(b.foo).toEqual(ALL)
   })
 
-  it('leaves, and what it had is shared out with the next heartbeat', () => {
+  it('leaves, and its partitions are reassigned on the next heartbeat', () => {
     const world = newWorld()
     const [a, b] = [new ConsumerClient(world, 'a'), new ConsumerClient(world, 'b')]
     settle([a, b])
@@ -138,7 +138,7 @@ describe('a member of a consumer group', () => {
     expect(b.foo).toEqual(ALL)
   })
 
-  it('is forgotten when its session ends', () => {
+  it('is removed when its session expires', () => {
     const world = newWorld()
     const client = new ConsumerClient(world, 'a')
     client.beat()
@@ -167,7 +167,7 @@ describe('a member of a consumer group', () => {
     expect(client.beat().errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('finds no room in a group that is full, unless it is in it', () => {
+  it('cannot join a full group unless it is already a member', () => {
     const world = newWorld({ config: { consumerMaxSize: 1 } })
     heartbeat(world, JOIN)
     expect(heartbeat(world, { ...JOIN, memberId: 'b' })).toMatchObject({
@@ -177,7 +177,7 @@ describe('a member of a consumer group', () => {
     expect(heartbeat(world, JOIN).errorCode).toBe(ErrorCode.NONE)
   })
 
-  it('of a group that does not exist is told so', () => {
+  it('gets an error if the group does not exist', () => {
     expect(heartbeat(newWorld(), { memberId: 'a', memberEpoch: 1 })).toMatchObject({
       errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
       errorMessage: 'Consumer group g not found.',
@@ -203,7 +203,7 @@ describe('the epoch of a member', () => {
     })
   })
 
-  it('before the known one is taken while the member owns no more than it has', () => {
+  it('may be the previous one if the member owns only assigned partitions', () => {
     const { a } = reconciled()
     expect(a.beat({ memberEpoch: 2 }).errorCode).toBe(ErrorCode.NONE)
     const tooMuch = [{ topicId: FOO_ID, partitions: ALL }]
@@ -224,7 +224,7 @@ describe('the epoch of a member', () => {
   })
 })
 
-describe('what a group subscribes to', () => {
+describe("a group's subscription", () => {
   it('follows its members', () => {
     const world = newWorld()
     const client = new ConsumerClient(world, 'a')
@@ -235,7 +235,7 @@ describe('what a group subscribes to', () => {
     expect(client.owned).toEqual([{ topicId: BAR_ID, partitions: ALL }])
   })
 
-  it('may not exist yet, and is assigned when it does', () => {
+  it('may name a missing topic, which is assigned once it exists', () => {
     const topics = [knownTopic('bar', BAR_ID, 1)]
     const world = newWorld({ topics: directoryOf(topics) })
     const client = new ConsumerClient(world, 'a')
@@ -248,7 +248,7 @@ describe('what a group subscribes to', () => {
     expect(client.foo).toEqual([0, 1])
   })
 
-  it('is looked at again when partitions are added', () => {
+  it('is refreshed when partitions are added', () => {
     const topics = [knownTopic('foo', FOO_ID, 1)]
     const world = newWorld({ topics: directoryOf(topics) })
     const client = new ConsumerClient(world, 'a')
@@ -261,7 +261,7 @@ describe('what a group subscribes to', () => {
 })
 
 describe('a hundred members on 300 partitions', () => {
-  it('that come together have their shares after 1.2 s, when they send heartbeats every 100 ms', () => {
+  it('that join together are assigned within 1.2 s, with a heartbeat every 100 ms', () => {
     const world = new GroupWorld({ topics: directoryOf([knownTopic('foo', FOO_ID, 300)]) })
     const clients = Array.from(
       { length: 100 },
@@ -291,7 +291,7 @@ describe('a target assignment', () => {
     expect(describeConsumers(world).assignmentEpoch).toBe(3)
   })
 
-  it('is made by the assignor that most members ask for', () => {
+  it('is computed by the assignor that most members request', () => {
     const world = newWorld()
     const subscribe = (serverAssignor?: string) => ({
       subscribedTopicNames: ['foo'],

@@ -1,4 +1,4 @@
-// Groups that change between the protocols while they have members, and members of both in one group.
+// Online migration between the classic and consumer protocols, and groups with members of both.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { encodeSubscription } from '../../../../../src/client/consumer/consumer-protocol.ts'
@@ -27,7 +27,7 @@ function newWorld(config: ConstructorParameters<typeof GroupWorld>[0] = {}): Gro
   })
 }
 
-/** Everybody goes on for a while, and the log says what memory has. */
+/** Runs every member for a while, then checks that memory matches the log. */
 function play(
   world: GroupWorld,
   members: readonly (ClassicConsumer | ConsumerClient)[],
@@ -58,7 +58,7 @@ function partitionsOf(...members: readonly (ClassicConsumer | ConsumerClient)[])
 }
 
 describe('a classic group', () => {
-  it('becomes a consumer group with the first member of that protocol, and all go on in it', () => {
+  it('is upgraded when a consumer-protocol member joins, and keeps its members', () => {
     const world = newWorld()
     const [a, b] = classicGroup(world)
     const c = new ConsumerClient(world, 'c')
@@ -80,7 +80,7 @@ describe('a classic group', () => {
     expect(dumpOfGroups(world.shard)).toBe(world.replayedDump())
   })
 
-  it('lets those that wait for its rebalance join again', () => {
+  it('makes members with a pending join or sync rejoin', () => {
     const world = newWorld()
     const [a, b] = classicGroup(world)
     const late = world.joinNew({ protocols: COOPERATIVE })
@@ -104,7 +104,7 @@ describe('a classic group', () => {
     })
   })
 
-  it('of another protocol type stays one', () => {
+  it('of another protocol type is not upgraded', () => {
     const world = newWorld()
     world.joinNew({ protocolType: 'connect' })
     expect(new ConsumerClient(world, 'c').beat().errorMessage).toBe(
@@ -112,7 +112,7 @@ describe('a classic group', () => {
     )
   })
 
-  it('with assignments that nobody can read stays one', () => {
+  it('with malformed assignments is not upgraded', () => {
     const world = newWorld()
     world.stableGroup(1)
     expect(new ConsumerClient(world, 'c').beat().errorMessage).toBe(
@@ -133,7 +133,7 @@ describe('a consumer group', () => {
     expect(b.error).toBe(ErrorCode.NONE)
   })
 
-  it('becomes a classic one when only members of that protocol are left', () => {
+  it('is downgraded when only classic members remain', () => {
     const world = newWorld()
     const [a, b] = classicGroup(world)
     const c = new ConsumerClient(world, 'c')
@@ -145,7 +145,7 @@ describe('a consumer group', () => {
     expect(partitionsOf(a, b)).toEqual(ALL)
   })
 
-  it.each(['upgrade', 'disabled'] as const)('does not when the policy is %s', (policy) => {
+  it.each(['upgrade', 'disabled'] as const)('is not downgraded when the policy is %s', (policy) => {
     const world = newWorld({ config: { consumerMigrationPolicy: policy } })
     const a = new ConsumerClient(world, 'a')
     a.beat()
@@ -158,7 +158,7 @@ describe('a consumer group', () => {
     expect(world.shard.groups.get('g')?.type).toBe('consumer')
   })
 
-  it('becomes a classic one when its last consumer comes back, static, with the classic protocol', () => {
+  it('is downgraded when its last consumer, a static member, rejoins with the classic protocol', () => {
     const world = newWorld()
     const a = new ConsumerClient(world, 'a', { subscribedTopicNames: ['foo'], instanceId: 'i' })
     a.beat()
@@ -184,7 +184,7 @@ describe('a consumer group', () => {
     expect(b.foo).toEqual(ALL)
   })
 
-  it('is deleted with all that it has written', () => {
+  it('is deleted with all of its records', () => {
     const world = newWorld()
     new ConsumerClient(world, 'a').beat()
     heartbeat(world, { memberId: 'a', memberEpoch: -1 })
@@ -205,7 +205,7 @@ describe('a member of the classic protocol in a consumer group', () => {
     return { world, a, b }
   }
 
-  it('is refused with the errors of its own protocol', () => {
+  it('is rejected with classic protocol errors', () => {
     const { world, a, b } = mixed()
     const beat = (memberId: string, generationId: number): number =>
       world.heartbeat({ memberId, generationId }).response.errorCode

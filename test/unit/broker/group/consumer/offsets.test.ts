@@ -67,7 +67,7 @@ describe('a commit to a consumer group', () => {
     expect(commit(settledGroup(), from)).toBe(errorCode)
   })
 
-  it('from outside is taken when the group is empty', () => {
+  it('from a standalone consumer is accepted if the group is empty', () => {
     const world = settledGroup()
     world.run(46_000)
     expect(commit(world, {})).toBe(ErrorCode.NONE)

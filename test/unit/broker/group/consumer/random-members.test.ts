@@ -1,6 +1,6 @@
-// Goal: whatever members of both protocols do, and whenever the coordinator moves, memory is the fold of the log (G5), no
-// partition has two owners, and in the end everything is shared out.
-// Method: random lists of actions; the first two are looked at after each.
+// Runs random actions of both protocols' members and coordinator changes. After each, memory must
+// match a replay of the log and no partition may have two owners. At the end, every partition must
+// be assigned.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ConsumerGroup } from '../../../../../broker/group/consumer/consumer-group.ts'
@@ -106,13 +106,13 @@ class Play {
     if (client instanceof ClassicConsumer) return client.step()
     if (client === undefined) return
     const { errorCode } = client.beat()
-    // What Kafka's client does: it gives up everything and joins again.
+    // Like Kafka's client, drop every partition and rejoin.
     const isFenced =
       errorCode === ErrorCode.FENCED_MEMBER_EPOCH ||
       errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
       errorCode === ErrorCode.GROUP_ID_NOT_FOUND
     if (isFenced) client.abandon()
-    // Its instance id is another's: Kafka's client gives up.
+    // Another member has this instance ID, which is fatal for Kafka's client.
     const isReplaced =
       errorCode === ErrorCode.FENCED_INSTANCE_ID || errorCode === ErrorCode.UNRELEASED_INSTANCE_ID
     if (isReplaced) this.clients = this.clients.filter((each) => each !== client)
@@ -137,7 +137,7 @@ class Play {
 }
 
 describe('members of both protocols', () => {
-  it('never share a partition, and the log tells all of it', () => {
+  it('never share a partition, and memory always matches the log', () => {
     const actions = fc.array(fc.tuple(fc.constantFrom(...names), fc.nat({ max: 11 })), {
       minLength: 20,
       maxLength: 80,
@@ -154,7 +154,7 @@ describe('members of both protocols', () => {
   })
 })
 
-/** Nothing fails any more and nobody comes or goes: every partition of `foo` gets an owner. */
+/** Without further faults or membership changes, every partition of `foo` gets an owner. */
 function settleAll(play: Play): void {
   const { world } = play
   world.log.appendError = ErrorCode.NONE

@@ -18,7 +18,7 @@ function settledGroup(): { world: GroupWorld; a: ConsumerClient; b: ConsumerClie
 }
 
 describe('a static member of a consumer group', () => {
-  it('that goes for a while comes back under a new id to what it had, and nobody else moves', () => {
+  it('that leaves temporarily regains its partitions under a new ID, without a rebalance', () => {
     const { world, a, b } = settledGroup()
     const before = a.foo
     expect(a.beat({ memberEpoch: -2 })).toMatchObject({
@@ -34,7 +34,7 @@ describe('a static member of a consumer group', () => {
     expect(world.replayedDump()).toContain('"a2"')
   })
 
-  it('is not replaced while it is there', () => {
+  it('cannot be replaced while it is active', () => {
     const { world } = settledGroup()
     expect(new ConsumerClient(world, 'a2', STATIC).beat()).toMatchObject({
       errorCode: ErrorCode.UNRELEASED_INSTANCE_ID,
@@ -43,7 +43,7 @@ describe('a static member of a consumer group', () => {
     })
   })
 
-  it('fences who speaks under its instance id', () => {
+  it('fences another member that uses its instance ID', () => {
     const { world, a } = settledGroup()
     const request = { memberId: 'x', instanceId: 'i', memberEpoch: a.epoch }
     expect(heartbeat(world, request)).toMatchObject({
@@ -66,7 +66,7 @@ describe('a static member of a consumer group', () => {
     expect(b.foo).toHaveLength(10)
   })
 
-  it('may leave for good', () => {
+  it('can leave permanently', () => {
     const { a, b } = settledGroup()
     expect(a.beat({ memberEpoch: -1 })).toMatchObject({
       errorCode: ErrorCode.NONE,

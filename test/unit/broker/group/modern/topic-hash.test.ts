@@ -1,4 +1,5 @@
-// Goal: groups that Apache Kafka wrote keep their epoch here. Method: the numbers were computed with hash4j, which Kafka uses.
+// Groups that Apache Kafka wrote must keep their epoch. The expected values were computed with
+// hash4j, which Kafka uses.
 import { describe, expect, it } from 'vitest'
 import { TopicHashes } from '../../../../../broker/group/modern/topic-hash.ts'
 import type { KnownTopic } from '../../../../../broker/group/topic-directory.ts'
@@ -8,14 +9,14 @@ const FOO = knownTopic('foo', FOO_ID, 10)
 const BAR: KnownTopic = { ...knownTopic('bar', BAR_ID, 3), racksOf: () => ['rück', 'a'] }
 
 describe('the hash of topics', () => {
-  it('is that of Kafka, whatever the order of names and racks', () => {
+  it("matches Kafka's, whatever the order of names and racks", () => {
     const hashes = new TopicHashes(directoryOf([FOO, BAR]))
     expect(hashes.groupHash(['foo'])).toBe(-6432938949487153644n)
     expect(hashes.groupHash(['foo', 'bar'])).toBe(-7869495587310158180n)
     expect(hashes.groupHash(new Set(['bar', 'foo']))).toBe(-7869495587310158180n)
   })
 
-  it('is what stands in records that Apache Kafka 4.3.1 wrote', () => {
+  it('matches the records that Apache Kafka 4.3.1 wrote', () => {
     const topic = knownTopic('foo', 'F751aM0sRkewuLgy6Xce5A', 6)
     expect(new TopicHashes(directoryOf([topic])).groupHash(['foo'])).toBe(-5215883376717983344n)
     const two = [

@@ -1,5 +1,5 @@
-// Goal: share groups as their members, and the tools, see them. Method: a group coordinator over a log in memory; the test
-// stands for the share coordinator.
+// Share groups as members and admin tools see them, with an in-memory log and a stub share
+// coordinator.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroups } from '../../../../../broker/group/group-dump.ts'
 import { ErrorCode, errorName } from '../../../../../src/wire/error-codes.ts'
@@ -9,10 +9,10 @@ import { FOO_ID, GroupWorld } from '../../../../support/broker/group-world.ts'
 const PROPERTIES = { 'group.share.assignment.interval.ms': '0' }
 
 class ShareWorld extends GroupWorld {
-  /** What the share coordinator was asked for, as `initialize foo-0`. */
+  /** The requests to the share coordinator, such as `initialize foo-0`. */
   readonly asked: string[] = []
   stateError: ErrorCode = ErrorCode.NONE
-  /** By partition, what it says when it is asked. */
+  /** The stub's responses by partition. */
   readonly starts = new Map<number, number>()
 
   constructor() {
@@ -29,7 +29,7 @@ class ShareWorld extends GroupWorld {
     }
   }
 
-  /** `ERROR`, or `EPOCH: PARTITIONS`; `-` when the member has what it had. */
+  /** `ERROR` or `EPOCH: PARTITIONS`, with `-` if the assignment is unchanged. */
   beat(memberId: string, memberEpoch: number, changes: Partial<ShareGroupHeartbeatRequest> = {}) {
     const told: string[] = []
     const subscribedTopicNames = memberEpoch === 0 ? ['foo'] : null
@@ -55,7 +55,7 @@ class ShareWorld extends GroupWorld {
 }
 
 describe('members', () => {
-  it('get partitions once these have begun, and share them', () => {
+  it('get and share partitions once those are initialized', () => {
     const world = new ShareWorld()
     expect(world.beat('a', 0)).toBe('2:')
     expect(world.asked).toHaveLength(10)
@@ -66,7 +66,7 @@ describe('members', () => {
     world.expectReplayed()
   })
 
-  it('are asked to wait when partitions could not begin, and these begin later', () => {
+  it('wait if initialization fails, until it is retried', () => {
     const world = new ShareWorld()
     world.stateError = ErrorCode.COORDINATOR_NOT_AVAILABLE
     expect(world.beat('a', 0)).toBe('2:')
@@ -92,14 +92,14 @@ describe('members', () => {
     expect(world.beat('a', 0, changes)).toBe(error)
   })
 
-  it('go on with the epoch before, as an answer may be lost', () => {
+  it('may use the previous epoch, because a response can be lost', () => {
     const world = new ShareWorld()
     world.beat('a', 0)
     world.beat('a', 2)
     expect(world.beat('a', 2)).toBe('3: -')
   })
 
-  it('leave, or are missed for too long', () => {
+  it('leave, or expire after the session timeout', () => {
     const world = new ShareWorld()
     world.beat('a', 0)
     world.beat('b', 0)
@@ -114,7 +114,7 @@ describe('members', () => {
     world.expectReplayed()
   })
 
-  it('have a whole session to find a new coordinator', () => {
+  it('get a full session timeout to find a new coordinator', () => {
     const world = new ShareWorld()
     world.beat('a', 0)
     world.run(40_000)
@@ -140,7 +140,7 @@ describe('offsets', () => {
     return told
   }
 
-  it('are told with their lag where there are any', () => {
+  it('are described with their lag if they exist', () => {
     const world = new ShareWorld()
     world.starts.set(1, 40)
     expect(describeAll(world, [{ topicName: 'foo', partitions: [0, 1] }])).toEqual([
@@ -155,7 +155,7 @@ describe('offsets', () => {
     expect(describeAll(world, null)).toHaveLength(10)
   })
 
-  it('are altered while nobody is there', () => {
+  it('can be altered while the group is empty', () => {
     const world = new ShareWorld()
     const alter = (): string[] => {
       const told: string[] = []
@@ -180,7 +180,7 @@ describe('offsets', () => {
     expect(alter()).toEqual(['NON_EMPTY_GROUP'])
   })
 
-  it('are refused for a group of another type, with the words of Kafka', () => {
+  it("are rejected for a group of another type, with Kafka's message", () => {
     const world = new ShareWorld()
     const told: (string | null | undefined)[] = []
     const ask = (groupId: string): void => {
@@ -198,7 +198,7 @@ describe('offsets', () => {
     expect(told).toEqual(Array(2).fill('Group classic is not a share group.'))
   })
 
-  it('are deleted while nobody is there, and with the group', () => {
+  it('can be deleted while the group is empty, and are deleted with it', () => {
     const world = new ShareWorld()
     world.beat('a', 0)
     const remove = (...names: string[]): string[] => {

@@ -1,4 +1,4 @@
-// Goal: the promises of Kafka's SimpleAssignor. Method: a few groups by hand, and any group in its first and next assignment.
+// Checks the guarantees of Kafka's SimpleAssignor on fixed examples and on random groups.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Assignment } from '../../../../../broker/group/modern/assignment.ts'
@@ -26,7 +26,7 @@ function assign(wishes: readonly Wish[], counts: Readonly<Record<string, number>
   return SIMPLE_ASSIGNOR.assign(spec)
 }
 
-/** What each member has, as `a0 a1`. */
+/** Each member's partitions, such as `a0 a1`. */
 function told(assigned: ReadonlyMap<string, Assignment>, count: number): string[] {
   return Array.from({ length: count }, (_, index) =>
     [...(assigned.get(`m${index}`) ?? [])]
