@@ -46,7 +46,7 @@ describe('Envelope', () => {
     ['there is no answer', null, true],
     ['the controller resigned meanwhile', created(ErrorCode.NOT_CONTROLLER), true],
   ])(
-    'says NOT_CONTROLLER itself, so that the broker asks the next one: %s',
+    'returns NOT_CONTROLLER itself, so that the broker tries another controller: %s',
     (_, answer, active) => {
       expect(envelopeOf(answer, active)).toMatchObject({
         errorCode: ErrorCode.NOT_CONTROLLER,

@@ -37,7 +37,7 @@ const offsets = (...indexes: number[]) =>
 
 describe('OffsetCommit', () => {
   it.each([2, 5, 9, 10])(
-    'v%i refuses a partition that does not exist, and only that',
+    'v%i rejects only the unknown partition',
     (version) => {
       const { world, seen } = new Committed()
       const topic = version >= 10 ? { topicId: TOPIC_ID } : { name: 't' }

@@ -295,7 +295,7 @@ describe('EndTxn in transaction version 2', () => {
 
 describe('EndTxn', () => {
   it.each([0, 2] as const)(
-    'of protocol %i for nobody, and while a record is pending',
+    'in transaction version %i for an unknown ID, and while a record is pending',
     (version) => {
       const request = { transactionalId: 't', ...identity('7/3'), isCommit: true }
       expect(told(decideEnd(request, version, situation({})))).toBe('INVALID_PRODUCER_ID_MAPPING')
