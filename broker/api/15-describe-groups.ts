@@ -3,17 +3,13 @@
 //   v6, has the error GROUP_ID_NOT_FOUND.
 // Added: v3 authorized operations; v4 static members; v6 error message.
 // Not done: ACL checks.
-import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   describeGroupsApi,
   type DescribeGroupsRequest,
   type DescribeGroupsResponse,
 } from '../../src/wire/messages/15-describe-groups.ts'
-import type { Input } from '../../src/wire/schema.ts'
 import type { ApiHandler } from './request-context.ts'
-import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
-
-type Groups = NonNullable<Input<DescribeGroupsResponse>['groups']>
+import { withGroupOperations } from './shared/authorized-operations.ts'
 
 export const describeGroupsHandler: ApiHandler<DescribeGroupsRequest, DescribeGroupsResponse> = {
   api: describeGroupsApi,
@@ -22,20 +18,8 @@ export const describeGroupsHandler: ApiHandler<DescribeGroupsRequest, DescribeGr
   listeners: ['broker'],
   handle({ services, apiVersion }, request, respond) {
     services.groups.describeGroups(apiVersion, request, (response) => {
-      const includesOperations = request.includeAuthorizedOperations
-      respond(
-        includesOperations
-          ? { ...response, groups: withOperations(response.groups ?? []) }
-          : response,
-      )
+      if (!request.includeAuthorizedOperations) return respond(response)
+      respond({ groups: response.groups?.map(withGroupOperations) })
     })
   },
-}
-
-function withOperations(groups: Groups): Groups {
-  return groups.map((group) =>
-    group.errorCode === ErrorCode.NONE
-      ? { ...group, authorizedOperations: GROUP_OPERATIONS }
-      : group,
-  )
 }

@@ -68,13 +68,7 @@ function validateEntry({ services }: RequestContext, { topic, partition }: Entry
 }
 
 function byTopic(results: readonly Result[]): NonNullable<Input<DeleteRecordsResponse>['topics']> {
-  const topics = new Map<string, Result[]>()
-  for (const result of results) {
-    const ofTopic = topics.get(result.topic)
-    if (ofTopic === undefined) topics.set(result.topic, [result])
-    else ofTopic.push(result)
-  }
-  return [...topics].map(([name, partitions]) => ({
+  return [...Map.groupBy(results, ({ topic }) => topic)].map(([name, partitions]) => ({
     name,
     partitions: partitions.map(({ partition, error, lowWatermark }) => ({
       partitionIndex: partition,

@@ -152,14 +152,11 @@ function errorOrNotAttempted(error: ErrorCode = ErrorCode.NONE): ErrorCode {
 }
 
 function resultsOf(partitions: readonly TopicPartition[], errorOf: ErrorOf): TopicResults {
-  const byTopic = new Map<string, { partitionIndex: number; partitionErrorCode: ErrorCode }[]>()
-  for (const partition of partitions) {
-    const results = byTopic.get(partition.topic) ?? []
-    byTopic.set(partition.topic, results)
-    results.push({
-      partitionIndex: partition.partition,
-      partitionErrorCode: errorOf(partition),
-    })
-  }
-  return [...byTopic].map(([name, resultsByPartition]) => ({ name, resultsByPartition }))
+  return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, entries]) => ({
+    name,
+    resultsByPartition: entries.map((each) => ({
+      partitionIndex: each.partition,
+      partitionErrorCode: errorOf(each),
+    })),
+  }))
 }

@@ -17,6 +17,7 @@ import {
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import { OFFSETS_TOPIC } from '../metadata/topic-name.ts'
+import { gather } from '../coordinator/gather.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 /** Errors by `topic-partition`. */
@@ -115,18 +116,13 @@ function writeOffsetsMarkers(
   done: () => void,
 ): void {
   const hosted = partitionsOf(marker, true).filter((each) => isHosted(context, each, results))
-  let pending = hosted.length + 1
-  const completeOne = (): void => {
-    pending -= 1
-    if (pending === 0) done()
-  }
-  for (const { topic, partition } of hosted) {
+  const put = gather<null>(hosted.length, done)
+  for (const [index, { topic, partition }] of hosted.entries()) {
     context.services.groups.endTransaction(partition, endOf(marker), (error) => {
       results.set(topicPartitionKey(topic, partition), toLeaderError(error))
-      completeOne()
+      put(index, null)
     })
   }
-  completeOne()
 }
 
 /** The transaction coordinator expects a leader error, and then retries with the new leader. */

@@ -25,17 +25,13 @@ import { findDocumentation } from '../config/config-documentation.ts'
 import { problemWithTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
+import { invalidRequest, type ResourceResult } from './shared/config-preparation.ts'
 
 /** An unknown resource type fails every resource in the request. */
 const RESOURCE_TYPES: ReadonlySet<number> = new Set(Object.values(ResourceType))
 
 type Result = NonNullable<Input<DescribeConfigsResponse>['results']>[number]
 type Resource = DescribeConfigsRequest['resources'][number]
-
-interface ResourceError {
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}
 
 export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse> = {
   api: describeConfigsApi,
@@ -50,7 +46,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
         const { resourceType, resourceName } = resource
         const described = hasKnownTypes
           ? describe(services, resource)
-          : invalid(errorMessage(ErrorCode.INVALID_REQUEST) ?? '')
+          : invalidRequest(errorMessage(ErrorCode.INVALID_REQUEST) ?? '')
         if ('errorCode' in described) return { resourceType, resourceName, ...described }
         const configs = selectConfigs(described, resource, request)
         return { resourceType, resourceName, configs }
@@ -62,7 +58,7 @@ export const describeConfigsHandler: ApiHandler<DescribeConfigsRequest, Describe
 function describe(
   services: NodeServices,
   { resourceType, resourceName: name }: Resource,
-): readonly DescribedConfig[] | ResourceError {
+): readonly DescribedConfig[] | ResourceResult {
   const { configs } = services.image()
   switch (resourceType) {
     case ResourceType.TOPIC:
@@ -73,11 +69,11 @@ function describe(
       return describeLoggersOf(services, name)
     case ResourceType.CLIENT_METRICS:
       return name === ''
-        ? invalid('Client metrics subscription name must not be empty')
+        ? invalidRequest('Client metrics subscription name must not be empty')
         : describeClientMetrics(configs.of(resourceType, name))
     default:
       return name === ''
-        ? invalid('Group name must not be empty')
+        ? invalidRequest('Group name must not be empty')
         : describeGroup(configs.of(resourceType, name), services.brokerConfigs)
   }
 }
@@ -85,7 +81,7 @@ function describe(
 function describeTopicOf(
   { image, brokerConfigs }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | ResourceError {
+): readonly DescribedConfig[] | ResourceResult {
   const problem = problemWithTopicName(name)
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
@@ -99,7 +95,7 @@ function describeTopicOf(
 function describeBrokerOf(
   { brokerConfigs, nodeId }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | ResourceError {
+): readonly DescribedConfig[] | ResourceResult {
   if (name === '') return describeClusterDefault(brokerConfigs)
   const expected = `${nodeId} or empty string,`
   return validateBrokerId(name, nodeId, expected) ?? describeBroker(brokerConfigs)
@@ -108,22 +104,19 @@ function describeBrokerOf(
 function describeLoggersOf(
   { brokerLoggers, nodeId }: NodeServices,
   name: string,
-): readonly DescribedConfig[] | ResourceError {
-  if (name === '') return invalid('Broker id must not be empty')
+): readonly DescribedConfig[] | ResourceResult {
+  if (name === '') return invalidRequest('Broker id must not be empty')
   return (
     validateBrokerId(name, nodeId, String(nodeId)) ??
     [...brokerLoggers.levels].map(([logger, level]) => describeLogger(logger, level))
   )
 }
 
-function validateBrokerId(name: string, nodeId: number, expected: string): ResourceError | null {
-  if (!/^[+-]?\d+$/.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`)
+function validateBrokerId(name: string, nodeId: number, expected: string): ResourceResult | null {
+  if (!/^[+-]?\d+$/.test(name))
+    return invalidRequest(`Broker id must be an integer, but it is: ${name}`)
   if (Number(name) === nodeId) return null
-  return invalid(`Unexpected broker id, expected ${expected} but received ${name}`)
-}
-
-function invalid(message: string): ResourceError {
-  return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: message }
+  return invalidRequest(`Unexpected broker id, expected ${expected} but received ${name}`)
 }
 
 function selectConfigs(

@@ -13,16 +13,13 @@ import {
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
-  preprocessResources,
+  alterResources,
   invalidRequest,
   isForController,
-  failAll,
-  mergeResults,
   validateBrokerConfigs,
   validateConfigs,
   type ResourceResult,
 } from './shared/config-preparation.ts'
-import { forwardToController } from './shared/forwarding.ts'
 
 type Resource = AlterConfigsRequest['resources'][number]
 
@@ -37,27 +34,8 @@ export const alterConfigsHandler: ApiHandler<AlterConfigsRequest, AlterConfigsRe
       services.controller.alterConfigs(apiVersion, request, respond)
       return
     }
-    const local = preprocessResources(request.resources, (resource) =>
-      validateResource(services, resource),
-    )
-    const forwarded = request.resources.filter((resource) => !local.has(resource))
-    if (forwarded.length === 0) {
-      respond({ responses: mergeResults(request.resources, local, []) })
-      return
-    }
-    forwardToController({
-      api: alterConfigsApi,
-      context,
-      request: { ...request, resources: forwarded },
-      timeoutMs: services.config.int('request.timeout.ms'),
-      respond: (response) => {
-        if (response === null || response === 'close') return respond(response)
-        respond({ responses: mergeResults(request.resources, local, response.responses ?? []) })
-      },
-      failure: (errorCode, errorMessage) => ({
-        responses: failAll(forwarded, errorCode, errorMessage),
-      }),
-    })
+    const preprocess = (resource: Resource) => validateResource(services, resource)
+    alterResources(alterConfigsApi, context, request, preprocess, respond)
   },
 }
 

@@ -67,31 +67,19 @@ function filterOf({ topics }: DescribeLogDirsRequest): (partition: Partition) =>
 }
 
 function describedLog({ topic, partition, log }: Partition): Described {
-  const described = {
-    partitionIndex: partition,
-    partitionSize: log.sizeBytes,
-    offsetLag: Math.max(0, log.highWatermark - log.logEndOffset),
-    isFutureKey: false,
-  }
-  return { topic, described }
+  const offsetLag = Math.max(0, log.highWatermark - log.logEndOffset)
+  const size = { partitionIndex: partition, partitionSize: log.sizeBytes }
+  return { topic, described: { ...size, offsetLag, isFutureKey: false } }
 }
 
 function describedFuture({ partition: { topic, partition }, log, lag }: FutureLog): Described {
-  const described = {
-    partitionIndex: partition,
-    partitionSize: log.sizeBytes,
-    offsetLag: lag,
-    isFutureKey: true,
-  }
-  return { topic, described }
+  const size = { partitionIndex: partition, partitionSize: log.sizeBytes }
+  return { topic, described: { ...size, offsetLag: lag, isFutureKey: true } }
 }
 
 function byTopic(all: readonly Described[]): readonly TopicResponse[] {
-  const topics = new Map<string, PartitionResponse[]>()
-  for (const { topic, described } of all) {
-    const ofTopic = topics.get(topic)
-    if (ofTopic === undefined) topics.set(topic, [described])
-    else ofTopic.push(described)
-  }
-  return [...topics].map(([name, partitions]) => ({ name, partitions }))
+  return [...Map.groupBy(all, ({ topic }) => topic)].map(([name, entries]) => ({
+    name,
+    partitions: entries.map(({ described }) => described),
+  }))
 }

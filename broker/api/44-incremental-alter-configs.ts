@@ -16,19 +16,16 @@ import { brokerConfigDef } from '../config/config.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import {
-  preprocessResources,
+  alterResources,
   DONE,
   invalidConfig,
   invalidRequest,
   isForController,
-  failAll,
-  mergeResults,
   validateBrokerConfigs,
   validateBrokerName,
   validateConfigs,
   type ResourceResult,
 } from './shared/config-preparation.ts'
-import { forwardToController } from './shared/forwarding.ts'
 
 const SET = 0
 const DELETE = 1
@@ -52,27 +49,9 @@ export const incrementalAlterConfigsHandler: ApiHandler<
       services.controller.incrementalAlterConfigs(apiVersion, request, respond)
       return
     }
-    const local = preprocessResources(request.resources, (resource) =>
-      preprocessResource(services, resource, request.validateOnly),
-    )
-    const forwarded = request.resources.filter((resource) => !local.has(resource))
-    if (forwarded.length === 0) {
-      respond({ responses: mergeResults(request.resources, local, []) })
-      return
-    }
-    forwardToController({
-      api: incrementalAlterConfigsApi,
-      context,
-      request: { ...request, resources: forwarded },
-      timeoutMs: services.config.int('request.timeout.ms'),
-      respond: (response) => {
-        if (response === null || response === 'close') return respond(response)
-        respond({ responses: mergeResults(request.resources, local, response.responses ?? []) })
-      },
-      failure: (errorCode, errorMessage) => ({
-        responses: failAll(forwarded, errorCode, errorMessage),
-      }),
-    })
+    const preprocess = (resource: Resource) =>
+      preprocessResource(services, resource, request.validateOnly)
+    alterResources(incrementalAlterConfigsApi, context, request, preprocess, respond)
   },
 }
 

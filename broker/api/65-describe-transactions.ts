@@ -9,6 +9,7 @@ import {
   type DescribeTransactionsResponse,
 } from '../../src/wire/messages/65-describe-transactions.ts'
 import type { Input } from '../../src/wire/schema.ts'
+import { gather } from '../coordinator/gather.ts'
 import type { ApiHandler } from './request-context.ts'
 
 type Described = NonNullable<Input<DescribeTransactionsResponse>['transactionStates']>[number]
@@ -22,18 +23,11 @@ export const describeTransactionsHandler: ApiHandler<
   maxVersion: 0,
   listeners: ['broker'],
   handle({ services }, { transactionalIds }, respond) {
-    const described = new Map<number, Described>()
-    const finish = (): void => {
-      respond({
-        transactionStates: transactionalIds.flatMap((_, index) => described.get(index) ?? []),
-      })
-    }
-    if (transactionalIds.length === 0) finish()
+    const put = gather<Described>(transactionalIds.length, (transactionStates) =>
+      respond({ transactionStates }),
+    )
     for (const [index, transactionalId] of transactionalIds.entries()) {
-      services.transactions.describe(transactionalId, (state) => {
-        described.set(index, state)
-        if (described.size === transactionalIds.length) finish()
-      })
+      services.transactions.describe(transactionalId, (state) => put(index, state))
     }
   },
 }

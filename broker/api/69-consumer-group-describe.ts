@@ -10,7 +10,7 @@ import {
   type ConsumerGroupDescribeResponse,
 } from '../../src/wire/messages/69-consumer-group-describe.ts'
 import type { ApiHandler } from './request-context.ts'
-import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
+import { withGroupOperations } from './shared/authorized-operations.ts'
 import { servesConsumerGroups } from './shared/rebalance-protocols.ts'
 
 export const consumerGroupDescribeHandler: ApiHandler<
@@ -29,12 +29,7 @@ export const consumerGroupDescribeHandler: ApiHandler<
     }
     services.groups.consumerGroupDescribe(request, (response) => {
       if (!request.includeAuthorizedOperations) return respond(response)
-      const groups = response.groups?.map((group) =>
-        (group.errorCode ?? ErrorCode.NONE) === ErrorCode.NONE
-          ? { ...group, authorizedOperations: GROUP_OPERATIONS }
-          : group,
-      )
-      respond({ groups })
+      respond({ groups: response.groups?.map(withGroupOperations) })
     })
   },
 }

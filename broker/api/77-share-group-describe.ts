@@ -8,7 +8,7 @@ import {
   type ShareGroupDescribeResponse,
 } from '../../src/wire/messages/77-share-group-describe.ts'
 import type { ApiHandler } from './request-context.ts'
-import { GROUP_OPERATIONS } from './shared/authorized-operations.ts'
+import { withGroupOperations } from './shared/authorized-operations.ts'
 import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
 
 export const shareGroupDescribeHandler: ApiHandler<
@@ -25,14 +25,8 @@ export const shareGroupDescribeHandler: ApiHandler<
       return
     }
     context.services.groups.shares.describe(request, ({ groups = [] }) => {
-      const authorizedOperations = GROUP_OPERATIONS
-      const includesOperations = request.includeAuthorizedOperations
       respond({
-        groups: groups.map((group) =>
-          includesOperations && (group.errorCode ?? 0) === 0
-            ? { ...group, authorizedOperations }
-            : group,
-        ),
+        groups: request.includeAuthorizedOperations ? groups.map(withGroupOperations) : groups,
       })
     })
   },

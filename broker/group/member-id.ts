@@ -9,7 +9,7 @@ export function memberIdFor(prefix: string, random: Random): string {
 }
 
 /** A random uuid (version 4) in the 8-4-4-4-12 form. */
-export function canonicalUuid(random: Random): string {
+function canonicalUuid(random: Random): string {
   const bytes = random.bytes(16)
   bytes.writeUInt8((bytes.readUInt8(VERSION_BYTE) & 0x0f) | 0x40, VERSION_BYTE)
   bytes.writeUInt8((bytes.readUInt8(VARIANT_BYTE) & 0x3f) | 0x80, VARIANT_BYTE)

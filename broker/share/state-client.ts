@@ -49,7 +49,7 @@ export interface StateResult {
   readonly stateBatches?: readonly StateBatch[]
 }
 
-export const STATE_REQUESTS = {
+const STATE_REQUESTS = {
   initialize: { api: initializeShareGroupStateApi, version: 0 },
   read: { api: readShareGroupStateApi, version: 0 },
   write: { api: writeShareGroupStateApi, version: 1 },
@@ -221,14 +221,10 @@ export class StateClient implements StatePersister {
 }
 
 function topicsOf(tasks: readonly Task[]) {
-  const topics = new Map<string, (object & { partition: number })[]>()
-  for (const { id, fields } of tasks) {
-    const partition = { ...fields, partition: id.partition }
-    const partitions = topics.get(id.topicId)
-    if (partitions === undefined) topics.set(id.topicId, [partition])
-    else partitions.push(partition)
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
+  return [...Map.groupBy(tasks, ({ id }) => id.topicId)].map(([topicId, entries]) => ({
+    topicId,
+    partitions: entries.map(({ id, fields }) => ({ ...fields, partition: id.partition })),
+  }))
 }
 
 /** Null if there is no response. Coordinators omit invalid entries, such as an empty group ID. */

@@ -80,11 +80,10 @@ export class MarkerSender {
   }
 
   #routeAll(waiting: readonly Postponed[]): void {
-    const byTask = new Map<MarkerTask, TopicPartition[]>()
-    for (const { task, partition } of waiting) {
-      byTask.set(task, [...(byTask.get(task) ?? []), partition])
+    for (const [task, entries] of Map.groupBy(waiting, (each) => each.task)) {
+      const partitions = entries.map(({ partition }) => partition)
+      this.#route(task, partitions)
     }
-    for (const [task, partitions] of byTask) this.#route(task, partitions)
   }
 
   #route(task: MarkerTask, partitions: readonly TopicPartition[]): void {

@@ -58,13 +58,10 @@ export class PartitionSet {
 
 /** Preserves the input order of both topics and partitions. */
 export function groupByTopic(partitions: Iterable<TopicPartition>): readonly TopicPartitions[] {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of partitions) {
-    const known = topics.get(topic)
-    if (known === undefined) topics.set(topic, [partition])
-    else known.push(partition)
-  }
-  return [...topics].map(([topic, numbers]) => ({ topic, partitions: numbers }))
+  return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, entries]) => ({
+    topic,
+    partitions: entries.map(({ partition }) => partition),
+  }))
 }
 
 function byTopicAndNumber(a: TopicPartition, b: TopicPartition): number {

@@ -24,7 +24,7 @@ export const TOPIC_OPERATIONS = bits([
   ALTER_CONFIGS,
 ])
 
-export const GROUP_OPERATIONS = bits([READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS])
+const GROUP_OPERATIONS = bits([READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS])
 
 export const CLUSTER_OPERATIONS = bits([
   CREATE,
@@ -35,6 +35,11 @@ export const CLUSTER_OPERATIONS = bits([
   ALTER_CONFIGS,
   IDEMPOTENT_WRITE,
 ])
+
+/** Adds the authorized operations to a described group, unless it has an error. */
+export function withGroupOperations<Group extends { readonly errorCode?: number }>(group: Group) {
+  return (group.errorCode ?? 0) === 0 ? { ...group, authorizedOperations: GROUP_OPERATIONS } : group
+}
 
 function bits(operations: readonly number[]): number {
   return operations.reduce((sum, operation) => sum | (1 << operation), 0)

@@ -1,6 +1,9 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type { AlterConfigsResponse } from '../../../src/wire/messages/33-alter-configs.ts'
+import type { Api } from '../../../src/wire/schema.ts'
 import { ResourceType } from '../../metadata/configs-image.ts'
-import type { NodeServices } from '../request-context.ts'
+import type { NodeServices, RequestContext, Respond } from '../request-context.ts'
+import { forwardToController } from './forwarding.ts'
 
 /** The result of preprocessing a resource on the broker, as in Kafka's ConfigAdminManager. */
 export interface ResourceResult {
@@ -23,28 +26,52 @@ export function invalidConfig(errorMessage: string): ResourceResult {
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage }
 }
 
-/** Rejects or handles resources locally. The callback returns null to forward a resource. */
-export function preprocessResources<Resource extends ResourceName>(
-  resources: readonly Resource[],
-  preprocess: (resource: Resource) => ResourceResult | null,
-): ReadonlyMap<Resource, ResourceResult> {
+/**
+ * Serves AlterConfigs or IncrementalAlterConfigs on a broker. `preprocess` returns the result for a
+ * resource that it rejects or handles locally, or null to forward it to the controller.
+ */
+export function alterResources<Req extends { readonly resources: readonly ResourceName[] }>(
+  api: Api<Req, AlterConfigsResponse>,
+  context: RequestContext,
+  request: Req,
+  preprocess: (resource: Req['resources'][number]) => ResourceResult | null,
+  respond: Respond<AlterConfigsResponse>,
+): void {
+  const { resources } = request
   const repeated = repeatedResources(resources)
-  const results = new Map<Resource, ResourceResult>()
-  for (const resource of resources) {
-    const result = repeated.has(resource)
+  const local = resources.map((resource) =>
+    repeated.has(resource)
       ? invalidRequest('Each resource must appear at most once.')
-      : preprocess(resource)
-    if (result !== null) results.set(resource, result)
+      : preprocess(resource),
+  )
+  const finish = (remote: readonly Partial<ResourceResult>[]): void => {
+    let next = 0
+    const responses = resources.map(({ resourceType, resourceName }, index) => {
+      const result = local[index] ?? remote[next++] ?? DONE
+      const { errorCode = ErrorCode.NONE, errorMessage = null } = result
+      return { resourceType, resourceName, errorCode, errorMessage }
+    })
+    respond({ responses })
   }
-  return results
+  const forwarded = resources.filter((_, index) => local[index] === null)
+  if (forwarded.length === 0) return finish([])
+  forwardToController({
+    api,
+    context,
+    request: { ...request, resources: forwarded },
+    timeoutMs: context.services.config.int('request.timeout.ms'),
+    respond: (response) => {
+      if (response === null || response === 'close') respond(response)
+      else finish(response.responses ?? [])
+    },
+    failure: (errorCode, errorMessage) => ({
+      responses: forwarded.map(() => ({ errorCode, errorMessage })),
+    }),
+  })
 }
 
 function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<ResourceName> {
-  const byKey = new Map<string, ResourceName[]>()
-  for (const resource of resources) {
-    const key = `${resource.resourceType}:${resource.resourceName}`
-    byKey.set(key, [...(byKey.get(key) ?? []), resource])
-  }
+  const byKey = Map.groupBy(resources, (each) => `${each.resourceType}:${each.resourceName}`)
   return new Set([...byKey.values()].filter((same) => same.length > 1).flat())
 }
 
@@ -95,31 +122,4 @@ export function isForController(resourceType: number): boolean {
     resourceType === ResourceType.CLIENT_METRICS ||
     resourceType === ResourceType.GROUP
   )
-}
-
-/** Merges the broker's and the controller's results in request order. */
-export function mergeResults<Resource extends ResourceName>(
-  resources: readonly Resource[],
-  local: ReadonlyMap<Resource, ResourceResult>,
-  remote: readonly Partial<ResourceResult>[],
-): (ResourceName & ResourceResult)[] {
-  let next = 0
-  return resources.map((resource) => {
-    const { errorCode = DONE.errorCode, errorMessage = null } =
-      local.get(resource) ?? remote[next++] ?? DONE
-    return { ...nameOf(resource), errorCode, errorMessage }
-  })
-}
-
-/** Gives every resource the same error, for a request that could not be forwarded. */
-export function failAll(
-  resources: readonly ResourceName[],
-  errorCode: number,
-  errorMessage: string | null,
-): (ResourceName & ResourceResult)[] {
-  return resources.map((resource) => ({ ...nameOf(resource), errorCode, errorMessage }))
-}
-
-function nameOf({ resourceType, resourceName }: ResourceName): ResourceName {
-  return { resourceType, resourceName }
 }

@@ -13,13 +13,10 @@ export function areSharesEnabled({ services }: RequestContext): boolean {
 export function byTopic<Partition>(
   results: readonly { readonly topicId: Uuid; readonly partition: Partition }[],
 ): { readonly topicId: Uuid; readonly partitions: Partition[] }[] {
-  const topics = new Map<Uuid, Partition[]>()
-  for (const { topicId, partition } of results) {
-    const partitions = topics.get(topicId)
-    if (partitions === undefined) topics.set(topicId, [partition])
-    else partitions.push(partition)
-  }
-  return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }))
+  return [...Map.groupBy(results, ({ topicId }) => topicId)].map(([topicId, entries]) => ({
+    topicId,
+    partitions: entries.map(({ partition }) => partition),
+  }))
 }
 
 interface LeaderHints {

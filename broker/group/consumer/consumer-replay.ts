@@ -2,6 +2,7 @@ import { assert } from '../../../src/base/assert.ts'
 import type { CoordinatorRecord } from '../../coordinator/outcome.ts'
 import { ClassicGroup } from '../classic-group.ts'
 import type { Group, GroupKind } from '../group.ts'
+import { copyProtocols } from '../member.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import type { MemberState } from '../modern/modern-group.ts'
 import { replayOf } from '../records.ts'
@@ -53,7 +54,10 @@ export function consumerReplays(
         ...(group.members.get(memberId) ?? newMember(memberId)),
         ...metadata,
         subscribedTopicNames: new Set(subscribedTopicNames),
-        classic: classicMemberMetadata && copyClassicMetadata(classicMemberMetadata),
+        classic: classicMemberMetadata && {
+          sessionTimeoutMs: classicMemberMetadata.sessionTimeoutMs,
+          supportedProtocols: [...copyProtocols(classicMemberMetadata.supportedProtocols)],
+        },
       })
     }),
     replayOf(TARGET, ({ groupId }, value) => {
@@ -139,18 +143,4 @@ function ownedOf(
       return [topicId, new Map(partitions.map((partition, index) => [partition, epochOf(index)]))]
     }),
   )
-}
-
-/** Copies the metadata, so that a member does not retain its record's batch. */
-function copyClassicMetadata({
-  sessionTimeoutMs,
-  supportedProtocols,
-}: NonNullable<ConsumerMember['classic']>): ConsumerMember['classic'] {
-  return {
-    sessionTimeoutMs,
-    supportedProtocols: supportedProtocols.map(({ name, metadata }) => ({
-      name,
-      metadata: Buffer.from(metadata),
-    })),
-  }
 }

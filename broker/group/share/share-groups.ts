@@ -105,7 +105,7 @@ export class ShareGroups implements GroupKind {
     const isOther = known !== undefined && !(known instanceof ShareGroup)
     if (isOther) {
       const text = `Group ${groupId} is not a share group.`
-      return withoutRecords(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
+      return { records: [], response: errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text) }
     }
     const group = this.find(groupId)
     if (group === null && request.memberEpoch !== 0) {
@@ -113,14 +113,14 @@ export class ShareGroups implements GroupKind {
         request.memberEpoch < 0
           ? `Group ${groupId} not found.`
           : `Share group ${groupId} not found.`
-      return withoutRecords(errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text))
+      return { records: [], response: errorOf(ErrorCode.GROUP_ID_NOT_FOUND, text) }
     }
     const present = group ?? new ShareGroup(groupId)
     const isLeaving = request.memberEpoch < 0
     const { records, response } = isLeaving
       ? leave(this.#context, present, request)
       : handleHeartbeat(this.#context, present, request)
-    if (response.error !== null) return withoutRecords(response)
+    if (response.error !== null) return { records: [], response }
     const onAppended = (): void => {
       if (isLeaving) this.#context.timers.cancel(sessionTimer(groupId, memberId))
       else this.#watchSession(groupId, memberId)
@@ -164,10 +164,6 @@ export class ShareGroups implements GroupKind {
     const fields = { group: groupId, state, generation, members: members.size }
     this.#context.events.emit('group.state-changed', fields)
   }
-}
-
-function withoutRecords(response: HeartbeatResult): Outcome<HeartbeatResult> {
-  return { records: [], response }
 }
 
 function sessionTimer(groupId: string, memberId: string): string {

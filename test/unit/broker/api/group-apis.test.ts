@@ -36,21 +36,18 @@ const offsets = (...indexes: number[]) =>
   indexes.map((partitionIndex) => ({ partitionIndex, committedOffset: 5 }))
 
 describe('OffsetCommit', () => {
-  it.each([2, 5, 9, 10])(
-    'v%i rejects only the unknown partition',
-    (version) => {
-      const { world, seen } = new Committed()
-      const topic = version >= 10 ? { topicId: TOPIC_ID } : { name: 't' }
-      const body = { groupId: 'g', topics: [{ ...topic, partitions: offsets(0, 9) }] }
-      const { topics } = world.ask(offsetCommitHandler, version, body)
-      expect(topics).toHaveLength(1)
-      expect(topics[0]!.partitions).toEqual([
-        { partitionIndex: 9, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
-        { partitionIndex: 0, errorCode: ErrorCode.NONE },
-      ])
-      expect(seen).toEqual([[version >= 10 ? TOPIC_ID : 't', 0]])
-    },
-  )
+  it.each([2, 5, 9, 10])('v%i rejects only the unknown partition', (version) => {
+    const { world, seen } = new Committed()
+    const topic = version >= 10 ? { topicId: TOPIC_ID } : { name: 't' }
+    const body = { groupId: 'g', topics: [{ ...topic, partitions: offsets(0, 9) }] }
+    const { topics } = world.ask(offsetCommitHandler, version, body)
+    expect(topics).toHaveLength(1)
+    expect(topics[0]!.partitions).toEqual([
+      { partitionIndex: 9, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+      { partitionIndex: 0, errorCode: ErrorCode.NONE },
+    ])
+    expect(seen).toEqual([[version >= 10 ? TOPIC_ID : 't', 0]])
+  })
 
   it('skips the coordinator if no partition exists', () => {
     const { world, seen } = new Committed()

@@ -352,7 +352,9 @@ describe('completion', () => {
   })
 
   it('comes after a decision only', () => {
-    expect(() => completeEnd(transaction('Ongoing'), NOW_MS)).toThrow('Invalid transition from Ongoing')
+    expect(() => completeEnd(transaction('Ongoing'), NOW_MS)).toThrow(
+      'Invalid transition from Ongoing',
+    )
   })
 })
 
