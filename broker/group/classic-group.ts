@@ -46,7 +46,7 @@ export class ClassicGroup implements Group {
   readonly type = 'classic'
   readonly groupId: string
   readonly members = new Map<string, Member>()
-  /** Member id by group.instance.id. */
+  /** Member ID by group.instance.id. */
   readonly staticMembers = new Map<string, string>()
   /** IDs issued with MEMBER_ID_REQUIRED whose members have not joined yet. */
   readonly pendingMembers = new Set<string>()

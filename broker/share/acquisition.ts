@@ -8,7 +8,6 @@ import type { ShareWindow } from './share-window.ts'
 /** Records with a lower delivery count are never throttled. */
 const MIN_THROTTLE_COUNT = 2
 
-/** A batch as it was read from the log. */
 export type FetchedBatch = Pick<
   BatchHeader,
   'baseOffset' | 'lastOffset' | 'producerId' | 'isTransactional' | 'isControl' | 'sizeBytes'

@@ -33,7 +33,6 @@ export class InFlightRecords {
     return found
   }
 
-  /** See `InFlightBatch.partsIn`. */
   rangesIn(
     from: Offset,
     to: Offset,

@@ -35,7 +35,6 @@ export class ShareLeader {
     return view
   }
 
-  /** For ShareAcknowledge. */
   advanceSession(groupId: string, memberId: string, epoch: number): ErrorCode {
     return this.#sessions.advance(groupId, memberId, epoch)
   }

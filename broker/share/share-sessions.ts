@@ -63,7 +63,7 @@ export class ShareSessions {
     return this.#sessions.size
   }
 
-  /** For ShareFetch. */
+  /** Opens, continues or closes the session of a ShareFetch request. */
   open(request: OpenShareSession): ShareSessionView | ErrorCode {
     const { groupId, memberId, epoch, wanted } = request
     const key = keyOf(groupId, memberId)

@@ -12,7 +12,6 @@ export interface MarkerTaskOptions {
   readonly onDone: () => void
 }
 
-/** The markers that one transaction still needs. */
 export class MarkerTask {
   readonly transaction: Transaction
   readonly coordinatorEpoch: () => LeaderEpoch
@@ -27,7 +26,6 @@ export class MarkerTask {
     this.#remaining = transaction.partitions
   }
 
-  /** The partitions that have no marker yet. */
   get remaining(): PartitionSet {
     return this.#remaining
   }

@@ -43,7 +43,7 @@ export interface TransactionShardOptions {
   readonly level: () => number
 }
 
-/** All transactional ids of one partition of `__transaction_state`. */
+/** All transactional IDs of one partition of `__transaction_state`. */
 export class TransactionShard implements CoordinatorShard {
   readonly #options: TransactionShardOptions
   readonly #entries = new Map<string, TransactionEntry>()

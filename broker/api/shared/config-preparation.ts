@@ -75,7 +75,7 @@ function repeatedResources(resources: readonly ResourceName[]): ReadonlySet<Reso
   return new Set([...byKey.values()].filter((same) => same.length > 1).flat())
 }
 
-/** Rejects duplicate keys, and null values among the `valued` entries. */
+/** Rejects duplicate keys, and null values among the `needingValue` entries. */
 export function validateConfigs(
   configs: readonly { readonly name: string }[],
   needingValue: readonly { readonly name: string; readonly value: string | null }[],

@@ -24,9 +24,9 @@ export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable
 export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   readonly type = 'consumer'
   readonly protocolType = 'consumer'
-  /** Member id by group.instance.id. */
+  /** Member ID by group.instance.id. */
   readonly #staticMembers = new Map<string, string>()
-  /** Member id by topic id and partition. */
+  /** Member ID by topic ID and partition. */
   readonly #owners = new Map<string, Map<number, string>>()
   readonly #regexes = new Map<string, ResolvedRegex>()
   /** The number of members that use each regex. */

@@ -8,7 +8,7 @@ export const JOIN_EPOCH = 0
 export const LEAVE_EPOCH = -1
 export const STATIC_LEAVE_EPOCH = -2
 
-/** Partitions by topic id, each with the assignment epoch at which the member got it. */
+/** Partitions by topic ID, each with the assignment epoch at which the member got it. */
 export type OwnedPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>
 
 export const NOTHING_OWNED: OwnedPartitions = new Map()

@@ -150,7 +150,6 @@ export abstract class ModernGroup<Member extends ModernMember> implements Group 
   }
 }
 
-/** Canonical text of an assignment. */
 export function assignmentText(assignment: Assignment): string {
   const topics = topicPartitionsOf(assignment).sort((a, b) => (a.topicId < b.topicId ? -1 : 1))
   return topics.map(({ topicId, partitions }) => `${topicId}:${partitions.join(',')}`).join(' ')

@@ -49,7 +49,6 @@ export function changedTargets(
   })
 }
 
-/** Ids of the topics that exist. */
 export function idsOf(names: Iterable<string>, topics: TopicDirectory): ReadonlySet<Uuid> {
   const ids = new Set<Uuid>()
   for (const name of names) {
