@@ -54,10 +54,7 @@ export function consumerReplays(
         ...(group.members.get(memberId) ?? newMember(memberId)),
         ...metadata,
         subscribedTopicNames: new Set(subscribedTopicNames),
-        classic: classicMemberMetadata && {
-          sessionTimeoutMs: classicMemberMetadata.sessionTimeoutMs,
-          supportedProtocols: [...copyProtocols(classicMemberMetadata.supportedProtocols)],
-        },
+        classic: classicMemberMetadata && copyClassic(classicMemberMetadata),
       })
     }),
     replayOf(TARGET, ({ groupId }, value) => {
@@ -143,4 +140,9 @@ function ownedOf(
       return [topicId, new Map(partitions.map((partition, index) => [partition, epochOf(index)]))]
     }),
   )
+}
+
+function copyClassic(classic: NonNullable<ConsumerMember['classic']>): ConsumerMember['classic'] {
+  const { sessionTimeoutMs, supportedProtocols } = classic
+  return { sessionTimeoutMs, supportedProtocols: [...copyProtocols(supportedProtocols)] }
 }
