@@ -83,7 +83,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'broker/share': [...CORE, CONNECTION, 'broker/replica'],
   'broker/controller': [...CORE, 'broker/log', 'broker/metadata'],
   'broker/telemetry': [...CORE, 'broker/metadata'],
-  'broker/api': [...CORE, ...BROKER_SERVICES],
+  'broker/api': [...CORE, ...BROKER_SERVICES, 'broker/log/append-result.ts'],
   'broker/server': [...CORE, CONNECTION, ...BROKER_SERVICES, 'broker/api', 'broker/security'],
   connect: CONNECT,
   'connect/api': ['src/base'],

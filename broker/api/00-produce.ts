@@ -19,23 +19,18 @@ import {
   batchMagic,
 } from '../../src/wire/record-batch.ts'
 import type { Input } from '../../src/wire/schema.ts'
+import { rejectedAppend, type AppendResult } from '../log/append-result.ts'
 import { isInternalTopic } from '../metadata/topic-name.ts'
-import type { AppendPartitionResult } from '../replica/produce/delayed-produce.ts'
+import { NO_RECORDS, UNKNOWN_LEADER } from '../replica/fetch/fetch-result.ts'
+import type { AppendEntry } from '../replica/produce/produce-service.ts'
 import type { TransactionSupport } from '../replica/produce/transaction-verifier.ts'
-import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
+import type { ApiHandler, RequestContext } from './request-context.ts'
 import { mergedTopics } from './shared/repeated-topics.ts'
 import { leaderEndpoints, resolveTopic } from './shared/topic-lookup.ts'
 
-type TopicAnswer = NonNullable<Input<ProduceResponse>['responses']>[number]
-type PartitionAnswer = NonNullable<TopicAnswer['partitionResponses']>[number]
+type TopicResponse = NonNullable<Input<ProduceResponse>['responses']>[number]
+type PartitionResponse = NonNullable<TopicResponse['partitionResponses']>[number]
 type TopicData = ProduceRequest['topicData'][number]
-
-interface Entry {
-  readonly topic: string
-  readonly topicId: string
-  readonly partition: number
-  readonly records: Buffer
-}
 
 const CURRENT_LEADER_VERSION = 10
 /** From these on clients know TRANSACTION_ABORTABLE, and leave it to the broker to add partitions (KIP-890). */
@@ -45,37 +40,36 @@ const IMPLICIT_TRANSACTION_VERSION = 12
 const ZSTD_VERSION = 7
 const ZSTD = 4
 const ADMIN_CLIENT_ID = '__admin_client'
-const NO_OFFSETS = { baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 }
 
 export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
   api: produceApi,
   minVersion: 3,
   maxVersion: 13,
   listeners: ['broker'],
-  handle(context, given, respond) {
-    const request = { ...given, topicData: eachOnce(given.topicData) }
-    const answers = new Answers(request, context.apiVersion)
-    const refusal = refusalOfAll(request)
-    const entries: Entry[] = []
-    for (const topic of request.topicData) {
-      entries.push(...acceptedEntries(context, topic, refusal, answers))
-    }
+  handle(context, request, respond) {
+    const { acks, timeoutMs, transactionalId } = request
+    const topics = dedupePartitions(request.topicData)
+    const requestError = validateRequest(request, topics)
     context.services.replicas.append({
-      requiredAcks: request.acks,
-      timeoutMs: request.timeoutMs,
+      requiredAcks: acks,
+      timeoutMs,
       origin: 'client',
-      entries,
-      ...transactionOf(context, request),
+      entries: topics.flatMap((topic) => toEntries(context, topic, requestError)),
+      transaction:
+        transactionalId === null
+          ? undefined
+          : { transactionalId, support: supportOf(context.apiVersion) },
       respond: (results) => {
-        for (const result of results) answers.put(result)
-        finish(context, request, answers, respond)
+        if (acks !== 0) return respond(toResponse(context, topics, results))
+        // With acks=0 there is no response, so closing the connection signals an error.
+        respond(results.some(({ error }) => error !== ErrorCode.NONE) ? 'close' : null)
       },
     })
   },
 }
 
 /** Of a partition that is given twice, the last batches count (a map in Kafka). */
-function eachOnce(topics: readonly TopicData[]): TopicData[] {
+function dedupePartitions(topics: readonly TopicData[]): TopicData[] {
   return mergedTopics(topics, {
     key: ({ name, topicId }) => (name === '' ? topicId : name),
     partitions: ({ partitionData }) => partitionData,
@@ -86,21 +80,14 @@ function eachOnce(topics: readonly TopicData[]): TopicData[] {
   })
 }
 
-function refusalOfAll(request: ProduceRequest): number {
+function validateRequest(request: ProduceRequest, topics: readonly TopicData[]): ErrorCode {
   if (request.acks !== -1 && request.acks !== 0 && request.acks !== 1) {
     return ErrorCode.INVALID_REQUIRED_ACKS
   }
-  if (request.transactionalId === null && hasTransactionalRecords(request)) {
+  if (request.transactionalId === null && hasTransactionalRecords(topics)) {
     return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
   }
   return ErrorCode.NONE
-}
-
-/** A request without transactional records needs no coordinator, whatever id it names. */
-function transactionOf({ apiVersion }: RequestContext, request: ProduceRequest) {
-  const { transactionalId } = request
-  if (transactionalId === null) return {}
-  return { transaction: { transactionalId, support: supportOf(apiVersion) } }
 }
 
 /** What is known of the client by the version it speaks. */
@@ -109,8 +96,8 @@ function supportOf(version: number): TransactionSupport {
   return version >= ABORTABLE_VERSION ? 'abortable' : 'old'
 }
 
-function hasTransactionalRecords(request: ProduceRequest): boolean {
-  return request.topicData.some(({ partitionData }) =>
+function hasTransactionalRecords(topics: readonly TopicData[]): boolean {
+  return topics.some(({ partitionData }) =>
     partitionData.some(({ records }) => (attributesOf(records) & TRANSACTIONAL_BIT) !== 0),
   )
 }
@@ -121,34 +108,24 @@ function attributesOf(records: Buffer | null): number {
   return batchMagic(records, 0) === BATCH_MAGIC ? batchAttributes(records, 0) : 0
 }
 
-function acceptedEntries(
+/** Returns one entry per partition, including the partitions that fail validation. */
+function toEntries(
   context: RequestContext,
-  topic: TopicData,
-  refusal: number,
-  answers: Answers,
-): readonly Entry[] {
-  const { name, id, isKnown } = resolveTopic(context, { name: topic.name, id: topic.topicId })
-  const topicCode = topicError(context, name, isKnown, refusal)
-  const entries: Entry[] = []
-  for (const { index, records } of topic.partitionData) {
-    const code =
-      topicCode === ErrorCode.NONE ? partitionError(context, name, index, records) : topicCode
-    if (code === ErrorCode.NONE && records !== null) {
-      entries.push({ topic: name, topicId: id, partition: index, records })
-    } else {
-      answers.refuse(topic, index, code)
-    }
-  }
-  return entries
+  data: TopicData,
+  requestError: ErrorCode,
+): AppendEntry[] {
+  const { name, id, isKnown } = resolveTopic(context, { name: data.name, id: data.topicId })
+  const topicError =
+    requestError === ErrorCode.NONE ? validateTopic(context, name, isKnown) : requestError
+  return data.partitionData.map(({ index, records }) => {
+    const entry = { topic: name, topicId: id, partition: index, records: records ?? NO_RECORDS }
+    const error =
+      topicError === ErrorCode.NONE ? validatePartition(context, name, index, records) : topicError
+    return error === ErrorCode.NONE ? entry : { ...entry, rejection: rejectedAppend(entry, error) }
+  })
 }
 
-function topicError(
-  context: RequestContext,
-  topic: string,
-  isKnown: boolean,
-  refusal: number,
-): number {
-  if (refusal !== ErrorCode.NONE) return refusal
+function validateTopic(context: RequestContext, topic: string, isKnown: boolean): ErrorCode {
   if (!isKnown) {
     return context.apiVersion >= 13
       ? ErrorCode.UNKNOWN_TOPIC_ID
@@ -158,12 +135,12 @@ function topicError(
   return isForbidden ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE
 }
 
-function partitionError(
+function validatePartition(
   { services, apiVersion }: RequestContext,
   topic: string,
   index: number,
   records: Buffer | null,
-): number {
+): ErrorCode {
   if (services.image().partition(topic, index) === null) {
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
@@ -174,85 +151,41 @@ function partitionError(
     : ErrorCode.NONE
 }
 
-function finish(
+/** `results` holds one result per partition of `topics`, in the same order. */
+function toResponse(
   context: RequestContext,
-  request: ProduceRequest,
-  answers: Answers,
-  respond: Respond<ProduceResponse>,
-): void {
-  if (request.acks === 0) {
-    respond(answers.hasErrors ? 'close' : null)
-    return
-  }
-  respond({
-    responses: answers.topics(),
-    nodeEndpoints: leaderEndpoints(context, answers.movedLeaders),
+  topics: readonly TopicData[],
+  results: readonly AppendResult[],
+): Input<ProduceResponse> {
+  const leaderIds = new Set<number>()
+  const partitions = results.map((result) => {
+    const response = toPartitionResponse(result)
+    const { error, currentLeader = UNKNOWN_LEADER } = result
+    const hasNewLeader = error === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader.leaderId !== -1
+    if (!hasNewLeader || context.apiVersion < CURRENT_LEADER_VERSION) return response
+    leaderIds.add(currentLeader.leaderId)
+    return { ...response, currentLeader }
   })
+  let end = 0
+  const responses = topics.map(({ name, topicId, partitionData }) => {
+    const start = end
+    end += partitionData.length
+    return { name, topicId, partitionResponses: partitions.slice(start, end) }
+  })
+  return { responses, nodeEndpoints: leaderEndpoints(context, leaderIds) }
 }
 
-/** The answers of one request, in the order of its topics and partitions. */
-class Answers {
-  readonly #request: ProduceRequest
-  readonly #tellsLeaders: boolean
-  readonly #byPartition = new Map<string, PartitionAnswer>()
-  /** Leaders of partitions that this broker does not lead. */
-  readonly movedLeaders = new Set<number>()
-  hasErrors = false
-
-  constructor(request: ProduceRequest, version: number) {
-    this.#request = request
-    this.#tellsLeaders = version >= CURRENT_LEADER_VERSION
-  }
-
-  refuse(topic: TopicData, index: number, errorCode: number): void {
-    this.hasErrors = true
-    for (const name of [topic.name, topic.topicId]) {
-      this.#byPartition.set(`${name}/${index}`, { index, errorCode, ...NO_OFFSETS })
-    }
-  }
-
-  put(result: AppendPartitionResult): void {
-    const { error, currentLeader } = result
-    if (error !== ErrorCode.NONE) this.hasErrors = true
-    const isMoved =
-      this.#tellsLeaders &&
-      error === ErrorCode.NOT_LEADER_OR_FOLLOWER &&
-      currentLeader.leaderId !== -1
-    if (isMoved) this.movedLeaders.add(currentLeader.leaderId)
-    const answer = {
-      index: result.partition,
-      errorCode: error,
-      baseOffset: result.baseOffset,
-      logAppendTimeMs: result.logAppendTimeMs,
-      logStartOffset: result.logStartOffset,
-      recordErrors: result.recordErrors.map(({ batchIndex, message }) => ({
-        batchIndex,
-        batchIndexErrorMessage: message,
-      })),
-      errorMessage: result.errorMessage,
-      ...(isMoved ? { currentLeader } : {}),
-    }
-    for (const name of [result.topic, result.topicId]) {
-      this.#byPartition.set(`${name}/${result.partition}`, answer)
-    }
-  }
-
-  topics(): TopicAnswer[] {
-    return this.#request.topicData.map(({ name, topicId, partitionData }) => ({
-      name,
-      topicId,
-      partitionResponses: partitionData.map(({ index }) => this.#answerOf(name, topicId, index)),
-    }))
-  }
-
-  #answerOf(name: string, topicId: string, index: number): PartitionAnswer {
-    const key = name === '' ? topicId : name
-    return (
-      this.#byPartition.get(`${key}/${index}`) ?? {
-        index,
-        errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
-        ...NO_OFFSETS,
-      }
-    )
+function toPartitionResponse(result: AppendResult): PartitionResponse {
+  return {
+    index: result.partition,
+    errorCode: result.error,
+    baseOffset: result.baseOffset,
+    logAppendTimeMs: result.logAppendTimeMs,
+    logStartOffset: result.logStartOffset,
+    recordErrors: result.recordErrors.map(({ batchIndex, message }) => ({
+      batchIndex,
+      batchIndexErrorMessage: message,
+    })),
+    errorMessage: result.message,
   }
 }

@@ -8,7 +8,6 @@ import {
   batchSizeBytes,
   readBatchHeader,
 } from '../../src/wire/record-batch.ts'
-import type { AbortedTransaction } from './aborted-transactions.ts'
 import { BatchCleaner, recordsOf } from './batch-cleaner.ts'
 import { scanBatches } from './batch-scan.ts'
 import { groupSegments, type Cleanable } from './cleanable.ts'
@@ -39,7 +38,6 @@ export interface CompactionOptions {
   /** What one step reads, about. */
   readonly stepBytes: number
   readonly producers: () => readonly ProducerSnapshot[]
-  readonly abortedTransactions: (from: Offset, to: Offset) => readonly AbortedTransaction[]
   /** One segment has taken the place of others. */
   readonly onSwapped: (segment: Segment) => void
 }
@@ -89,7 +87,7 @@ export class LogCompaction {
       this.#cleaned?.aborted.append(transaction)
     })
     const { firstDirtyOffset, firstUncleanableOffset } = options.range
-    const dirty = options.abortedTransactions(firstDirtyOffset, firstUncleanableOffset)
+    const dirty = options.segments.abortedTransactions(firstDirtyOffset, firstUncleanableOffset)
     this.#mapTransactions.add(dirty)
     this.#run = () => this.#buildMap(this.#dirtySegments())
   }
@@ -245,7 +243,7 @@ export class LogCompaction {
     }
     if (this.#place.position === 0) {
       const next = this.#group[this.#place.segmentIndex + 1]?.baseOffset ?? segment.endOffset
-      this.#transactions.add(this.#options.abortedTransactions(segment.baseOffset, next))
+      this.#transactions.add(this.#options.segments.abortedTransactions(segment.baseOffset, next))
     }
     const cleaner = present(this.#cleaner, 'the rules')
     const kept: Buffer[] = []

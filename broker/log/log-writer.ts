@@ -1,10 +1,7 @@
 import { assert } from '../../src/base/assert.ts'
-import { CorruptionError, DiskError } from '../../src/base/errors.ts'
+import { DiskError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
-import type { Disk } from '../../src/ports/disk.ts'
-import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { patchBatch, setLogAppendTime, type BatchHeader } from '../../src/wire/record-batch.ts'
 import {
@@ -14,25 +11,15 @@ import {
   type AcceptedBatches,
   type Refusal,
 } from './append-checks.ts'
+import { rejectedAppend, type AppendResult } from './append-result.ts'
 import { readEndMarker, type EndMarker } from './end-marker.ts'
-import type { LeaderEpochs } from './leader-epochs.ts'
-import type { LogConfig } from './log-config.ts'
-import type { LogFlusher } from './log-flusher.ts'
-import type { ProducerSnapshots } from './producer-snapshot.ts'
-import {
-  REPLICA_RULES,
-  type ProducerRules,
-  type ProducerState,
-  type ProducerVerdict,
-} from './producer-state.ts'
-import type { RecordError } from './record-checks.ts'
-import type { SegmentList } from './segment-list.ts'
+import type { LocalLog } from './local-log.ts'
+import { REPLICA_RULES, type ProducerRules, type CachedBatch } from './producer-state.ts'
 import { Segment } from './segment.ts'
 import type { VerificationGuard } from './verification-states.ts'
 
 const INT32_MAX = 0x7fff_ffff
 const UINT32_MAX = 0xffff_ffff
-const OFFLINE = 'The log is offline since a sync failed'
 
 /** Who appends on the leader: the rules for clients do not hold for what the node itself writes. */
 export type AppendOrigin = 'client' | 'coordinator' | 'raft'
@@ -51,20 +38,6 @@ export interface LeaderAppendOptions {
   readonly transactionVersion?: number
 }
 
-/** The outcome of an append on the leader. Offsets are -1 when it was refused. */
-export interface AppendResult {
-  readonly error: ErrorCode
-  readonly message: string | null
-  readonly recordErrors: readonly RecordError[]
-  readonly baseOffset: Offset
-  readonly lastOffset: Offset
-  /** -1 with CreateTime. */
-  readonly logAppendTimeMs: TimestampMs
-  readonly logStartOffset: Offset
-  /** A retry of a batch that is in the log already; the offsets are those of the first time. */
-  readonly isDuplicate: boolean
-}
-
 /** The outcome of an append on a follower: all whole batches up to one of a later epoch, or none. */
 export interface FollowerAppendResult {
   readonly error: ErrorCode
@@ -72,31 +45,13 @@ export interface FollowerAppendResult {
   readonly logEndOffset: Offset
 }
 
-/** The parts of an open log that are written together. */
-export interface LogParts {
-  readonly topic: string
-  readonly partition: number
-  readonly disk: Disk
-  readonly directory: string
-  readonly events: EventSink
-  readonly segments: SegmentList
-  readonly epochs: LeaderEpochs
-  readonly snapshots: ProducerSnapshots
-  readonly producers: ProducerState
-  readonly flusher: LogFlusher
-  readonly logStartOffset: () => Offset
-  readonly random?: Random
-}
-
 /** Everything that adds to a log: batches, and the segments and snapshots that they call for. */
 export class LogWriter {
-  config: LogConfig
-  readonly #parts: LogParts
+  readonly #log: LocalLog
   #nowMs: TimestampMs
 
-  constructor(parts: LogParts, config: LogConfig, nowMs: TimestampMs) {
-    this.#parts = parts
-    this.config = config
+  constructor(log: LocalLog, nowMs: TimestampMs) {
+    this.#log = log
     this.#nowMs = nowMs
   }
 
@@ -106,19 +61,26 @@ export class LogWriter {
    * changes nothing.
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
-    const { producers, segments } = this.#parts
-    if (this.#isOffline) return this.#refused(ErrorCode.KAFKA_STORAGE_ERROR, OFFLINE)
+    const log = this.#log
+    const { producers, segments, logStartOffset } = log
+    this.#throwIfFailed()
     const checked = this.#checkLeaderAppend(records, options)
     if (checked.kind === 'refused') {
-      const refused = this.#refused(checked.error, checked.message, checked.recordErrors)
-      return checked.isRequestFault ? { ...refused, logStartOffset: -1 } : refused
+      const { error, message, recordErrors, isRequestFault } = checked
+      return rejectedAppend(log, error, {
+        message,
+        recordErrors,
+        logStartOffset: isRequestFault ? -1 : logStartOffset,
+      })
     }
     const markers = endMarkers(checked)
     const rules = this.#producerRules(options)
     for (const [index, header] of checked.headers.entries()) {
       if (header.producerId < 0) continue
       const verdict = producers.check(header, markers?.[index] ?? null, rules)
-      if (verdict !== null) return this.#answerVerdict(verdict)
+      if (verdict === null) continue
+      if (verdict.kind === 'duplicate') return this.#duplicateResult(verdict.batch)
+      return rejectedAppend(log, verdict.error, { message: verdict.message, logStartOffset })
     }
     const baseOffset = segments.active.endOffset
     let headers: readonly BatchHeader[]
@@ -126,20 +88,22 @@ export class LogWriter {
       headers = this.#placeBatches(checked, options)
       segments.active.append(checked.records)
     } catch (error) {
-      return this.#refused(ErrorCode.KAFKA_STORAGE_ERROR, this.storageError(error))
+      throw log.reportFailure(error)
     }
     for (const [index, header] of headers.entries()) {
       this.#applyProducer(header, markers?.[index] ?? null)
     }
     this.#flushIfMany()
     return {
+      topic: log.topic,
+      partition: log.partition,
       error: ErrorCode.NONE,
       message: null,
       recordErrors: [],
       baseOffset,
       lastOffset: segments.active.endOffset - 1,
       logAppendTimeMs: this.#isAppendTime ? options.nowMs : -1,
-      logStartOffset: this.#parts.logStartOffset(),
+      logStartOffset,
       isDuplicate: false,
     }
   }
@@ -154,7 +118,7 @@ export class LogWriter {
     nowMs: TimestampMs,
     leaderEpoch: LeaderEpoch,
   ): FollowerAppendResult {
-    if (this.#isOffline) return this.#followed(ErrorCode.KAFKA_STORAGE_ERROR, OFFLINE)
+    this.#throwIfFailed()
     const checked = checkReplicatedRecords(records, leaderEpoch)
     if (checked.kind === 'refused') return this.#followed(checked.error, checked.message)
     const problem = this.#orderProblem(checked.headers)
@@ -162,26 +126,18 @@ export class LogWriter {
     try {
       this.#appendRuns(checked, nowMs)
     } catch (error) {
-      return this.#followed(ErrorCode.KAFKA_STORAGE_ERROR, this.storageError(error))
+      throw this.#log.reportFailure(error)
     }
     this.#flushIfMany()
     return this.#followed(ErrorCode.NONE, null)
   }
 
-  get #endOffset(): Offset {
-    return this.#parts.segments.active.endOffset
-  }
-
-  get #isOffline(): boolean {
-    return this.#parts.flusher.failure !== null
-  }
-
   get #isAppendTime(): boolean {
-    return this.config.messageTimestampType === 'LogAppendTime'
+    return this.#log.config.messageTimestampType === 'LogAppendTime'
   }
 
   #checkLeaderAppend(records: Buffer, options: LeaderAppendOptions): AcceptedBatches | Refusal {
-    const config = this.config
+    const config = this.#log.config
     if (options.origin !== 'client') {
       return checkInternalRecords(records, config, options.origin === 'coordinator')
     }
@@ -190,13 +146,13 @@ export class LogWriter {
       nowMs: options.nowMs,
       clientNowMs: options.clientNowMs,
       isTopicCompacted: options.isTopicCompacted ?? config.cleanupPolicy.includes('compact'),
-      partitionName: topicPartitionKey(this.#parts.topic, this.#parts.partition),
+      partitionName: topicPartitionKey(this.#log.topic, this.#log.partition),
     })
   }
 
   #producerRules(options: LeaderAppendOptions): ProducerRules {
     const { origin, guard = null, transactionVersion = 0 } = options
-    const needsVerification = this.config.transactionVerificationEnabled && origin !== 'raft'
+    const needsVerification = this.#log.config.transactionVerificationEnabled && origin !== 'raft'
     return { isFromClient: origin === 'client', needsVerification, guard, transactionVersion }
   }
 
@@ -206,7 +162,7 @@ export class LogWriter {
    */
   #placeBatches(checked: AcceptedBatches, options: LeaderAppendOptions): readonly BatchHeader[] {
     const { records } = checked
-    let next = this.#endOffset
+    let next = this.#log.logEndOffset
     const headers = checked.headers.map((header) => {
       const baseOffset = next
       const maxTimestamp = this.#isAppendTime ? options.nowMs : header.maxTimestamp
@@ -214,12 +170,12 @@ export class LogWriter {
       return { ...header, baseOffset, lastOffset: next - 1, maxTimestamp }
     })
     this.#rollFor(headers, records.length, options.nowMs)
-    const { epochs } = this.#parts
+    const { epochs } = this.#log
     assert(
       options.leaderEpoch >= epochs.latest,
       `an append in epoch ${options.leaderEpoch} after epoch ${epochs.latest}`,
     )
-    epochs.assign(options.leaderEpoch, this.#endOffset)
+    epochs.assign(options.leaderEpoch, this.#log.logEndOffset)
     let at = 0
     for (const header of headers) {
       patchBatch(records, at, header.baseOffset, options.leaderEpoch)
@@ -241,7 +197,7 @@ export class LogWriter {
       this.#rollFor(run, sizeBytes, nowMs)
       for (const header of run) this.#assignEpoch(header)
       const bytes = checked.records.subarray(at, at + sizeBytes)
-      this.#parts.segments.active.append(bytes)
+      this.#log.segments.active.append(bytes)
       const markers = endMarkers({ records: bytes, headers: run })
       for (const [slot, header] of run.entries()) {
         const marker = markers?.[slot] ?? null
@@ -257,7 +213,7 @@ export class LogWriter {
     headers: readonly BatchHeader[],
     from: number,
   ): { readonly run: readonly BatchHeader[]; readonly sizeBytes: number } {
-    const room = this.config.segmentBytes - this.#parts.segments.active.sizeBytes
+    const room = this.#log.config.segmentBytes - this.#log.segments.active.sizeBytes
     let sizeBytes = 0
     let end = from
     for (const header of headers.slice(from)) {
@@ -270,13 +226,13 @@ export class LogWriter {
 
   #assignEpoch(header: BatchHeader): void {
     const epoch = header.partitionLeaderEpoch
-    if (epoch >= 0) this.#parts.epochs.assign(epoch, header.baseOffset)
+    if (epoch >= 0) this.#log.epochs.assign(epoch, header.baseOffset)
   }
 
   /** Why the batches do not continue this log, or null. */
   #orderProblem(headers: readonly BatchHeader[]): string | null {
-    const mayHaveGaps = this.config.cleanupPolicy.includes('compact')
-    let expected = this.#endOffset
+    const mayHaveGaps = this.#log.config.cleanupPolicy.includes('compact')
+    let expected = this.#log.logEndOffset
     for (const header of headers) {
       const { baseOffset } = header
       if (baseOffset < expected || (baseOffset > expected && !mayHaveGaps)) {
@@ -291,8 +247,8 @@ export class LogWriter {
     this.#nowMs = nowMs
     const [first, last] = [headers[0], headers.at(-1)]
     if (first === undefined || last === undefined) return
-    const shouldRoll = this.#parts.segments.active.shouldRoll({
-      config: this.config,
+    const shouldRoll = this.#log.segments.active.shouldRoll({
+      config: this.#log.config,
       batchBytes,
       lastOffset: last.lastOffset,
       maxTimestampMs: headers.reduce((max, header) => Math.max(max, header.maxTimestamp), -1),
@@ -301,8 +257,11 @@ export class LogWriter {
     if (!shouldRoll) return
     // The new segment begins where the old one ends, whatever gap compaction has left before the first batch: a gap
     // between segments would be taken for a lost tail after an unclean stop.
-    const isTooFar = last.lastOffset - this.#endOffset > INT32_MAX
-    this.roll(isTooFar ? Math.max(this.#endOffset, first.baseOffset) : this.#endOffset, nowMs)
+    const isTooFar = last.lastOffset - this.#log.logEndOffset > INT32_MAX
+    this.roll(
+      isTooFar ? Math.max(this.#log.logEndOffset, first.baseOffset) : this.#log.logEndOffset,
+      nowMs,
+    )
   }
 
   /**
@@ -310,12 +269,12 @@ export class LogWriter {
    * then stays active.
    */
   roll(baseOffset: Offset, nowMs: TimestampMs): void {
-    const { segments, epochs, flusher } = this.#parts
+    const { segments, epochs, flusher } = this.#log
     if (segments.active.baseOffset === baseOffset) return
     segments.active.finish()
     this.takeSnapshot()
     this.startSegment(baseOffset, nowMs)
-    this.#emit('log.rolled', { baseOffset })
+    this.#log.emit('log.rolled', { baseOffset })
     flusher.flush(segments, epochs, () => undefined)
   }
 
@@ -324,9 +283,9 @@ export class LogWriter {
    * `DiskError`.
    */
   startSegment(baseOffset: Offset, nowMs: TimestampMs = this.#nowMs): void {
-    const { disk, directory, flusher, segments } = this.#parts
+    const { disk, directory, flusher, segments } = this.#log
     flusher.directoryChanged()
-    const { indexIntervalBytes } = this.config
+    const { indexIntervalBytes } = this.#log.config
     const rollJitterMs = this.#drawJitterMs()
     const next = Segment.create({
       disk,
@@ -342,84 +301,70 @@ export class LogWriter {
 
   /** flush.messages. The answer to the append does not wait for it. */
   #flushIfMany(): void {
-    const { flusher, segments, epochs } = this.#parts
-    const unflushed = this.#endOffset - Math.max(flusher.recoveryPoint, flusher.requestedTo)
-    if (unflushed >= this.config.flushMessages) flusher.flush(segments, epochs, () => undefined)
+    const { flusher, segments, epochs } = this.#log
+    const unflushed = this.#log.logEndOffset - Math.max(flusher.recoveryPoint, flusher.requestedTo)
+    if (unflushed >= this.#log.config.flushMessages)
+      flusher.flush(segments, epochs, () => undefined)
   }
 
   #drawJitterMs(): number {
-    const { random } = this.#parts
-    const limitMs = Math.min(this.config.segmentJitterMs, this.config.segmentMs, UINT32_MAX)
+    const { random } = this.#log
+    const limitMs = Math.min(
+      this.#log.config.segmentJitterMs,
+      this.#log.config.segmentMs,
+      UINT32_MAX,
+    )
     return random === undefined || limitMs <= 0 ? 0 : random.below(limitMs)
   }
 
   /** A producer snapshot at the log end, unless there is one. Throws `DiskError`. */
   takeSnapshot(): void {
-    const offset = this.#endOffset
-    const newest = this.#parts.snapshots.offsets.at(-1) ?? 0
-    if (offset > newest) this.#parts.snapshots.write(offset, this.#parts.producers.entries())
+    const offset = this.#log.logEndOffset
+    const newest = this.#log.snapshots.offsets.at(-1) ?? 0
+    if (offset > newest) this.#log.snapshots.write(offset, this.#log.producers.entries())
   }
 
   #applyProducer(header: BatchHeader, marker: EndMarker | null): void {
     if (header.producerId < 0) return
-    const aborted = this.#parts.producers.apply(header, marker)
-    if (aborted !== null) this.#parts.segments.active.aborted.append(aborted)
+    const aborted = this.#log.producers.apply(header, marker)
+    if (aborted !== null) this.#log.segments.active.aborted.append(aborted)
   }
 
   /** A replica takes what its leader took, but says so when it would have refused it. */
   #reportOddProducer(header: BatchHeader, marker: EndMarker | null): void {
     if (header.producerId < 0) return
-    const verdict = this.#parts.producers.check(header, marker, REPLICA_RULES)
+    const verdict = this.#log.producers.check(header, marker, REPLICA_RULES)
     if (verdict?.kind !== 'refused') return
-    this.#emit('log.odd-producer', { offset: header.baseOffset, problem: verdict.message })
+    this.#log.emit('log.odd-producer', { offset: header.baseOffset, problem: verdict.message })
   }
 
-  #answerVerdict(verdict: ProducerVerdict): AppendResult {
-    if (verdict.kind === 'refused') return this.#refused(verdict.error, verdict.message)
-    const { lastOffset, offsetDelta, timestampMs } = verdict.batch
+  #duplicateResult({ lastOffset, offsetDelta, timestampMs }: CachedBatch): AppendResult {
+    const { topic, partition, logStartOffset } = this.#log
     return {
+      topic,
+      partition,
       error: ErrorCode.NONE,
       message: null,
       recordErrors: [],
       baseOffset: lastOffset - offsetDelta,
       lastOffset,
       logAppendTimeMs: timestampMs,
-      logStartOffset: this.#parts.logStartOffset(),
+      logStartOffset,
       isDuplicate: true,
     }
   }
 
-  #refused(
-    error: ErrorCode,
-    message: string,
-    recordErrors: readonly RecordError[] = [],
-  ): AppendResult {
-    return {
-      error,
-      message,
-      recordErrors,
-      baseOffset: -1,
-      lastOffset: -1,
-      logAppendTimeMs: -1,
-      logStartOffset: this.#parts.logStartOffset(),
-      isDuplicate: false,
-    }
+  #throwIfFailed(): void {
+    const { flusher, directory } = this.#log
+    if (flusher.failure === null) return
+    throw new DiskError(
+      flusher.failure,
+      `${directory} is offline after a failed fsync or truncation`,
+    )
   }
 
   #followed(error: ErrorCode, message: string | null): FollowerAppendResult {
-    return { error, message, logEndOffset: this.#endOffset }
-  }
-
-  /** Tells of a failed disk operation or bad stored bytes; everything else is thrown on. */
-  storageError(error: unknown): string {
-    if (!(error instanceof DiskError) && !(error instanceof CorruptionError)) throw error
-    this.#emit('log.storage-error', { code: error.code, problem: error.message })
-    return error.message
-  }
-
-  #emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
-    const { topic, partition, events } = this.#parts
-    events.emit(kind, { topic, partition, ...fields })
+    return { error, message, logEndOffset: this.#log.logEndOffset }
   }
 }
 

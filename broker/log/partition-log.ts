@@ -1,80 +1,26 @@
 import { assert } from '../../src/base/assert.ts'
-import { CorruptionError } from '../../src/base/errors.ts'
+import { CorruptionError, type DiskError } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId, TimestampMs } from '../../src/base/ids.ts'
 import type { ExactInt64 } from '../../src/base/int64.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
-import type { Disk } from '../../src/ports/disk.ts'
-import type { EventSink } from '../../src/ports/events.ts'
-import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { batchBaseOffset } from '../../src/wire/record-batch.ts'
 import type { AbortedTransaction } from './aborted-transactions.ts'
-import { cleanableOf, type Cleanable } from './cleanable.ts'
-import { LogCompaction } from './log-compaction.ts'
-import type { EpochEnd, EpochStart, LeaderEpochs } from './leader-epochs.ts'
+import type { AppendResult } from './append-result.ts'
+import type { EpochEnd, EpochStart } from './leader-epochs.ts'
+import { LocalLog, type PartitionLogOptions } from './local-log.ts'
+import { LogCompactor } from './log-compactor.ts'
 import type { LogConfig } from './log-config.ts'
-import { LogFlusher, type FlushDone } from './log-flusher.ts'
-import {
-  LogWriter,
-  type AppendResult,
-  type FollowerAppendResult,
-  type LeaderAppendOptions,
-} from './log-writer.ts'
+import type { FlushDone } from './log-flusher.ts'
+import { LogTrimmer } from './log-trimmer.ts'
+import { LogWriter, type FollowerAppendResult, type LeaderAppendOptions } from './log-writer.ts'
 import { readPartitionMetadata, writePartitionMetadata } from './partition-metadata.ts'
-import type { ProducerSnapshot, ProducerSnapshots } from './producer-snapshot.ts'
-import { ProducerState, type CachedBatch } from './producer-state.ts'
-import { loadProducers, recoverLog, type RecoveredLog } from './recovery.ts'
-import { expiredSegments } from './retention.ts'
-import type { SegmentList } from './segment-list.ts'
+import type { ProducerSnapshot } from './producer-snapshot.ts'
+import type { CachedBatch } from './producer-state.ts'
+import { recoverLog, type RecoveredLog } from './recovery.ts'
 import { EMPTY, type Segment } from './segment.ts'
-import type { VerificationGuard, VerificationRequest } from './verification-states.ts'
 import { findByTimestamp, findLargestTimestamp, type FoundRecord } from './timestamp-search.ts'
-
-export type {
-  AppendOrigin,
-  AppendResult,
-  FollowerAppendResult,
-  LeaderAppendOptions,
-} from './log-writer.ts'
-
-export interface PartitionLogOptions {
-  readonly disk: Disk
-  /** `<log dir>/<topic>-<partition>`. */
-  readonly directory: string
-  readonly topic: string
-  readonly partition: number
-  readonly topicId: Uuid
-  readonly config: LogConfig
-  /** As the caller stored it; 0 when it never did. */
-  readonly recoveryPoint: Offset
-  readonly isCleanShutdown: boolean
-  /**
-   * As the caller stored it after DeleteRecords; the first segment's base offset when that is
-   * larger.
-   */
-  readonly logStartOffset?: Offset
-  /** As the caller stored them; 0 when it never did. See the properties of the same names. */
-  readonly cleanedTo?: Offset
-  readonly compactedTo?: Offset
-  readonly nowMs: TimestampMs
-  readonly events: EventSink
-  /** For segment.jitter.ms; without it there is none. */
-  readonly random?: Random
-}
-
-/** What a compaction of a log may take at a time. */
-export interface CompactionLimits {
-  readonly mapBytes: number
-  readonly stepBytes: number
-  readonly nowMs: TimestampMs
-}
-
-/** What a log is made of. */
-export interface LogParts {
-  readonly segments: readonly Segment[]
-  readonly epochs: LeaderEpochs
-  readonly snapshots: ProducerSnapshots
-}
+import type { VerificationGuard, VerificationRequest } from './verification-states.ts'
 
 export interface ReadRequest {
   readonly offset: Offset
@@ -90,6 +36,8 @@ export interface ReadRequest {
 export interface ReadResult {
   /** OFFSET_OUT_OF_RANGE, or KAFKA_STORAGE_ERROR when the disk or the bytes on it are bad. */
   readonly error: ErrorCode
+  /** The cause of KAFKA_STORAGE_ERROR. */
+  readonly failure?: DiskError | CorruptionError
   /** May share memory with other readers, so it must not be modified. */
   readonly records: Buffer
   /**
@@ -111,48 +59,20 @@ export class PartitionLog {
   readonly partition: number
   readonly topicId: Uuid
   readonly directory: string
-  readonly #disk: Disk
-  readonly #events: EventSink
-  readonly #segments: SegmentList
-  readonly #epochs: LeaderEpochs
-  readonly #snapshots: ProducerSnapshots
-  readonly #producers: ProducerState
-  readonly #flusher: LogFlusher
+  readonly compactor: LogCompactor
+  readonly #log: LocalLog
   readonly #writer: LogWriter
-  #logStartOffset: Offset
-  #highWatermark: Offset
-  #cleanedTo: Offset
-  #compactedTo: Offset
-  #compaction: LogCompaction | null = null
-  #isClosed = false
+  readonly #trimmer: LogTrimmer
 
   private constructor(options: PartitionLogOptions, recovered: RecoveredLog) {
     this.topic = options.topic
     this.partition = options.partition
     this.topicId = options.topicId
     this.directory = options.directory
-    this.#disk = options.disk
-    this.#events = options.events
-    this.#segments = recovered.segments
-    this.#epochs = recovered.epochs
-    this.#snapshots = recovered.snapshots
-    this.#producers = recovered.producers
-    this.#logStartOffset = recovered.logStartOffset
-    this.#highWatermark = recovered.logStartOffset
-    const { endOffset } = recovered.segments.active
-    this.#cleanedTo = Math.min(options.cleanedTo ?? 0, endOffset)
-    this.#compactedTo = Math.min(options.compactedTo ?? 0, endOffset)
-    this.#flusher = new LogFlusher({
-      disk: options.disk,
-      directory: options.directory,
-      recoveryPoint: Math.min(options.recoveryPoint, endOffset),
-      isClean: recovered.isAsStored,
-      onFailure: (code) => this.#emit('log.flush-failed', { code }),
-    })
-    const flusher = this.#flusher
-    const logStartOffset = (): Offset => this.#logStartOffset
-    const parts = { ...options, ...recovered, flusher, logStartOffset }
-    this.#writer = new LogWriter(parts, options.config, options.nowMs)
+    this.#log = new LocalLog(options, recovered)
+    this.#writer = new LogWriter(this.#log, options.nowMs)
+    this.compactor = new LogCompactor(this.#log, options.cleanedTo ?? 0, options.compactedTo ?? 0)
+    this.#trimmer = new LogTrimmer(this.#log, this.#writer, this.compactor)
   }
 
   /**
@@ -171,83 +91,83 @@ export class PartitionLog {
     const { logStartOffset = 0, compactedTo = 0 } = options
     const recovered = recoverLog({ ...options, logStartOffset, compactedTo })
     const log = new PartitionLog(options, recovered)
-    if (written !== null) log.#flusher.fileReplaced(written)
+    if (written !== null) log.#log.flusher.fileReplaced(written)
     return log
   }
 
   get config(): LogConfig {
-    return this.#writer.config
+    return this.#log.config
   }
 
   get logStartOffset(): Offset {
-    return this.#logStartOffset
+    return this.#log.logStartOffset
   }
 
   /** The next offset. */
   get logEndOffset(): Offset {
-    return this.#segments.active.endOffset
+    return this.#log.segments.active.endOffset
   }
 
   /** At the log start until the caller sets it. */
   get highWatermark(): Offset {
-    return this.#highWatermark
+    return this.#log.highWatermark
   }
 
   /** The high watermark, or the start of the earliest transaction that is not decided below it. */
   get lastStableOffset(): Offset {
-    const unstable = Math.max(this.#producers.firstUnstableOffset, this.#logStartOffset)
-    return Math.min(this.#highWatermark, unstable)
+    return this.#log.lastStableOffset
   }
 
   /** -1 when there is none. */
   get latestEpoch(): LeaderEpoch {
-    return this.#epochs.latest
+    return this.#log.epochs.latest
   }
 
   get epochEntries(): readonly EpochStart[] {
-    return this.#epochs.entries
+    return this.#log.epochs.entries
   }
 
   /** Everything below was synced. */
   get recoveryPoint(): Offset {
-    return this.#flusher.recoveryPoint
+    return this.#log.flusher.recoveryPoint
   }
 
   /** Where the last compaction ended: the first dirty offset of Kafka's cleaner checkpoint. */
   get cleanedTo(): Offset {
-    return this.#cleanedTo
+    return this.compactor.cleanedTo
   }
 
   /** No record was ever compacted away at or above; below there may be gaps, also between segments. */
   get compactedTo(): Offset {
-    return this.#compactedTo
+    return this.compactor.compactedTo
   }
 
   /** All `.log` files together. */
   get sizeBytes(): number {
-    return this.#segments.sizeBytes
+    return this.#log.segments.sizeBytes
   }
 
   /** Base offsets of the segments, rising. */
   get segmentBaseOffsets(): readonly Offset[] {
-    return this.#segments.all.map((segment) => segment.baseOffset)
+    return this.#log.segments.all.map((segment) => segment.baseOffset)
   }
 
   /**
    * A sync or a truncation failed: appends get KAFKA_STORAGE_ERROR until the log is opened again.
    */
   get hasFailed(): boolean {
-    return this.#flusher.failure !== null
+    return this.#log.flusher.failure !== null
   }
 
   /** The parts behind the log, for checks that compare memory with the bytes. Read only. */
-  inspect(): LogParts {
-    return { segments: this.#segments.all, epochs: this.#epochs, snapshots: this.#snapshots }
+  inspect(): Pick<LocalLog, 'epochs' | 'snapshots'> & { readonly segments: readonly Segment[] } {
+    const { segments, epochs, snapshots } = this.#log
+    return { segments: segments.all, epochs, snapshots }
   }
 
   /** The last state of each producer of this partition. */
   producerEntries(): readonly ProducerSnapshot[] {
-    return this.#producers.entries()
+    return this.#log.producers.entries()
   }
 
   /**
@@ -256,30 +176,30 @@ export class PartitionLog {
    */
   beginVerification(request: VerificationRequest, nowMs: TimestampMs): VerificationGuard | null {
     const { producerId, producerEpoch } = request
-    if (this.#producers.hasOngoing(producerId, producerEpoch)) return null
-    return this.#producers.verifications.begin(request, nowMs)
+    if (this.#log.producers.hasOngoing(producerId, producerEpoch)) return null
+    return this.#log.producers.verifications.begin(request, nowMs)
   }
 
   /** Forgets producers that were silent for producer.id.expiration.ms and have no transaction open. */
   expireProducers(nowMs: TimestampMs): void {
-    this.#producers.expire(nowMs, this.#writer.config.producerIdExpirationMs)
+    this.#log.producers.expire(nowMs, this.#log.config.producerIdExpirationMs)
   }
 
   /** The batches of a producer whose retry would be recognised, oldest first. */
   cachedBatches(producerId: ProducerId): readonly CachedBatch[] {
-    return this.#producers.cachedBatches(producerId)
+    return this.#log.producers.cachedBatches(producerId)
   }
 
   updateConfig(config: LogConfig): void {
-    this.#writer.config = config
-    for (const segment of this.#segments.all) {
+    this.#log.config = config
+    for (const segment of this.#log.segments.all) {
       segment.indexIntervalBytes = config.indexIntervalBytes
     }
   }
 
   /** Checks, places and appends batches, changing `records`; one that is refused changes nothing in the log. */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
-    this.#assertOpen()
+    this.#log.assertOpen()
     return this.#writer.appendAsLeader(records, options)
   }
 
@@ -295,29 +215,29 @@ export class PartitionLog {
     nowMs: TimestampMs,
     leaderEpoch: LeaderEpoch = Infinity,
   ): FollowerAppendResult {
-    this.#assertOpen()
+    this.#log.assertOpen()
     return this.#writer.appendAsFollower(records, nowMs, leaderEpoch)
   }
 
   /** Batches from the one that holds `offset`; may stop at the end of a segment. */
   read(request: ReadRequest): ReadResult {
     const { offset } = request
-    if (offset < this.#logStartOffset || offset > this.logEndOffset) {
+    if (offset < this.#log.logStartOffset || offset > this.logEndOffset) {
       return { error: ErrorCode.OFFSET_OUT_OF_RANGE, records: EMPTY, firstOffset: offset }
     }
     try {
-      const records = this.#segments.read(request)
+      const records = this.#log.segments.read(request)
       const firstOffset = records.length === 0 ? offset : batchBaseOffset(records, 0)
       return { error: ErrorCode.NONE, records, firstOffset }
     } catch (error) {
-      this.#writer.storageError(error)
-      return { error: ErrorCode.KAFKA_STORAGE_ERROR, records: EMPTY, firstOffset: offset }
+      const failure = this.#log.reportFailure(error)
+      return { error: ErrorCode.KAFKA_STORAGE_ERROR, failure, records: EMPTY, firstOffset: offset }
     }
   }
 
   /** The largest epoch at most `epoch` and where it ends (KIP-101, KIP-279, KIP-320); -1 and -1: unknown. */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd {
-    return this.#epochs.endOffsetFor(epoch, this.logEndOffset)
+    return this.#log.epochs.endOffsetFor(epoch, this.logEndOffset)
   }
 
   /** Starts an epoch at the log end, so that followers can find it before its first record. */
@@ -326,12 +246,12 @@ export class PartitionLog {
       startOffset === this.logEndOffset,
       `epoch ${epoch} starts at ${startOffset}, the log ends at ${this.logEndOffset}`,
     )
-    this.#epochs.begin(epoch, startOffset)
+    this.#log.epochs.begin(epoch, startOffset)
   }
 
   /** -1 when it is not known. */
   epochAt(offset: Offset): LeaderEpoch {
-    return this.#epochs.epochAt(offset)
+    return this.#log.epochs.epochAt(offset)
   }
 
   /**
@@ -339,28 +259,23 @@ export class PartitionLog {
    * null. Throws `DiskError` and `CorruptionError`.
    */
   findOffsetByTimestamp(timestampMs: ExactInt64, endOffset: Offset): FoundRecord | null {
-    const found = findByTimestamp(this.#segments.all, timestampMs, this.#logStartOffset)
+    const found = findByTimestamp(this.#log.segments.all, timestampMs, this.#log.logStartOffset)
     return found !== null && found.offset < endOffset ? found : null
   }
 
   /** The first record with the largest timestamp, or null when there is none. Throws as above. */
   maxTimestamp(): FoundRecord | null {
-    return findLargestTimestamp(this.#segments.all, this.#logStartOffset)
+    return findLargestTimestamp(this.#log.segments.all, this.#log.logStartOffset)
   }
 
   /** Aborted transactions with records in [from, to). */
   abortedTransactions(from: Offset, to: Offset): readonly AbortedTransaction[] {
-    const found: AbortedTransaction[] = []
-    for (const segment of this.#segments.from(from)) {
-      if (segment.aborted.collect(from, to, found)) break
-    }
-    return found
+    return this.#log.segments.abortedTransactions(from, to)
   }
 
   /** Sets the high watermark, kept between the log start and the log end. */
   updateHighWatermark(offset: Offset): void {
-    this.#highWatermark = Math.max(this.#logStartOffset, Math.min(offset, this.logEndOffset))
-    this.#producers.onHighWatermark(this.#highWatermark)
+    this.#log.updateHighWatermark(offset)
   }
 
   /**
@@ -368,24 +283,12 @@ export class PartitionLog {
    * it. Nothing happens at or above the log end. Throws `DiskError` and `CorruptionError`.
    */
   truncateTo(offset: Offset): void {
-    this.#assertOpen()
-    const from = this.logEndOffset
-    if (offset >= from) {
-      // Nothing is stored there, but an epoch may have been started that the leader knows nothing
-      // of.
-      this.#epochs.truncateFromEnd(offset)
-      return
-    }
-    this.#truncating(from, () => {
-      if (offset < this.#segments.first.baseOffset) this.#restartAt(offset)
-      else this.#cutAt(offset)
-    })
+    this.#trimmer.truncateTo(offset)
   }
 
   /** Drops everything and goes on at `offset` as an empty log. Throws `DiskError`. */
   truncateFullyAndStartAt(offset: Offset): void {
-    this.#assertOpen()
-    this.#truncating(this.logEndOffset, () => this.#restartAt(offset))
+    this.#trimmer.truncateFullyAndStartAt(offset)
   }
 
   /**
@@ -394,12 +297,7 @@ export class PartitionLog {
    * watermark; lower values change nothing.
    */
   incrementLogStartOffset(offset: Offset): ErrorCode {
-    if (offset <= this.#logStartOffset) return ErrorCode.NONE
-    if (offset > this.#highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE
-    this.#logStartOffset = offset
-    this.#epochs.truncateFromStart(offset)
-    this.#emit('log.start-raised', { logStartOffset: offset })
-    return ErrorCode.NONE
+    return this.#log.incrementLogStartOffset(offset)
   }
 
   /**
@@ -407,99 +305,26 @@ export class PartitionLog {
    * never at once.
    */
   flush(done: FlushDone): void {
-    this.#assertOpen()
-    this.#flusher.flush(this.#segments, this.#epochs, done)
+    this.#log.assertOpen()
+    this.#log.flusher.flush(this.#log.segments, this.#log.epochs, done)
   }
 
   /** Nothing is left for `flush` to do. */
   get isDurable(): boolean {
-    return this.#flusher.isDurable(this.#segments, this.#epochs)
+    return this.#log.flusher.isDurable(this.#log.segments, this.#log.epochs)
   }
 
   /** Applies retention, forgets silent producers. Returns how many segments went. Throws as `truncateTo` does. */
   deleteOldSegments(nowMs: TimestampMs): number {
-    this.#assertOpen()
+    this.#log.assertOpen()
     this.expireProducers(nowMs)
-    const count = expiredSegments({
-      segments: this.#segments.all,
-      config: this.#writer.config,
-      logStartOffset: this.#logStartOffset,
-      highWatermark: this.#highWatermark,
-      nowMs,
-    })
-    if (count === 0) return 0
-    if (count === this.#segments.all.length) this.#writer.roll(this.logEndOffset, nowMs)
-    const first = this.#segments.all[count]
-    assert(first !== undefined, 'a segment is left after retention')
-    this.#snapshotAt(first.baseOffset)
-    // The start moves before any file goes, so that no reader is sent to a file that is gone.
-    this.incrementLogStartOffset(first.baseOffset)
-    this.#compaction?.abort()
-    this.#segments.removeFirst(count)
-    this.#flusher.directoryChanged()
-    this.#snapshots.keepOnly(this.#segments.baseOffsets)
-    this.#emit('log.segments-deleted', { count, logStartOffset: this.#logStartOffset })
-    return count
-  }
-
-  /**
-   * What a compaction could do now. Above the recovery point nothing may be compacted: a gap there would be taken for
-   * a lost tail after an unclean stop.
-   */
-  cleanable(nowMs: TimestampMs): Cleanable {
-    return cleanableOf({
-      segments: this.#segments.all,
-      config: this.#writer.config,
-      cleanedTo: this.#cleanedTo,
-      logStartOffset: this.#logStartOffset,
-      logEndOffset: this.logEndOffset,
-      limit: Math.min(this.lastStableOffset, this.recoveryPoint),
-      nowMs,
-    })
+    return this.#trimmer.deleteOldSegments(nowMs)
   }
 
   /** Closes the active segment when it holds anything. Throws `DiskError`. */
   rollActive(nowMs: TimestampMs): void {
-    this.#assertOpen()
-    if (this.#segments.active.sizeBytes > 0) this.#writer.roll(this.logEndOffset, nowMs)
-  }
-
-  /** Notes how far gaps may come to be. To be stored, with the recovery point, before `compact`. */
-  prepareCompaction(range: Cleanable): void {
-    this.#compactedTo = Math.max(this.#compactedTo, range.firstUncleanableOffset)
-  }
-
-  /**
-   * Begins a compaction of `range`, for which the log was prepared. The caller runs its steps and tells by
-   * `compacted` when it is done. It ends by itself when the log is cut, closed or loses segments.
-   */
-  compact(range: Cleanable, limits: CompactionLimits): LogCompaction {
-    this.#assertOpen()
-    assert(range.firstUncleanableOffset <= this.#compactedTo, 'a compaction is prepared first')
-    this.#compaction?.abort()
-    this.#compaction = new LogCompaction({
-      ...limits,
-      disk: this.#disk,
-      directory: this.directory,
-      config: this.#writer.config,
-      segments: this.#segments,
-      range,
-      producers: () => this.#producers.entries(),
-      abortedTransactions: (from, to) => this.abortedTransactions(from, to),
-      onSwapped: ({ baseOffset, endOffset, sizeBytes }) => {
-        this.#flusher.directoryChanged()
-        this.#snapshots.keepOnly(this.#segments.baseOffsets)
-        this.#emit('log.segment-compacted', { baseOffset, endOffset, sizeBytes })
-      },
-    })
-    return this.#compaction
-  }
-
-  /** The compaction is done: what it went through is clean. */
-  compacted({ endOffset, sizes }: LogCompaction): void {
-    this.#compaction = null
-    this.#cleanedTo = endOffset
-    this.#emit('log.compacted', { cleanedTo: endOffset, ...sizes })
+    this.#log.assertOpen()
+    if (this.#log.segments.active.sizeBytes > 0) this.#writer.roll(this.logEndOffset, nowMs)
   }
 
   /**
@@ -508,93 +333,27 @@ export class PartitionLog {
    * written: then it is no clean stop.
    */
   close(): void {
-    if (this.#isClosed) return
-    this.#compaction?.abort()
-    this.#isClosed = true
+    if (this.#log.isClosed) return
+    this.compactor.abort()
+    this.#log.isClosed = true
     try {
       this.checkpoint()
     } finally {
-      for (const segment of this.#segments.all) segment.closeFiles()
+      for (const segment of this.#log.segments.all) segment.closeFiles()
     }
   }
 
   /** Writes what only a clean stop writes else, and goes on: a copy of the files is as whole as after one. */
   checkpoint(): void {
     this.#writer.takeSnapshot()
-    this.#snapshots.keepOnly(this.#segments.baseOffsets)
-    this.#segments.active.persistIndexes()
+    this.#log.snapshots.keepOnly(this.#log.segments.baseOffsets)
+    this.#log.segments.active.persistIndexes()
   }
 
   /** Closes the files of a log that is wanted no longer; the caller removes them. */
   abandon(): void {
-    this.#compaction?.abort()
-    this.#isClosed = true
-    for (const segment of this.#segments.all) segment.closeFiles()
-  }
-
-  /** A truncation that fails half-way takes the log offline. */
-  #truncating(from: Offset, truncate: () => void): void {
-    this.#compaction?.abort()
-    try {
-      truncate()
-    } catch (error) {
-      this.#flusher.fail('EIO')
-      throw error
-    }
-    const to = this.logEndOffset
-    this.#flusher.truncated(to)
-    this.#cleanedTo = Math.min(this.#cleanedTo, to)
-    this.#compactedTo = Math.min(this.#compactedTo, to)
-    this.updateHighWatermark(this.#highWatermark)
-    this.#emit('log.truncated', { from, to })
-  }
-
-  /**
-   * What comes after the cut goes into a new file. Were it appended to the cut one, a power cut
-   * could undo the cut and what came after it there, but not what came still later in the next
-   * file: records that were truncated would be back in the middle of the log, under offsets that
-   * now mean others.
-   */
-  #cutAt(offset: Offset): void {
-    this.#segments.removeAbove(offset)
-    const { active } = this.#segments
-    const end = active.truncateTo(offset)
-    this.#epochs.truncateFromEnd(end)
-    this.#snapshots.removeAbove(end)
-    if (!this.#producers.isEmpty) {
-      loadProducers(this.#segments.all, this.#snapshots, end, this.#producers)
-    }
-    if (active.baseOffset < end) active.finish()
-    this.#writer.startSegment(end)
-    this.#logStartOffset = Math.min(this.#logStartOffset, end)
-  }
-
-  /**
-   * What producers did in segments that are about to go is known from then on only from a snapshot at the first
-   * that stays. A roll leaves one there; a truncation and a recovery leave segments without.
-   */
-  #snapshotAt(offset: Offset): void {
-    if (this.#snapshots.at(offset) !== null) return
-    const state = new ProducerState()
-    loadProducers(this.#segments.all, this.#snapshots, offset, state)
-    this.#snapshots.write(offset, state.entries())
-  }
-
-  #restartAt(offset: Offset): void {
-    this.#segments.removeAbove(-1)
-    this.#writer.startSegment(offset)
-    this.#epochs.clear()
-    this.#snapshots.removeAbove(-1)
-    this.#producers.clear()
-    this.#logStartOffset = offset
-  }
-
-  #assertOpen(): void {
-    if (this.#isClosed) assert(false, `the log of ${this.topic}-${this.partition} is closed`)
-  }
-
-  #emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
-    const { topic, partition } = this
-    this.#events.emit(kind, { topic, partition, ...fields })
+    this.compactor.abort()
+    this.#log.isClosed = true
+    for (const segment of this.#log.segments.all) segment.closeFiles()
   }
 }

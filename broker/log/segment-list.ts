@@ -1,5 +1,6 @@
 import { assert, present } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
+import type { AbortedTransaction } from './aborted-transactions.ts'
 import { EMPTY, type Segment, type SegmentRead } from './segment.ts'
 
 /**
@@ -60,6 +61,15 @@ export class SegmentList {
       return segment.read({ ...request, endOffset })
     }
     return EMPTY
+  }
+
+  /** Aborted transactions with records in [from, to). */
+  abortedTransactions(from: Offset, to: Offset): readonly AbortedTransaction[] {
+    const found: AbortedTransaction[] = []
+    for (const segment of this.from(from)) {
+      if (segment.aborted.collect(from, to, found)) break
+    }
+    return found
   }
 
   /** The first of `from(offset)`. */

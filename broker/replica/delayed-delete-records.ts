@@ -1,7 +1,7 @@
 import type { Offset } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { Partition } from './partition.ts'
+import type { HostedPartitions } from './hosted-partitions.ts'
 import type { CompletionReason, DelayedOperation } from './purgatory.ts'
 
 /** One partition of a DeleteRecords answer. */
@@ -21,7 +21,7 @@ export interface AwaitedDeletion {
 
 export interface DelayedDeleteRecordsOptions {
   readonly deletions: readonly AwaitedDeletion[]
-  readonly find: (topic: string, partition: number) => Partition | null
+  readonly hosted: Pick<HostedPartitions, 'find'>
   readonly respond: (results: readonly DeleteRecordsResult[]) => void
 }
 
@@ -65,7 +65,7 @@ export class DelayedDeleteRecords implements DelayedOperation {
     for (const [index, requiredOffset] of this.#awaited) {
       const result = this.#results[index]
       if (result === undefined) continue
-      const partition = this.#options.find(result.topic, result.partition)
+      const { partition } = this.#options.hosted.find(result.topic, result.partition)
       const lowWatermark = partition?.lowWatermark ?? null
       if (lowWatermark === null) {
         this.#settle(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, -1)

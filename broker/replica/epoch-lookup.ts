@@ -1,6 +1,6 @@
 import type { LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { Lookup } from './hosted-partitions.ts'
+import type { HostedPartitions } from './hosted-partitions.ts'
 import type { Partition } from './partition.ts'
 
 /** One entry of OffsetForLeaderEpoch. */
@@ -46,10 +46,10 @@ export function epochFailure(entry: EpochEntry, error: ErrorCode): EpochResult {
 /** All entries of a request, in their order. */
 export function lookUpEpochs(
   entries: readonly EpochEntry[],
-  find: (topic: string, partition: number) => Lookup,
+  hosted: Pick<HostedPartitions, 'find'>,
 ): readonly EpochResult[] {
   return entries.map((entry) => {
-    const { partition, error } = find(entry.topic, entry.partition)
+    const { partition, error } = hosted.find(entry.topic, entry.partition)
     return partition === null ? epochFailure(entry, error) : lookUpEpoch(partition, entry)
   })
 }

@@ -12,7 +12,7 @@ import type { Checkpoints } from './log-manager/checkpoints.ts'
 import type { LogDirectories, LogDirectory } from './log-manager/log-directories.ts'
 import { LogPlacement, type Place } from './log-manager/log-placement.ts'
 import type { LogRemovals } from './log-manager/log-removals.ts'
-import { Partition, type PartitionSurroundings } from './partition.ts'
+import { Partition, type PartitionContext } from './partition.ts'
 import { isStorageFailure, storageFailureOf, type StorageFailure } from './storage-failure.ts'
 import { topicConfigOf, type TopicConfig } from './topic-config.ts'
 
@@ -25,7 +25,7 @@ export interface HostedPartitionsOptions {
   readonly random?: Random
   /** How many copies of logs grow in a directory; they count as much as logs. */
   readonly futuresIn: (directory: LogDirectory) => number
-  readonly surroundings: PartitionSurroundings
+  readonly context: PartitionContext
   /** A log could not be opened: its partition is offline from now on. */
   readonly onStorageFailure?: (directory: LogDirectory, error: StorageFailure) => void
 }
@@ -55,9 +55,9 @@ export class HostedPartitions {
 
   constructor(options: HostedPartitionsOptions) {
     this.#options = options
-    const { directories, checkpoints, surroundings } = options
+    const { directories, checkpoints, context } = options
     this.#placement = new LogPlacement({
-      brokerId: surroundings.brokerId,
+      brokerId: context.brokerId,
       directories,
       checkpoints,
       countIn: (directory) => this.countIn(directory),
@@ -172,10 +172,10 @@ export class HostedPartitions {
       }
       at = place.directory
       const { topic, partition: index } = state
-      const { surroundings } = this.#options
+      const { context } = this.#options
       const log = this.#openLog(key, state, place, at.isCleanStart)
       const config = this.#configOf(topic)
-      const partition = new Partition({ topic, partition: index, log, config, surroundings })
+      const partition = new Partition({ topic, partition: index, log, config, context })
       this.#partitions.set(key, partition)
       this.#list = null
       this.#directories.set(key, at)
@@ -236,7 +236,7 @@ export class HostedPartitions {
     { directory, isThere }: Place,
     isCleanShutdown: boolean,
   ): PartitionLog {
-    const { checkpoints, surroundings, random, removals } = this.#options
+    const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
     // A log that is not there yet begins at 0, whatever the file has of an older topic of the name.
     const noted = isThere ? logStarts.offset(key) : 0
@@ -253,8 +253,8 @@ export class HostedPartitions {
       logStartOffset: Math.max(noted, checkpoints.logStartOffset(key)),
       cleanedTo,
       compactedTo: checkpoints.compactedTo(key),
-      nowMs: surroundings.clock.wallMs(),
-      events: surroundings.events,
+      nowMs: context.clock.wallMs(),
+      events: context.events,
       ...(random !== undefined && { random }),
     })
     log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))
@@ -262,7 +262,7 @@ export class HostedPartitions {
   }
 
   #emitOffline(topic: string, partition: number, error: string): void {
-    this.#options.surroundings.events.emit('partition.offline', {
+    this.#options.context.events.emit('partition.offline', {
       topic,
       partition,
       error,

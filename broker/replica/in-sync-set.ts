@@ -1,5 +1,6 @@
 import { assert } from '../../src/base/assert.ts'
-import type { BrokerId } from '../../src/base/ids.ts'
+import type { BrokerId, LeaderEpoch } from '../../src/base/ids.ts'
+import type { ErrorCode } from '../../src/wire/error-codes.ts'
 
 /** A change of the in-sync set that the controller has been asked for (AlterPartition). */
 export interface IsrProposal {
@@ -9,6 +10,14 @@ export interface IsrProposal {
   readonly members: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: number }[]
   readonly leaderEpoch: number
   /** The partition epoch the change is based on: the controller compares and sets. */
+  readonly partitionEpoch: number
+}
+
+/** The controller's answer to a proposal. */
+export interface IsrAnswer {
+  readonly error: ErrorCode
+  readonly leaderEpoch: LeaderEpoch
+  readonly isr: readonly BrokerId[]
   readonly partitionEpoch: number
 }
 

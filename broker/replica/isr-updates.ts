@@ -7,9 +7,10 @@ import type {
   AlterPartitionResponse,
 } from '../../src/wire/messages/56-alter-partition.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { IsrProposal } from './in-sync-set.ts'
-import type { IsrAnswer } from './partition-exchange.ts'
+import type { IsrProposal, IsrAnswer } from './in-sync-set.ts'
+import { onIsrAnswer } from './isr-changes.ts'
 import type { Partition } from './partition.ts'
+import type { StepRunner } from './step-runner.ts'
 
 /** Sends an AlterPartition v3 to the active controller; `done` is called once, possibly at once. */
 export type AlterPartitionSender = (
@@ -22,8 +23,7 @@ export interface IsrUpdatesOptions {
   readonly brokerEpoch: () => number
   readonly clock: Clock
   readonly send: AlterPartitionSender
-  /** Runs a change of the replication layer's state as one step. */
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
 }
 
 interface Update {
@@ -65,7 +65,7 @@ export class IsrUpdates {
     this.#options.send(this.#request(updates), (error, response) => {
       this.#isInFlight = false
       if (this.#isClosed) return
-      this.#options.step(() => this.#onResponse(updates, error, response))
+      this.#options.steps.run(() => this.#onResponse(updates, error, response))
     })
   }
 
@@ -85,7 +85,7 @@ export class IsrUpdates {
     for (const update of updates) {
       const answer = isAnswered ? answerFor(response, update.partition) : null
       const outcome =
-        answer === null ? 'retry' : update.partition.onIsrAnswer(update.proposal, answer)
+        answer === null ? 'retry' : onIsrAnswer(update.partition, update.proposal, answer)
       const isOvertaken = this.#waiting.has(update.partition.key)
       if (outcome === 'retry' && !isOvertaken) this.#retry(update)
     }
@@ -96,7 +96,7 @@ export class IsrUpdates {
     this.#waiting.set(update.partition.key, update)
     this.#retryTimer ??= this.#options.clock.after(RETRY_BACKOFF_MS, 'isr-updates.retry', () => {
       this.#retryTimer = null
-      this.#options.step(() => {})
+      this.#options.steps.run(() => {})
     })
   }
 

@@ -2,7 +2,7 @@ import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { ExactInt64 } from '../../src/base/int64.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { Lookup } from './hosted-partitions.ts'
+import type { HostedPartitions } from './hosted-partitions.ts'
 import type { Partition } from './partition.ts'
 
 const CONSUMER_ID = -1
@@ -68,7 +68,7 @@ const NOTHING: Found = { offset: -1, timestampMs: -1, leaderEpoch: -1 }
 /** Answers a whole request in the order of its entries; a partition listed twice is INVALID_REQUEST. */
 export function lookUpOffsets(
   input: ListOffsetsInput,
-  find: (topic: string, partition: number) => Lookup,
+  hosted: Pick<HostedPartitions, 'find'>,
 ): readonly ListOffsetsResult[] {
   const counts = new Map<string, number>()
   for (const { topic, partition } of input.entries) {
@@ -78,7 +78,7 @@ export function lookUpOffsets(
   return input.entries.map((entry) => {
     const isRepeated = (counts.get(topicPartitionKey(entry.topic, entry.partition)) ?? 0) > 1
     if (isRepeated) return offsetFailure(entry, ErrorCode.INVALID_REQUEST)
-    const { partition, error } = find(entry.topic, entry.partition)
+    const { partition, error } = hosted.find(entry.topic, entry.partition)
     return partition === null ? offsetFailure(entry, error) : lookUpOffset(partition, entry, input)
   })
 }
@@ -103,12 +103,12 @@ export function lookUpOffset(
   const needsLeader = input.replicaId !== DEBUGGING_REPLICA_ID
   const error = partition.accessError(entry.currentLeaderEpoch, needsLeader)
   if (error !== ErrorCode.NONE) {
-    partition.tell('partition.lookup-refused', { errorCode: error })
+    partition.emit('partition.lookup-refused', { errorCode: error })
     return offsetFailure(entry, error)
   }
   const found = find(partition, entry.timestamp, input)
   if (found === 'not-available') {
-    partition.tell('partition.end-withheld', { highWatermark: partition.log.highWatermark })
+    partition.emit('partition.end-withheld', { highWatermark: partition.log.highWatermark })
     const isUnderstood = input.version >= OFFSET_NOT_AVAILABLE_VERSION
     return offsetFailure(
       entry,

@@ -6,24 +6,19 @@ import type { Uuid } from '../../src/base/uuid.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { AppendOrigin, PartitionLog } from '../log/partition-log.ts'
+import { rejectedAppend, type AppendResult } from '../log/append-result.ts'
+import type { AppendOrigin, LeaderAppendOptions } from '../log/log-writer.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
 import type { VerificationGuard, VerificationRequest } from '../log/verification-states.ts'
 import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.ts'
 import type { BrokerRegistration, PartitionState } from '../metadata/image.ts'
-import type { IsrProposal } from './in-sync-set.ts'
+import type { IsrProposal, IsrAnswer } from './in-sync-set.ts'
 import { LeaderRole, type FollowerEligibility } from './leader-role.ts'
-import type {
-  AcceptedFetch,
-  Appended,
-  AppendedTransaction,
-  FetchedData,
-  IsrAnswer,
-} from './partition-exchange.ts'
-import { throwStorageError } from './storage-failure.ts'
+import type { StepRunner } from './step-runner.ts'
 import type { TopicConfig } from './topic-config.ts'
 
 /** What a partition needs of its broker. */
-export interface PartitionSurroundings {
+export interface PartitionContext {
   readonly brokerId: BrokerId
   /** Epoch of this broker's registration. */
   readonly brokerEpoch: () => number
@@ -33,16 +28,17 @@ export interface PartitionSurroundings {
   readonly broker: (id: BrokerId) => BrokerRegistration | undefined
   /** Asks the controller for a change of the in-sync set; `onIsrAnswer` is called with the outcome. */
   readonly proposeIsr: (partition: Partition, proposal: IsrProposal) => void
-  /** The log end, high watermark, last stable offset, epoch or role has changed. */
-  readonly changed: (partition: Partition) => void
+  readonly steps: StepRunner
 }
+
+export type AppendedTransaction = Pick<LeaderAppendOptions, 'guard' | 'transactionVersion'>
 
 export interface PartitionOptions {
   readonly topic: string
   readonly partition: number
   readonly log: PartitionLog
   readonly config: TopicConfig
-  readonly surroundings: PartitionSurroundings
+  readonly context: PartitionContext
 }
 
 /** What a change of role did; nothing when the state was older than what is known. */
@@ -68,7 +64,9 @@ export class Partition {
   readonly key: string
   /** Set only by `BrokerNode.discardRecords`. */
   discardedBefore: Offset = 0
-  readonly #surroundings: PartitionSurroundings
+  /** Whether this follower has reached the leader's high watermark in the current epoch. */
+  hasCaughtUp = false
+  readonly context: PartitionContext
   readonly #eligibility: FollowerEligibility
   #log: PartitionLog
   #config: TopicConfig
@@ -77,7 +75,6 @@ export class Partition {
   #leaderEpoch: LeaderEpoch = -1
   #partitionEpoch = -1
   #assignment: Assignment = NOWHERE
-  #hasCaughtUp = false
 
   constructor(options: PartitionOptions) {
     this.topic = options.topic
@@ -85,7 +82,7 @@ export class Partition {
     this.key = topicPartitionKey(options.topic, options.partition)
     this.#log = options.log
     this.#config = options.config
-    this.#surroundings = options.surroundings
+    this.context = options.context
     this.#eligibility = { isEligible: (id, epoch) => this.#isEligible(id, epoch) }
   }
 
@@ -115,6 +112,10 @@ export class Partition {
     return this.#leaderEpoch
   }
 
+  get currentLeader(): { readonly leaderId: BrokerId; readonly leaderEpoch: LeaderEpoch } {
+    return { leaderId: this.#leaderId, leaderEpoch: this.#leaderEpoch }
+  }
+
   get partitionEpoch(): number {
     return this.#partitionEpoch
   }
@@ -136,7 +137,7 @@ export class Partition {
   configure(config: TopicConfig): void {
     this.#config = config
     this.log.updateConfig(config.log)
-    if (this.#advanceHighWatermark()) this.#surroundings.changed(this)
+    if (this.advanceHighWatermark()) this.markChanged()
   }
 
   /** The log has moved: this one, from another log directory, has the same in it. */
@@ -145,26 +146,26 @@ export class Partition {
     assert(log.logEndOffset === logEndOffset, `${this.key} ends where it did before its move`)
     log.updateHighWatermark(highWatermark)
     this.#log = log
-    this.#surroundings.changed(this)
+    this.markChanged()
   }
 
   /** Takes up leadership, or a new in-sync set or assignment within the epoch that is already led. */
   makeLeader(state: PartitionState): RoleChange {
     if (!this.#isNews(state)) return IGNORED
-    assert(state.leader === this.#surroundings.brokerId, `${this.key} is led by ${state.leader}`)
+    assert(state.leader === this.context.brokerId, `${this.key} is led by ${state.leader}`)
     const isNewEpoch = state.leaderEpoch > this.#leaderEpoch
     if (isNewEpoch || this.#role === null) this.#beginLeading(state)
     else this.#continueLeading(this.#role, state)
     this.#partitionEpoch = state.partitionEpoch
-    this.#advanceHighWatermark()
-    this.#surroundings.changed(this)
+    this.advanceHighWatermark()
+    this.markChanged()
     return { isApplied: true, isNewEpoch }
   }
 
   /** Takes up following, also of nobody (leader -1). Truncation waits for the leader's word on epochs. */
   makeFollower(state: PartitionState): RoleChange {
     if (!this.#isNews(state)) return IGNORED
-    assert(state.leader !== this.#surroundings.brokerId, `${this.key} is led by this broker`)
+    assert(state.leader !== this.context.brokerId, `${this.key} is led by this broker`)
     const isNewEpoch = state.leaderEpoch > this.#leaderEpoch
     const wasLeader = this.#role !== null
     this.#role = null
@@ -173,10 +174,10 @@ export class Partition {
     this.#partitionEpoch = state.partitionEpoch
     this.#assignment = state
     if (isNewEpoch || wasLeader) {
-      this.#hasCaughtUp = false
+      this.hasCaughtUp = false
       this.#emitLeaderChange(state)
     }
-    this.#surroundings.changed(this)
+    this.markChanged()
     return { isApplied: true, isNewEpoch: isNewEpoch || wasLeader }
   }
 
@@ -185,7 +186,7 @@ export class Partition {
     this.#role = null
     this.#leaderId = -1
     this.#assignment = NOWHERE
-    this.#surroundings.changed(this)
+    this.markChanged()
   }
 
   /**
@@ -201,43 +202,41 @@ export class Partition {
   }
 
   /**
-   * Appends on the leader. NOT_ENOUGH_REPLICAS, with nothing appended, when acks=all is asked for and the
-   * committed in-sync set is smaller than the effective min.insync.replicas. Throws `StorageFailure`.
+   * Appends to the leader's log. With acks=all, nothing is appended while the committed ISR is
+   * below the effective min.insync.replicas. Throws `StorageFailure`.
    */
   appendAsLeader(
     records: Buffer,
     requiredAcks: number,
     origin: AppendOrigin,
     transaction: AppendedTransaction = {},
-  ): Appended {
+  ): AppendResult {
     const role = this.#role
-    if (role === null) return { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, result: null }
-    if (requiredAcks === -1 && role.inSync.committed.size < this.effectiveMinInsyncReplicas) {
-      this.tell('partition.append-refused', { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS })
-      return { error: ErrorCode.NOT_ENOUGH_REPLICAS, result: null }
-    }
+    if (role === null) return rejectedAppend(this, ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    const { clock } = this.context
+    const isUnderMinIsr = role.inSync.committed.size < this.effectiveMinInsyncReplicas
+    if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
     const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
-      nowMs: this.#surroundings.clock.wallMs(),
-      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
+      nowMs: clock.wallMs(),
+      clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
     })
-    throwStorageError(result.error, this.key)
     if (result.error !== ErrorCode.NONE) {
-      this.tell('partition.append-refused', { errorCode: result.error })
-      return { error: result.error, result }
+      this.emit('partition.append-refused', { errorCode: result.error })
+      return result
     }
-    if (result.isDuplicate) this.tell('partition.repeat-answered', { offset: result.baseOffset })
-    this.#advanceHighWatermark()
-    this.#surroundings.changed(this)
-    return { error: ErrorCode.NONE, result }
+    if (result.isDuplicate) this.emit('partition.repeat-answered', { offset: result.baseOffset })
+    this.advanceHighWatermark()
+    this.markChanged()
+    return result
   }
 
   /** On the leader: the guard for the first batch of a transaction; null when it is open here already. */
   beginVerification(request: VerificationRequest): VerificationGuard | null {
-    return this.log.beginVerification(request, this.#surroundings.clock.wallMs())
+    return this.log.beginVerification(request, this.context.clock.wallMs())
   }
 
   /**
@@ -248,7 +247,7 @@ export class Partition {
     if (this.#role === null) return null
     let low = this.log.logStartOffset
     for (const { brokerId, logStartOffset } of this.#role.followers.values()) {
-      const broker = this.#surroundings.broker(brokerId)
+      const broker = this.context.broker(brokerId)
       if (broker !== undefined && !broker.isFenced) low = Math.min(low, logStartOffset)
     }
     return low
@@ -267,7 +266,7 @@ export class Partition {
     }
     if (offset < 0) return ErrorCode.OFFSET_OUT_OF_RANGE
     const error = this.log.incrementLogStartOffset(offset)
-    if (error === ErrorCode.NONE) this.#surroundings.changed(this)
+    if (error === ErrorCode.NONE) this.markChanged()
     return error
   }
 
@@ -285,137 +284,52 @@ export class Partition {
 
   /** Whether a request comes from an earlier registration of a broker than the newest one known (KIP-903). */
   isFromPastLife(brokerId: BrokerId, brokerEpoch: number): boolean {
-    const broker = this.#surroundings.broker(brokerId)
+    const broker = this.context.broker(brokerId)
     return brokerEpoch !== -1 && broker !== undefined && brokerEpoch < broker.epoch
-  }
-
-  /** On the leader: learns the follower's position, may ask for its admission and raise the high watermark. */
-  onFollowerFetch(fetch: AcceptedFetch): void {
-    const role = this.#role
-    const follower = role?.followers.get(fetch.brokerId)
-    if (role === null || follower === undefined) assert(false, `${this.key} is not followed`)
-    if (fetch.leaderEpoch !== role.leaderEpoch) {
-      assert(
-        false,
-        `${this.key}: a fetch of epoch ${fetch.leaderEpoch} counts in ${role.leaderEpoch}`,
-      )
-    }
-    if (this.isFromPastLife(fetch.brokerId, fetch.brokerEpoch)) {
-      assert(false, `${this.key}: a fetch of ${fetch.brokerId} in a past life counts`)
-    }
-    const before = follower.logEndOffset
-    const startBefore = follower.logStartOffset
-    follower.onFetch({
-      offset: fetch.offset,
-      logStartOffset: fetch.logStartOffset,
-      leaderEndOffset: this.log.logEndOffset,
-      brokerEpoch: fetch.brokerEpoch,
-      nowMs: this.#nowMs(),
-    })
-    this.#propose(role.expansion(follower, this.log.highWatermark, this.#proposalBase()))
-    const hasAdvanced = before !== fetch.offset && this.#advanceHighWatermark()
-    if (hasAdvanced || startBefore !== fetch.logStartOffset) this.#surroundings.changed(this)
-  }
-
-  /** Asks the controller to drop members that lag too long. For the periodic check. */
-  shrinkIsr(): void {
-    const role = this.#role
-    if (role === null) return
-    this.#propose(role.shrinking(this.log.logEndOffset, this.#nowMs(), this.#proposalBase()))
   }
 
   /** Other brokers' registrations changed: who was waited for may no longer count. */
   onBrokersChanged(): void {
-    if (this.#advanceHighWatermark()) this.#surroundings.changed(this)
+    if (this.advanceHighWatermark()) this.markChanged()
   }
 
-  /**
-   * The controller answered a proposal. `retry`: send the same proposal again, its fate is unknown. After
-   * most refusals the proposal stays pending, and the maximal ISR large, until newer metadata comes: the
-   * change may have been made by an earlier try. Only answers that prove it was not made roll it back.
-   */
-  onIsrAnswer(proposal: IsrProposal, answer: IsrAnswer): 'done' | 'retry' {
+  applyIsrUpdate(role: LeaderRole, answer: IsrAnswer): void {
+    const isStale =
+      answer.leaderEpoch !== this.#leaderEpoch || answer.partitionEpoch < this.#partitionEpoch
+    if (isStale) return
+    this.#partitionEpoch = answer.partitionEpoch
+    this.#adoptIsr(role, answer.isr)
+    this.advanceHighWatermark()
+    this.markChanged()
+  }
+
+  /** True when the high watermark of the leader has moved; it never moves back. */
+  advanceHighWatermark(): boolean {
     const role = this.#role
-    if (role === null || role.inSync.proposal !== proposal) return 'done'
-    if (answer.error !== ErrorCode.NONE) {
-      this.tell('partition.isr-refused', { errorCode: answer.error })
-    }
-    switch (answer.error) {
-      case ErrorCode.NONE:
-        this.#onIsrAccepted(role, answer)
-        return 'done'
-      case ErrorCode.INELIGIBLE_REPLICA:
-      case ErrorCode.OPERATION_NOT_ATTEMPTED:
-      case ErrorCode.INVALID_REQUEST:
-        role.inSync.rollBack()
-        if (this.#advanceHighWatermark()) this.#surroundings.changed(this)
-        return 'done'
-      case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
-      case ErrorCode.UNKNOWN_TOPIC_ID:
-      case ErrorCode.FENCED_LEADER_EPOCH:
-      case ErrorCode.INVALID_UPDATE_VERSION:
-      case ErrorCode.NEW_LEADER_ELECTED:
-        return 'done'
-      default:
-        return 'retry'
-    }
-  }
-
-  /**
-   * On a follower: appends what the leader sent and follows its high watermark and log start. Throws
-   * `StorageFailure`.
-   */
-  appendAsFollower(data: FetchedData): ErrorCode {
-    if (this.isLeader) assert(false, `${this.key} is led here and takes nothing from others`)
-    if (data.leaderEpoch !== this.#leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
-    const { log } = this
-    const endBefore = log.logEndOffset
-    const hasRecords = data.records !== null && data.records.length > 0
-    if (hasRecords) {
-      const nowMs = this.#surroundings.clock.wallMs()
-      const appended = log.appendAsFollower(data.records, nowMs, data.leaderEpoch)
-      throwStorageError(appended.error, this.key)
-      if (appended.error !== ErrorCode.NONE) {
-        this.tell('replica.append-refused', { errorCode: appended.error })
-        return appended.error
-      }
-    }
-    const highWatermark = Math.max(
-      log.logStartOffset,
-      Math.min(data.highWatermark, log.logEndOffset),
+    if (role === null) return false
+    const upTo = role.committedUpTo(
+      this.log.logEndOffset,
+      this.effectiveMinInsyncReplicas,
+      this.#nowMs(),
     )
-    const hasMoved = highWatermark !== log.highWatermark
-    if (hasMoved) log.updateHighWatermark(highWatermark)
-    if (data.logStartOffset > log.logStartOffset) {
-      log.incrementLogStartOffset(Math.min(data.logStartOffset, log.highWatermark))
-    }
-    if (!hasRecords && log.logEndOffset >= data.highWatermark) this.#onCaughtUp()
-    if (hasMoved || log.logEndOffset !== endBefore) this.#surroundings.changed(this)
-    return ErrorCode.NONE
+    if (upTo === null || upTo <= this.log.highWatermark) return false
+    this.log.updateHighWatermark(upTo)
+    this.emit('partition.high-watermark', {
+      highWatermark: upTo,
+      logEndOffset: this.log.logEndOffset,
+    })
+    return true
   }
 
-  /** On a follower: cuts the log at `offset`, which came from a comparison with the leader. */
-  truncateTo(offset: Offset, reason: string): void {
-    assert(!this.isLeader, `${this.key} is led here and never cut`)
-    const from = this.log.logEndOffset
-    const fromEpoch = this.log.latestEpoch
-    this.log.truncateTo(offset)
-    this.#emitTruncation(from, fromEpoch, reason)
-  }
-
-  /** On a follower: drops the whole log and goes on at `offset`, the leader's log start. */
-  restartAt(offset: Offset, reason: string): void {
-    assert(!this.isLeader, `${this.key} is led here and never cut`)
-    const from = this.log.logEndOffset
-    const fromEpoch = this.log.latestEpoch
-    this.log.truncateFullyAndStartAt(offset)
-    this.#emitTruncation(from, fromEpoch, reason)
+  /** Call after the log end offset, high watermark, log start offset, epoch or role changes. */
+  markChanged(): void {
+    this.context.steps.partitionChanged(this.key)
   }
 
   /** An event of this partition, for parts of the replication layer that have no sink of their own. */
-  tell(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
+  emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
     const { topic, partition } = this
-    this.#surroundings.events.emit(kind, {
+    this.context.events.emit(kind, {
       topic,
       partition,
       leaderEpoch: this.#leaderEpoch,
@@ -439,6 +353,12 @@ export class Partition {
     )
   }
 
+  #rejectUnderMinIsr(): AppendResult {
+    const error = ErrorCode.NOT_ENOUGH_REPLICAS
+    this.emit('partition.append-refused', { errorCode: error })
+    return rejectedAppend(this, error, { logStartOffset: this.log.logStartOffset })
+  }
+
   #beginLeading(state: PartitionState): void {
     const previous = this.#role?.leaderEpoch === state.leaderEpoch - 1 ? this.#role : null
     this.#leaderId = state.leader
@@ -451,10 +371,10 @@ export class Partition {
       this.log.startEpoch(state.leaderEpoch, epochStartOffset)
     }
     this.#role = new LeaderRole({
-      brokerId: this.#surroundings.brokerId,
+      brokerId: this.context.brokerId,
       state,
       epochStartOffset,
-      replicaLagTimeMaxMs: this.#surroundings.replicaLagTimeMaxMs,
+      replicaLagTimeMaxMs: this.context.replicaLagTimeMaxMs,
       eligibility: this.#eligibility,
       nowMs: this.#nowMs(),
       previous,
@@ -470,85 +390,25 @@ export class Partition {
     role.assign(state.replicas, this.#nowMs())
   }
 
-  #onIsrAccepted(role: LeaderRole, answer: IsrAnswer): void {
-    const isStale =
-      answer.leaderEpoch !== this.#leaderEpoch || answer.partitionEpoch < this.#partitionEpoch
-    if (isStale) return
-    this.#partitionEpoch = answer.partitionEpoch
-    this.#adoptIsr(role, answer.isr)
-    this.#advanceHighWatermark()
-    this.#surroundings.changed(this)
-  }
-
   #adoptIsr(role: LeaderRole, isr: readonly BrokerId[]): void {
     const before = role.inSync.committed
     role.inSync.commit(isr)
     const after = role.inSync.committed
-    this.#emitIsrChange(
-      'partition.isr-shrunk',
-      [...before].filter((id) => !after.has(id)),
-      isr,
-    )
-    this.#emitIsrChange(
-      'partition.isr-expanded',
-      [...after].filter((id) => !before.has(id)),
-      isr,
-    )
-  }
-
-  #propose(proposal: IsrProposal | null): void {
-    const role = this.#role
-    if (proposal === null || role === null) return
-    role.inSync.propose(proposal)
-    this.#surroundings.proposeIsr(this, proposal)
-  }
-
-  #proposalBase(): { readonly brokerEpoch: number; readonly partitionEpoch: number } {
-    return { brokerEpoch: this.#surroundings.brokerEpoch(), partitionEpoch: this.#partitionEpoch }
-  }
-
-  /** True when the high watermark of the leader has moved; it never moves back. */
-  #advanceHighWatermark(): boolean {
-    const role = this.#role
-    if (role === null) return false
-    const upTo = role.committedUpTo(
-      this.log.logEndOffset,
-      this.effectiveMinInsyncReplicas,
-      this.#nowMs(),
-    )
-    if (upTo === null || upTo <= this.log.highWatermark) return false
-    this.log.updateHighWatermark(upTo)
-    this.#surroundings.events.emit('partition.high-watermark', {
-      topic: this.topic,
-      partition: this.partition,
-      leaderEpoch: this.#leaderEpoch,
-      highWatermark: upTo,
-      logEndOffset: this.log.logEndOffset,
-    })
-    return true
+    const removed = [...before].filter((id) => !after.has(id))
+    const added = [...after].filter((id) => !before.has(id))
+    if (removed.length > 0) this.emit('partition.isr-shrunk', { replicas: removed, isr })
+    if (added.length > 0) this.emit('partition.isr-expanded', { replicas: added, isr })
   }
 
   #isEligible(id: BrokerId, brokerEpoch: number | null): boolean {
-    const broker = this.#surroundings.broker(id)
+    const broker = this.context.broker(id)
     if (broker === undefined || broker.isFenced || broker.isInControlledShutdown) return false
     if (!isOnlineDirectory(broker, assignedDirectory(this.#assignment, id))) return false
     return brokerEpoch !== null && (brokerEpoch === -1 || brokerEpoch === broker.epoch)
   }
 
-  #onCaughtUp(): void {
-    if (this.#hasCaughtUp) return
-    this.#hasCaughtUp = true
-    this.#surroundings.events.emit('replica.caught-up', {
-      topic: this.topic,
-      partition: this.partition,
-      leader: this.#leaderId,
-      leaderEpoch: this.#leaderEpoch,
-      logEndOffset: this.log.logEndOffset,
-    })
-  }
-
   #emitLeaderChange(state: PartitionState): void {
-    this.#surroundings.events.emit('partition.leader-changed', {
+    this.context.events.emit('partition.leader-changed', {
       topic: this.topic,
       partition: this.partition,
       leader: state.leader,
@@ -560,36 +420,7 @@ export class Partition {
     })
   }
 
-  #emitIsrChange(kind: string, members: readonly BrokerId[], isr: readonly BrokerId[]): void {
-    if (members.length === 0) return
-    this.#surroundings.events.emit(kind, {
-      topic: this.topic,
-      partition: this.partition,
-      leaderEpoch: this.#leaderEpoch,
-      replicas: members,
-      isr,
-    })
-  }
-
-  #emitTruncation(from: Offset, fromEpoch: LeaderEpoch, reason: string): void {
-    const to = this.log.logEndOffset
-    if (to !== from) {
-      const { topic, partition } = this
-      this.#surroundings.events.emit('replica.truncated', {
-        topic,
-        partition,
-        leaderEpoch: this.#leaderEpoch,
-        from,
-        to,
-        fromEpoch,
-        toEpoch: this.log.latestEpoch,
-        reason,
-      })
-    }
-    this.#surroundings.changed(this)
-  }
-
   #nowMs(): number {
-    return this.#surroundings.clock.steady.monoMs()
+    return this.context.clock.steady.monoMs()
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
+import type { StepRunner } from './step-runner.ts'
 
 export interface PeriodicTask {
   /** `Number.MAX_SAFE_INTEGER` and more, Kafka's way to say so, is never. */
@@ -10,19 +11,19 @@ export interface PeriodicTask {
 /** Steps that are run again and again until the end. */
 export class PeriodicTasks {
   readonly #clock: Clock
-  readonly #step: (fn: () => void) => void
+  readonly #steps: StepRunner
   readonly #timers = new Map<string, Timer>()
   #isClosed = false
 
-  constructor(clock: Clock, step: (fn: () => void) => void) {
+  constructor(clock: Clock, steps: StepRunner) {
     this.#clock = clock
-    this.#step = step
+    this.#steps = steps
   }
 
   repeat(task: PeriodicTask): void {
     if (this.#isClosed || task.everyMs >= Number.MAX_SAFE_INTEGER) return
     const timer = this.#clock.after(task.everyMs, task.tag, () => {
-      this.#step(task.run)
+      this.#steps.run(task.run)
       this.repeat(task)
     })
     this.#timers.set(task.tag, timer)

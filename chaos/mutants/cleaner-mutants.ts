@@ -17,9 +17,9 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
     says: 'the cleaner does not stop at the last stable offset: an open transaction replaces what was committed, and is aborted',
     invariants: ['R12', 'D1', 'T2', 'T7'],
     profile: 'transactions',
-    file: 'broker/log/partition-log.ts',
-    find: 'limit: Math.min(this.lastStableOffset, this.recoveryPoint),',
-    replace: 'limit: Math.min(this.highWatermark, this.recoveryPoint),',
+    file: 'broker/log/log-compactor.ts',
+    find: 'limit: Math.min(log.lastStableOffset, log.flusher.recoveryPoint),',
+    replace: 'limit: Math.min(log.highWatermark, log.flusher.recoveryPoint),',
     maxSeeds: 1000,
   },
 ]

@@ -18,14 +18,11 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     invariants: ['D4', 'P1', 'P2'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
-    find: `    if (requiredAcks === -1 && role.inSync.committed.size < this.effectiveMinInsyncReplicas) {
-      this.tell('partition.append-refused', { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS })
-      return { error: ErrorCode.NOT_ENOUGH_REPLICAS, result: null }
-    }
+    find: `    if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
     const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
-      nowMs: this.#surroundings.clock.wallMs(),
-      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
+      nowMs: clock.wallMs(),
+      clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
@@ -33,16 +30,15 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
 `,
     replace: `    const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
-      nowMs: this.#surroundings.clock.wallMs(),
-      clientNowMs: this.#surroundings.clock.clientWallMs?.(),
+      nowMs: clock.wallMs(),
+      clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
       ...transaction,
     })
-    if (requiredAcks === -1 && role.inSync.committed.size < this.effectiveMinInsyncReplicas) {
-      this.#surroundings.changed(this)
-      this.tell('partition.append-refused', { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS })
-      return { error: ErrorCode.NOT_ENOUGH_REPLICAS, result: null }
+    if (requiredAcks === -1 && isUnderMinIsr) {
+      this.markChanged()
+      return this.#rejectUnderMinIsr()
     }
 `,
     maxSeeds: 1000,
@@ -96,15 +92,15 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
     find: `  if (diverging !== null) {
-    partition.tell(`,
+    partition.emit(`,
     replace: `  if (diverging !== null) {
     if (reader.kind === 'follower') {
       const { brokerId, brokerEpoch } = reader
       const { logStartOffset, currentLeaderEpoch: leaderEpoch } = entry
       const fetch = { brokerId, brokerEpoch, leaderEpoch, offset: fetchOffset, logStartOffset }
-      if (leaderEpoch !== -1) partition.onFollowerFetch(fetch)
+      if (leaderEpoch !== -1) onFollowerFetch(partition, fetch)
     }
-    partition.tell(`,
+    partition.emit(`,
     maxSeeds: 1000,
   },
   {
@@ -165,10 +161,9 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     invariants: ['L3', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
-    find: 'if (requiredAcks === -1 && role.inSync.committed.size < this.effectiveMinInsyncReplicas) {',
-    replace: `const isShort = role.inSync.committed.size < this.effectiveMinInsyncReplicas
-    if (isShort) Object.assign(role, { wasShort: true })
-    if (requiredAcks === -1 && 'wasShort' in role) {`,
+    find: 'if (requiredAcks === -1 && isUnderMinIsr)',
+    replace: `if (isUnderMinIsr) Object.assign(role, { wasShort: true })
+    if (requiredAcks === -1 && 'wasShort' in role)`,
     maxSeeds: 1000,
   },
 ]

@@ -30,8 +30,8 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     invariants: ['D9', 'R14', 'R1', 'R15', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-writer.ts',
-    find: 'this.#parts.epochs.assign(epoch, header.baseOffset)',
-    replace: 'this.#parts.epochs.assign(epoch, header.lastOffset)',
+    find: 'this.#log.epochs.assign(epoch, header.baseOffset)',
+    replace: 'this.#log.epochs.assign(epoch, header.lastOffset)',
     maxSeeds: 1000,
   },
   {
@@ -121,7 +121,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     says: 'a batch is acknowledged with the offset of its last record, which only single records forgive',
     invariants: ['D6', 'R3', 'R4'],
     profile: 'data',
-    file: 'broker/replica/produce/produce-service.ts',
+    file: 'broker/api/00-produce.ts',
     find: 'baseOffset: result.baseOffset,',
     replace: 'baseOffset: result.lastOffset,',
     maxSeeds: 1000,
@@ -131,26 +131,24 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     says: 'retention deletes segments that are not committed yet',
     invariants: ['R13', 'R10', 'CRASH'],
     profile: 'data',
-    file: 'broker/log/partition-log.ts',
-    find: `      highWatermark: this.#highWatermark,
+    file: 'broker/log/log-trimmer.ts',
+    find: `      highWatermark,
       nowMs,
     })
     if (count === 0) return 0
-    if (count === this.#segments.all.length) this.#writer.roll(this.logEndOffset, nowMs)
-    const first = this.#segments.all[count]
-    assert(first !== undefined, 'a segment is left after retention')
-    this.#snapshotAt(first.baseOffset)
-    // The start moves before any file goes, so that no reader is sent to a file that is gone.
-    this.incrementLogStartOffset(first.baseOffset)`,
-    replace: `      highWatermark: this.logEndOffset,
+    if (count === segments.all.length) this.#writer.roll(log.logEndOffset, nowMs)
+    const first = present(segments.all[count], 'the first segment after retention')
+    this.#ensureSnapshotAt(first.baseOffset)
+    // Raise the log start offset first, so that no read reaches a deleted file.
+    log.incrementLogStartOffset(first.baseOffset)`,
+    replace: `      highWatermark: log.logEndOffset,
       nowMs,
     })
     if (count === 0) return 0
-    if (count === this.#segments.all.length) this.#writer.roll(this.logEndOffset, nowMs)
-    const first = this.#segments.all[count]
-    assert(first !== undefined, 'a segment is left after retention')
-    this.#snapshotAt(first.baseOffset)
-    this.#logStartOffset = first.baseOffset`,
+    if (count === segments.all.length) this.#writer.roll(log.logEndOffset, nowMs)
+    const first = present(segments.all[count], 'the first segment after retention')
+    this.#ensureSnapshotAt(first.baseOffset)
+    log.logStartOffset = first.baseOffset`,
     maxSeeds: 1000,
   },
   {

@@ -9,10 +9,10 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    if (isNewEpoch || wasLeader) {
-      this.#hasCaughtUp = false
+      this.hasCaughtUp = false
 `,
     replace: `    if (isNewEpoch || wasLeader) {
-      this.#hasCaughtUp = false
+      this.hasCaughtUp = false
       this.log.truncateTo(this.log.highWatermark)
 `,
     maxSeeds: 1000,

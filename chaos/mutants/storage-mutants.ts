@@ -22,11 +22,9 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     says: 'what is known of producers is not rolled back with the log, so a resent batch is taken for a duplicate or a gap',
     invariants: ['P4', 'P1', 'P2', 'D1', 'D6', 'L3', 'CRASH'],
     profile: 'data',
-    file: 'broker/log/partition-log.ts',
-    find: `    if (!this.#producers.isEmpty) {
-      loadProducers(`,
-    replace: `    if (this.#producers.isEmpty) {
-      loadProducers(`,
+    file: 'broker/log/log-trimmer.ts',
+    find: 'if (!producers.isEmpty) loadProducers(',
+    replace: 'if (producers.isEmpty) loadProducers(',
     maxSeeds: 1000,
   },
   {

@@ -129,9 +129,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     says: 'the last stable offset is that of the first open record, not the one before',
     invariants: ['T6', 'D3'],
     profile: 'transactions',
-    file: 'broker/log/partition-log.ts',
-    find: 'return Math.min(this.#highWatermark, unstable)',
-    replace: 'return Math.min(this.#highWatermark, unstable + 1)',
+    file: 'broker/log/local-log.ts',
+    find: 'return Math.min(this.highWatermark, unstable)',
+    replace: 'return Math.min(this.highWatermark, unstable + 1)',
     maxSeeds: 1000,
   },
   {

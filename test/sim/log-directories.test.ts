@@ -93,7 +93,7 @@ describe('a broker', () => {
     expect(cluster.view(2).image.brokers.get(1)?.logDirs).toHaveLength(1)
     disk.failFolder('logs/2')
     // The harness throws what a node dies of.
-    expect(() => cluster.world.runFor(30_000)).toThrow('can neither be read nor written')
+    expect(() => cluster.world.runFor(30_000)).toThrow(/logs\/2\/.*\.log/)
     expect(eventsOf('log-directory.offline').map(({ fields }) => fields['path'])).toEqual([
       '/logs/1',
       '/logs/2',

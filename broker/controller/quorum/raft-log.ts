@@ -98,7 +98,6 @@ export class RaftLog {
       nowMs: this.#clock.wallMs(),
       origin: 'raft',
     })
-    if (result.error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(result.message)
     assert(result.error === ErrorCode.NONE, `The leader append failed: ${errorName(result.error)}`)
     assert(result.baseOffset === expected, 'The leader must append at the log end offset')
     this.flush()
@@ -107,8 +106,7 @@ export class RaftLog {
 
   /** Returns an error if the batches are corrupt or do not continue the log. Throws `DiskError`. */
   appendAsFollower(batches: Buffer, epoch: LeaderEpoch): ErrorCode {
-    const { error, message } = this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch)
-    if (error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(message)
+    const { error } = this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch)
     this.flush()
     return error
   }
@@ -122,7 +120,6 @@ export class RaftLog {
       minOneBatch: true,
       endOffset: limit,
     })
-    if (error === ErrorCode.KAFKA_STORAGE_ERROR) throw storageError(`cannot read offset ${offset}`)
     assert(error === ErrorCode.NONE, `Cannot read offset ${offset}: ${errorName(error)}`)
     return records
   }

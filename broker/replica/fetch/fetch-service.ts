@@ -1,6 +1,10 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
-import type { Clock } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import type { Lookup, HostedPartitions } from '../hosted-partitions.ts'
+import type { PartitionLifecycle } from '../partition-lifecycle.ts'
+import type { Partition } from '../partition.ts'
+import type { Purgatory } from '../purgatory.ts'
+import { isStorageFailure } from '../storage-failure.ts'
 import { DelayedFetch } from './delayed-fetch.ts'
 import {
   fetchFailure,
@@ -8,25 +12,20 @@ import {
   type FetchInput,
   type FetchPartitionResult,
 } from './fetch-result.ts'
-import type { Lookup } from '../hosted-partitions.ts'
 import { readPartition, type PartitionRead, type PartitionReader } from './partition-read.ts'
-import type { Partition } from '../partition.ts'
-import { Purgatory } from '../purgatory.ts'
 import type { ReplicaSelector } from './replica-selector.ts'
-import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
 
 /** From this version on a consumer may read from a follower (KIP-392). */
 const FOLLOWER_READ_VERSION = 11
-const MAX_WAITING_FETCHES = 100_000
 
 export interface FetchServiceOptions {
-  readonly clock: Clock
+  readonly purgatory: Purgatory
   /** fetch.max.bytes. */
   readonly maxBytes: number
-  readonly find: (entry: FetchEntry) => Lookup
+  readonly hosted: Pick<HostedPartitions, 'find'>
   /** Of replica.selector.class; null: all consumers read from leaders. */
   readonly selector: ReplicaSelector | null
-  readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
+  readonly lifecycle: Pick<PartitionLifecycle, 'onStorageFailure'>
 }
 
 export type FetchRespond = (results: readonly FetchPartitionResult[]) => void
@@ -34,16 +33,9 @@ export type FetchRespond = (results: readonly FetchPartitionResult[]) => void
 /** Reads for Fetch requests, of consumers and followers, and lets those wait that ask for more than there is. */
 export class FetchService {
   readonly #options: FetchServiceOptions
-  readonly #purgatory: Purgatory
 
   constructor(options: FetchServiceOptions) {
     this.#options = options
-    const { clock } = options
-    this.#purgatory = new Purgatory({ clock, name: 'fetch.wait', limit: MAX_WAITING_FETCHES })
-  }
-
-  get waitingCount(): number {
-    return this.#purgatory.size
   }
 
   /**
@@ -63,19 +55,10 @@ export class FetchService {
       keys,
       minBytes,
       firstResults,
-      find: (entry) => this.#options.find(entry).partition,
+      find: (entry) => this.#find(entry).partition,
       finish: () => respond(this.#read(input, reader, maxBytes, false)),
     })
-    this.#purgatory.watch(operation, keys, input.maxWaitMs)
-  }
-
-  /** The partition `key` has changed. */
-  check(key: string): void {
-    this.#purgatory.check(key)
-  }
-
-  close(): void {
-    this.#purgatory.close()
+    this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
   }
 
   /** Reads in order: the first batch of the answer may break the limits, then what does not fit is left out. */
@@ -88,7 +71,7 @@ export class FetchService {
     let bytesLeft = maxBytes
     let minOneBatch = true
     return input.entries.map((entry) => {
-      const { partition, error } = this.#options.find(entry)
+      const { partition, error } = this.#find(entry)
       if (partition === null) return fetchFailure(entry, error)
       const limit = Math.min(entry.maxBytes, bytesLeft)
       if (limit < 0) return fetchFailure(entry, ErrorCode.UNKNOWN_SERVER_ERROR)
@@ -105,12 +88,16 @@ export class FetchService {
     })
   }
 
+  #find({ topic, partition, topicId }: FetchEntry): Lookup {
+    return this.#options.hosted.find(topic, partition, topicId)
+  }
+
   #guarded(partition: Partition, read: PartitionRead): FetchPartitionResult {
     try {
       return readPartition(partition, read)
     } catch (error) {
       if (!isStorageFailure(error)) throw error
-      this.#options.onStorageFailure(partition, error)
+      this.#options.lifecycle.onStorageFailure(partition, error)
       return fetchFailure(read.entry, ErrorCode.KAFKA_STORAGE_ERROR)
     }
   }

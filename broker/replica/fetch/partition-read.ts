@@ -1,14 +1,14 @@
 import type { BrokerId, Offset } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { offsetAfter, wholeBatches } from '../batches.ts'
+import { onFollowerFetch } from '../isr-changes.ts'
+import type { Partition } from '../partition.ts'
 import {
   fetchFailure,
   NO_RECORDS,
   type FetchEntry,
   type FetchPartitionResult,
 } from './fetch-result.ts'
-import type { Partition } from '../partition.ts'
-import { throwStorageError } from '../storage-failure.ts'
 
 /** Who reads; it decides how far the log may be seen. */
 export type PartitionReader =
@@ -47,8 +47,8 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
   const { entry, reader } = read
   const error = accessError(partition, read)
   if (error !== ErrorCode.NONE) {
-    partition.tell('partition.fetch-refused', { errorCode: error, reader: reader.kind })
-    return fetchFailure(entry, error, leaderOf(partition))
+    partition.emit('partition.fetch-refused', { errorCode: error, reader: reader.kind })
+    return fetchFailure(entry, error, partition.currentLeader)
   }
   const { log } = partition
   const { fetchOffset } = entry
@@ -66,16 +66,16 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
   const isOutside =
     fetchOffset < log.logStartOffset || (diverging === null && fetchOffset > log.logEndOffset)
   if (isOutside || diverging === 'unknown') {
-    partition.tell('partition.fetch-out-of-range', { reader: reader.kind, fetchOffset })
+    partition.emit('partition.fetch-out-of-range', { reader: reader.kind, fetchOffset })
     return answer(partition, { error: ErrorCode.OFFSET_OUT_OF_RANGE })
   }
   if (diverging !== null) {
-    partition.tell('partition.fetch-diverging', { reader: reader.kind, fetchOffset, ...diverging })
+    partition.emit('partition.fetch-diverging', { reader: reader.kind, fetchOffset, ...diverging })
     return answer(partition, { divergingEpoch: diverging })
   }
   const records = readRecords(partition, read)
   if (reader.kind === 'follower' && read.updatesFollower && entry.currentLeaderEpoch !== -1) {
-    partition.onFollowerFetch({
+    onFollowerFetch(partition, {
       brokerId: reader.brokerId,
       brokerEpoch: reader.brokerEpoch,
       leaderEpoch: entry.currentLeaderEpoch,
@@ -86,11 +86,6 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
   const needsAborted = reader.kind === 'consumer' && reader.isCommittedOnly
   const abortedTransactions = needsAborted ? abortedIn(partition, fetchOffset, records) : null
   return answer(partition, { records, abortedTransactions })
-}
-
-/** Leader and epoch as this replica knows them. */
-export function leaderOf(partition: Partition): FetchPartitionResult['currentLeader'] {
-  return { leaderId: partition.leaderId, leaderEpoch: partition.leaderEpoch }
 }
 
 function accessError(partition: Partition, read: PartitionRead): ErrorCode {
@@ -126,14 +121,14 @@ function readRecords(partition: Partition, request: PartitionRead): Buffer {
   const offset = request.entry.fetchOffset
   if (offset >= endOffset) return NO_RECORDS
   const { maxBytes, minOneBatch } = request
-  const { error, records } = partition.log.read({
+  const { failure, records } = partition.log.read({
     offset,
     maxBytes,
     minOneBatch,
     allowsPartialBatch: true,
     endOffset,
   })
-  throwStorageError(error, partition.key)
+  if (failure !== undefined) throw failure
   return records
 }
 
@@ -159,7 +154,7 @@ function answer(partition: Partition, given: Partial<FetchPartitionResult>): Fet
     abortedTransactions: given.abortedTransactions ?? null,
     records: given.records ?? NO_RECORDS,
     divergingEpoch: given.divergingEpoch ?? null,
-    currentLeader: given.currentLeader ?? leaderOf(partition),
+    currentLeader: given.currentLeader ?? partition.currentLeader,
     preferredReadReplica: given.preferredReadReplica ?? -1,
   }
 }

@@ -1,7 +1,7 @@
 import type { BrokerId, LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
-import { ClientConnection } from '../../../src/client/network/connection.ts'
 import { FetchSessionClient, isSessionError } from '../../../src/client/consumer/fetch-session.ts'
+import { ClientConnection } from '../../../src/client/network/connection.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Address, Network } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
@@ -12,10 +12,12 @@ import {
 } from '../../../src/wire/messages/01-fetch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import { wholeBatches } from '../batches.ts'
-import { resetFromLeader } from './follower-reset.ts'
-import { truncationFor } from './follower-truncation.ts'
 import type { Partition } from '../partition.ts'
+import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
+import { appendAsFollower } from './follower-append.ts'
+import { resetFromLeader } from './follower-reset.ts'
+import { truncationFor, truncateReplica } from './follower-truncation.ts'
 
 /** 17: topic ids, replica state and epoch, diverging epochs; served by every Kafka since 3.9. */
 const FETCH_VERSION = 17
@@ -34,8 +36,7 @@ export interface FollowerFetcherOptions {
   readonly clock: Clock
   readonly network: Network
   readonly settings: FetcherSettings
-  /** Runs a change of the replication layer's state as one step. */
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
   /** Makes the recovery point of a log that was cut durable; `done` says whether it is. */
   readonly afterTruncation: (partition: Partition, done: (isDurable: boolean) => void) => void
@@ -173,7 +174,7 @@ export class FollowerFetcher {
       (error, response) => {
         if (this.#inFlight !== asked || this.#isClosed) return
         this.#inFlight = null
-        this.#options.step(() => this.#onResponse(asked, error, response))
+        this.#options.steps.run(() => this.#onResponse(asked, error, response))
       },
     )
   }
@@ -249,10 +250,10 @@ export class FollowerFetcher {
     if (data.errorCode !== ErrorCode.NONE) return this.#delay(fetched)
     if (data.divergingEpoch.epoch >= 0) {
       const { epoch, endOffset } = data.divergingEpoch
-      partition.truncateTo(truncationFor(partition.log, epoch, endOffset), 'diverging-epoch')
+      truncateReplica(partition, truncationFor(partition.log, epoch, endOffset), 'diverging-epoch')
       return this.#pauseAfterTruncation(fetched)
     }
-    const error = partition.appendAsFollower({
+    const error = appendAsFollower(partition, {
       leaderEpoch: fetched.leaderEpoch,
       records: data.records === null ? null : wholeBatches(data.records),
       highWatermark: data.highWatermark,
@@ -283,7 +284,7 @@ export class FollowerFetcher {
       partition: fetched.partition,
       timeoutMs: settings.requestTimeoutMs,
       isCurrent,
-      step: this.#options.step,
+      steps: this.#options.steps,
       onStorageFailure: (error) => this.#options.onStorageFailure(fetched.partition, error),
       done: (isReset) => {
         if (isReset) return this.#pauseAfterTruncation(fetched)

@@ -3,7 +3,9 @@ import type { ClientConnection } from '../../../src/client/network/connection.ts
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { listOffsetsApi } from '../../../src/wire/messages/02-list-offsets.ts'
 import type { Partition } from '../partition.ts'
+import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
+import { restartReplicaAt, truncateReplica } from './follower-truncation.ts'
 
 const LIST_OFFSETS_VERSION = 7
 const LATEST = -1
@@ -16,7 +18,7 @@ export interface ResetOptions {
   readonly timeoutMs: number
   /** Whether the partition is still followed in the same leader epoch. */
   readonly isCurrent: () => boolean
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
   readonly onStorageFailure: (error: StorageFailure) => void
   /** Called once unless the partition is not current any more. */
   readonly done: (isReset: boolean) => void
@@ -30,12 +32,12 @@ export function resetFromLeader(options: ResetOptions): void {
   const { partition } = options
   askOffset(options, LATEST, (leaderEnd) => {
     if (leaderEnd < partition.log.logEndOffset) {
-      partition.truncateTo(leaderEnd, 'leader-log-end')
+      truncateReplica(partition, leaderEnd, 'leader-log-end')
       return options.done(true)
     }
     askOffset(options, EARLIEST, (leaderStart) => {
       if (leaderStart > partition.log.logEndOffset) {
-        partition.restartAt(leaderStart, 'leader-log-start')
+        restartReplicaAt(partition, leaderStart, 'leader-log-start')
       }
       options.done(true)
     })
@@ -71,7 +73,7 @@ function askOffset(
     options.timeoutMs,
     (error, response) => {
       if (!options.isCurrent()) return
-      options.step(() => {
+      options.steps.run(() => {
         const answer = response?.topics[0]?.partitions[0]
         const isGood = error === null && answer?.errorCode === ErrorCode.NONE && answer.offset >= 0
         if (!isGood) return options.done(false)

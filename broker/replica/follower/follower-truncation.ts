@@ -1,4 +1,6 @@
+import { assert } from '../../../src/base/assert.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
+import type { Partition } from '../partition.ts'
 
 /** What truncation asks of a follower's log. */
 export interface TruncatedLog {
@@ -22,4 +24,36 @@ export function truncationFor(
   if (isUnknown) return Math.min(leaderEndOffset, log.logEndOffset)
   const common = own.epoch === leaderEpoch ? leaderEndOffset : Infinity
   return Math.min(own.endOffset, common, log.logEndOffset)
+}
+
+/** On a follower: cuts the log at `offset`, which came from a comparison with the leader. */
+export function truncateReplica(partition: Partition, offset: Offset, reason: string): void {
+  assert(!partition.isLeader, `${partition.key} is led here and never cut`)
+  const from = partition.log.logEndOffset
+  const fromEpoch = partition.log.latestEpoch
+  partition.log.truncateTo(offset)
+  emitTruncation(partition, from, fromEpoch, reason)
+}
+
+/** On a follower: drops the whole log and goes on at `offset`, the leader's log start. */
+export function restartReplicaAt(partition: Partition, offset: Offset, reason: string): void {
+  assert(!partition.isLeader, `${partition.key} is led here and never cut`)
+  const from = partition.log.logEndOffset
+  const fromEpoch = partition.log.latestEpoch
+  partition.log.truncateFullyAndStartAt(offset)
+  emitTruncation(partition, from, fromEpoch, reason)
+}
+
+function emitTruncation(
+  partition: Partition,
+  from: Offset,
+  fromEpoch: LeaderEpoch,
+  reason: string,
+): void {
+  const to = partition.log.logEndOffset
+  if (to !== from) {
+    const toEpoch = partition.log.latestEpoch
+    partition.emit('replica.truncated', { from, to, fromEpoch, toEpoch, reason })
+  }
+  partition.markChanged()
 }

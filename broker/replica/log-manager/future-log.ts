@@ -3,9 +3,9 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { PartitionLog } from '../../log/partition-log.ts'
-import type { LogDirectory } from './log-directories.ts'
 import type { Partition } from '../partition.ts'
-import { assertSound, storageFailureOf, throwStorageError } from '../storage-failure.ts'
+import { storageFailureOf, readVerified } from '../storage-failure.ts'
+import type { LogDirectory } from './log-directories.ts'
 
 /** The copy tells nothing of its own: what happens in it has happened in the log before. */
 const SILENT: EventSink = { emit: () => undefined }
@@ -62,16 +62,7 @@ export class FutureLog {
    */
   copy(maxBytes: number, source: (read: () => Buffer) => Buffer | null): number {
     this.#follow()
-    const { log } = this.partition
-    const offset = this.log.logEndOffset
-    const records = source(() => {
-      const { key } = this.partition
-      const endOffset = log.logEndOffset
-      const found = log.read({ offset, maxBytes, minOneBatch: true, endOffset })
-      throwStorageError(found.error, key)
-      assertSound(found.records, key)
-      return found.records
-    })
+    const records = source(() => readVerified(this.partition, this.log.logEndOffset, maxBytes))
     if (records === null || records.length === 0) return 0
     const { error } = this.log.appendAsFollower(Buffer.from(records), this.#clock.wallMs())
     if (error !== ErrorCode.NONE) {

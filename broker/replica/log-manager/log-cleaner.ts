@@ -5,9 +5,11 @@ import type { EventSink } from '../../../src/ports/events.ts'
 import type { Store } from '../../../src/ports/store.ts'
 import type { Cleanable } from '../../log/cleanable.ts'
 import type { LogCompaction } from '../../log/log-compaction.ts'
-import type { Checkpoints } from './checkpoints.ts'
+import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition } from '../partition.ts'
+import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
+import type { Checkpoints } from './checkpoints.ts'
 
 export interface LogCleanerOptions {
   readonly config: Config
@@ -15,11 +17,8 @@ export interface LogCleanerOptions {
   readonly store: Store
   readonly events: EventSink
   readonly checkpoints: Checkpoints
-  /** Writes Kafka's file of the log directory in which the partition lies. */
-  readonly writeOffsets: (partition: Partition) => void
-  readonly partitions: () => readonly Partition[]
-  /** Runs what comes from outside of a step as one. */
-  readonly step: (fn: () => void) => void
+  readonly hosted: HostedPartitions
+  readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
 }
 
@@ -71,8 +70,8 @@ export class LogCleaner {
    * `done` is called once, possibly at once.
    */
   compactAll(done: (summary: CompactionSummary) => void): void {
-    const { clock, partitions } = this.#options
-    const left = partitions().filter((partition) => isCompacted(partition))
+    const { clock, hosted } = this.#options
+    const left = hosted.values().filter((partition) => isCompacted(partition))
     for (const partition of left) {
       this.#guard(partition, () => partition.log.rollActive(clock.wallMs()))
     }
@@ -100,11 +99,11 @@ export class LogCleaner {
   }
 
   #after(delayMs: number, fn: () => void): void {
-    const { clock, step } = this.#options
+    const { clock, steps } = this.#options
     if (this.#timer !== null) clock.cancel(this.#timer)
     this.#timer = clock.after(delayMs, 'replica.log-cleaner', () => {
       this.#timer = null
-      if (!this.#isClosed) step(fn)
+      if (!this.#isClosed) steps.run(fn)
     })
   }
 
@@ -136,7 +135,7 @@ export class LogCleaner {
     let bestRatio = -1
     for (const partition of this.#compacted()) {
       const { log } = partition
-      const { cleanableBytes, ratio, isOverdue } = log.cleanable(nowMs)
+      const { cleanableBytes, ratio, isOverdue } = log.compactor.cleanable(nowMs)
       const isDue = isOverdue || ratio > log.config.minCleanableDirtyRatio
       if (cleanableBytes === 0 || !isDue || ratio <= bestRatio) continue
       best = partition
@@ -146,28 +145,28 @@ export class LogCleaner {
   }
 
   #compacted(): readonly Partition[] {
-    const { partitions } = this.#options
-    return partitions().filter(
-      (partition) => isCompacted(partition) && !this.#uncleanable.has(partition),
-    )
+    const { hosted } = this.#options
+    return hosted
+      .values()
+      .filter((partition) => isCompacted(partition) && !this.#uncleanable.has(partition))
   }
 
   #flush(job: Job): void {
     const { log } = job.partition
     if (log.recoveryPoint >= (log.segmentBaseOffsets.at(-1) ?? 0)) return this.#prepare(job)
-    log.flush(() => this.#options.step(() => this.#prepare(job)))
+    log.flush(() => this.#options.steps.run(() => this.#prepare(job)))
   }
 
   #prepare(job: Job): void {
     if (!this.#goesOn(job)) return
     const { checkpoints, store, clock } = this.#options
     const { log } = job.partition
-    const range = log.cleanable(clock.wallMs())
+    const range = log.compactor.cleanable(clock.wallMs())
     if (range.cleanableBytes === 0) return this.#next()
-    log.prepareCompaction(range)
+    log.compactor.prepare(range)
     checkpoints.writeRecoveryPoint(job.partition)
     store.sync((error) => {
-      this.#options.step(() => {
+      this.#options.steps.run(() => {
         if (!this.#goesOn(job)) return
         // Cut meanwhile: what was stored does not hold for it.
         const isCut = log.compactedTo < range.firstUncleanableOffset
@@ -182,7 +181,7 @@ export class LogCleaner {
     const { log } = job.partition
     const nowMs = clock.wallMs()
     const share = config.double('log.cleaner.io.buffer.load.factor')
-    const compaction = log.compact(range, {
+    const compaction = log.compactor.start(range, {
       nowMs,
       mapBytes: config.long('log.cleaner.dedupe.buffer.size') * share,
       stepBytes: Math.max(1, config.int('log.cleaner.io.buffer.size')),
@@ -195,7 +194,7 @@ export class LogCleaner {
     const readBefore = compaction.bytesRead
     const go = (): void => this.#run(job, compaction)
     const isRun = this.#guard(job.partition, () => {
-      compaction.step(() => this.#options.step(go))
+      compaction.step(() => this.#options.steps.run(go))
     })
     if (!isRun) return this.#afterFailure()
     if (compaction.state === 'ready') {
@@ -206,12 +205,12 @@ export class LogCleaner {
 
   #end(job: Job, compaction: LogCompaction): void {
     const { partition, call } = job
-    const { checkpoints, store, writeOffsets } = this.#options
+    const { checkpoints, store, hosted } = this.#options
     if (compaction.state === 'done') {
-      partition.log.compacted(compaction)
+      partition.log.compactor.complete(compaction)
       checkpoints.writeRecoveryPoint(partition)
       store.sync(() => undefined)
-      this.#guard(partition, () => writeOffsets(partition))
+      this.#guard(partition, () => hosted.writeCleanerOffsets(partition))
       const { bytesBefore, bytesAfter } = compaction.sizes
       if (call !== null) {
         call.summary = {
@@ -240,7 +239,7 @@ export class LogCleaner {
   }
 
   #isHosted(partition: Partition): boolean {
-    return this.#options.partitions().includes(partition)
+    return this.#options.hosted.values().includes(partition)
   }
 
   /** True when `fn` ended well. Bytes that are damaged concern this log alone, a disk that fails the broker. */

@@ -3,9 +3,8 @@ import { messageOf } from '../../../src/base/errors.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Disk, DiskSpace } from '../../../src/ports/disk.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
-import { CleanerCheckpoint } from './cleaner-checkpoint.ts'
-import { LogStartCheckpoint } from './log-start-checkpoint.ts'
 import { isStorageFailure } from '../storage-failure.ts'
+import { CleanerCheckpoint, LogStartCheckpoint } from './offset-checkpoint.ts'
 
 /** One of `log.dirs` as the node found it at its start. */
 export interface OpenedDirectory {

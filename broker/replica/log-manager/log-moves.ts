@@ -9,14 +9,15 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { ResourceType } from '../../metadata/configs-image.ts'
 import { assignedDirectory } from '../../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../../metadata/image.ts'
+import type { HostedPartitions } from '../hosted-partitions.ts'
+import type { Partition } from '../partition.ts'
+import type { StepRunner } from '../step-runner.ts'
+import { isStorageFailure, storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import type { Checkpoints } from './checkpoints.ts'
 import { FutureLog } from './future-log.ts'
-import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LogDirectories, LogDirectory } from './log-directories.ts'
 import { futureFolder, isTooLongToMove, keyOfFuture } from './log-folders.ts'
 import type { LogRemovals } from './log-removals.ts'
-import type { Partition } from '../partition.ts'
-import { isStorageFailure, storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 
 export interface LogMovesOptions {
   readonly config: Config
@@ -30,8 +31,7 @@ export interface LogMovesOptions {
   readonly removals: LogRemovals
   readonly brokerId: BrokerId
   readonly image: () => MetadataImage
-  /** Runs what comes from outside of a step as one. */
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
   readonly onDirectoryFailure: (directory: LogDirectory, error: StorageFailure) => void
   /** The replica lies elsewhere now, which is durable. */
@@ -113,7 +113,7 @@ export class LogMoves {
   }
 
   /** The log, its end or its role has changed. */
-  onChanged({ key }: Partition): void {
+  onChanged(key: string): void {
     const move = this.#moves.get(key)
     if (move !== undefined) this.#guard(move.future.target, () => move.future.truncated())
   }
@@ -154,7 +154,7 @@ export class LogMoves {
     if (this.#moves.get(move.future.partition.key) !== move || move.timer !== null) return
     move.timer = this.#options.clock.after(delayMs, 'replica.log-move', () => {
       move.timer = null
-      if (!this.#isClosed) this.#options.step(() => this.#advance(move))
+      if (!this.#isClosed) this.#options.steps.run(() => this.#advance(move))
     })
   }
 
@@ -189,7 +189,7 @@ export class LogMoves {
     move.isFlushing = true
     const { future } = move
     future.log.flush((code) => {
-      this.#options.step(() => {
+      this.#options.steps.run(() => {
         move.isFlushing = false
         if (!this.#isUnderWay(move)) return
         if (code === null) return this.#advance(move)
@@ -243,14 +243,14 @@ export class LogMoves {
 
   /** Once all names are durable the old log is removed. */
   #settle(partition: Partition, source: LogDirectory, target: LogDirectory, aside: string): void {
-    const { store, onMoved, image, removals, step } = this.#options
+    const { store, onMoved, image, removals, steps } = this.#options
     let left = 3
     let isDurable = true
     const end = (isDone: boolean): void => {
       isDurable &&= isDone
       left -= 1
       if (left > 0) return
-      step(() => {
+      steps.run(() => {
         const state = image().partition(partition.topic, partition.partition)
         if (state?.topicId === partition.topicId) onMoved(partition.key, state)
         if (isDurable && source.isOnline) removals.removeLater(source, aside)

@@ -2,18 +2,18 @@ import type { Config } from '../../../src/base/config-def.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
 import type { Random } from '../../../src/ports/random.ts'
+import type { StepRunner } from '../step-runner.ts'
+import { storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import { DeferredRemovalDisk } from './deferred-removal-disk.ts'
 import type { LogDirectories, LogDirectory } from './log-directories.ts'
 import { deletedFolder, isDeletedFolder } from './log-folders.ts'
-import { storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 
 export interface LogRemovalsOptions {
   readonly config: Config
   readonly clock: Clock
   readonly random: Random
   readonly directories: LogDirectories
-  /** Runs what comes from outside of a step as one. */
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
   readonly onDirectoryFailure: (directory: LogDirectory, error: StorageFailure) => void
 }
 
@@ -84,7 +84,7 @@ export class LogRemovals {
   /** Removes everything that is waiting, without the delay. */
   removeAll(): void {
     this.#disarm()
-    this.#options.step(() => this.#removeDue(Infinity))
+    this.#options.steps.run(() => this.#removeDue(Infinity))
     this.#arm()
   }
 
@@ -99,13 +99,13 @@ export class LogRemovals {
   }
 
   #arm(): void {
-    const { clock, step } = this.#options
+    const { clock, steps } = this.#options
     const [next] = this.#waiting
     if (next === undefined || this.#timer !== null || this.#isClosed) return
     const delayMs = Math.max(0, next.dueMs - clock.monoMs())
     this.#timer = clock.after(delayMs, 'replica.log-removal', () => {
       this.#timer = null
-      step(() => this.#removeDue(clock.monoMs()))
+      steps.run(() => this.#removeDue(clock.monoMs()))
       this.#arm()
     })
   }

@@ -1,16 +1,103 @@
-import { CorruptionError } from '../../../src/base/errors.ts'
+import { CorruptionError, type DiskErrorCode } from '../../../src/base/errors.ts'
 import type { Offset } from '../../../src/base/ids.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
-import { readCheckpoint } from '../../log/checkpoint-file.ts'
+import type { EventSink } from '../../../src/ports/events.ts'
+import { readCheckpoint, writeCheckpoint } from '../../log/checkpoint-file.ts'
+import type { Partition } from '../partition.ts'
 
+const LOG_START_FILE = 'log-start-offset-checkpoint'
+const CLEANER_FILE = 'cleaner-offset-checkpoint'
 const ENTRY = /^(\S+) (\d+) (\d+)$/
+
+/**
+ * Kafka's `log-start-offset-checkpoint` of one log directory: where logs begin for readers after DeleteRecords, for
+ * those that begin inside of a segment; all others begin where their first segment does. It is there for Apache's
+ * tools and for data directories that Apache Kafka wrote; a file that is damaged says nothing, as in Kafka.
+ */
+export class LogStartCheckpoint {
+  readonly #disk: Disk
+  #offsets: ReadonlyMap<string, Offset>
+
+  constructor(disk: Disk, events: EventSink) {
+    this.#disk = disk
+    this.#offsets = readOffsetCheckpoint(disk, LOG_START_FILE, (reason) => {
+      events.emit('log-start-checkpoint.ignored', { reason })
+    })
+  }
+
+  /** 0 when the log begins with its first segment. */
+  offset(key: string): Offset {
+    return this.#offsets.get(key) ?? 0
+  }
+
+  /** Replaces the file when it has to say something else. True when it was written; `sync` makes it durable. */
+  write(partitions: Iterable<Partition>): boolean {
+    const offsets = new Map<string, Offset>()
+    const entries: string[] = []
+    for (const { key, topic, partition, log } of partitions) {
+      const { logStartOffset } = log
+      if (logStartOffset === 0 || logStartOffset <= (log.segmentBaseOffsets[0] ?? 0)) continue
+      offsets.set(key, logStartOffset)
+      entries.push(`${topic} ${partition} ${logStartOffset}`)
+    }
+    if (isSame(offsets, this.#offsets)) return false
+    writeCheckpoint(this.#disk, LOG_START_FILE, entries)
+    this.#offsets = offsets
+    return true
+  }
+
+  sync(done: (error: DiskErrorCode | null) => void): void {
+    const file = this.#disk.open(LOG_START_FILE)
+    file.fsync((error) => {
+      file.close()
+      if (error === null) this.#disk.syncDirectory('', done)
+      else done(error)
+    })
+  }
+}
+
+function isSame(left: ReadonlyMap<string, Offset>, right: ReadonlyMap<string, Offset>): boolean {
+  if (left.size !== right.size) return false
+  for (const [key, offset] of left) if (right.get(key) !== offset) return false
+  return true
+}
+
+/**
+ * Kafka's `cleaner-offset-checkpoint` of one log directory: the first dirty offset of every log that was compacted. The
+ * node's store is what this broker goes by; the file is there for Apache's tools, and for data directories that
+ * Apache Kafka wrote. It need not be synced: without it all is compacted once more.
+ */
+export class CleanerCheckpoint {
+  readonly #disk: Disk
+  readonly #offsets: ReadonlyMap<string, Offset>
+
+  constructor(disk: Disk, events: EventSink) {
+    this.#disk = disk
+    this.#offsets = readOffsetCheckpoint(disk, CLEANER_FILE, (reason) => {
+      events.emit('cleaner-checkpoint.ignored', { reason })
+    })
+  }
+
+  /** As it was at the start; 0 when the log was not in the file. */
+  offset(key: string): Offset {
+    return this.#offsets.get(key) ?? 0
+  }
+
+  write(partitions: Iterable<Partition>): void {
+    const entries: string[] = []
+    for (const { topic, partition, log } of partitions) {
+      if (log.cleanedTo > 0) entries.push(`${topic} ${partition} ${log.cleanedTo}`)
+    }
+    writeCheckpoint(this.#disk, CLEANER_FILE, entries)
+  }
+}
 
 /**
  * One of Kafka's files of `topic partition offset` lines, by `topic-partition`. A file that is damaged says nothing,
  * as in Kafka; `onIgnored` is told why.
  */
-export function readOffsetCheckpoint(
+function readOffsetCheckpoint(
   disk: Disk,
   path: string,
   onIgnored: (reason: string) => void,

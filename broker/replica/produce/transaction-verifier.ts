@@ -1,10 +1,10 @@
 import type { BrokerId, ProducerId } from '../../../src/base/ids.ts'
+import { coordinatorPartition } from '../../../src/base/java-hash.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import { MovingConnection } from '../../../src/client/network/connection.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Address, Network } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { coordinatorPartition } from '../../../src/base/java-hash.ts'
 import {
   addPartitionsToTxnApi,
   type AddPartitionsToTxnResponse,
@@ -12,6 +12,7 @@ import {
 import { endpointNamed } from '../../metadata/cluster-image.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { TRANSACTION_STATE_TOPIC } from '../../metadata/topic-name.ts'
+import type { StepRunner } from '../step-runner.ts'
 
 /** The newest version; brokers that ask each other speak it since 3.8. */
 const VERSION = 5
@@ -44,8 +45,7 @@ export interface TransactionVerifierOptions {
   readonly image: () => MetadataImage
   readonly interBrokerListenerName: string
   readonly requestTimeoutMs: number
-  /** Runs a change of the replication layer's state as one step. */
-  readonly step: (fn: () => void) => void
+  readonly steps: StepRunner
 }
 
 interface Question {
@@ -155,10 +155,10 @@ export class TransactionVerifier {
     }
     peer.isBusy = true
     const body = { transactions: questions.map(({ transaction }) => requestOf(transaction)) }
-    const { requestTimeoutMs, step } = this.#options
+    const { requestTimeoutMs, steps } = this.#options
     const api = addPartitionsToTxnApi
     connection.request(api, VERSION, body, requestTimeoutMs, (_error, response) => {
-      step(() => {
+      steps.run(() => {
         peer.isBusy = false
         for (const { transaction, done } of questions) done(outcomeOf(transaction, response))
         this.#pump(id, peer)

@@ -3,11 +3,11 @@ import type { ProducerId } from '../../../src/base/ids.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
 import type { BatchHeader } from '../../../src/wire/record-batch.ts'
+import { rejectedAppend, type AppendResult } from '../../log/append-result.ts'
 import { tryReadBatchHeader } from '../../log/batch-scan.ts'
 import type { VerificationGuard } from '../../log/verification-states.ts'
-import type { AppendPartitionResult } from './delayed-produce.ts'
-import type { Lookup } from '../hosted-partitions.ts'
-import { refusedAppend, type AppendEntry, type AppendInput } from './produce-service.ts'
+import type { HostedPartitions } from '../hosted-partitions.ts'
+import type { AppendEntry, AppendInput, ProduceService } from './produce-service.ts'
 import {
   TransactionVerifier,
   type ProduceTransaction,
@@ -26,8 +26,8 @@ export interface TransactionalAppendsOptions extends Omit<
   'requestTimeoutMs'
 > {
   readonly config: Config
-  readonly find: (topic: string, partition: number) => Lookup
-  readonly append: (input: AppendInput) => void
+  readonly hosted: HostedPartitions
+  readonly produces: ProduceService
 }
 
 /** What was found out about the entries of one request, by their index. */
@@ -69,10 +69,12 @@ export class TransactionalAppends {
   append(input: AppendInput, transaction: ProduceTransaction): void {
     const entries = transactionalEntries(input.entries)
     const [first] = entries
-    if (first === undefined) return this.#options.append(input)
+    if (first === undefined) return this.#options.produces.append(input)
     if (entries.some(({ header }) => !isSameProducer(header, first.header))) {
       const error = ErrorCode.INVALID_PRODUCER_ID_MAPPING
-      return input.respond(input.entries.map((entry) => refusedAppend(entry, error, null)))
+      return input.respond(
+        input.entries.map((each) => each.rejection ?? rejectedAppend(each, error)),
+      )
     }
     this.#verify(entries, transaction, (verdicts) => {
       this.#appendVerified(input, verdicts, transaction.support)
@@ -108,7 +110,7 @@ export class TransactionalAppends {
     transaction: ProduceTransaction,
     done: (verdicts: Verdicts) => void,
   ): void {
-    const { clock, config, step } = this.#options
+    const { clock, config, steps } = this.#options
     const backoffMs = config.int('add.partitions.to.txn.retry.backoff.ms')
     const backoffMaxMs = config.int('add.partitions.to.txn.retry.backoff.max.ms')
     const retryMaxMs = Math.min(backoffMaxMs, config.int('request.timeout.ms'))
@@ -118,7 +120,7 @@ export class TransactionalAppends {
         const isEnding = [...verdicts.errors.values()].includes(ErrorCode.CONCURRENT_TRANSACTIONS)
         const mayWait = clock.monoMs() - startMs < retryMaxMs
         if (transaction.support !== 'implicit' || !isEnding || !mayWait) return done(verdicts)
-        clock.after(backoffMs, 'produce.verify-again', () => step(ask))
+        clock.after(backoffMs, 'produce.verify-again', () => steps.run(ask))
       })
     }
     ask()
@@ -136,7 +138,7 @@ export class TransactionalAppends {
     const asked: TransactionalEntry[] = []
     for (const each of entries) {
       const { index, entry, header } = each
-      const found = this.#options.find(entry.topic, entry.partition)
+      const found = this.#options.hosted.find(entry.topic, entry.partition)
       const { producerId, producerEpoch, baseSequence: sequence } = header
       const request = { producerId, producerEpoch, sequence, supportsEpochBump }
       const isLeader = found.partition?.isLeader === true
@@ -169,55 +171,35 @@ export class TransactionalAppends {
     { errors, guards }: Verdicts,
     support: TransactionSupport,
   ): void {
-    const refused = new Map<number, AppendPartitionResult>()
-    const accepted: AppendEntry[] = []
-    for (const [index, entry] of input.entries.entries()) {
+    const entries = input.entries.map((entry, index) => {
       const error = errors.get(index)
-      const guard = guards.get(index)
-      if (error === undefined) accepted.push(guard === undefined ? entry : { ...entry, guard })
-      else refused.set(index, this.#refusedResult(entry, error, support))
-    }
-    if (refused.size === 0) return this.#options.append({ ...input, entries: accepted })
-    const respond = (results: readonly AppendPartitionResult[]): void => {
-      const rest = results.values()
-      const inOrder = input.entries.flatMap((_, index) => {
-        const result = refused.get(index) ?? rest.next().value
-        return result === undefined ? [] : [result]
-      })
-      input.respond(inOrder)
-    }
-    if (accepted.length === 0) respond([])
-    else this.#options.append({ ...input, entries: accepted, respond })
+      if (error === undefined) return { ...entry, guard: guards.get(index) }
+      return { ...entry, rejection: this.#reject(entry, error, support) }
+    })
+    this.#options.produces.append({ ...input, entries })
   }
 
   /**
    * What goes wrong on the way to the coordinator is told as an error for which producers of all ages try again
    * without looking for another leader.
    */
-  #refusedResult(
-    entry: AppendEntry,
-    error: ErrorCode,
-    support: TransactionSupport,
-  ): AppendPartitionResult {
-    const { partition } = this.#options.find(entry.topic, entry.partition)
-    partition?.tell('partition.transaction-refused', { errorCode: error })
+  #reject(entry: AppendEntry, error: ErrorCode, support: TransactionSupport): AppendResult {
+    const { partition } = this.#options.hosted.find(entry.topic, entry.partition)
+    partition?.emit('partition.transaction-refused', { errorCode: error })
     const isEnding = error === ErrorCode.CONCURRENT_TRANSACTIONS && support !== 'implicit'
     if (isEnding || ON_THE_WAY.has(error)) {
-      const errorMessage = `Unable to verify the partition has been added to the transaction. Underlying error: ${errorName(error)}`
-      return {
-        ...refusedAppend(entry, ErrorCode.NOT_ENOUGH_REPLICAS, partition),
-        errorMessage,
-      }
+      const message = `Unable to verify the partition has been added to the transaction. Underlying error: ${errorName(error)}`
+      return rejectedAppend(entry, ErrorCode.NOT_ENOUGH_REPLICAS, { message })
     }
     const isUnknown = error === ErrorCode.INVALID_TXN_STATE
-    const errorMessage = isUnknown ? 'Partition was not added to the transaction' : null
-    return { ...refusedAppend(entry, error, partition), errorMessage }
+    const message = isUnknown ? 'Partition was not added to the transaction' : null
+    return rejectedAppend(entry, error, { message, currentLeader: partition?.currentLeader })
   }
 }
 
 function transactionalEntries(entries: readonly AppendEntry[]): readonly TransactionalEntry[] {
   return entries.flatMap((entry, index) => {
-    const header = tryReadBatchHeader(entry.records, 0)
+    const header = entry.rejection === undefined ? tryReadBatchHeader(entry.records, 0) : null
     const isTransactional = header !== null && header.isTransactional && header.producerId >= 0
     return isTransactional ? [{ index, entry, header }] : []
   })

@@ -11,11 +11,9 @@ import {
   type DecodedRecord,
 } from '../../../src/wire/record-batch.ts'
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../../../broker/log/log-config.ts'
-import {
-  PartitionLog,
-  type AppendResult,
-  type PartitionLogOptions,
-} from '../../../broker/log/partition-log.ts'
+import { PartitionLog } from '../../../broker/log/partition-log.ts'
+import type { PartitionLogOptions } from '../../../broker/log/local-log.ts'
+import type { AppendResult } from '../../../broker/log/append-result.ts'
 
 export const TOPIC_ID = 'm6n1kfcJSZOn0XtHBnxWdA'
 export const DIRECTORY = 'data/orders-0'
@@ -195,16 +193,16 @@ export async function compact(
 ): Promise<boolean> {
   const { nowMs = NOW_MS, mapBytes = 1_000_000, stepBytes = 200 } = options
   if (log.recoveryPoint < log.logEndOffset) await flushed(log)
-  const range = log.cleanable(nowMs)
+  const range = log.compactor.cleanable(nowMs)
   if (range.cleanableBytes === 0) return false
-  log.prepareCompaction(range)
-  const run = log.compact(range, { nowMs, mapBytes, stepBytes })
+  log.compactor.prepare(range)
+  const run = log.compactor.start(range, { nowMs, mapBytes, stepBytes })
   for (;;) {
     const ready = Promise.withResolvers<void>()
     const state = run.step(() => ready.resolve())
     if (state === 'waiting') await ready.promise
     else if (state !== 'ready') break
   }
-  if (run.state === 'done') log.compacted(run)
+  if (run.state === 'done') log.compactor.complete(run)
   return run.state === 'done'
 }

@@ -7,7 +7,7 @@ import type { SimNode } from '../../../src/sim/sim-node.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
 import { parseBrokerConfig } from '../../../broker/config/config.ts'
 import { MetadataPublisher } from '../../../broker/metadata/publisher.ts'
-import type { AppendPartitionResult } from '../../../broker/replica/produce/delayed-produce.ts'
+import type { AppendResult } from '../../../broker/log/append-result.ts'
 import type {
   FetchEntry,
   FetchInput,
@@ -52,7 +52,7 @@ export interface Send {
   readonly value: string
   readonly acks: number
   readonly broker: BrokerId
-  result: AppendPartitionResult | null
+  result: AppendResult | null
   /** Called when the result is in. */
   onResult: () => void
 }

@@ -11,6 +11,8 @@ import { readPartition, type PartitionRead } from '../../../broker/replica/fetch
 import { Partition } from '../../../broker/replica/partition.ts'
 import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { batchOf, fetchEntryOf } from './replica-cluster.ts'
+import { StepRunner } from '../../../broker/replica/step-runner.ts'
+import { onFollowerFetch } from '../../../broker/replica/isr-changes.ts'
 
 export const TOPIC = 'orders'
 const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
@@ -46,12 +48,16 @@ export class PartitionBench {
       nowMs: clock.wallMs(),
       events,
     })
+    const steps = new StepRunner(clock)
+    steps.onChangeImmediately(() => {
+      this.changes += 1
+    })
     this.partition = new Partition({
       topic: TOPIC,
       partition: 0,
       log,
       config,
-      surroundings: {
+      context: {
         brokerId: 1,
         brokerEpoch: () => 101,
         clock,
@@ -59,9 +65,7 @@ export class PartitionBench {
         replicaLagTimeMaxMs: options.lagMs ?? 1000,
         broker: (id) => this.registrations.get(id),
         proposeIsr: (_partition, proposal) => this.proposals.push(proposal),
-        changed: () => {
-          this.changes += 1
-        },
+        steps,
       },
     })
   }
@@ -127,7 +131,7 @@ export class PartitionBench {
   /** A follower fetch of this offset, as far as the partition is concerned. */
   fetched(brokerId: BrokerId, offset: Offset, brokerEpoch = 100 + brokerId): void {
     const { leaderEpoch } = this.partition
-    this.partition.onFollowerFetch({
+    onFollowerFetch(this.partition, {
       brokerId,
       brokerEpoch,
       leaderEpoch,

@@ -7,8 +7,11 @@ import type {
 } from '../../../broker/index.ts'
 import { parseBrokerConfig } from '../../../broker/config/config.ts'
 import { PartitionLog } from '../../../broker/log/partition-log.ts'
-import { MetadataImage } from '../../../broker/metadata/image.ts'
-import type { BrokerRegistration, PartitionState } from '../../../broker/metadata/image.ts'
+import {
+  MetadataImage,
+  type BrokerRegistration,
+  type PartitionState,
+} from '../../../broker/metadata/image.ts'
 import { Partition } from '../../../broker/replica/partition.ts'
 import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
@@ -22,6 +25,9 @@ import { encodeMetadataRecord, metadataRecord } from '../../../src/wire/metadata
 import { writeBatch } from '../../../src/wire/record-batch.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 import { openMetadataLog } from '../../../broker/controller/quorum/metadata-log.ts'
+import { StepRunner } from '../../../broker/replica/step-runner.ts'
+import { appendAsFollower } from '../../../broker/replica/follower/follower-append.ts'
+import { onFollowerFetch } from '../../../broker/replica/isr-changes.ts'
 
 export const TOPIC = 'orders'
 export const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
@@ -122,7 +128,7 @@ export class BenchNode implements NodeView {
       partition: 0,
       log,
       config,
-      surroundings: {
+      context: {
         brokerId: this.nodeId,
         brokerEpoch: () => this.brokerEpoch,
         clock,
@@ -130,7 +136,7 @@ export class BenchNode implements NodeView {
         replicaLagTimeMaxMs: 10_000,
         broker: (id) => registration(id),
         proposeIsr: () => undefined,
-        changed: () => undefined,
+        steps: new StepRunner(clock),
       },
     })
     this.hosted.set(partition.key, partition)
@@ -324,14 +330,14 @@ export function produce(leader: Partition, batch: Buffer): Buffer {
 
 export function follow(follower: Partition, records: Buffer, highWatermark = 0): void {
   const { leaderEpoch } = follower
-  follower.appendAsFollower({ leaderEpoch, records, highWatermark, logStartOffset: 0 })
+  appendAsFollower(follower, { leaderEpoch, records, highWatermark, logStartOffset: 0 })
 }
 
 /** The leader hears a fetch of this offset. */
 export function fetched(leader: Partition, brokerId: number, offset: number): void {
   const brokerEpoch = 100 + brokerId
   const { leaderEpoch } = leader
-  leader.onFollowerFetch({ brokerId, brokerEpoch, leaderEpoch, offset, logStartOffset: 0 })
+  onFollowerFetch(leader, { brokerId, brokerEpoch, leaderEpoch, offset, logStartOffset: 0 })
 }
 
 /** Metadata of the brokers 1 to 3, unfenced, and of the topic. */

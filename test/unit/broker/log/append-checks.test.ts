@@ -12,8 +12,10 @@ import {
   type BatchHeader,
 } from '../../../../src/wire/record-batch.ts'
 import type { LogConfig } from '../../../../broker/log/log-config.ts'
-import type { AppendResult, PartitionLog } from '../../../../broker/log/partition-log.ts'
+import type { AppendResult } from '../../../../broker/log/append-result.ts'
+import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker/log-world.ts'
+import type { RecordError } from '../../../../broker/log/record-checks.ts'
 
 const HOUR_MS = 3_600_000
 

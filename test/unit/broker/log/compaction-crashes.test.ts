@@ -61,9 +61,13 @@ function meaning(log: PartitionLog): ReadonlyMap<string, string> {
 
 /** Runs the compaction in simulated time, as long as the node lives. */
 function runCompaction(world: SimWorld, log: PartitionLog, isUp: () => boolean): void {
-  const range = log.cleanable(NOW_MS)
-  log.prepareCompaction(range)
-  const run: LogCompaction = log.compact(range, { nowMs: NOW_MS, mapBytes: 2000, stepBytes: 300 })
+  const range = log.compactor.cleanable(NOW_MS)
+  log.compactor.prepare(range)
+  const run: LogCompaction = log.compactor.start(range, {
+    nowMs: NOW_MS,
+    mapBytes: 2000,
+    stepBytes: 300,
+  })
   let isReady = true
   while (isUp() && run.state !== 'done') {
     if (isReady || run.state === 'ready') {
@@ -71,7 +75,7 @@ function runCompaction(world: SimWorld, log: PartitionLog, isUp: () => boolean):
       run.step(() => (isReady = true))
     } else world.runFor(1)
   }
-  if (run.state === 'done') log.compacted(run)
+  if (run.state === 'done') log.compactor.complete(run)
 }
 
 /** Returns false when the compaction was over before its `stopAt`-th change. */
@@ -94,7 +98,7 @@ function stopInCompaction(seed: number, stopAt: number, isPowerCut: boolean): bo
     log.updateHighWatermark(log.logEndOffset)
   }
   const begin = (): void => {
-    const range = log.cleanable(NOW_MS)
+    const range = log.compactor.cleanable(NOW_MS)
     stored = { ...stored, compactedTo: Math.max(stored.compactedTo, range.firstUncleanableOffset) }
   }
   const compactAll = (): void => {

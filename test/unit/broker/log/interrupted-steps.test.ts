@@ -219,7 +219,7 @@ describe('a truncation that fails half-way', () => {
     expect(() => log.truncateTo(4)).toThrow(DiskError)
     disk.changesLeft = Infinity
     expect(log.hasFailed).toBe(true)
-    expect(addRecord(log, 10)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+    expect(() => addRecord(log, 10)).toThrow(DiskError)
     expect(values(openLog(inner, { config: CONFIG }))).toEqual(
       all.slice(0, openLog(inner, { config: CONFIG }).logEndOffset),
     )

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { readPartitionMetadata } from '../../../../broker/log/partition-metadata.ts'
-import { CorruptionError } from '../../../../src/base/errors.ts'
+import { CorruptionError, DiskError, diskErrorIn } from '../../../../src/base/errors.ts'
 import type { NodeEvent } from '../../../../src/ports/events.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
@@ -57,6 +57,8 @@ describe('append as leader', () => {
     const sent = batch({ count: 2 })
     const result = append(log, sent, { leaderEpoch: 4 })
     expect(result).toEqual({
+      topic: 'orders',
+      partition: 0,
       error: ErrorCode.NONE,
       message: null,
       recordErrors: [],
@@ -427,8 +429,8 @@ describe('flush', () => {
     log.flush((error) => errors.push(error))
     world.runFor(100)
     expect(errors).toEqual(['EIO', 'EIO'])
-    expect(append(log, batch()).error).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    expect(log.appendAsFollower(batch(), NOW_MS).error).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+    expect(() => append(log, batch())).toThrow(DiskError)
+    expect(() => log.appendAsFollower(batch(), NOW_MS)).toThrow(DiskError)
     expect(readAll(log).length).toBe(1)
   })
 })
@@ -441,8 +443,7 @@ describe('a full disk', () => {
     for (let index = 0; index < 5; index += 1) appendOk(log, batch())
     const before = log.sizeBytes
     disk.capacityBytes = disk.usedBytes() + 10
-    const result = append(log, batch())
-    expect(result).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR, baseOffset: -1 })
+    expect(() => append(log, batch())).toThrow(expect.objectContaining({ code: 'ENOSPC' }))
     expect([log.logEndOffset, log.sizeBytes, log.hasFailed]).toEqual([5, before, false])
     expect(readAll(log).length).toBe(5)
     expect(seen.map((event) => event.kind)).toContain('log.storage-error')
@@ -458,8 +459,10 @@ describe('a full disk', () => {
       disk.capacityBytes = disk.usedBytes() + room
       let accepted = 0
       for (let index = 0; index < 30; index += 1) {
-        const result = append(log, batch({ text: `${accepted}-` }), { leaderEpoch: index >> 2 })
-        if (result.error === ErrorCode.NONE) accepted += 1
+        const code = diskErrorIn(() => {
+          appendOk(log, batch({ text: `${accepted}-` }), { leaderEpoch: index >> 2 })
+        })
+        if (code === null) accepted += 1
       }
       disk.capacityBytes = Infinity
       appendOk(log, batch({ text: `${accepted}-` }), { leaderEpoch: 9 })

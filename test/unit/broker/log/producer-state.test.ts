@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import type { LogConfig } from '../../../../broker/log/log-config.ts'
-import type { AppendResult, PartitionLog } from '../../../../broker/log/partition-log.ts'
+import type { AppendResult } from '../../../../broker/log/append-result.ts'
+import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import {
   append,
   appendMarker,

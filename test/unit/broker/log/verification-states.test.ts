@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
-import type { AppendResult, PartitionLog } from '../../../../broker/log/partition-log.ts'
+import type { AppendResult } from '../../../../broker/log/append-result.ts'
+import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import type { VerificationGuard } from '../../../../broker/log/verification-states.ts'
 import { batch, marker, NOW_MS, openLog } from '../../../support/broker/log-world.ts'
 

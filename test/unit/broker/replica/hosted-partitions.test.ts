@@ -11,6 +11,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { batchOf } from '../../../support/broker/replica-cluster.ts'
+import { StepRunner } from '../../../../broker/replica/step-runner.ts'
 
 const ID = 'AbcdefghijklmnopqrstuA'
 const DIRECTORY_ID = 'DbcdefghijklmnopqrstuA'
@@ -48,13 +49,13 @@ function setUp(image = imageWith(ID), world = new SimWorld({ seed: 4 })) {
       clock,
       random: world.random('removals'),
       directories,
-      step: (fn) => fn(),
+      steps: new StepRunner(clock),
       onDirectoryFailure: (_directory, error) => failures.push(error),
     }),
     image: () => image,
     checkpoints,
     onStorageFailure: (_directory, error) => failures.push(error),
-    surroundings: {
+    context: {
       brokerId: 1,
       brokerEpoch: () => 1,
       clock,
@@ -62,7 +63,7 @@ function setUp(image = imageWith(ID), world = new SimWorld({ seed: 4 })) {
       replicaLagTimeMaxMs: 1000,
       broker: () => undefined,
       proposeIsr: () => {},
-      changed: () => {},
+      steps: new StepRunner(clock),
     },
   })
   const state = image.partition('t', 0)!

@@ -7,6 +7,7 @@ import type {
 } from '../../../../src/wire/messages/56-alter-partition.ts'
 import type { Input } from '../../../../src/wire/schema.ts'
 import { PartitionBench } from '../../../support/broker/replica-partition.ts'
+import { StepRunner } from '../../../../broker/replica/step-runner.ts'
 
 type Done = (error: Error | null, response: AlterPartitionResponse | null) => void
 
@@ -18,15 +19,15 @@ interface Sent {
 function setUp(): { bench: PartitionBench; updates: IsrUpdates; sent: Sent[] } {
   const bench = new PartitionBench()
   const sent: Sent[] = []
+  const { clock } = bench.world.node('broker-1').ports
+  const steps = new StepRunner(clock)
+  steps.onStepEnd(() => updates.flush())
   const updates = new IsrUpdates({
     brokerId: 1,
     brokerEpoch: () => 101,
-    clock: bench.world.node('broker-1').ports.clock,
+    clock,
     send: (request, done) => sent.push({ request, done }),
-    step: (fn) => {
-      fn()
-      updates.flush()
-    },
+    steps,
   })
   bench.lead({ isr: [1] })
   bench.fetched(2, 0)

@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { batchOf } from '../../../support/broker/replica-cluster.ts'
 import { PartitionBench } from '../../../support/broker/replica-partition.ts'
+import { appendAsFollower } from '../../../../broker/replica/follower/follower-append.ts'
+import { onIsrAnswer, shrinkIsr } from '../../../../broker/replica/isr-changes.ts'
+import { truncateReplica } from '../../../../broker/replica/follower/follower-truncation.ts'
 
 /** A record as a leader of this epoch sends it to its followers. */
 function fromLeader(value: string, offset: number, epoch: number): Buffer {
@@ -138,7 +141,7 @@ describe('Partition as leader', () => {
     bench.fetched(2, 0)
     const first = bench.lastProposal
     const accepted = { error: ErrorCode.NONE, leaderEpoch: 1, isr: [1, 2], partitionEpoch: 2 }
-    bench.partition.onIsrAnswer(first, accepted)
+    onIsrAnswer(bench.partition, first, accepted)
     bench.fetched(3, 0)
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2, 3])
@@ -242,15 +245,15 @@ describe('Partition and its in-sync set', () => {
     bench.fetched(2, 1)
     bench.world.runFor(900)
     bench.fetched(2, 1)
-    bench.partition.shrinkIsr()
+    shrinkIsr(bench.partition)
     expect(bench.proposals).toEqual([])
     bench.world.runFor(200)
-    bench.partition.shrinkIsr()
+    shrinkIsr(bench.partition)
     expect(bench.lastProposal).toMatchObject({ kind: 'shrink', isr: [1, 2] })
     expect(bench.highWatermark).toBe(0)
-    bench.partition.shrinkIsr()
+    shrinkIsr(bench.partition)
     expect(bench.proposals).toHaveLength(1)
-    bench.partition.onIsrAnswer(bench.lastProposal, {
+    onIsrAnswer(bench.partition, bench.lastProposal, {
       error: ErrorCode.NONE,
       leaderEpoch: 1,
       isr: [1, 2],
@@ -270,7 +273,7 @@ describe('Partition and its in-sync set', () => {
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(bench.partition.onIsrAnswer(bench.lastProposal, refused)).toBe('done')
+    expect(onIsrAnswer(bench.partition, bench.lastProposal, refused)).toBe('done')
     expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
     bench.fetched(2, 0)
     expect(bench.proposals).toHaveLength(2)
@@ -286,7 +289,7 @@ describe('Partition and its in-sync set', () => {
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(bench.partition.onIsrAnswer(bench.lastProposal, refused)).toBe('done')
+    expect(onIsrAnswer(bench.partition, bench.lastProposal, refused)).toBe('done')
     expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2])
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
@@ -300,7 +303,7 @@ describe('Partition and its in-sync set', () => {
       bench.lead({ isr: [1] })
       bench.fetched(2, 0)
       const failed = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-      expect(bench.partition.onIsrAnswer(bench.lastProposal, failed)).toBe('retry')
+      expect(onIsrAnswer(bench.partition, bench.lastProposal, failed)).toBe('retry')
     },
   )
 
@@ -310,7 +313,7 @@ describe('Partition and its in-sync set', () => {
     bench.fetched(2, 0)
     bench.lead({ isr: [1], partitionEpoch: 5 })
     const late = { error: ErrorCode.NONE, leaderEpoch: 1, isr: [1, 2], partitionEpoch: 2 }
-    expect(bench.partition.onIsrAnswer(bench.lastProposal, late)).toBe('done')
+    expect(onIsrAnswer(bench.partition, bench.lastProposal, late)).toBe('done')
     expect([...bench.partition.leaderRole!.inSync.committed]).toEqual([1])
     expect(bench.partition.partitionEpoch).toBe(5)
   })
@@ -320,7 +323,7 @@ describe('Partition as follower', () => {
   it('appends what the leader sent and follows its high watermark within its own log', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 2 })
-    const error = bench.partition.appendAsFollower({
+    const error = appendAsFollower(bench.partition, {
       leaderEpoch: 2,
       records: Buffer.concat([fromLeader('a', 0, 1), fromLeader('b', 1, 2)]),
       highWatermark: 9,
@@ -337,10 +340,10 @@ describe('Partition as follower', () => {
     bench.follow({ leaderEpoch: 2 })
     const records = fromLeader('a', 0, 2)
     const first = { leaderEpoch: 2, records, highWatermark: 1, logStartOffset: 0 }
-    bench.partition.appendAsFollower(first)
+    appendAsFollower(bench.partition, first)
     bench.follow({ leaderEpoch: 3, partitionEpoch: 3 })
     const second = { leaderEpoch: 3, records: null, highWatermark: 0, logStartOffset: 0 }
-    bench.partition.appendAsFollower(second)
+    appendAsFollower(bench.partition, second)
     expect(bench.highWatermark).toBe(0)
   })
 
@@ -349,7 +352,7 @@ describe('Partition as follower', () => {
     bench.follow({ leaderEpoch: 3 })
     const records = fromLeader('a', 0, 128)
     const damaged = { leaderEpoch: 3, records, highWatermark: 1, logStartOffset: 0 }
-    expect(bench.partition.appendAsFollower(damaged)).toBe(ErrorCode.CORRUPT_MESSAGE)
+    expect(appendAsFollower(bench.partition, damaged)).toBe(ErrorCode.CORRUPT_MESSAGE)
     expect([bench.partition.log.logEndOffset, bench.partition.log.latestEpoch]).toEqual([0, -1])
   })
 
@@ -358,7 +361,7 @@ describe('Partition as follower', () => {
     bench.follow({ leaderEpoch: 3 })
     const records = fromLeader('a', 0, 2)
     const stale = { leaderEpoch: 2, records, highWatermark: 1, logStartOffset: 0 }
-    expect(bench.partition.appendAsFollower(stale)).toBe(ErrorCode.FENCED_LEADER_EPOCH)
+    expect(appendAsFollower(bench.partition, stale)).toBe(ErrorCode.FENCED_LEADER_EPOCH)
     expect(bench.partition.log.logEndOffset).toBe(0)
   })
 
@@ -367,7 +370,7 @@ describe('Partition as follower', () => {
     bench.follow({ leaderEpoch: 2 })
     const records = Buffer.concat([fromLeader('a', 0, 2), fromLeader('b', 1, 2)])
     const data = { leaderEpoch: 2, records, highWatermark: 2, logStartOffset: 1 }
-    bench.partition.appendAsFollower(data)
+    appendAsFollower(bench.partition, data)
     expect(bench.partition.log.logStartOffset).toBe(1)
   })
 
@@ -375,8 +378,8 @@ describe('Partition as follower', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 2 })
     const nothing = { leaderEpoch: 2, records: null, highWatermark: 0, logStartOffset: 0 }
-    bench.partition.appendAsFollower(nothing)
-    bench.partition.appendAsFollower(nothing)
+    appendAsFollower(bench.partition, nothing)
+    appendAsFollower(bench.partition, nothing)
     expect(bench.eventsOf('replica.caught-up')).toMatchObject([{ leader: 2, leaderEpoch: 2 }])
   })
 
@@ -386,7 +389,7 @@ describe('Partition as follower', () => {
     bench.append('a')
     bench.append('b')
     bench.follow({ leaderEpoch: 2, partitionEpoch: 2 })
-    bench.partition.truncateTo(1, 'diverging-epoch')
+    truncateReplica(bench.partition, 1, 'diverging-epoch')
     expect(bench.partition.log.logEndOffset).toBe(1)
     expect(bench.eventsOf('replica.truncated')).toMatchObject([
       { from: 2, to: 1, reason: 'diverging-epoch' },

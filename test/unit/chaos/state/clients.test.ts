@@ -12,6 +12,7 @@ import {
   StateBench,
   TOPIC,
 } from '../../../support/chaos/state-bench.ts'
+import { truncateReplica } from '../../../../broker/replica/follower/follower-truncation.ts'
 
 const SEND: SendOperation = {
   op: 'send',
@@ -318,7 +319,7 @@ describe('at rest', () => {
   })
 
   it.each([
-    ['a shorter log', (third: Partition): void => third.truncateTo(0, 'a test')],
+    ['a shorter log', (third: Partition): void => truncateReplica(third, 0, 'a test')],
     ['another high watermark', (third: Partition): void => third.log.updateHighWatermark(0)],
     [
       'an epoch that begins elsewhere',

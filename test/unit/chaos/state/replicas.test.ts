@@ -12,6 +12,8 @@ import {
   stateOf,
   TOPIC,
 } from '../../../support/chaos/state-bench.ts'
+import { appendAsFollower } from '../../../../broker/replica/follower/follower-append.ts'
+import { truncateReplica } from '../../../../broker/replica/follower/follower-truncation.ts'
 
 /** A batch on all replicas, committed. */
 function committed(bench: StateBench, values = ['a', 'b']) {
@@ -78,7 +80,7 @@ describe('logs', () => {
     follow(second!, older)
     bench.look(2)
     expect(bench.broken).toEqual([])
-    second!.appendAsFollower({ leaderEpoch: 1, records, highWatermark: 1, logStartOffset })
+    appendAsFollower(second!, { leaderEpoch: 1, records, highWatermark: 1, logStartOffset })
     bench.look(2)
     expect(bench.broken.filter((id) => id === 'R1')).toEqual(broken)
   })
@@ -128,7 +130,7 @@ describe('logs', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
     second.log.updateHighWatermark(2)
-    second.truncateTo(0, 'a test')
+    truncateReplica(second, 0, 'a test')
     const forged = producedBatch(['x', 'y'])
     second.log.appendAsFollower(forged, 1)
     second.log.updateHighWatermark(2)
@@ -330,7 +332,7 @@ describe('log starts, cuts and members', () => {
   it('R14: a cut of committed records', () => {
     const bench = new StateBench()
     const [, second] = committed(bench)
-    second.truncateTo(0, 'a test')
+    truncateReplica(second, 0, 'a test')
     bench.look(2)
     expect(bench.broken).toEqual(['R14'])
   })
@@ -340,7 +342,7 @@ describe('log starts, cuts and members', () => {
     const [leader, second] = bench.replicas()
     follow(second!, produce(leader!, producedBatch(['a'])))
     bench.look(1, 2)
-    second!.truncateTo(0, 'to the high watermark')
+    truncateReplica(second!, 0, 'to the high watermark')
     bench.look(2)
     expect(bench.broken).toEqual(['R14'])
   })
@@ -354,7 +356,7 @@ describe('log starts, cuts and members', () => {
     third!.makeFollower(stateOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
     leader!.makeFollower(stateOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
     bench.look(1, 2, 3)
-    leader!.truncateTo(0, 'diverging-epoch')
+    truncateReplica(leader!, 0, 'diverging-epoch')
     follow(leader!, produce(second!, producedBatch(['kept'])))
     bench.look(2, 1)
     bench.barrier()
@@ -382,7 +384,7 @@ describe('log starts, cuts and members', () => {
     bench.barrier()
     expect(bench.messages).toEqual([])
     bench.budget.holdsDurability = false
-    third.truncateTo(0, 'a test')
+    truncateReplica(third, 0, 'a test')
     bench.look(3)
     bench.messages.length = 0
     bench.barrier()

@@ -8,6 +8,8 @@ import { DiskError } from '../../../../../src/base/errors.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { batchOf, fetchEntryOf, fetchInputOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench, TOPIC } from '../../../../support/broker/replica-partition.ts'
+import { Purgatory } from '../../../../../broker/replica/purgatory.ts'
+import { truncateReplica } from '../../../../../broker/replica/follower/follower-truncation.ts'
 
 const BATCH_BYTES = batchOf('v').length
 
@@ -19,6 +21,7 @@ interface Answer {
 interface SetUp {
   readonly bench: PartitionBench
   readonly service: FetchService
+  readonly purgatory: Purgatory
   readonly failures: Error[]
   readonly fetch: (
     offset: number,
@@ -34,19 +37,24 @@ function setUp(maxBytes = 10_000_000): SetUp {
   const bench = new PartitionBench()
   bench.lead({ isr: [1] })
   const failures: Error[] = []
+  const { clock } = bench.world.node('broker-1').ports
+  const purgatory = new Purgatory({ clock, name: 'test', limit: 100 })
   const service = new FetchService({
-    clock: bench.world.node('broker-1').ports.clock,
+    purgatory,
     maxBytes,
-    find: ({ topic }) =>
-      topic === TOPIC || topic === 'other'
-        ? { partition: bench.partition, error: ErrorCode.NONE }
-        : { partition: null, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+    hosted: {
+      find: (topic) =>
+        topic === TOPIC || topic === 'other'
+          ? { partition: bench.partition, error: ErrorCode.NONE }
+          : { partition: null, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+    },
     selector: null,
-    onStorageFailure: (_partition, error) => failures.push(error),
+    lifecycle: { onStorageFailure: (_partition, error) => failures.push(error) },
   })
   return {
     bench,
     service,
+    purgatory,
     failures,
     fetch(offset, options = {}, topics = [TOPIC]) {
       const holder: Answer = { results: null, count: 0 }
@@ -59,7 +67,7 @@ function setUp(maxBytes = 10_000_000): SetUp {
     },
     commit() {
       bench.append('v')
-      service.check(bench.partition.key)
+      purgatory.check(bench.partition.key)
     },
   }
 }
@@ -76,14 +84,14 @@ describe('FetchService', () => {
   })
 
   it('waits for a first byte and gives it as soon as it is committed', () => {
-    const { bench, fetch, commit, service } = setUp()
+    const { bench, fetch, commit, purgatory } = setUp()
     const answer = fetch(0)
     expect(answer.count).toBe(0)
     commit()
     expect(bytesOf(answer)).toEqual([BATCH_BYTES])
     bench.world.runFor(1000)
     expect(answer.count).toBe(1)
-    expect(service.waitingCount).toBe(0)
+    expect(purgatory.size).toBe(0)
   })
 
   it('answers with what there is when the wait is over', () => {
@@ -149,32 +157,32 @@ describe('FetchService', () => {
   })
 
   it('wakes when leadership is lost, the epoch changes, or the position is cut away', () => {
-    const { bench, fetch, service, commit } = setUp()
+    const { bench, fetch, purgatory, commit } = setUp()
     commit()
     const waiting = fetch(1)
     bench.lead({ isr: [1], leaderEpoch: 2, partitionEpoch: 2 })
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(waiting.results).toMatchObject([{ error: ErrorCode.NONE }])
     const again = fetch(1, { version: 10 })
     bench.follow({ leaderEpoch: 3, partitionEpoch: 3 })
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(again.results).toMatchObject([{ error: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
     const fromFollower = fetch(1)
-    bench.partition.truncateTo(0, 'test')
-    service.check(bench.partition.key)
+    truncateReplica(bench.partition, 0, 'test')
+    purgatory.check(bench.partition.key)
     expect(fromFollower.results).toMatchObject([{ error: ErrorCode.OFFSET_OUT_OF_RANGE }])
   })
 
   it('wakes a follower for what is appended and a consumer for what is committed only', () => {
-    const { bench, fetch, service } = setUp()
+    const { bench, fetch, purgatory } = setUp()
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     const follower = fetch(0, { replicaId: 2, replicaEpoch: 102 })
     const consumer = fetch(0)
     bench.append('v')
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect([follower.count, consumer.count]).toEqual([1, 0])
     bench.fetched(2, 1)
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(consumer.count).toBe(1)
   })
 
@@ -215,9 +223,9 @@ describe('FetchService', () => {
   )
 
   it('answers all that waits when it closes', () => {
-    const { fetch, service } = setUp()
+    const { fetch, purgatory } = setUp()
     const answer = fetch(0)
-    service.close()
+    purgatory.close()
     expect(answer.count).toBe(1)
     expect(fetch(0).count).toBe(1)
   })

@@ -12,6 +12,7 @@ import { decodeRequestHeader, encodeResponse } from '../../../../../src/wire/req
 import { decodeMessage, type Input } from '../../../../../src/wire/schema.ts'
 import { batchOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench } from '../../../../support/broker/replica-partition.ts'
+import { StepRunner } from '../../../../../broker/replica/step-runner.ts'
 
 const BACKOFF_MS = 40
 type PartitionAnswer = Input<FetchResponse['responses'][number]['partitions'][number]>
@@ -80,7 +81,7 @@ function setUp(address: () => { host: string; port: number } | null = () => ADDR
       backoffMs: BACKOFF_MS,
       requestTimeoutMs: 3000,
     },
-    step: (fn) => fn(),
+    steps: new StepRunner(clock),
     onStorageFailure: (_partition, error) => {
       throw error
     },

@@ -4,6 +4,7 @@ import { LogDirectories } from '../../../../../broker/replica/log-manager/log-di
 import { LogRemovals } from '../../../../../broker/replica/log-manager/log-removals.ts'
 import { FolderDisk } from '../../../../../src/sim/folder-disk.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
+import { StepRunner } from '../../../../../broker/replica/step-runner.ts'
 
 const DELETED = /^t-0\.[0-9a-f]{32}-delete$/
 
@@ -30,7 +31,7 @@ function setUp(properties: Readonly<Record<string, string>> = {}) {
       clock,
       random,
       directories,
-      step: (fn) => fn(),
+      steps: new StepRunner(clock),
       onDirectoryFailure: ({ path }) => failed.push(path),
     })
     return { removals, directory: directories.all[0]! }

@@ -1,38 +1,44 @@
 import { describe, expect, it } from 'vitest'
-import type { AppendPartitionResult } from '../../../../../broker/replica/produce/delayed-produce.ts'
+import type { AppendResult } from '../../../../../broker/log/append-result.ts'
 import { ProduceService } from '../../../../../broker/replica/produce/produce-service.ts'
-import { DiskError } from '../../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { batchOf } from '../../../../support/broker/replica-cluster.ts'
 import { PartitionBench, TOPIC } from '../../../../support/broker/replica-partition.ts'
+import { Purgatory } from '../../../../../broker/replica/purgatory.ts'
 
 interface SetUp {
   readonly bench: PartitionBench
   readonly service: ProduceService
+  readonly purgatory: Purgatory
   readonly failures: Error[]
   readonly send: (acks: number, topics?: readonly string[], records?: Buffer) => Answer
 }
 
 interface Answer {
-  results: readonly AppendPartitionResult[] | null
+  results: readonly AppendResult[] | null
   count: number
 }
 
 function setUp(minIsr = 1): SetUp {
   const bench = new PartitionBench({ minIsr })
   const failures: Error[] = []
+  const { clock } = bench.world.node('broker-1').ports
+  const purgatory = new Purgatory({ clock, name: 'test', limit: 100 })
   const service = new ProduceService({
-    clock: bench.world.node('broker-1').ports.clock,
-    find: (topic) =>
-      topic === TOPIC
-        ? { partition: bench.partition, error: ErrorCode.NONE }
-        : { partition: null, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
-    onStorageFailure: (_partition, error) => failures.push(error),
+    purgatory,
+    hosted: {
+      find: (topic) =>
+        topic === TOPIC
+          ? { partition: bench.partition, error: ErrorCode.NONE }
+          : { partition: null, error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION },
+    },
+    lifecycle: { onStorageFailure: (_partition, error) => failures.push(error) },
   })
   return {
     bench,
     service,
+    purgatory,
     failures,
     send(acks, topics = [TOPIC], records = batchOf('v')) {
       const holder: Answer = { results: null, count: 0 }
@@ -62,18 +68,18 @@ describe('ProduceService', () => {
   })
 
   it('answers acks=all when the high watermark has passed the records', () => {
-    const { bench, service, send } = setUp()
+    const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1)
     bench.fetched(2, 1)
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(answer.count).toBe(0)
     bench.fetched(3, 1)
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(answer.results).toMatchObject([{ error: 0, baseOffset: 0 }])
     bench.world.runFor(5000)
     expect(answer.count).toBe(1)
-    expect(service.waitingCount).toBe(0)
+    expect(purgatory.size).toBe(0)
   })
 
   it('answers with a time-out and leaves the record where it is', () => {
@@ -88,11 +94,11 @@ describe('ProduceService', () => {
   })
 
   it('answers that it leads no longer as soon as it does not', () => {
-    const { bench, service, send } = setUp()
+    const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1)
     bench.follow({ leaderEpoch: 2, partitionEpoch: 2 })
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(answer.results).toMatchObject([
       {
         error: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -102,12 +108,12 @@ describe('ProduceService', () => {
   })
 
   it('refuses with 19 and appends nothing, or answers 20, when too few are in sync', () => {
-    const { bench, service, send } = setUp(2)
+    const { bench, purgatory, send } = setUp(2)
     bench.lead({ isr: [1, 2] })
     const answer = send(-1)
     bench.fetched(2, 1)
     bench.lead({ isr: [1], partitionEpoch: 2 })
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(answer.results).toMatchObject([{ error: ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND }])
     expect(send(-1).results).toMatchObject([
       { error: ErrorCode.NOT_ENOUGH_REPLICAS, baseOffset: -1 },
@@ -116,25 +122,18 @@ describe('ProduceService', () => {
   })
 
   it('waits for the good partitions of a request and tells the errors of the others', () => {
-    const { bench, service, send } = setUp()
+    const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1, ['nothing', TOPIC])
     expect(answer.count).toBe(0)
     bench.fetched(2, 1)
     bench.fetched(3, 1)
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(answer.results).toMatchObject([
       { topic: 'nothing', error: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, baseOffset: -1 },
       { topic: TOPIC, error: ErrorCode.NONE },
     ])
     expect(send(-1, ['nothing']).count).toBe(1)
-  })
-
-  it.each([2, -2, 5])('refuses acks %i', (acks) => {
-    const { bench, send } = setUp()
-    bench.lead()
-    expect(send(acks).results).toMatchObject([{ error: ErrorCode.INVALID_REQUIRED_ACKS }])
-    expect(bench.partition.log.logEndOffset).toBe(0)
   })
 
   it('passes on what the log says against a batch', () => {
@@ -145,42 +144,40 @@ describe('ProduceService', () => {
     expect(send(-1, [TOPIC], broken).results).toMatchObject([{ error: ErrorCode.CORRUPT_MESSAGE }])
   })
 
-  it('reports a disk that refuses, and answers with a storage error', () => {
+  it('reports the original disk error and responds with KAFKA_STORAGE_ERROR', () => {
     const { bench, failures, send } = setUp()
     bench.lead()
-    bench.partition.log.appendAsLeader = () => {
-      throw new DiskError('EIO', 'no')
-    }
+    bench.world.node('broker-1').disk.failNext('append', 'ENOSPC')
     expect(send(1).results).toMatchObject([{ error: ErrorCode.KAFKA_STORAGE_ERROR }])
-    expect(failures).toHaveLength(1)
+    expect(failures).toMatchObject([{ code: 'ENOSPC' }])
   })
 
   it('sends all that waits away when it closes', () => {
-    const { bench, service, send } = setUp()
+    const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1)
-    service.close()
+    purgatory.close()
     expect(answer.results).toMatchObject([{ error: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
   })
 })
 
 describe('ProduceService for coordinators', () => {
   it('tells when an offset is committed in the epoch it was written in', () => {
-    const { bench, service } = setUp()
+    const { bench, service, purgatory } = setUp()
     bench.lead()
     const errors: number[] = []
     const { lastOffset } = service.appendAsCoordinator(bench.partition, batchOf('v'))
     service.whenCommitted(bench.partition, lastOffset, 1, 1000, (error) => errors.push(error))
     bench.fetched(2, 1)
     bench.fetched(3, 1)
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(errors).toEqual([ErrorCode.NONE])
     service.whenCommitted(bench.partition, lastOffset, 1, 1000, (error) => errors.push(error))
     expect(errors).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
   it('tells when the epoch has ended, or the time', () => {
-    const { bench, service } = setUp()
+    const { bench, service, purgatory } = setUp()
     bench.lead()
     const errors: number[] = []
     service.whenCommitted(bench.partition, 0, 1, 1000, (error) => errors.push(error))
@@ -188,7 +185,7 @@ describe('ProduceService for coordinators', () => {
     expect(errors).toEqual([ErrorCode.REQUEST_TIMED_OUT])
     service.whenCommitted(bench.partition, 0, 1, 1000, (error) => errors.push(error))
     bench.lead({ leaderEpoch: 2, partitionEpoch: 2 })
-    service.check(bench.partition.key)
+    purgatory.check(bench.partition.key)
     expect(errors).toEqual([ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NOT_LEADER_OR_FOLLOWER])
     service.whenCommitted(bench.partition, 0, 1, 1000, (error) => errors.push(error))
     expect(errors).toHaveLength(3)
@@ -197,7 +194,7 @@ describe('ProduceService for coordinators', () => {
   it('refuses a batch while too few are in sync', () => {
     const { bench, service } = setUp(2)
     bench.lead({ isr: [1] })
-    expect(service.appendAsCoordinator(bench.partition, batchOf('v'))).toEqual({
+    expect(service.appendAsCoordinator(bench.partition, batchOf('v'))).toMatchObject({
       error: ErrorCode.NOT_ENOUGH_REPLICAS,
       lastOffset: -1,
     })

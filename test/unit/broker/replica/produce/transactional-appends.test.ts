@@ -1,7 +1,7 @@
 // Goal: a leader lets a transaction begin only when its coordinator says so, and tells each client what it understands.
 // Method: two brokers over the simulated network; the coordinator's answers are scripted.
 import { describe, expect, it } from 'vitest'
-import type { AppendPartitionResult } from '../../../../../broker/replica/produce/delayed-produce.ts'
+import type { AppendResult } from '../../../../../broker/log/append-result.ts'
 import type { TransactionSupport } from '../../../../../broker/replica/produce/transaction-verifier.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -59,9 +59,9 @@ class World {
     return this
   }
 
-  produce(sketch: Sketch = {}): { results: readonly AppendPartitionResult[] | null } {
+  produce(sketch: Sketch = {}): { results: readonly AppendResult[] | null } {
     const { support = 'abortable', epoch = 0, sequence = 0, topic = 'orders' } = sketch
-    const holder: { results: readonly AppendPartitionResult[] | null } = { results: null }
+    const holder: { results: readonly AppendResult[] | null } = { results: null }
     const records = writeBatch({
       records: [{ key: null, value: Buffer.from('v') }],
       timestampMs: 1_700_000_000_000,
@@ -87,7 +87,7 @@ class World {
   outcome(sketch: Sketch = {}): readonly [ErrorCode, string | null] {
     const holder = this.produce(sketch)
     this.cluster.until(() => holder.results !== null, 'an answer', 40_000)
-    return [holder.results![0]!.error, holder.results![0]!.errorMessage]
+    return [holder.results![0]!.error, holder.results![0]!.message]
   }
 
   end(isCommit: boolean, epoch = 0): ErrorCode {

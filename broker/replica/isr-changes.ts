@@ -1,0 +1,106 @@
+// The leader's decisions to expand and shrink the ISR. `IsrUpdates` sends them to the controller.
+import { assert } from '../../src/base/assert.ts'
+import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
+import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { IsrAnswer, IsrProposal } from './in-sync-set.ts'
+import type { ProposalBase } from './leader-role.ts'
+import type { Partition } from './partition.ts'
+
+/** A follower's fetch that passed all checks. */
+export interface AcceptedFetch {
+  readonly brokerId: BrokerId
+  readonly brokerEpoch: number
+  /** That the follower is in; the leader's own, or the fetch was not accepted. */
+  readonly leaderEpoch: LeaderEpoch
+  readonly offset: Offset
+  readonly logStartOffset: Offset
+}
+
+/** On the leader: learns the follower's position, may ask for its admission and raise the high watermark. */
+export function onFollowerFetch(partition: Partition, fetch: AcceptedFetch): void {
+  const role = partition.leaderRole
+  const follower = role?.followers.get(fetch.brokerId)
+  if (role === null || follower === undefined) assert(false, `${partition.key} is not followed`)
+  if (fetch.leaderEpoch !== role.leaderEpoch) {
+    assert(
+      false,
+      `${partition.key}: a fetch of epoch ${fetch.leaderEpoch} counts in ${role.leaderEpoch}`,
+    )
+  }
+  if (partition.isFromPastLife(fetch.brokerId, fetch.brokerEpoch)) {
+    assert(false, `${partition.key}: a fetch of ${fetch.brokerId} in a past life counts`)
+  }
+  const before = follower.logEndOffset
+  const startBefore = follower.logStartOffset
+  follower.onFetch({
+    offset: fetch.offset,
+    logStartOffset: fetch.logStartOffset,
+    leaderEndOffset: partition.log.logEndOffset,
+    brokerEpoch: fetch.brokerEpoch,
+    nowMs: partition.context.clock.steady.monoMs(),
+  })
+  propose(partition, role.expansion(follower, partition.log.highWatermark, proposalBase(partition)))
+  const hasAdvanced = before !== fetch.offset && partition.advanceHighWatermark()
+  if (hasAdvanced || startBefore !== fetch.logStartOffset) partition.markChanged()
+}
+
+/** Asks the controller to drop members that lag too long. For the periodic check. */
+export function shrinkIsr(partition: Partition): void {
+  const role = partition.leaderRole
+  if (role === null) return
+  propose(
+    partition,
+    role.shrinking(
+      partition.log.logEndOffset,
+      partition.context.clock.steady.monoMs(),
+      proposalBase(partition),
+    ),
+  )
+}
+
+/**
+ * The controller answered a proposal. `retry`: send the same proposal again, its fate is unknown. After
+ * most refusals the proposal stays pending, and the maximal ISR large, until newer metadata comes: the
+ * change may have been made by an earlier try. Only answers that prove it was not made roll it back.
+ */
+export function onIsrAnswer(
+  partition: Partition,
+  proposal: IsrProposal,
+  answer: IsrAnswer,
+): 'done' | 'retry' {
+  const role = partition.leaderRole
+  if (role === null || role.inSync.proposal !== proposal) return 'done'
+  if (answer.error !== ErrorCode.NONE) {
+    partition.emit('partition.isr-refused', { errorCode: answer.error })
+  }
+  switch (answer.error) {
+    case ErrorCode.NONE:
+      partition.applyIsrUpdate(role, answer)
+      return 'done'
+    case ErrorCode.INELIGIBLE_REPLICA:
+    case ErrorCode.OPERATION_NOT_ATTEMPTED:
+    case ErrorCode.INVALID_REQUEST:
+      role.inSync.rollBack()
+      if (partition.advanceHighWatermark()) partition.markChanged()
+      return 'done'
+    case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+    case ErrorCode.UNKNOWN_TOPIC_ID:
+    case ErrorCode.FENCED_LEADER_EPOCH:
+    case ErrorCode.INVALID_UPDATE_VERSION:
+    case ErrorCode.NEW_LEADER_ELECTED:
+      return 'done'
+    default:
+      return 'retry'
+  }
+}
+
+function propose(partition: Partition, proposal: IsrProposal | null): void {
+  const role = partition.leaderRole
+  if (proposal === null || role === null) return
+  role.inSync.propose(proposal)
+  partition.context.proposeIsr(partition, proposal)
+}
+
+function proposalBase(partition: Partition): ProposalBase {
+  return { brokerEpoch: partition.context.brokerEpoch(), partitionEpoch: partition.partitionEpoch }
+}
