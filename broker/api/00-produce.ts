@@ -33,10 +33,10 @@ type PartitionResponse = NonNullable<TopicResponse['partitionResponses']>[number
 type TopicData = ProduceRequest['topicData'][number]
 
 const CURRENT_LEADER_VERSION = 10
-/** From these on clients know TRANSACTION_ABORTABLE, and leave it to the broker to add partitions (KIP-890). */
+/** First Produce version whose clients understand TRANSACTION_ABORTABLE (KIP-890). */
 const ABORTABLE_VERSION = 11
 const IMPLICIT_TRANSACTION_VERSION = 12
-/** Before it nobody knows zstd (KIP-110). */
+/** First Produce version that supports zstd (KIP-110). */
 const ZSTD_VERSION = 7
 const ZSTD = 4
 const ADMIN_CLIENT_ID = '__admin_client'
@@ -68,7 +68,7 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
   },
 }
 
-/** Of a partition that is given twice, the last batches count (a map in Kafka). */
+/** If a request lists a partition twice, the last entry wins, as in Kafka. */
 function dedupePartitions(topics: readonly TopicData[]): TopicData[] {
   return mergedTopics(topics, {
     key: ({ name, topicId }) => (name === '' ? topicId : name),
@@ -90,7 +90,6 @@ function validateRequest(request: ProduceRequest, topics: readonly TopicData[]):
   return ErrorCode.NONE
 }
 
-/** What is known of the client by the version it speaks. */
 function supportOf(version: number): TransactionSupport {
   if (version >= IMPLICIT_TRANSACTION_VERSION) return 'implicit'
   return version >= ABORTABLE_VERSION ? 'abortable' : 'old'
@@ -102,7 +101,7 @@ function hasTransactionalRecords(topics: readonly TopicData[]): boolean {
   )
 }
 
-/** Of the first batch; 0 when there is none of magic 2. */
+/** Attributes of the first batch, or 0 if there is no batch with magic 2. */
 function attributesOf(records: Buffer | null): number {
   if (records === null || records.length < BATCH_HEADER_BYTES) return 0
   return batchMagic(records, 0) === BATCH_MAGIC ? batchAttributes(records, 0) : 0

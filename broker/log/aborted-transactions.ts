@@ -11,7 +11,6 @@ const FIRST_OFFSET_FIELD = 10
 const LAST_OFFSET_FIELD = 18
 const STABLE_OFFSET_FIELD = 26
 
-/** One aborted transaction, from its first record to its marker. */
 export interface AbortedTransaction {
   readonly producerId: ProducerId
   readonly firstOffset: Offset
@@ -22,8 +21,8 @@ export interface AbortedTransaction {
 }
 
 /**
- * Kafka's `.txnindex`: the transactions whose abort marker is in this segment, by rising marker
- * offset. The file is made when there is a first one.
+ * Kafka's `.txnindex`: the transactions whose abort marker is in this segment, in marker order. The
+ * file is created with the first entry.
  */
 export class AbortedTransactions {
   readonly file: EntryFile
@@ -43,8 +42,8 @@ export class AbortedTransactions {
   }
 
   /**
-   * Adds to `found` all that overlap [from, to). True when no later segment can add any: a stable
-   * offset of at least `to` means that every transaction with records below it has ended by then.
+   * Adds the transactions that overlap [from, to) to `found`. Returns true if later segments can be
+   * skipped: once the last stable offset reaches `to`, every earlier transaction has ended.
    */
   collect(from: Offset, to: Offset, found: AbortedTransaction[]): boolean {
     for (let slot = 0; slot < this.file.count; slot += 1) {
@@ -55,17 +54,14 @@ export class AbortedTransactions {
     return false
   }
 
-  /** Keeps those whose marker is below `offset`. */
+  /** Keeps the transactions whose marker is below `offset`. */
   truncateTo(offset: Offset): void {
     let { count } = this.file
     while (count > 0 && this.#at(count - 1).lastOffset >= offset) count -= 1
     this.file.truncate(count)
   }
 
-  /**
-   * Whether the file can be right: whole entries of the known version, by rising marker within the
-   * segment.
-   */
+  /** Checks for complete entries of a known version, with increasing markers in the segment. */
   isSane(baseOffset: Offset, nextOffset: Offset): boolean {
     if (!this.file.isAligned) return false
     let last = baseOffset - 1

@@ -25,12 +25,12 @@ import {
   type RecordSummary,
 } from './record-checks.ts'
 
-/** Magic stands at the same place in all formats; less than this is no message of any. */
+/** Bytes up to and including the magic, which has the same position in every format. */
 const MESSAGE_BYTES_MIN = 17
 /** The smallest length field of any format: an empty message of magic 0. */
 const LENGTH_MIN = 14
 const CODEC_MAX = 4
-/** So many of the refused records stand in the message; all are in the answer. */
+/** The message lists this many record errors. The response carries all of them. */
 const SHOWN_ERRORS_MAX = 3
 
 export interface Refusal {
@@ -38,22 +38,21 @@ export interface Refusal {
   readonly error: ErrorCode
   readonly message: string
   readonly recordErrors: readonly RecordError[]
-  /** What is wrong is the request, so it never came to the log and nothing is told of that. */
+  /** The payload is malformed. Kafka then reports no log start offset. */
   readonly isRequestFault: boolean
 }
 
 export interface AcceptedBatches {
   readonly kind: 'accepted'
-  /** Whole batches only. */
+  /** Complete batches only. */
   readonly records: Buffer
-  /** As they stand in `records`, one after the other. */
   readonly headers: readonly BatchHeader[]
 }
 
 /**
- * What a client sent for one partition: exactly one v2 batch, consistent and readable to the last record
- * (UnifiedLog.analyzeAndValidateRecords, then LogValidator, and in their order). With compression.type or offsets that
- * the batch does not have yet the accepted batch is another one.
+ * Validates a client's payload for one partition, which must be exactly one well-formed v2 batch.
+ * The checks run in Kafka's order (UnifiedLog.analyzeAndValidateRecords, then LogValidator). The
+ * accepted batch is a new buffer if compression.type requires recompression.
  */
 export function checkClientRecords(records: Buffer, rules: RecordRules): AcceptedBatches | Refusal {
   const shape = oneBatch(records)
@@ -93,8 +92,8 @@ export function checkClientRecords(records: Buffer, rules: RecordRules): Accepte
 }
 
 /**
- * The batch as it is stored: in the topic's codec, with the largest timestamp of its records. Kafka cannot give new
- * offsets to compressed records whose codec stays: it has skipped their values.
+ * The batch to store, in the topic's codec and with the correct maximum timestamp. Kafka cannot
+ * reassign offsets in a compressed batch that keeps its codec, because it skips the values.
  */
 function acceptedBatch(
   batch: Buffer,
@@ -152,7 +151,7 @@ function refusedRecords({ errors, isUntimely }: RecordSummary): Refusal {
   return refused(ErrorCode.INVALID_RECORD, message, errors)
 }
 
-/** What a coordinator or the quorum appends: made by ourselves, so only sizes can be wrong. */
+/** Batches from a coordinator or the quorum are trusted, so only framing and sizes are checked. */
 export function checkInternalRecords(
   records: Buffer,
   config: LogConfig,
@@ -179,8 +178,8 @@ export function checkInternalRecords(
 }
 
 /**
- * What a leader sent: a cut batch at the end is left out, the others must be whole and uncorrupted. So is all from a
- * batch on that is of a later epoch than the leader that was asked.
+ * Validates batches fetched from a leader. A partial last batch is dropped, as is everything from
+ * the first batch with a later epoch than `leaderEpoch`.
  */
 export function checkReplicatedRecords(
   records: Buffer,
@@ -267,7 +266,7 @@ function completeBatchSize(records: Buffer, position: number): number | Refusal 
   return sizeBytes > remaining ? null : sizeBytes
 }
 
-/** An unknown codec is found before anything else, and is as unexpected to Kafka as it is to us. */
+/** An unknown codec is checked first and gets UNKNOWN_SERVER_ERROR, as in Kafka. */
 function checkHeader(header: BatchHeader): Refusal | null {
   const { recordCount, lastOffsetDelta, producerId } = header
   if (header.codec > CODEC_MAX) {

@@ -16,18 +16,18 @@ import type { ProducerSnapshot } from './producer-snapshot.ts'
 export interface BatchCleanerOptions {
   readonly map: OffsetMap
   readonly transactions: CleanedTransactions
-  /** The producers that the log still knows. */
+  /** The producers that have not expired. */
   readonly producers: readonly ProducerSnapshot[]
-  /** Where the part ends that may be cleaned. */
+  /** The end of the cleanable range. */
   readonly upperBound: Offset
   readonly deleteRetentionMs: number
   readonly nowMs: TimestampMs
 }
 
 /**
- * Decides batch by batch what compaction keeps (Kafka's Cleaner.cleanInto and MemoryRecords.filterTo): of each key the
- * last record, tombstones and markers until their delete horizon, and of each known producer its last batch, though
- * it be without records. To be shown every batch from the beginning of the log on.
+ * Decides which records compaction keeps (Kafka's Cleaner.cleanInto and MemoryRecords.filterTo):
+ * the latest record per key, tombstones and markers until their delete horizon, and each active
+ * producer's last batch, even if empty. It must see every batch from the start of the log.
  */
 export class BatchCleaner {
   readonly #options: BatchCleanerOptions
@@ -38,7 +38,7 @@ export class BatchCleaner {
     this.#producers = new Map(options.producers.map((entry) => [entry.producerId, entry]))
   }
 
-  /** The bytes to keep of the whole batch at `position`: itself, less of it, or null. */
+  /** Returns the batch at `position` unchanged or filtered, or null to drop it. */
   clean(buffer: Buffer, position: number): Buffer | null {
     const header = readBatchHeader(buffer, position)
     const isOver = this.#isOver(buffer, position, header)
@@ -60,7 +60,7 @@ export class BatchCleaner {
     return rewriteBatch(header, kept, needsHorizon ? newHorizonMs : horizonMs)
   }
 
-  /** An aborted batch, or a marker that ends nothing any more. */
+  /** True for an aborted batch, or for a marker whose transaction has no batches left. */
   #isOver(buffer: Buffer, position: number, header: BatchHeader): boolean {
     const { transactions } = this.#options
     if (!header.isControl) return transactions.onBatch(header)
@@ -71,14 +71,14 @@ export class BatchCleaner {
     if (header.isControl) return true
     const { map, nowMs } = this.#options
     if (record.offset > map.latestOffset) return true
-    // A topic that became compacted later may have records without key; they go, as in Kafka.
+    // Records without a key predate the compact policy. They are dropped, as in Kafka.
     if (record.key === null || record.offset < map.get(record.key)) return false
     return record.value !== null || horizonMs === null || nowMs < horizonMs
   }
 
   /**
-   * The last batch of a producer tells its sequence and epoch after a restart; the last batch of the round tells where
-   * the log goes on (both also without records).
+   * Two kinds of batch stay even when empty: a producer's last batch, which preserves its sequence
+   * and epoch across restarts, and the last batch of the range, which preserves the next offset.
    */
   #mustStay(header: BatchHeader): boolean {
     if (header.lastOffset + 1 === this.#options.upperBound) return true
@@ -89,7 +89,7 @@ export class BatchCleaner {
   }
 }
 
-/** Throws `CorruptionError` when a stored batch cannot be taken apart: what cannot be read cannot be compacted. */
+/** Throws `CorruptionError` if the stored batch cannot be decoded. */
 export function recordsOf(buffer: Buffer, position: number): readonly DecodedRecord[] {
   try {
     return readRecords(buffer, position)

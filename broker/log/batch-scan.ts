@@ -18,34 +18,34 @@ const MAGIC_POSITION = 16
 const ATTRIBUTES_POSITION = 21
 const LAST_OFFSET_DELTA_POSITION = 23
 const CONTROL_BIT = 0x20
-/** Enough for the headers of some small batches; big ones take a read each. */
+/** Covers several small batches. Each large batch needs its own read. */
 const HEADER_CHUNK_BYTES = 8 * 1024
 const WHOLE_CHUNK_BYTES = 1024 * 1024
 
 export interface ScanOptions {
   readonly from: number
-  /** Position where the batches end. */
+  /** The file position where the scan ends. */
   readonly end: number
-  /** Which batches must be in memory as a whole; of the others only the header is. */
+  /** The batches to load completely. For the others only the header is loaded. */
   readonly whole: 'all' | 'control' | 'none'
-  /** Also recomputes the checksums; needs `whole: 'all'`. */
+  /** Verifies CRCs, which requires loading all batches completely. */
   readonly checksCrc?: boolean
   /**
-   * `at` is where the batch begins in `buffer`, `position` where in the file. False stops the scan
-   * there. The buffer is used again for the batches that follow.
+   * `at` is the batch's position in `buffer`, and `position` its position in the file. Return false
+   * to stop. The buffer is reused for later batches.
    */
   readonly onBatch: (buffer: Buffer, at: number, position: number) => boolean
 }
 
-/** Where a scan ended, and why when it was neither at the end nor stopped. */
+/** `problem` is null if the scan reached the end or was stopped by `onBatch`. */
 export interface ScanEnd {
   readonly position: number
   readonly problem: string | null
 }
 
 /**
- * Walks over the batches of a file in few reads. Sizes and magic are checked before a batch is
- * shown, so bytes of any kind are met with a problem and never with an endless loop.
+ * Iterates over the batches of a file with few reads. Size and magic are checked first, so
+ * arbitrary bytes produce a problem and never an endless loop.
  */
 export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
   const { end, whole, onBatch } = options
@@ -79,10 +79,7 @@ export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
   return { position, problem: null }
 }
 
-/**
- * Why no whole v2 batch begins at `position` of `buffer` with `bytesLeft` bytes to go; null when
- * its size, magic and offsets can be right. Reads no more than the header.
- */
+/** Checks the size, magic and offsets in a v2 batch header. Returns the problem, or null. */
 export function headerProblem(buffer: Buffer, position: number, bytesLeft: number): string | null {
   if (bytesLeft < BATCH_HEADER_BYTES) return 'cut short'
   const sizeBytes = batchSizeBytes(buffer, position)
@@ -97,19 +94,19 @@ export function headerProblem(buffer: Buffer, position: number, bytesLeft: numbe
 }
 
 export interface WholeBatchesOptions {
-  /** What is asked for: the first batch holds it, or begins after it. */
+  /** The requested offset. The first batch contains it or starts after it. */
   readonly offset: number
-  /** Batches that reach it are left out. */
+  /** Batches that reach this offset are excluded. */
   readonly endOffset: number
-  /** The segment has no record here or beyond. */
+  /** The segment's end offset. */
   readonly segmentEnd: number
 }
 
 /**
- * Bytes of the whole batches at the beginning of `bytes` that end before `endOffset`, and the
- * offset after them (-1 when there are none). Base offsets are looked at since no CRC covers them: a
- * reader would take a damaged one for its next position and skip what follows. No objects are made
- * here: a fetch of small batches comes by thousands of them.
+ * Measures the complete batches at the start of `bytes` that end before `endOffset`. `nextOffset`
+ * is -1 if there are none. Base offsets are validated because the CRC does not cover them, and a
+ * corrupt one would make a reader skip records. The loop allocates nothing, because one fetch can
+ * span thousands of small batches.
  */
 export function wholeBatches(
   bytes: Buffer,

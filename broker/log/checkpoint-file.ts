@@ -5,9 +5,9 @@ import { TEMPORARY_SUFFIX } from './log-file-names.ts'
 const VERSION = '0'
 
 /**
- * Replaces a small file as a whole: written beside it, then renamed over it. Not yet durable: the
- * caller syncs it. Until then a power cut may leave the old file or a torn one, so every format
- * that goes through here shows when it is cut short.
+ * Replaces a small file by writing a temporary file and renaming it. The caller syncs it. Until
+ * then a power loss can leave the old or a torn file, so the format must make truncation
+ * detectable.
  */
 export function replaceFile(disk: Disk, path: string, bytes: Buffer): void {
   const temporary = path + TEMPORARY_SUFFIX
@@ -21,7 +21,7 @@ export function replaceFile(disk: Disk, path: string, bytes: Buffer): void {
   disk.rename(temporary, path)
 }
 
-/** All bytes of a file, or null when there is none. */
+/** Returns null if the file does not exist. */
 export function readFile(disk: Disk, path: string): Buffer | null {
   if (!disk.exists(path)) return null
   const file = disk.open(path)
@@ -32,19 +32,15 @@ export function readFile(disk: Disk, path: string): Buffer | null {
   }
 }
 
-/**
- * Writes Kafka's checkpoint format: a line with version 0, a line with the count, a line for each
- * entry.
- */
+/** Writes Kafka's checkpoint format: the version (0), the entry count, then one entry per line. */
 export function writeCheckpoint(disk: Disk, path: string, entries: readonly string[]): void {
   const lines = [VERSION, String(entries.length), ...entries]
   replaceFile(disk, path, Buffer.from(`${lines.join('\n')}\n`))
 }
 
 /**
- * The entry lines of a checkpoint. Null when there is none: the file is missing, or empty as Kafka makes
- * it at first and as a power cut may leave it. Throws `CorruptionError` on another version, a wrong count
- * or a last line that does not end.
+ * Returns the entry lines, or null if the file is missing or empty. Kafka creates it empty, and a
+ * power loss can leave it empty. Throws `CorruptionError` if it is malformed.
  */
 export function readCheckpoint(disk: Disk, path: string): readonly string[] | null {
   const bytes = readFile(disk, path)

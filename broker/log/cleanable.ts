@@ -13,27 +13,26 @@ export interface CleanableQuestion {
   readonly cleanedTo: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** Nothing at or above can be compacted: it is not committed, not decided or not yet durable. */
+  /** Records from this offset on are uncommitted, in an open transaction or not yet durable. */
   readonly limit: Offset
   readonly nowMs: TimestampMs
 }
 
-/** What compaction could do for a log. */
 export interface Cleanable {
   readonly firstDirtyOffset: Offset
-  /** Begin of a segment. */
+  /** Always the base offset of a segment. */
   readonly firstUncleanableOffset: Offset
-  /** In segments from the first dirty offset on. */
+  /** Size of the dirty segments below `firstUncleanableOffset`. */
   readonly cleanableBytes: number
-  /** `cleanableBytes` to all bytes below `firstUncleanableOffset`; 0 when there are none. */
+  /** `cleanableBytes` as a fraction of all bytes below `firstUncleanableOffset`, or 0. */
   readonly ratio: number
   /** A record has waited longer than max.compaction.lag.ms. */
   readonly isOverdue: boolean
 }
 
 /**
- * The part of a log that may be compacted (LogCleanerManager.cleanableOffsets): never the active segment, nothing at
- * or above the last stable offset, nothing younger than min.compaction.lag.ms.
+ * The range that may be compacted (Kafka's LogCleanerManager.cleanableOffsets). It excludes the
+ * active segment, offsets from `limit` on and records newer than min.compaction.lag.ms.
  */
 export function cleanableOf(question: CleanableQuestion): Cleanable {
   const { segments, cleanedTo, logStartOffset, logEndOffset } = question
@@ -58,8 +57,8 @@ export function cleanableOf(question: CleanableQuestion): Cleanable {
 }
 
 /**
- * Neighbours that together become one segment, as few as the limits of a segment allow (Cleaner.groupSegmentsBySize).
- * `segments` are all that are to be compacted, `endOffset` is where the next one begins.
+ * Groups adjacent segments that fit into one (Kafka's Cleaner.groupSegmentsBySize). `endOffset` is
+ * the base offset of the segment after `segments`.
  */
 export function groupSegments(
   segments: readonly Segment[],
@@ -95,7 +94,7 @@ function fits(
   )
 }
 
-/** Index of the first segment that must stay as it is. */
+/** Index of the first uncleanable segment. */
 function uncleanableIndex(question: CleanableQuestion, firstDirtyOffset: Offset): number {
   const { segments, config, limit, nowMs } = question
   const youngMs = nowMs - config.minCompactionLagMs
@@ -108,13 +107,13 @@ function uncleanableIndex(question: CleanableQuestion, firstDirtyOffset: Offset)
   return Math.max(0, index)
 }
 
-/** Whether a closed segment reaches beyond the first dirty offset. */
+/** Whether an inactive segment extends past the first dirty offset. */
 function isDirty(segments: readonly Segment[], index: number, firstDirtyOffset: Offset): boolean {
   const next = segments[index + 1]
   return next !== undefined && next.baseOffset > firstDirtyOffset
 }
 
-/** The age of a segment counts from its first batch. */
+/** A segment's age is measured from its first batch. */
 function isOverdue(
   { segments, config, nowMs }: CleanableQuestion,
   firstDirtyOffset: Offset,

@@ -5,35 +5,35 @@ import type { EndMarker } from './end-marker.ts'
 
 interface OngoingAbort {
   readonly transaction: AbortedTransaction
-  /** A batch of it was met, so its marker must stay for this time. */
+  /** A batch of the transaction was seen, so its marker must survive this round. */
   hasBatches: boolean
 }
 
 /**
- * What a pass over a log from its beginning knows of the transactions there (Kafka's CleanedTransactionMetadata):
- * data of aborted ones goes, and a marker may go once no batch of its transaction is left before it. To be told
- * of every batch in order.
+ * Tracks transactions during a compaction pass (Kafka's CleanedTransactionMetadata). Aborted data
+ * is dropped, and a marker can be dropped once its transaction has no batches left. It must see
+ * every batch in order.
  */
 export class CleanedTransactions {
-  /** Not begun yet, by first offset. */
+  /** Aborted transactions that the pass has not reached, ordered by first offset. */
   #pending: AbortedTransaction[] = []
   readonly #aborting = new Map<ProducerId, OngoingAbort>()
   readonly #committing = new Set<ProducerId>()
   readonly #onAbortKept: (transaction: AbortedTransaction) => void
 
-  /** `onAbortKept`: the marker of an aborted transaction stays, so the transaction has to stay in the index too. */
+  /** `onAbortKept` is called for each retained abort marker, which needs an index entry. */
   constructor(onAbortKept: (transaction: AbortedTransaction) => void = () => undefined) {
     this.#onAbortKept = onAbortKept
   }
 
-  /** The aborted transactions of the stretch that comes next. */
+  /** Adds the aborted transactions of the next offset range. */
   add(transactions: readonly AbortedTransaction[]): void {
     const known = new Set(this.#pending.map(({ firstOffset }) => firstOffset))
     const fresh = transactions.filter(({ firstOffset }) => !known.has(firstOffset))
     this.#pending = [...this.#pending, ...fresh].sort((a, b) => a.firstOffset - b.firstOffset)
   }
 
-  /** True when all records of the batch belong to an aborted transaction. */
+  /** Returns whether the batch belongs to an aborted transaction. */
   onBatch(header: BatchHeader): boolean {
     this.#beginUpTo(header.lastOffset)
     if (!header.isTransactional) return false
@@ -46,11 +46,11 @@ export class CleanedTransactions {
     return true
   }
 
-  /** True when nothing of the transaction that the marker ends is left. `marker` is null when it was emptied before. */
+  /** Returns whether the marker's transaction has no batches left. */
   onMarker(header: BatchHeader, marker: EndMarker | null): boolean {
     this.#beginUpTo(header.lastOffset)
     if (header.recordCount === 0) return true
-    // Control records of other kinds are not for the cleaner to judge.
+    // Other control records are always kept.
     if (marker === null) return false
     const { producerId } = header
     if (marker.isCommit) return !this.#committing.delete(producerId)

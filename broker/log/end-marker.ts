@@ -12,7 +12,7 @@ export interface EndMarker {
   readonly coordinatorEpoch: number
 }
 
-/** The marker in a batch; null when it holds none, as batches of data and of the quorum do. */
+/** Returns null for data batches and for the quorum's control batches. */
 export function readEndMarker(
   buffer: Buffer,
   position: number,

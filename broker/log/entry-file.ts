@@ -4,21 +4,20 @@ import { readInt64 } from '../../src/base/int64.ts'
 import type { Disk, DiskFile } from '../../src/ports/disk.ts'
 
 const FIRST_CAPACITY_ENTRIES = 16
-/** Appended entries are written together when this many bytes wait. */
+/** Appended entries are buffered until they reach this size. */
 const PENDING_BYTES_MAX = 4096
 
 /**
- * A file of fixed-size entries: the offset index, the time index and the transaction index of a
- * segment. While the segment is active all entries are in memory and reach the file in groups; a
- * crash loses only entries of segments that recovery rebuilds anyway. `release` drops the memory
- * once the segment is done. The file is open only while entries are looked up in it: a broker has as
- * many segments as the system lets it have files.
+ * A file of fixed-size entries, used for a segment's offset, time and transaction indexes. While
+ * the segment is active, entries stay in memory and are written in groups; recovery rebuilds any
+ * that a crash loses. `release` frees the memory after a roll. To save file descriptors, the file
+ * stays open only once it has been used for lookups.
  */
 export class EntryFile {
   readonly path: string
   readonly #disk: Disk
   readonly #entryBytes: number
-  /** Open for look-ups after `release`. */
+  /** Opened for lookups after `release`. */
   #reader: DiskFile | null = null
   #isStored: boolean
   #storedBytes = 0
@@ -27,7 +26,7 @@ export class EntryFile {
   /** All entries, or null when they are only in the file. */
   #memory: Buffer | null
 
-  /** Takes what is stored, reading nothing; a file that is missing has no entries. */
+  /** Reads only the file size. A missing file has no entries. */
   constructor(disk: Disk, path: string, entryBytes: number) {
     this.#disk = disk
     this.path = path
@@ -47,7 +46,7 @@ export class EntryFile {
     return this.#isStored
   }
 
-  /** Whether the file is whole entries; a torn one has a rest. */
+  /** False if the file ends with a partial entry. */
   get isAligned(): boolean {
     return this.#storedBytes === this.#storedCount * this.#entryBytes
   }
@@ -64,9 +63,7 @@ export class EntryFile {
     return readInt64(this.#entry(slot), this.#offset(slot) + field)
   }
 
-  /**
-   * Adds an entry in memory. The caller fills in all its bytes, which begin at `position`, at once.
-   */
+  /** Adds an entry in memory. The caller must immediately fill in its bytes at `position`. */
   grow(): { readonly bytes: Buffer; readonly position: number } {
     const position = this.#count * this.#entryBytes
     const bytes = this.#reserve(this.load(), position + this.#entryBytes)
@@ -74,13 +71,13 @@ export class EntryFile {
     return { bytes, position }
   }
 
-  /** Writes waiting entries when there are many. Throws `DiskError`; the entries then wait on. */
+  /** Writes the buffered entries if there are enough. On `DiskError` they stay buffered. */
   persistIfMany(): void {
     const pendingBytes = (this.#count - this.#storedCount) * this.#entryBytes
     if (pendingBytes >= PENDING_BYTES_MAX) this.persist()
   }
 
-  /** Writes all waiting entries, making the file when it is missing. Throws `DiskError`. */
+  /** Writes all buffered entries, creating the file if necessary. Throws `DiskError`. */
   persist(): void {
     if (this.#isStored && this.#storedCount === this.#count) return
     const bytes = this.load().subarray(
@@ -107,7 +104,6 @@ export class EntryFile {
     this.#storedBytes = bytes
   }
 
-  /** All entries in memory. */
   load(): Buffer {
     if (this.#memory === null) {
       const bytes = this.#using((file) => file.read(0, this.#count * this.#entryBytes))
@@ -118,12 +114,12 @@ export class EntryFile {
     return this.#memory
   }
 
-  /** Drops the memory; look-ups read the file from now on. Call `persist` before. */
+  /** Frees the memory, so that lookups read the file. Call `persist` first. */
   release(): void {
     if (this.#storedCount === this.#count && this.#count > 0) this.#memory = null
   }
 
-  /** Of a file that is stored: see `DiskFile.fsync`. */
+  /** Call only if `isStored`. */
   fsync(done: (error: DiskErrorCode | null) => void): void {
     const file = this.#disk.open(this.path)
     file.fsync((error) => {
@@ -143,7 +139,7 @@ export class EntryFile {
     this.#disk.remove(this.path)
   }
 
-  /** Opens the file, which is made when it is missing, for one action. */
+  /** Opens or creates the file for the duration of `action`. */
   #using<T>(action: (file: DiskFile) => T): T {
     if (this.#reader !== null) return action(this.#reader)
     const file = this.#disk.open(this.path)

@@ -13,7 +13,7 @@ export interface EpochStart {
   readonly startOffset: Offset
 }
 
-/** The answer to OffsetForLeaderEpoch; both -1 when nothing is known. */
+/** The OffsetForLeaderEpoch result. Both fields are -1 if unknown. */
 export interface EpochEnd {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
@@ -22,14 +22,13 @@ export interface EpochEnd {
 const UNKNOWN: EpochEnd = { epoch: -1, endOffset: -1 }
 
 /**
- * Which leader epoch wrote which offsets, kept in `leader-epoch-checkpoint` (KIP-101). Epochs and
- * start offsets both strictly increase. A change is written at once, but for an epoch that has no record
- * yet: nothing is lost with it, and a broker that starts with ten thousand partitions would write as many files.
- * `isDirty` says that what was written is not yet synced.
+ * The leader epoch cache, stored in `leader-epoch-checkpoint` (KIP-101). Epochs and start offsets
+ * both strictly increase. Changes are written immediately, except for an epoch without records:
+ * losing it is harmless, and a broker with 10,000 partitions would write as many files at startup.
  */
 export class LeaderEpochs {
   readonly path: string
-  /** A change was written since the caller last cleared this. */
+  /** The file has unsynced changes. The flusher clears this flag. */
   isDirty = false
   readonly #disk: Disk
   #starts: EpochStart[]
@@ -42,7 +41,7 @@ export class LeaderEpochs {
     this.#starts = [...starts]
   }
 
-  /** Null when the checkpoint is missing or unusable and must be made again from the batches. */
+  /** Returns null if the checkpoint is missing or corrupt and must be rebuilt from the log. */
   static load(disk: Disk, directory: string): LeaderEpochs | null {
     const path = `${directory}/${EPOCH_CHECKPOINT_FILE}`
     try {
@@ -58,12 +57,12 @@ export class LeaderEpochs {
     return this.#starts
   }
 
-  /** -1 when there is none. */
+  /** -1 if the cache is empty. */
   get latest(): LeaderEpoch {
     return this.#starts.at(-1)?.epoch ?? -1
   }
 
-  /** Notes that a leader begins `epoch` at the log end, before its first record. */
+  /** Starts `epoch` in memory only, before its first record. */
   begin(epoch: LeaderEpoch, startOffset: Offset): void {
     const starts = this.#with(epoch, startOffset)
     if (starts === null) return
@@ -72,9 +71,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * Notes that records of `epoch` are about to be written, the first of them at `startOffset`. Later entries that
-   * contradict it are dropped: they are of leaders whose records are no longer in the log. Nothing
-   * happens when the epoch is the latest already.
+   * Records that `epoch` starts at `startOffset`, unless it is already the latest epoch.
+   * Conflicting entries are dropped, because their records are no longer in the log.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const starts = this.#with(epoch, startOffset)
@@ -87,10 +85,7 @@ export class LeaderEpochs {
     if (kept.length !== this.#starts.length) this.#replace(kept)
   }
 
-  /**
-   * Drops epochs that ended at or before `startOffset`; the one that holds it starts there from now
-   * on.
-   */
+  /** Drops epochs that ended at or before `startOffset` and moves the first remaining one there. */
   truncateFromStart(startOffset: Offset): void {
     const below = this.#starts.filter((entry) => entry.startOffset <= startOffset)
     const holder = below.at(-1)
@@ -103,10 +98,9 @@ export class LeaderEpochs {
   }
 
   /**
-   * The end of the largest epoch that is at most `requested` (KIP-101, KIP-279): the log end for
-   * the latest epoch, else the start of the next one. An epoch below all known ones answers with
-   * itself and the start of the first known, since what it wrote is gone; one above all known
-   * answers -1.
+   * The end offset of the largest epoch up to `requested` (KIP-101, KIP-279): the log end offset
+   * for the latest epoch, otherwise the start of the next. An epoch older than all known ones
+   * returns itself with the first known start offset. A newer one returns -1.
    */
   endOffsetFor(requested: LeaderEpoch, logEndOffset: Offset): EpochEnd {
     if (requested === UNKNOWN.epoch || this.#starts.length === 0) return UNKNOWN
@@ -118,12 +112,12 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? requested, endOffset: higher.startOffset }
   }
 
-  /** The epoch that wrote `offset` (or will, at the log end); -1 when it is not known. */
+  /** The epoch that contains `offset`; -1 if unknown. */
   epochAt(offset: Offset): LeaderEpoch {
     return this.#starts.findLast((entry) => entry.startOffset <= offset)?.epoch ?? -1
   }
 
-  /** Null: the epoch is the latest already. */
+  /** Returns null if the epoch is already the latest. */
   #with(epoch: LeaderEpoch, startOffset: Offset): EpochStart[] | null {
     assert(epoch >= 0 && startOffset >= 0, `epoch ${epoch} cannot start at ${startOffset}`)
     const last = this.#starts.at(-1)

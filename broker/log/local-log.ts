@@ -22,20 +22,17 @@ export interface PartitionLogOptions {
   readonly partition: number
   readonly topicId: Uuid
   readonly config: LogConfig
-  /** As the caller stored it; 0 when it never did. */
+  /** The checkpointed recovery point; 0 if there is none. */
   readonly recoveryPoint: Offset
   readonly isCleanShutdown: boolean
-  /**
-   * As the caller stored it after DeleteRecords; the first segment's base offset when that is
-   * larger.
-   */
+  /** The checkpointed log start offset. The first segment's base offset applies if larger. */
   readonly logStartOffset?: Offset
-  /** As the caller stored them; 0 when it never did. See the properties of the same names. */
+  /** The checkpointed offsets of `LogCompactor`. Both default to 0. */
   readonly cleanedTo?: Offset
   readonly compactedTo?: Offset
   readonly nowMs: TimestampMs
   readonly events: EventSink
-  /** For segment.jitter.ms; without it there is none. */
+  /** Required for segment.jitter.ms to take effect. */
   readonly random?: Random
 }
 

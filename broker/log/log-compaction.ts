@@ -33,32 +33,31 @@ export interface CompactionOptions {
   readonly segments: SegmentList
   readonly range: Cleanable
   readonly nowMs: TimestampMs
-  /** What the map of keys may take. */
+  /** Memory limit for the offset map. */
   readonly mapBytes: number
-  /** What one step reads, about. */
+  /** Approximate number of bytes to read per step. */
   readonly stepBytes: number
   readonly producers: () => readonly ProducerSnapshot[]
-  /** One segment has taken the place of others. */
+  /** Called after a compacted segment has replaced its originals. */
   readonly onSwapped: (segment: Segment) => void
 }
 
-/** `waiting`: for the disk. */
+/** `waiting` means that an fsync is in progress. */
 export type CompactionState = 'ready' | 'waiting' | 'done' | 'aborted'
 
 interface Place {
   segmentIndex: number
   position: number
-  /** The next batch begins here or later. */
+  /** The lowest valid base offset for the next batch. */
   offset: Offset
 }
 
 /**
- * One compaction of one log (Kafka's Cleaner.doClean), in steps that each do a bounded amount of work: first the keys
- * of the dirty part go into a map, then group by group the segments are written anew without what the map says
- * is outdated. A new segment is synced under `.cleaned`, renamed to `.swap`, which is made durable, and then takes the
- * place of the old ones: a stop at any time leaves either the old ones whole, or a `.swap` that the next start
- * finishes (`finishSwaps`). The next group begins when that is durable, or a tombstone could be gone while what it
- * deletes comes back.
+ * One compaction of one log (Kafka's Cleaner.doClean), run in bounded steps. It builds an offset
+ * map of the dirty range, then rewrites the segments group by group. Each new segment is synced as
+ * `.cleaned`, durably renamed to `.swap` and then replaces its originals. A crash leaves either the
+ * intact originals or a `.swap` that `finishSwaps` completes. The next group starts only when the
+ * swap is durable; otherwise a tombstone could vanish while the record it deletes reappears.
  */
 export class LogCompaction {
   readonly #options: CompactionOptions
@@ -71,7 +70,7 @@ export class LogCompaction {
   #groups: (readonly Segment[])[] = []
   #group: readonly Segment[] = []
   #cleaner: BatchCleaner | null = null
-  /** What is being written, or was written and is not in its place yet. */
+  /** The new segment, until it is swapped in. */
   #cleaned: Segment | null = null
   #failure: DiskErrorCode | null = null
   #onReady: () => void = () => undefined
@@ -96,24 +95,23 @@ export class LogCompaction {
     return this.#state
   }
 
-  /** The first offset that is dirty when it is done. */
+  /** The first dirty offset after this compaction. */
   get endOffset(): Offset {
     return this.#endOffset
   }
 
-  /** Read in all steps so far. */
   get bytesRead(): number {
     return this.#bytesRead
   }
 
-  /** Of the segments that were written anew, before and after. */
+  /** Total size of the rewritten segments. */
   get sizes(): { readonly bytesBefore: number; readonly bytesAfter: number } {
     return { bytesBefore: this.#bytesBefore, bytesAfter: this.#bytesAfter }
   }
 
   /**
-   * Does the next part and returns the state. After `waiting` the next step is due when `onReady` was called. Throws
-   * `DiskError` and `CorruptionError`; then it is aborted.
+   * Runs one step. After `waiting`, call it again once `onReady` has fired. A `DiskError` or
+   * `CorruptionError` aborts the compaction and is rethrown.
    */
   step(onReady: () => void): CompactionState {
     if (this.#state !== 'ready') return this.#state
@@ -128,7 +126,7 @@ export class LogCompaction {
     return this.#state
   }
 
-  /** The log is about to change otherwise. What is not in its place is removed; what is stays. */
+  /** Removes the unfinished segment. Segments that were already swapped in stay. */
   abort(): void {
     if (this.#state === 'done' || this.#state === 'aborted') return
     this.#state = 'aborted'
@@ -142,7 +140,7 @@ export class LogCompaction {
         this.#options.disk.remove(this.#path(first.baseOffset, kind, CLEANED_SUFFIX))
       }
     } catch (error) {
-      // What is left is removed, or finished, by the next start.
+      // Recovery removes or completes any leftover files.
       if (!(error instanceof DiskError)) throw error
     }
   }
@@ -170,12 +168,12 @@ export class LogCompaction {
     else if (isAtEnd) {
       const { firstUncleanableOffset } = this.#options.range
       const next = dirty[this.#place.segmentIndex]?.baseOffset ?? firstUncleanableOffset
-      // Up to the next segment there is nothing that is not in the map.
+      // The gap before the next segment has no records to map.
       this.#map.advanceTo(next - 1)
     }
   }
 
-  /** False when the map is full. */
+  /** Returns false if the map is full. */
   #mapBatch(buffer: Buffer, at: number): boolean {
     const { firstDirtyOffset } = this.#options.range
     const header = readBatchHeader(buffer, at)
@@ -249,7 +247,7 @@ export class LogCompaction {
     const kept: Buffer[] = []
     this.#scan(segment, (buffer, at) => {
       const bytes = cleaner.clean(buffer, at)
-      // The scan may use its buffer again for what comes next.
+      // Copy the bytes, because the scan reuses its buffer.
       if (bytes !== null) kept.push(Buffer.from(bytes))
       return true
     })
@@ -263,7 +261,7 @@ export class LogCompaction {
     }
   }
 
-  /** Shows whole batches of about one step's bytes. True when the end of the segment was reached. */
+  /** Visits about `stepBytes` of batches. Returns whether the end of the segment was reached. */
   #scan(segment: Segment, onBatch: (buffer: Buffer, at: number) => boolean): boolean {
     const { position: from } = this.#place
     const limit = from + this.#options.stepBytes
@@ -275,7 +273,7 @@ export class LogCompaction {
       whole: 'all',
       checksCrc: true,
       onBatch: (buffer, at, where) => {
-        // No checksum covers the base offset.
+        // The CRC does not cover the base offset.
         const isInOrder =
           batchBaseOffset(buffer, at) >= this.#place.offset &&
           batchLastOffset(buffer, at) < segment.endOffset
@@ -309,7 +307,7 @@ export class LogCompaction {
     })
   }
 
-  /** From here on a start takes the compacted segment for the ones that it was made of. */
+  /** After this rename, recovery uses the compacted segment instead of its originals. */
   #nameSwap(cleaned: Segment): void {
     this.#loadSegment(cleaned.baseOffset, CLEANED_SUFFIX).closeFiles()
     this.#rename(cleaned.baseOffset, CLEANED_SUFFIX, SWAP_SUFFIX)
@@ -324,7 +322,7 @@ export class LogCompaction {
     cleaned.closeFiles()
     this.#cleaned = null
     this.#group = []
-    // Newest first and the log last: as long as anything is left to be done, the `.swap` is there to tell.
+    // Remove the newest first and rename the log last, so that `.swap` marks unfinished work.
     for (const old of replaced.slice(1).toReversed()) old.remove()
     if (!disk.exists(this.#path(baseOffset, 'txnindex', SWAP_SUFFIX))) {
       disk.remove(this.#path(baseOffset, 'txnindex', ''))

@@ -1,31 +1,28 @@
 import type { CodecId } from '../../src/wire/record-batch.ts'
 
-/**
- * The settings of one partition's log, under Kafka's topic names in camel case. Sizes in bytes,
- * times in ms.
- */
+/** The topic configuration of one log, using Kafka's setting names in camel case. */
 export interface LogConfig {
   readonly segmentBytes: number
   readonly segmentMs: number
-  /** A segment is rolled up to so much earlier, drawn anew for each. */
+  /** Each segment rolls earlier by a random amount up to this value. */
   readonly segmentJitterMs: number
   readonly indexIntervalBytes: number
   readonly segmentIndexBytes: number
   readonly maxMessageBytes: number
-  /** Of one record of a compressed batch. */
+  /** Limit for one record of a compressed batch. */
   readonly maxDecompressedMessageBytes: number
-  /** compression.type: what clients send is stored in this codec; null: as it came. */
+  /** From compression.type. Null keeps the producer's codec. */
   readonly compressionCodec: CodecId | null
-  /** compression.*.level of that codec; null: its default. */
+  /** From compression.*.level. Null uses the codec's default. */
   readonly compressionLevel: number | null
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime'
   readonly messageTimestampBeforeMaxMs: number
   readonly messageTimestampAfterMaxMs: number
-  /** `delete`, `compact`, both or (Kafka 4.x) none. */
+  /** `delete`, `compact`, both or (since Kafka 4) neither. */
   readonly cleanupPolicy: readonly string[]
-  /** -1: no limit. */
+  /** -1 means unlimited. */
   readonly retentionMs: number
-  /** -1: no limit. */
+  /** -1 means unlimited. */
   readonly retentionBytes: number
   readonly producerIdExpirationMs: number
   /** transaction.partition.verification.enable. */
@@ -35,9 +32,9 @@ export interface LogConfig {
   readonly maxCompactionLagMs: number
   /** How long tombstones and markers stay after the first compaction. */
   readonly deleteRetentionMs: number
-  /** A flush after so many records that are not synced. */
+  /** Number of unsynced records that triggers a flush. */
   readonly flushMessages: number
-  /** A flush after so long with records that are not synced, looked at by the flush scheduler. */
+  /** Time since the last flush after which the flush scheduler flushes the log. */
   readonly flushMs: number
 }
 

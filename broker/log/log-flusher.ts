@@ -8,7 +8,7 @@ import type { Segment } from './segment.ts'
 export type FlushDone = (error: DiskErrorCode | null) => void
 
 interface Flush {
-  /** All below is durable when it ends well. */
+  /** Offsets below this are durable if the flush succeeds. */
   upTo: Offset
   waiting: number
   error: DiskErrorCode | null
@@ -19,20 +19,19 @@ export interface LogFlusherOptions {
   readonly disk: Disk
   readonly directory: string
   readonly recoveryPoint: Offset
-  /** All that is there was synced. */
+  /** All existing files are already synced. */
   readonly isClean: boolean
   readonly onFailure: (error: DiskErrorCode) => void
 }
 
 /**
- * Makes a log durable. Of the active segment only the log is synced: after an unclean stop its
- * indexes are made anew in any case. A sync that fails is final, since the pages it was about may
- * be gone although a second sync would succeed: the log takes nothing more until it is opened
- * again.
+ * Makes a log durable. The active segment's indexes are not synced, because recovery rebuilds them
+ * anyway. A failed fsync is final: the dirty pages may be lost even if a retry succeeds, so the log
+ * rejects appends until it is reopened.
  */
 export class LogFlusher {
   readonly #options: LogFlusherOptions
-  /** Oldest first. What one syncs the next leaves out, so they end in order. */
+  /** Oldest first. A flush skips files that an earlier one covers, so they complete in order. */
   #running: Flush[] = []
   #recoveryPoint: Offset
   #failure: DiskErrorCode | null = null
@@ -46,7 +45,6 @@ export class LogFlusher {
     this.#isDirectoryDirty = !options.isClean
   }
 
-  /** Nothing is left that a flush could make durable. */
   isDurable({ all, active }: SegmentList, epochs: LeaderEpochs): boolean {
     return (
       !this.#isDirectoryDirty &&
@@ -59,52 +57,52 @@ export class LogFlusher {
     )
   }
 
-  /** Everything below was synced. */
+  /** All offsets below this are synced. */
   get recoveryPoint(): Offset {
     return this.#recoveryPoint
   }
 
-  /** What is synced when the flushes that run have ended. */
+  /** The recovery point that the flushes in progress will reach. */
   get requestedTo(): Offset {
     return this.#running.at(-1)?.upTo ?? 0
   }
 
-  /** Why nothing may be appended any more. */
+  /** The error that took the log offline, or null. */
   get failure(): DiskErrorCode | null {
     return this.#failure
   }
 
-  /** Files were made, replaced or removed. */
+  /** Call after creating, replacing or removing files. */
   directoryChanged(): void {
     this.#isDirectoryDirty = true
   }
 
-  /** A small file was replaced: it is durable before the recovery point moves on. */
+  /** The file will be synced before the recovery point advances. */
   fileReplaced(path: string): void {
     this.#replaced.add(path)
     this.#isDirectoryDirty = true
   }
 
-  /** The log is in a state that only opening it again can mend. */
+  /** Takes the log offline until it is reopened. */
   fail(error: DiskErrorCode): void {
     if (this.#failure !== null) return
     this.#failure = error
     this.#options.onFailure(error)
   }
 
-  /** Offsets from `end` on are gone; a sync that runs says nothing about what takes their place. */
+  /** A flush in progress does not cover records appended after a truncation to `end`. */
   truncated(end: Offset): void {
     this.#recoveryPoint = Math.min(this.#recoveryPoint, end)
     for (const flush of this.#running) flush.upTo = Math.min(flush.upTo, end)
   }
 
-  /** Syncs what was written so far; `done` is called later, once. */
+  /** Syncs everything written so far. Calls `done` once, asynchronously. */
   flush(segments: SegmentList, epochs: LeaderEpochs, done: FlushDone): void {
     const { active } = segments
     const flush: Flush = { upTo: active.endOffset, waiting: 1, error: this.#failure, done }
     this.#running.push(flush)
     for (const segment of segments.all) {
-      // The active one always: its answer is what makes `done` come later.
+      // Always sync the active segment, which guarantees that `done` is called asynchronously.
       if (segment.isDirty || segment === active) this.#syncSegment(segment, active, flush)
     }
     if (epochs.isDirty) this.fileReplaced(epochs.path)

@@ -9,10 +9,10 @@ import type { AbortedTransaction } from './aborted-transactions.ts'
 import type { Segment } from './segment.ts'
 
 /**
- * Canonical text of what a live log holds in memory beside its batches: bounds of the segments, every entry of
- * the indexes, leader epochs that have records, producers with their last batch. Equal to `rebuiltStateOf`
- * when memory is right (invariants P4 and D9). What only saves work is left out: positions, cached retries. So is, of
- * a log that was compacted, what its batches tell no more: epochs, aborted transactions, times of producers.
+ * A canonical text form of a log's in-memory state: segment bounds, index entries, leader epochs
+ * that have records, and each producer's last batch. The simulation checks that it equals
+ * `rebuiltStateOf`. Caches are omitted. For a compacted log, so is state that the remaining batches
+ * cannot reproduce: epochs, aborted transactions and producer timestamps.
  */
 export function liveStateOf(log: PartitionLog): string {
   const { segments } = log.inspect()
@@ -36,9 +36,9 @@ export function liveStateOf(log: PartitionLog): string {
 }
 
 /**
- * The same text made of the bytes of the segments alone, with checksums. Only producers start from the snapshot
- * at the first segment, for what they did before is deleted; one that was silent for
- * producer.id.expiration.ms is still in this text, and no longer in memory. Reads and changes nothing.
+ * The same text as `liveStateOf`, rebuilt read-only from the segment files with CRC checks.
+ * Producer state starts from the snapshot at the first segment, because earlier batches are
+ * deleted. Expired producers appear here but not in the live state.
  */
 export function rebuiltStateOf(log: PartitionLog): string {
   const { segments, snapshots } = log.inspect()
@@ -58,7 +58,6 @@ export function rebuiltStateOf(log: PartitionLog): string {
   return textOf(lines, producers.entries())
 }
 
-/** One segment read from its first byte to its last. */
 class SegmentScan {
   endOffset: Offset
   readonly #segment: Segment
@@ -96,7 +95,7 @@ class SegmentScan {
     const bounds = { endOffset, sizeBytes: position, largestMs: this.#largestMs }
     const lines = [segmentLine(baseOffset, bounds)]
     if (problem !== null) lines.push(`segment ${baseOffset} ${problem} at ${position}`)
-    // The places are those that the index names; what is there is for the bytes to say.
+    // Take the positions from the indexes and the values at those positions from the log.
     for (const entry of offsetIndex.entries()) {
       lines.push(indexLine(baseOffset, entry.position, this.#lastOffsets.get(entry.position)))
     }
@@ -126,7 +125,7 @@ class SegmentScan {
   }
 }
 
-/** A leader notes its epoch before its first record; followers learn it from the first record only. */
+/** Epochs that have records. A leader knows an empty epoch, but its followers do not. */
 function recordedEpochs(log: PartitionLog): readonly EpochStart[] {
   const entries = log.epochEntries
   return entries.filter(({ startOffset }, index) => {
@@ -135,7 +134,7 @@ function recordedEpochs(log: PartitionLog): readonly EpochStart[] {
   })
 }
 
-/** What compaction leaves of a producer: its last sequence, but neither its marker nor the time of every record. */
+/** Compaction preserves a producer's last sequence, but not its markers or timestamps. */
 function lasting(entry: ProducerSnapshot): ProducerSnapshot {
   return { ...entry, lastTimestampMs: -1, coordinatorEpoch: -1 }
 }

@@ -21,7 +21,7 @@ import type { VerificationGuard } from './verification-states.ts'
 const INT32_MAX = 0x7fff_ffff
 const UINT32_MAX = 0xffff_ffff
 
-/** Who appends on the leader: the rules for clients do not hold for what the node itself writes. */
+/** Batches from a coordinator or the quorum skip the validation that applies to clients. */
 export type AppendOrigin = 'client' | 'coordinator' | 'raft'
 
 export interface LeaderAppendOptions {
@@ -30,22 +30,21 @@ export interface LeaderAppendOptions {
   /** See `Clock.clientWallMs`. */
   readonly clientNowMs?: TimestampMs
   readonly origin: AppendOrigin
-  /** By cleanup.policy when left out. */
+  /** Defaults to whether cleanup.policy includes `compact`. */
   readonly isTopicCompacted?: boolean
-  /** Of the verification with the transaction coordinator that a transaction's first batch needs. */
+  /** Proof of verification, which the first batch of a transaction requires. */
   readonly guard?: VerificationGuard | null
-  /** Of an end marker: the transaction.version its coordinator goes by. */
+  /** For transaction markers: the coordinator's transaction.version. */
   readonly transactionVersion?: number
 }
 
-/** The outcome of an append on a follower: all whole batches up to one of a later epoch, or none. */
 export interface FollowerAppendResult {
   readonly error: ErrorCode
   readonly message: string | null
   readonly logEndOffset: Offset
 }
 
-/** Everything that adds to a log: batches, and the segments and snapshots that they call for. */
+/** Appends batches to a log, rolling segments and writing producer snapshots as needed. */
 export class LogWriter {
   readonly #log: LocalLog
   #nowMs: TimestampMs
@@ -55,11 +54,6 @@ export class LogWriter {
     this.#nowMs = nowMs
   }
 
-  /**
-   * Checks the batches, gives them the next offsets and the epoch by changing `records` in place,
-   * and appends them. A client's batch obeys the rules of semantics for Produce; a refused one
-   * changes nothing.
-   */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
     const log = this.#log
     const { producers, segments, logStartOffset } = log
@@ -108,11 +102,6 @@ export class LogWriter {
     }
   }
 
-  /**
-   * Appends what a leader sent, with its offsets and epochs, which must go on at the log end
-   * (OFFSET_OUT_OF_RANGE; later offsets only in compacted logs, which have gaps). CORRUPT_MESSAGE
-   * for a bad CRC. A cut batch at the end is left out.
-   */
   appendAsFollower(
     records: Buffer,
     nowMs: TimestampMs,
@@ -156,10 +145,7 @@ export class LogWriter {
     return { isFromClient: origin === 'client', needsVerification, guard, transactionVersion }
   }
 
-  /**
-   * Makes room in the active segment and gives the batches their place. Returns headers that say
-   * so.
-   */
+  /** Rolls if necessary, assigns offsets and the epoch, and returns the updated headers. */
   #placeBatches(checked: AcceptedBatches, options: LeaderAppendOptions): readonly BatchHeader[] {
     const { records } = checked
     let next = this.#log.logEndOffset
@@ -185,10 +171,7 @@ export class LogWriter {
     return headers
   }
 
-  /**
-   * Appends in runs, each of which fits into one segment. Throws `DiskError`; earlier runs then
-   * stay.
-   */
+  /** Appends in runs that each fit one segment. After a `DiskError`, earlier runs stay. */
   #appendRuns(checked: AcceptedBatches, nowMs: TimestampMs): void {
     const { headers } = checked
     let at = 0
@@ -255,8 +238,8 @@ export class LogWriter {
       nowMs,
     })
     if (!shouldRoll) return
-    // The new segment begins where the old one ends, whatever gap compaction has left before the first batch: a gap
-    // between segments would be taken for a lost tail after an unclean stop.
+    // Start the new segment where the old one ends, even if compaction left a gap before the first
+    // batch. Recovery would mistake a gap between segments for a lost tail.
     const isTooFar = last.lastOffset - this.#log.logEndOffset > INT32_MAX
     this.roll(
       isTooFar ? Math.max(this.#log.logEndOffset, first.baseOffset) : this.#log.logEndOffset,
@@ -264,10 +247,7 @@ export class LogWriter {
     )
   }
 
-  /**
-   * Finishes the active segment and begins one at `baseOffset`. Throws `DiskError`; the old one
-   * then stays active.
-   */
+  /** Starts a new segment at `baseOffset`. After a `DiskError`, the old segment stays active. */
   roll(baseOffset: Offset, nowMs: TimestampMs): void {
     const { segments, epochs, flusher } = this.#log
     if (segments.active.baseOffset === baseOffset) return
@@ -278,10 +258,7 @@ export class LogWriter {
     flusher.flush(segments, epochs, () => undefined)
   }
 
-  /**
-   * A new active segment, also in place of an empty one of the same base offset. Throws
-   * `DiskError`.
-   */
+  /** Creates the active segment, replacing an empty one at that offset. Throws `DiskError`. */
   startSegment(baseOffset: Offset, nowMs: TimestampMs = this.#nowMs): void {
     const { disk, directory, flusher, segments } = this.#log
     flusher.directoryChanged()
@@ -299,7 +276,7 @@ export class LogWriter {
     else segments.push(next)
   }
 
-  /** flush.messages. The answer to the append does not wait for it. */
+  /** Enforces flush.messages. The append does not wait for the flush. */
   #flushIfMany(): void {
     const { flusher, segments, epochs } = this.#log
     const unflushed = this.#log.logEndOffset - Math.max(flusher.recoveryPoint, flusher.requestedTo)
@@ -317,7 +294,7 @@ export class LogWriter {
     return random === undefined || limitMs <= 0 ? 0 : random.below(limitMs)
   }
 
-  /** A producer snapshot at the log end, unless there is one. Throws `DiskError`. */
+  /** Writes a producer snapshot at the log end offset, unless one exists. Throws `DiskError`. */
   takeSnapshot(): void {
     const offset = this.#log.logEndOffset
     const newest = this.#log.snapshots.offsets.at(-1) ?? 0
@@ -330,7 +307,7 @@ export class LogWriter {
     if (aborted !== null) this.#log.segments.active.aborted.append(aborted)
   }
 
-  /** A replica takes what its leader took, but says so when it would have refused it. */
+  /** A follower accepts every batch, but reports one that it would have rejected as leader. */
   #reportOddProducer(header: BatchHeader, marker: EndMarker | null): void {
     if (header.producerId < 0) return
     const verdict = this.#log.producers.check(header, marker, REPLICA_RULES)
@@ -368,7 +345,7 @@ export class LogWriter {
   }
 }
 
-/** The end marker of each batch, or null when none of them is one. */
+/** The transaction marker of each batch, or null if there are no markers. */
 function endMarkers(
   batches: Pick<AcceptedBatches, 'records' | 'headers'>,
 ): readonly (EndMarker | null)[] | null {

@@ -6,15 +6,15 @@ import { segmentFileName } from './log-file-names.ts'
 export const OFFSET_ENTRY_BYTES = 8
 const POSITION_FIELD = 4
 
-/** What the index knows of a place in the log: the batch at `position` has `lastOffset`. */
+/** The batch at `position` ends with `lastOffset`. */
 export interface OffsetPosition {
   readonly lastOffset: Offset
   readonly position: number
 }
 
 /**
- * Kafka's `.index`: int32 offset less the base offset, int32 position. An entry holds the last
- * offset of a batch and where that batch begins; both rise strictly.
+ * Kafka's `.index`: an int32 relative offset and an int32 position per entry. The offset is the
+ * last one in the batch at that position. Both fields strictly increase.
  */
 export class OffsetIndex {
   readonly file: EntryFile
@@ -36,12 +36,10 @@ export class OffsetIndex {
     entry.bytes.writeInt32BE(position, entry.position + POSITION_FIELD)
   }
 
-  /** All entries, rising; for checks. */
   entries(): readonly OffsetPosition[] {
     return Array.from({ length: this.count }, (_, slot) => this.#at(slot))
   }
 
-  /** The last entry, or null. */
   last(): OffsetPosition | null {
     return this.count === 0 ? null : this.#at(this.count - 1)
   }
@@ -57,10 +55,7 @@ export class OffsetIndex {
     this.file.truncate(this.#floorSlot(offset - 1) + 1)
   }
 
-  /**
-   * Drops the zeros that Kafka's preallocation leaves behind after a crash: no batch ends at 0 and
-   * 0.
-   */
+  /** Drops the zeroed entries that Kafka's preallocation leaves after a crash. */
   trimZeros(): void {
     let count = this.count
     while (count > 0 && this.#offsetAt(count - 1) === this.#baseOffset) {
@@ -70,9 +65,7 @@ export class OffsetIndex {
     if (count < this.count) this.file.truncate(count)
   }
 
-  /**
-   * Whether the file can be right for a log of `logBytes`: whole entries that rise within the log.
-   */
+  /** Checks for complete, increasing entries that point into a log of `logBytes`. */
   isSane(logBytes: number): boolean {
     if (!this.file.isStored || !this.file.isAligned) return false
     const bytes = this.file.load()

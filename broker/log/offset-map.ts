@@ -1,11 +1,11 @@
 import type { Offset } from '../../src/base/ids.ts'
 
-/** What an entry takes beside its key: about what a JavaScript map needs for it. */
+/** Approximate overhead of one entry in a JavaScript `Map`. */
 const ENTRY_BYTES = 64
 
 /**
- * The last offset of each key in a stretch of a log (Kafka's OffsetMap, with whole keys instead of their hashes, so
- * that no two keys are ever taken for one). It holds no more than `maxBytes`, but always one key.
+ * The latest offset of each key in an offset range. Unlike Kafka's OffsetMap it stores full keys,
+ * so hash collisions cannot occur. It holds up to `maxBytes`, but always at least one key.
  */
 export class OffsetMap {
   readonly #offsets = new Map<string, Offset>()
@@ -21,17 +21,16 @@ export class OffsetMap {
     return this.#offsets.size
   }
 
-  /** Everything up to this offset is in the map, or need not be; -1 when nothing is. */
+  /** The last offset that the map covers; -1 initially. */
   get latestOffset(): Offset {
     return this.#latestOffset
   }
 
-  /** Notes that all up to `offset` was seen. */
   advanceTo(offset: Offset): void {
     if (offset > this.#latestOffset) this.#latestOffset = offset
   }
 
-  /** False when there is no room for another key; nothing changes then. */
+  /** Returns false, and changes nothing, if there is no room for a new key. */
   put(key: Buffer, offset: Offset): boolean {
     const text = key.toString('latin1')
     if (!this.#offsets.has(text)) {
@@ -43,7 +42,7 @@ export class OffsetMap {
     return true
   }
 
-  /** -1 for a key that is not in it. */
+  /** Returns -1 for an unknown key. */
   get(key: Buffer): Offset {
     return this.#offsets.get(key.toString('latin1')) ?? -1
   }

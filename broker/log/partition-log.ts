@@ -29,30 +29,26 @@ export interface ReadRequest {
   readonly minOneBatch: boolean
   /** After one or more complete batches, fill `maxBytes` with part of the next batch. */
   readonly allowsPartialBatch?: boolean
-  /** What the reader may see: only batches that end before this offset. */
+  /** Only batches that end before this offset are returned. */
   readonly endOffset: Offset
 }
 
 export interface ReadResult {
-  /** OFFSET_OUT_OF_RANGE, or KAFKA_STORAGE_ERROR when the disk or the bytes on it are bad. */
+  /** NONE, OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR. */
   readonly error: ErrorCode
   /** The cause of KAFKA_STORAGE_ERROR. */
   readonly failure?: DiskError | CorruptionError
   /** May share memory with other readers, so it must not be modified. */
   readonly records: Buffer
-  /**
-   * Base offset of the first batch, at most the offset asked for; that offset when there is no
-   * batch.
-   */
+  /** Base offset of the first batch, or the requested offset if there are no records. */
   readonly firstOffset: Offset
 }
 
 /**
- * The log of one partition on one broker: batches by offset, in segments, with all that is derived
- * from them (epochs, producers, aborted transactions). What clients and the world get wrong comes
- * back as an `ErrorCode`. The high watermark, the recovery point and the log start are kept here
- * and stored by the caller; after a truncation the recovery point must be stored before anything is
- * appended.
+ * The log of one partition, with its leader epochs, producer state and aborted transactions
+ * (Kafka's UnifiedLog). Invalid input is reported as an `ErrorCode`. The caller checkpoints the
+ * high watermark, recovery point and log start offset. After a truncation it must store the
+ * recovery point before the next append.
  */
 export class PartitionLog {
   readonly topic: string
@@ -76,9 +72,8 @@ export class PartitionLog {
   }
 
   /**
-   * Opens the log of a directory, which is made when missing; an interrupted one is recovered
-   * first. Throws `CorruptionError` when synced bytes are bad or the directory is of another topic
-   * id, and `DiskError`.
+   * Opens or creates a log, recovering it after an unclean shutdown. Throws `DiskError`, or
+   * `CorruptionError` if synced data is corrupt or the directory has a different topic ID.
    */
   static open(options: PartitionLogOptions): PartitionLog {
     const { disk, directory, topicId } = options
@@ -103,22 +98,21 @@ export class PartitionLog {
     return this.#log.logStartOffset
   }
 
-  /** The next offset. */
   get logEndOffset(): Offset {
     return this.#log.segments.active.endOffset
   }
 
-  /** At the log start until the caller sets it. */
+  /** Equals the log start offset until the caller sets it. */
   get highWatermark(): Offset {
     return this.#log.highWatermark
   }
 
-  /** The high watermark, or the start of the earliest transaction that is not decided below it. */
+  /** The high watermark, or the first offset of the earliest undecided transaction below it. */
   get lastStableOffset(): Offset {
     return this.#log.lastStableOffset
   }
 
-  /** -1 when there is none. */
+  /** -1 if the log has no epoch. */
   get latestEpoch(): LeaderEpoch {
     return this.#log.epochs.latest
   }
@@ -127,52 +121,47 @@ export class PartitionLog {
     return this.#log.epochs.entries
   }
 
-  /** Everything below was synced. */
+  /** All offsets below this are synced. */
   get recoveryPoint(): Offset {
     return this.#log.flusher.recoveryPoint
   }
 
-  /** Where the last compaction ended: the first dirty offset of Kafka's cleaner checkpoint. */
   get cleanedTo(): Offset {
     return this.compactor.cleanedTo
   }
 
-  /** No record was ever compacted away at or above; below there may be gaps, also between segments. */
+  /** Compaction may have left gaps below this offset. */
   get compactedTo(): Offset {
     return this.compactor.compactedTo
   }
 
-  /** All `.log` files together. */
+  /** Total size of the `.log` files. */
   get sizeBytes(): number {
     return this.#log.segments.sizeBytes
   }
 
-  /** Base offsets of the segments, rising. */
   get segmentBaseOffsets(): readonly Offset[] {
     return this.#log.segments.all.map((segment) => segment.baseOffset)
   }
 
-  /**
-   * A sync or a truncation failed: appends get KAFKA_STORAGE_ERROR until the log is opened again.
-   */
+  /** An fsync or truncation failed. Appends throw `DiskError` until the log is reopened. */
   get hasFailed(): boolean {
     return this.#log.flusher.failure !== null
   }
 
-  /** The parts behind the log, for checks that compare memory with the bytes. Read only. */
+  /** Read-only access to the internals, for checks that compare memory with the files. */
   inspect(): Pick<LocalLog, 'epochs' | 'snapshots'> & { readonly segments: readonly Segment[] } {
     const { segments, epochs, snapshots } = this.#log
     return { segments: segments.all, epochs, snapshots }
   }
 
-  /** The last state of each producer of this partition. */
   producerEntries(): readonly ProducerSnapshot[] {
     return this.#log.producers.entries()
   }
 
   /**
-   * Begins to verify a transaction that is to begin here with the batch that `request` tells of; null when it is
-   * open already. The guard belongs with the append.
+   * Starts verifying a transaction and returns the guard to pass to the append. Returns null if the
+   * transaction is already open in this log.
    */
   beginVerification(request: VerificationRequest, nowMs: TimestampMs): VerificationGuard | null {
     const { producerId, producerEpoch } = request
@@ -180,12 +169,12 @@ export class PartitionLog {
     return this.#log.producers.verifications.begin(request, nowMs)
   }
 
-  /** Forgets producers that were silent for producer.id.expiration.ms and have no transaction open. */
+  /** Applies producer.id.expiration.ms to the producers that have no open transaction. */
   expireProducers(nowMs: TimestampMs): void {
     this.#log.producers.expire(nowMs, this.#log.config.producerIdExpirationMs)
   }
 
-  /** The batches of a producer whose retry would be recognised, oldest first. */
+  /** The producer's batches that are cached for duplicate detection, oldest first. */
   cachedBatches(producerId: ProducerId): readonly CachedBatch[] {
     return this.#log.producers.cachedBatches(producerId)
   }
@@ -197,18 +186,21 @@ export class PartitionLog {
     }
   }
 
-  /** Checks, places and appends batches, changing `records`; one that is refused changes nothing in the log. */
+  /**
+   * Validates the batches, assigns offsets and the epoch in place in `records`, and appends them. A
+   * rejected append changes nothing. Throws `DiskError` and `CorruptionError`.
+   */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
     this.#log.assertOpen()
     return this.#writer.appendAsLeader(records, options)
   }
 
   /**
-   * Appends what a leader sent, with its offsets and epochs, which must go on at the log end
-   * (OFFSET_OUT_OF_RANGE; later offsets only in compacted logs, which have gaps). CORRUPT_MESSAGE
-   * for a bad CRC. A cut batch at the end is left out, and so is what comes after `leaderEpoch`, that of the fetch:
-   * no leader of this epoch can have written it (KAFKA-18723). A checksum does not cover the epoch of a batch.
-   * CORRUPT_MESSAGE when nothing else is there.
+   * Appends fetched batches with their offsets and epochs. They must start at the log end offset,
+   * or later in a compacted log (otherwise OFFSET_OUT_OF_RANGE), and have valid CRCs (otherwise
+   * CORRUPT_MESSAGE). A partial last batch is dropped. So are batches with a later epoch than the
+   * fetch's `leaderEpoch`, which the CRC does not cover (KAFKA-18723); if the first batch is one,
+   * the result is CORRUPT_MESSAGE. Throws `DiskError` and `CorruptionError`.
    */
   appendAsFollower(
     records: Buffer,
@@ -219,7 +211,7 @@ export class PartitionLog {
     return this.#writer.appendAsFollower(records, nowMs, leaderEpoch)
   }
 
-  /** Batches from the one that holds `offset`; may stop at the end of a segment. */
+  /** Reads from the batch that contains `offset`. May stop at the end of a segment. */
   read(request: ReadRequest): ReadResult {
     const { offset } = request
     if (offset < this.#log.logStartOffset || offset > this.logEndOffset) {
@@ -235,7 +227,7 @@ export class PartitionLog {
     }
   }
 
-  /** The largest epoch at most `epoch` and where it ends (KIP-101, KIP-279, KIP-320); -1 and -1: unknown. */
+  /** See `LeaderEpochs.endOffsetFor`. */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd {
     return this.#log.epochs.endOffsetFor(epoch, this.logEndOffset)
   }
@@ -249,13 +241,13 @@ export class PartitionLog {
     this.#log.epochs.begin(epoch, startOffset)
   }
 
-  /** -1 when it is not known. */
+  /** Returns -1 if unknown. */
   epochAt(offset: Offset): LeaderEpoch {
     return this.#log.epochs.epochAt(offset)
   }
 
   /**
-   * The first record below `endOffset` that is at least as new as `timestampMs` (0 or more), or
+   * The first record below `endOffset` with a timestamp of at least `timestampMs` (0 or more), or
    * null. Throws `DiskError` and `CorruptionError`.
    */
   findOffsetByTimestamp(timestampMs: ExactInt64, endOffset: Offset): FoundRecord | null {
@@ -263,7 +255,7 @@ export class PartitionLog {
     return found !== null && found.offset < endOffset ? found : null
   }
 
-  /** The first record with the largest timestamp, or null when there is none. Throws as above. */
+  /** The first record with the largest timestamp. Throws `DiskError` and `CorruptionError`. */
   maxTimestamp(): FoundRecord | null {
     return findLargestTimestamp(this.#log.segments.all, this.#log.logStartOffset)
   }
@@ -279,58 +271,56 @@ export class PartitionLog {
   }
 
   /**
-   * Removes all batches that reach `offset`. The log then ends there, or earlier when a batch held
-   * it. Nothing happens at or above the log end. Throws `DiskError` and `CorruptionError`.
+   * Removes every batch that reaches `offset`, so the log ends earlier if `offset` is inside a
+   * batch. Throws `DiskError` and `CorruptionError`.
    */
   truncateTo(offset: Offset): void {
     this.#trimmer.truncateTo(offset)
   }
 
-  /** Drops everything and goes on at `offset` as an empty log. Throws `DiskError`. */
+  /** Discards all records and restarts the log at `offset`. Throws `DiskError`. */
   truncateFullyAndStartAt(offset: Offset): void {
     this.#trimmer.truncateFullyAndStartAt(offset)
   }
 
   /**
-   * Raises the log start (DeleteRecords, or the leader's); records below are gone for readers,
-   * their segments go with the next `deleteOldSegments`. OFFSET_OUT_OF_RANGE above the high
-   * watermark; lower values change nothing.
+   * Raises the log start offset. The segments below it are deleted by the next `deleteOldSegments`.
+   * Returns OFFSET_OUT_OF_RANGE above the high watermark. A lower offset changes nothing.
    */
   incrementLogStartOffset(offset: Offset): ErrorCode {
     return this.#log.incrementLogStartOffset(offset)
   }
 
-  /**
-   * Makes all that was written so far durable, then moves the recovery point and calls `done`,
-   * never at once.
-   */
+  /** Syncs all writes, advances the recovery point and then calls `done` asynchronously. */
   flush(done: FlushDone): void {
     this.#log.assertOpen()
     this.#log.flusher.flush(this.#log.segments, this.#log.epochs, done)
   }
 
-  /** Nothing is left for `flush` to do. */
   get isDurable(): boolean {
     return this.#log.flusher.isDurable(this.#log.segments, this.#log.epochs)
   }
 
-  /** Applies retention, forgets silent producers. Returns how many segments went. Throws as `truncateTo` does. */
+  /**
+   * Applies retention, expires producers and returns the number of deleted segments. Throws
+   * `DiskError` and `CorruptionError`.
+   */
   deleteOldSegments(nowMs: TimestampMs): number {
     this.#log.assertOpen()
     this.expireProducers(nowMs)
     return this.#trimmer.deleteOldSegments(nowMs)
   }
 
-  /** Closes the active segment when it holds anything. Throws `DiskError`. */
+  /** Rolls the active segment unless it is empty. Throws `DiskError`. */
   rollActive(nowMs: TimestampMs): void {
     this.#log.assertOpen()
     if (this.#log.segments.active.sizeBytes > 0) this.#writer.roll(this.logEndOffset, nowMs)
   }
 
   /**
-   * A clean stop: completes the indexes, writes a producer snapshot and closes the files. Call
-   * `flush` before and store the clean mark after. Throws `DiskError` when a file could not be
-   * written: then it is no clean stop.
+   * Writes the indexes and a producer snapshot, and closes the files. For a clean shutdown, call
+   * `flush` first and write the marker afterwards. A `DiskError` means that the shutdown is
+   * unclean.
    */
   close(): void {
     if (this.#log.isClosed) return
@@ -343,14 +333,14 @@ export class PartitionLog {
     }
   }
 
-  /** Writes what only a clean stop writes else, and goes on: a copy of the files is as whole as after one. */
+  /** Writes the same files as `close` but stays open, so that the directory can be copied. */
   checkpoint(): void {
     this.#writer.takeSnapshot()
     this.#log.snapshots.keepOnly(this.#log.segments.baseOffsets)
     this.#log.segments.active.persistIndexes()
   }
 
-  /** Closes the files of a log that is wanted no longer; the caller removes them. */
+  /** Closes the files without writing anything. The caller removes them. */
   abandon(): void {
     this.compactor.abort()
     this.#log.isClosed = true

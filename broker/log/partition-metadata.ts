@@ -7,8 +7,8 @@ import { PARTITION_METADATA_FILE } from './log-file-names.ts'
 const FORMAT = /^version: (\d+)\ntopic_id: (\S+)\n?$/
 
 /**
- * The topic id a partition directory belongs to; null when the file is missing or torn by a power
- * cut before its first sync. Throws `CorruptionError` on another version.
+ * Returns the directory's topic ID, or null if the file is missing or was torn by a power loss
+ * before its first sync. Throws `CorruptionError` for an unknown version.
  */
 export function readPartitionMetadata(disk: Disk, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA_FILE}`
@@ -19,7 +19,7 @@ export function readPartitionMetadata(disk: Disk, directory: string): Uuid | nul
   return isUuid(topicId) ? topicId : null
 }
 
-/** Writes `partition.metadata` as Kafka does, without a newline at the end, and returns its path. */
+/** Writes `partition.metadata` as Kafka does, without a final newline, and returns its path. */
 export function writePartitionMetadata(disk: Disk, directory: string, topicId: Uuid): string {
   const text = `version: 0\ntopic_id: ${topicId}`
   const path = `${directory}/${PARTITION_METADATA_FILE}`

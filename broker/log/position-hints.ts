@@ -2,10 +2,7 @@ import type { Offset } from '../../src/base/ids.ts'
 
 const HINTS_MAX = 8
 
-/**
- * Where the last reads of a segment ended. Who reads on from there needs neither the index nor a
- * search; one place for each of a few readers.
- */
+/** Caches where the latest reads of a segment ended, so that sequential readers skip the index. */
 export class PositionHints {
   readonly #offsets: Offset[] = []
   readonly #positions: number[] = []

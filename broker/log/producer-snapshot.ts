@@ -11,31 +11,30 @@ const COVERED_AT = 6
 const HEADER_BYTES = 10
 const ENTRY_BYTES = 46
 
-/** What a snapshot keeps of one producer: only the last of its batches. */
+/** One producer's snapshot entry, which describes only its last batch. */
 export interface ProducerSnapshot {
   readonly producerId: ProducerId
   readonly producerEpoch: number
   readonly lastSequence: number
-  /** -1: no batch since the last marker of a newer epoch. */
+  /** -1 if the producer has written no batch since a marker bumped its epoch. */
   readonly lastOffset: Offset
   readonly offsetDelta: number
   readonly lastTimestampMs: TimestampMs
   readonly coordinatorEpoch: number
-  /** -1: no transaction is open. */
+  /** -1 if no transaction is open. */
   readonly currentTxnFirstOffset: Offset
 }
 
 /**
- * The producer snapshots of a partition: `<end offset>.snapshot` in Kafka's format (version 1,
- * CRC-32C). They shorten the replay of the log at the next start; a damaged one is as good as none.
+ * A partition's producer snapshots: `<end offset>.snapshot` files in Kafka's format (version 1,
+ * CRC-32C). They shorten log replay at startup. A corrupt snapshot is ignored.
  */
 export class ProducerSnapshots {
   readonly #disk: Disk
   readonly #directory: string
-  /** Rising. */
+  /** In ascending order. */
   #offsets: Offset[]
 
-  /** `names` are those in the directory. */
   constructor(disk: Disk, directory: string, names = disk.list(directory)) {
     this.#disk = disk
     this.#directory = directory
@@ -50,7 +49,7 @@ export class ProducerSnapshots {
     return this.#offsets
   }
 
-  /** Throws `DiskError`; an older snapshot of the same offset then stays. */
+  /** After a `DiskError`, an existing snapshot at the same offset stays. */
   write(offset: Offset, entries: Iterable<ProducerSnapshot>): void {
     replaceFile(this.#disk, this.#path(offset), encodeSnapshot([...entries]))
     this.#offsets = [...this.#offsets.filter((other) => other !== offset), offset].sort(
@@ -58,10 +57,7 @@ export class ProducerSnapshots {
     )
   }
 
-  /**
-   * The newest that can be read and ends at or before `offset`; damaged ones are removed on the
-   * way.
-   */
+  /** The latest valid snapshot at or before `offset`. Removes corrupt snapshots that it finds. */
   newest(offset: Offset): {
     readonly offset: Offset
     readonly entries: readonly ProducerSnapshot[]
@@ -76,7 +72,7 @@ export class ProducerSnapshots {
     return null
   }
 
-  /** The one that ends at `offset`; null when there is none that can be read. Changes nothing. */
+  /** The snapshot at exactly `offset`, or null if it is missing or corrupt. Changes nothing. */
   at(offset: Offset): readonly ProducerSnapshot[] | null {
     if (!this.#offsets.includes(offset)) return null
     const bytes = readFile(this.#disk, this.#path(offset))
@@ -87,7 +83,7 @@ export class ProducerSnapshots {
     this.#remove((other) => other > offset)
   }
 
-  /** Keeps those at the beginning of a segment and the newest. */
+  /** Keeps the latest snapshot and those at segment base offsets. */
   keepOnly(baseOffsets: ReadonlySet<Offset>): void {
     const newest = this.#offsets.at(-1)
     this.#remove((other) => other !== newest && !baseOffsets.has(other))
@@ -104,7 +100,6 @@ export class ProducerSnapshots {
   }
 }
 
-/** The bytes of a snapshot file. */
 export function encodeSnapshot(entries: readonly ProducerSnapshot[]): Buffer {
   const bytes = Buffer.alloc(HEADER_BYTES + entries.length * ENTRY_BYTES)
   bytes.writeInt16BE(VERSION, 0)
@@ -114,7 +109,7 @@ export function encodeSnapshot(entries: readonly ProducerSnapshot[]): Buffer {
   return bytes
 }
 
-/** Null when the bytes are torn, damaged or of a version that is not known. */
+/** Returns null if the bytes are corrupt or have an unknown version. */
 export function decodeSnapshot(bytes: Buffer): readonly ProducerSnapshot[] | null {
   if (bytes.length < HEADER_BYTES) return null
   if (bytes.readUInt32BE(CRC_AT) !== crc32c(bytes.subarray(COVERED_AT))) return null

@@ -11,13 +11,13 @@ import {
   type VerificationGuard,
 } from './verification-states.ts'
 
-/** Retries of this many batches are recognised: as many as a producer has in flight (KIP-98). */
+/** Batches cached per producer for duplicate detection, matching its in-flight limit (KIP-98). */
 const CACHED_BATCHES_MAX = 5
 const SEQUENCES = 0x8000_0000
-/** From this transaction.version on every transaction ends with a higher epoch than its own (KIP-890). */
+/** From this transaction.version, the producer epoch is bumped after each transaction (KIP-890). */
 const EPOCH_BUMP_TRANSACTION_VERSION = 2
 
-/** A batch that was appended, for the answer to its retry. */
+/** Metadata of an appended batch, used to respond to a retry. */
 export interface CachedBatch {
   readonly firstSequence: number
   readonly lastSequence: number
@@ -26,23 +26,20 @@ export interface CachedBatch {
   readonly timestampMs: TimestampMs
 }
 
-/** Why a batch is not to be appended: it is there already, or it must not be. */
 export type ProducerVerdict =
   | { readonly kind: 'duplicate'; readonly batch: CachedBatch }
   | { readonly kind: 'refused'; readonly error: ErrorCode; readonly message: string }
 
-/** Who appends a batch, and what was found out about its transaction before. */
 export interface ProducerRules {
-  /** Duplicates and sequences are looked at: a coordinator's batches carry none, a replica takes what its leader took. */
+  /** Enables duplicate and sequence checks, which coordinators and followers skip. */
   readonly isFromClient: boolean
-  /** A batch that begins a transaction needs the guard of its verification. */
+  /** The first batch of a transaction must carry its verification guard. */
   readonly needsVerification: boolean
   readonly guard: VerificationGuard | null
-  /** transaction.version that the coordinator of an end marker goes by; 0 for batches of data. */
+  /** For markers: the coordinator's transaction.version. 0 for data batches. */
   readonly transactionVersion: number
 }
 
-/** What holds for a replica. */
 export const REPLICA_RULES: ProducerRules = {
   isFromClient: false,
   needsVerification: false,
@@ -54,9 +51,9 @@ interface Producer {
   epoch: number
   coordinatorEpoch: number
   lastTimestampMs: TimestampMs
-  /** -1: no transaction is open. */
+  /** -1 if no transaction is open. */
   txnFirstOffset: Offset
-  /** Oldest first, all of `epoch`. */
+  /** Batches of the current epoch, oldest first. */
   batches: CachedBatch[]
 }
 
@@ -66,42 +63,38 @@ interface OpenTransaction {
 }
 
 /**
- * What a partition knows of its idempotent and transactional producers: the sequence rules of
- * KIP-98 and the transactions that are open. It is a fold over the batches of the log, `check`
- * changes nothing and `apply` is called for every batch that was appended, live or in replay.
+ * The sequence numbers (KIP-98) and open transactions of a partition's producers. The state is
+ * derived from the log: `check` changes nothing, and `apply` is called for every batch, both on
+ * append and during replay.
  */
 export class ProducerState {
-  /** Transactions that are about to begin here. */
   readonly verifications = new VerificationStates()
   readonly #producers = new Map<ProducerId, Producer>()
-  /** By rising first offset. */
+  /** Ordered by first offset. */
   #open: OpenTransaction[] = []
-  /** Ended, but the marker is not below the high watermark yet. */
+  /** Completed transactions whose marker is not yet below the high watermark. */
   #unreplicated: { readonly firstOffset: Offset; readonly lastOffset: Offset }[] = []
 
   get isEmpty(): boolean {
     return this.#producers.size === 0 && this.#unreplicated.length === 0
   }
 
-  /**
-   * First offset of the earliest transaction that is open or whose end is not replicated; else
-   * Infinity.
-   */
+  /** First offset of the earliest open or unreplicated transaction; `Infinity` if there is none. */
   get firstUnstableOffset(): Offset {
     let first = this.#open[0]?.firstOffset ?? Infinity
     for (const ended of this.#unreplicated) first = Math.min(first, ended.firstOffset)
     return first
   }
 
-  /** A transaction of this producer and epoch is open, so its coordinator knows of the partition. */
+  /** If a transaction is open for this producer epoch, its coordinator knows the partition. */
   hasOngoing(producerId: ProducerId, epoch: number): boolean {
     const producer = this.#producers.get(producerId)
     return producer !== undefined && producer.txnFirstOffset >= 0 && producer.epoch === epoch
   }
 
   /**
-   * Null when the batch may be appended. In Kafka's order: a retry first, then whether the coordinator knows of
-   * the transaction, then epoch and sequence.
+   * Returns null if the batch may be appended. The checks run in Kafka's order: duplicate,
+   * transaction verification, epoch, sequence.
    */
   check(
     header: BatchHeader,
@@ -134,7 +127,7 @@ export class ProducerState {
     return null
   }
 
-  /** Takes in a batch of the log. Returns the transaction that it aborted, if it did. */
+  /** Applies an appended batch. Returns the transaction that it aborted, if any. */
   apply(header: BatchHeader, marker: EndMarker | null): AbortedTransaction | null {
     if (header.producerId < 0) return null
     if (header.isTransactional) this.verifications.end(header.producerId)
@@ -151,18 +144,13 @@ export class ProducerState {
     return null
   }
 
-  /**
-   * Transactions whose marker lies below `highWatermark` no longer hold back the last stable
-   * offset.
-   */
+  /** A marker below the high watermark stops holding back the last stable offset. */
   onHighWatermark(highWatermark: Offset): void {
     if (this.#unreplicated.length === 0) return
     this.#unreplicated = this.#unreplicated.filter((ended) => ended.lastOffset >= highWatermark)
   }
 
-  /**
-   * Forgets producers that were silent for `expirationMs`, unless a transaction of theirs is open.
-   */
+  /** Removes producers that have been idle for `expirationMs` and have no open transaction. */
   expire(nowMs: TimestampMs, expirationMs: number): void {
     for (const [producerId, producer] of this.#producers) {
       const isSilent = nowMs - producer.lastTimestampMs >= expirationMs
@@ -177,7 +165,6 @@ export class ProducerState {
     this.#unreplicated = []
   }
 
-  /** Starts over from a snapshot. */
   restore(entries: readonly ProducerSnapshot[]): void {
     this.clear()
     for (const entry of entries) {
@@ -198,7 +185,7 @@ export class ProducerState {
     this.#open.sort((a, b) => a.firstOffset - b.firstOffset)
   }
 
-  /** What a snapshot stores, and what DescribeProducers shows. */
+  /** The entries for snapshots and DescribeProducers. */
   entries(): readonly ProducerSnapshot[] {
     return [...this.#producers].map(([producerId, producer]) => {
       const last = producer.batches.at(-1)
@@ -215,7 +202,6 @@ export class ProducerState {
     })
   }
 
-  /** The batches whose retry would be recognised, oldest first. */
   cachedBatches(producerId: ProducerId): readonly CachedBatch[] {
     return this.#producers.get(producerId)?.batches ?? []
   }
@@ -259,7 +245,6 @@ export class ProducerState {
   }
 }
 
-/** The cached batch of the same epoch and the same sequences. */
 function duplicateOf(header: BatchHeader, producer: Producer): CachedBatch | undefined {
   if (header.producerEpoch !== producer.epoch) return undefined
   return producer.batches.find(
@@ -268,7 +253,7 @@ function duplicateOf(header: BatchHeader, producer: Producer): CachedBatch | und
   )
 }
 
-/** A new epoch starts at 0; within an epoch each batch follows the one before. */
+/** A new epoch starts at sequence 0. Within an epoch, sequences are consecutive. */
 function isInSequence(header: BatchHeader, producer: Producer): boolean {
   if (header.producerEpoch !== producer.epoch) return header.baseSequence === 0
   const last = producer.batches.at(-1)?.lastSequence ?? -1
@@ -284,7 +269,7 @@ function outOfOrder(header: BatchHeader, producer: Producer): ProducerVerdict {
   return { kind: 'refused', error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, message }
 }
 
-/** What came while the coordinator was asked was not in the order in which it was sent. */
+/** Rejects a batch that overtook an earlier one while the transaction was being verified. */
 function sequenceProblem(
   header: BatchHeader,
   verification: Verification | null,
@@ -303,8 +288,8 @@ function sequenceProblem(
 }
 
 /**
- * With protocol 2 a marker has a higher epoch than the transaction it ends, so that what is left of the transaction
- * cannot come after it; an equal one is the repeated request of a coordinator that has its answer lost.
+ * With transaction protocol 2, a marker must have a higher epoch than the open transaction, which
+ * fences that transaction's late batches. Once it has ended, an equal epoch is a coordinator retry.
  */
 function checkMarker(
   header: BatchHeader,
@@ -326,7 +311,7 @@ function oldEpoch(header: BatchHeader, producer: Producer): ProducerVerdict {
   return { kind: 'refused', error: ErrorCode.INVALID_PRODUCER_EPOCH, message }
 }
 
-/** Another epoch, also (in replicas) a smaller one, ends what is cached of the one before. */
+/** Any epoch change clears the cached batches. On a follower the epoch can also decrease. */
 function setEpoch(producer: Producer, epoch: number): void {
   if (producer.epoch === epoch) return
   producer.epoch = epoch

@@ -20,7 +20,7 @@ const NO_TIMESTAMP = -1
 const VARINT_BYTES_MAX = 5
 const OVERLONG_SIZE = 'a record whose size is an overlong varint'
 
-/** A record that made its batch be refused (KIP-467). */
+/** A record that caused its batch to be rejected (KIP-467). */
 export interface RecordError {
   readonly batchIndex: number
   readonly message: string | null
@@ -36,19 +36,18 @@ export interface RecordRules {
   readonly partitionName: string
 }
 
-/** What the records of a batch say, when they can be read. */
 export interface RecordSummary {
   readonly kind: 'read'
-  /** The largest of the records; -1 when none has one. */
+  /** -1 if no record has a timestamp. */
   readonly maxTimestamp: ExactInt64
-  /** Their offset deltas are 0, 1, 2 and so on. */
+  /** The offset deltas are consecutive from 0. */
   readonly hasPlainOffsets: boolean
   readonly errors: readonly RecordError[]
-  /** One of the errors is about a time, which decides the error code of the whole. */
+  /** At least one timestamp is invalid, so the batch gets INVALID_TIMESTAMP. */
   readonly isUntimely: boolean
 }
 
-/** `isUnreadable`: not even where a record begins can be told, which Kafka calls an unexpected error. */
+/** `isUnreadable` means that record boundaries are lost: UNKNOWN_SERVER_ERROR in Kafka. */
 export interface BrokenRecords {
   readonly kind: 'broken'
   readonly isUnreadable: boolean
@@ -58,12 +57,12 @@ export interface BrokenRecords {
 interface RecordFields {
   readonly timestampDelta: ExactInt64
   readonly offsetDelta: number
-  /** -1: null. */
+  /** Negative for a null key. */
   readonly keyBytes: number
   readonly valueBytes: number
 }
 
-/** Reads every record of a batch as Kafka's LogValidator does, without copying any. */
+/** Validates every record of a batch without copying it, like Kafka's LogValidator. */
 export function summarizeRecords(
   batch: Buffer,
   header: BatchHeader,
@@ -74,7 +73,7 @@ export function summarizeRecords(
   try {
     records = decompress(header.codec, bytes)
   } catch (error) {
-    // Kafka reads on without a limit; what it has been sent for this purpose has no valid first record.
+    // Kafka has no output limit. It rejects typical decompression bombs as invalid records.
     return broken(error, !(error instanceof OutputTooLargeError))
   }
   try {
@@ -152,7 +151,7 @@ function isOverlongVarint(bytes: Buffer, position: number): boolean {
   return bytes.subarray(position, position + VARINT_BYTES_MAX).every((byte) => byte >= 0x80)
 }
 
-/** Any length below zero is a null to Kafka. */
+/** Kafka treats any negative length as null. */
 function skipSized(reader: Reader): number {
   const length = reader.varint()
   if (length > 0) reader.advance(length)

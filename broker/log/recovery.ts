@@ -22,11 +22,11 @@ export interface RecoveryOptions {
   readonly topic: string
   readonly partition: number
   readonly config: LogConfig
-  /** Everything below was synced. */
+  /** All offsets below this were synced. */
   readonly recoveryPoint: Offset
   readonly isCleanShutdown: boolean
   readonly logStartOffset: Offset
-  /** Compaction may have left gaps between segments below. */
+  /** Compaction may have left gaps between segments below this offset. */
   readonly compactedTo: Offset
   readonly nowMs: TimestampMs
   readonly events: EventSink
@@ -38,22 +38,22 @@ export interface RecoveredLog {
   readonly snapshots: ProducerSnapshots
   readonly producers: ProducerState
   readonly logStartOffset: Offset
-  /** The files are as a clean stop left them, which had synced them. */
+  /** The files are unchanged since a clean shutdown, and therefore synced. */
   readonly isAsStored: boolean
 }
 
 /**
- * Makes a log of what its directory holds. After an unclean stop every segment from the recovery
- * point on is read in full, cut at its first bad batch (what follows it goes too), and its indexes,
- * epochs and aborted transactions are made again. Elsewhere indexes that are missing or damaged
- * are. Throws `CorruptionError` when a batch below the recovery point is bad or missing: cutting there
- * would lose what was promised to be durable.
+ * Loads a log from its directory. After an unclean shutdown, each segment from the recovery point
+ * on is scanned, the log is truncated at the first invalid batch, and indexes, epochs and aborted
+ * transactions are rebuilt. In other segments, only missing or corrupt indexes are rebuilt. Throws
+ * `CorruptionError` for an invalid or missing batch below the recovery point, because truncating
+ * there would lose durable data.
  */
 export function recoverLog(options: RecoveryOptions): RecoveredLog {
   return new Recovery(options).run()
 }
 
-/** Folds the batches of [from, to) into `state`. Both are borders of batches. */
+/** Applies the batches in [from, to) to `state`. Both offsets must be batch boundaries. */
 export function replayProducers(
   segments: readonly Segment[],
   from: Offset,
@@ -72,7 +72,7 @@ export function replayProducers(
   }
 }
 
-/** The state at `offset`: from the newest usable snapshot and the log after it. */
+/** Loads the producer state at `offset` from the latest valid snapshot and the log after it. */
 export function loadProducers(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
@@ -90,7 +90,7 @@ function loadProblem(segment: Segment, next: Offset | undefined): string | null 
   return REACHES_LIMIT
 }
 
-/** Producer state while segments are rebuilt one after the other. */
+/** Producer state carried from one rebuilt segment to the next. */
 interface Fold {
   readonly state: ProducerState
   endOffset: Offset
@@ -134,7 +134,7 @@ class Recovery {
     }
   }
 
-  /** Removes what an interrupted step left behind; returns the names that stay. */
+  /** Removes files left by an interrupted operation and returns the remaining names. */
   #withoutLeftOvers(): readonly string[] {
     const { disk, directory, recoveryPoint } = this.#options
     const names = finishSwaps({
@@ -209,7 +209,7 @@ class Recovery {
     return new Segment({ disk, directory, baseOffset, indexIntervalBytes, nowMs })
   }
 
-  /** What was noted of offsets that are about to be read again does not count. */
+  /** Discards the snapshots and epochs of the offsets that are about to be rescanned. */
   #distrustFrom(baseOffset: Offset): void {
     if (!this.#isFirstRecovered) return
     this.#isFirstRecovered = false
@@ -217,14 +217,12 @@ class Recovery {
     this.#epochs.truncateFromEnd(baseOffset)
   }
 
-  /**
-   * Reads the whole segment. True when its tail was bad and is cut off, so nothing may follow it.
-   */
+  /** Rescans the segment. Returns true if its tail was truncated, so that none may follow it. */
   #rebuild(segment: Segment, next: Offset | undefined, tellsEpochs: boolean): boolean {
     const { recoveryPoint } = this.#options
     const fold = this.#foldAt(segment.baseOffset)
     segment.aborted.file.truncate(0)
-    // A segment whose removal a power cut undid can follow the newer records that took its place.
+    // If a power loss undid a segment's removal, it can follow records from a newer epoch.
     const fromEpoch = tellsEpochs ? this.#epochs.latest : -1
     const onBatch = (buffer: Buffer, at: number): void => {
       if (tellsEpochs) this.#noteEpoch(buffer, at)
@@ -238,13 +236,13 @@ class Recovery {
     fold.endOffset = segment.endOffset
     if (problem === null) return false
     if (problem === REACHES_LIMIT || segment.endOffset === next) {
-      // Every truncation begins a new segment: this one was cut there, and a power cut undid that.
+      // Each truncation starts a new segment. A power loss undid the truncation of this one.
       segment.cutAt(position)
       return false
     }
     const where = `${segment.log.path}: ${problem} at ${position}`
     if (segment.endOffset < recoveryPoint) {
-      // Whoever opens the log again is to read the segment again, not to trust indexes that look as if all were well.
+      // Force a rescan on the next open, because the partial indexes would look valid.
       segment.forgetIndexes()
       throw new CorruptionError(
         `${where}, offset ${segment.endOffset}, below the recovery point ${recoveryPoint}`,
@@ -257,11 +255,10 @@ class Recovery {
   }
 
   /**
-   * Whether what follows `segment` does not begin where it ends: then its tail was lost as a whole.
-   * Compaction makes gaps of its own, but only below a recovery point that was stored before. A gap there that it
-   * cannot have made means that the disk lied about what it had made durable; it is looked for, since a hole would be
-   * served as if all were there. Of a topic that is compacted now no gap is held against the disk: a data directory
-   * of Apache Kafka has such between segments wherever its broker followed a compacted leader.
+   * Whether a gap before the next segment means that this segment's tail was lost. Compaction
+   * leaves gaps only below a stored recovery point. Any other gap there means that the disk lost
+   * synced data, which throws so that the hole is never served. Compacted topics are exempt,
+   * because an Apache Kafka follower of a compacted leader leaves gaps between segments.
    */
   #isGap(segment: Segment, next: Offset): boolean {
     const { config, recoveryPoint, compactedTo, isCleanShutdown } = this.#options
@@ -292,7 +289,7 @@ class Recovery {
     let { endOffset } = active
     const logStartOffset = Math.max(this.#options.logStartOffset, first.baseOffset)
     if (logStartOffset > endOffset) {
-      // The files below the log start are all there is: they are of a log that went on elsewhere.
+      // Every segment is below the log start offset, so start an empty log there.
       this.#isAsStored = false
       this.#segments.removeAbove(-1)
       const { indexIntervalBytes } = config
@@ -326,7 +323,7 @@ class Recovery {
     return state
   }
 
-  /** Continues the fold of the segment before, or starts one. */
+  /** Reuses the producer state of the previous segment if it ends at `offset`. */
   #foldAt(offset: Offset): Fold {
     if (this.#fold?.endOffset === offset) return this.#fold
     const state = new ProducerState()
@@ -340,13 +337,13 @@ class Recovery {
     if (epoch > this.#epochs.latest) this.#epochs.assign(epoch, batchBaseOffset(buffer, at))
   }
 
-  /** The epochs were cut for a log start that was about to be raised, and was not: the end came in between. */
+  /** True after a crash between trimming the epoch cache and storing the new log start offset. */
   #hasEarlierRecords(logStartOffset: Offset): boolean {
     const [oldest] = this.#epochs.entries
     return oldest !== undefined && oldest.startOffset > logStartOffset
   }
 
-  /** The checkpoint is missing, torn or begins too late: every batch tells its epoch. */
+  /** Rebuilds the epoch cache from the batch headers. */
   #restoreEpochs(): void {
     this.#epochs.clear()
     for (const segment of this.#segments.all) {

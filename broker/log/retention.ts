@@ -11,10 +11,9 @@ export interface RetentionQuestion {
 }
 
 /**
- * How many of the oldest segments may go (UnifiedLog.deleteOldSegments): those too old, those
- * beyond the size, those wholly below the log start; never one that reaches over the high
- * watermark, never an empty last one. All of them may go: the caller rolls first, so a segment is
- * always left.
+ * Counts the oldest segments that exceed the time or size limit or are below the log start offset
+ * (Kafka's UnifiedLog.deleteOldSegments). A segment that extends past the high watermark and an
+ * empty active segment never count. If all segments count, the caller must roll first.
  */
 export function expiredSegments(question: RetentionQuestion): number {
   const { segments, config, logStartOffset, highWatermark, nowMs } = question

@@ -3,10 +3,7 @@ import type { Offset } from '../../src/base/ids.ts'
 import type { AbortedTransaction } from './aborted-transactions.ts'
 import { EMPTY, type Segment, type SegmentRead } from './segment.ts'
 
-/**
- * The segments of a log by rising base offset; never empty once the log is open. The last is
- * active.
- */
+/** A log's segments in offset order. The last is active, so an open log has at least one. */
 export class SegmentList {
   #segments: Segment[] = []
 
@@ -39,24 +36,24 @@ export class SegmentList {
     this.#segments.push(segment)
   }
 
-  /** Puts `segment` in the place of the active one, whose files it has taken over by name. */
+  /** Replaces the active segment with one that has the same file names. */
   replaceActive(segment: Segment): void {
     assert(segment.baseOffset === this.active.baseOffset, 'the active segment is another')
     this.#segments.pop()?.closeFiles()
     this.#segments.push(segment)
   }
 
-  /** The segment that holds `offset` or comes before the gap that does, and all after it. */
+  /** The last segment that starts at or before `offset`, and all later ones. */
   from(offset: Offset): readonly Segment[] {
     return this.#segments.slice(Math.max(0, this.#floorIndex(offset)))
   }
 
-  /** Whole batches from the first that reaches `offset`; may stop at the end of a segment. */
+  /** Reads from the first batch that reaches `offset`. May stop at the end of a segment. */
   read(request: SegmentRead): Buffer {
     const endOffset = Math.min(request.endOffset, this.active.endOffset)
     if (request.offset >= endOffset) return EMPTY
     for (const segment of this.from(request.offset)) {
-      // Compaction leaves segments without batches, and gaps after the last batch of others.
+      // Compaction can leave empty segments and gaps at the end of a segment.
       if (segment.sizeBytes === 0 || request.offset >= segment.endOffset) continue
       return segment.read({ ...request, endOffset })
     }
@@ -77,9 +74,7 @@ export class SegmentList {
     return present(this.#segments[Math.max(0, this.#floorIndex(offset))], `a segment at ${offset}`)
   }
 
-  /**
-   * Removes the files of the oldest `count` segments, oldest first, so that no gap is ever left.
-   */
+  /** Deletes the oldest `count` segments, oldest first, so that a crash leaves no gap. */
   removeFirst(count: number): readonly Segment[] {
     const removed = this.#segments.slice(0, count)
     for (const segment of removed) {
@@ -89,7 +84,7 @@ export class SegmentList {
     return removed
   }
 
-  /** Puts `segment` in the place of the neighbours `replaced`, whose files are the caller's to remove. */
+  /** Replaces adjacent segments with `segment`. The caller removes their files. */
   replace(replaced: readonly Segment[], segment: Segment): void {
     const [first] = replaced
     const index = first === undefined ? -1 : this.#segments.indexOf(first)

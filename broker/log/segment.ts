@@ -30,7 +30,7 @@ import { TIME_ENTRY_BYTES, TimeIndex, type TimestampOffset } from './time-index.
 
 const INT32_MAX = 0x7fff_ffff
 export const EMPTY = Buffer.alloc(0)
-/** What `rebuild` says of a batch that reaches the limit. */
+/** The problem that `rebuild` reports for a batch that reaches its `limit`. */
 export const REACHES_LIMIT = 'reaches into the next segment'
 
 export interface SegmentOptions {
@@ -39,9 +39,9 @@ export interface SegmentOptions {
   readonly baseOffset: Offset
   readonly indexIntervalBytes: number
   readonly nowMs: TimestampMs
-  /** Ends the names of all files. */
+  /** Appended to every file name. */
   readonly suffix?: string
-  /** How much earlier than segment.ms it is rolled; 0. */
+  /** Subtracted from segment.ms. Defaults to 0. */
   readonly rollJitterMs?: number
 }
 
@@ -58,11 +58,11 @@ export interface SegmentRead {
   readonly maxBytes: number
   readonly minOneBatch: boolean
   readonly allowsPartialBatch?: boolean
-  /** Batches that reach this offset are left out. */
+  /** Batches that reach this offset are excluded. */
   readonly endOffset: Offset
 }
 
-/** A compacted topic's records must not stay longer in the active segment than they may wait for compaction. */
+/** A compacted topic must roll within max.compaction.lag.ms. */
 export function segmentMsMax(config: LogConfig): number {
   const { cleanupPolicy, maxCompactionLagMs, segmentMs } = config
   const isBounded = cleanupPolicy.includes('compact') && maxCompactionLagMs > 0
@@ -70,9 +70,8 @@ export function segmentMsMax(config: LogConfig): number {
 }
 
 /**
- * One `.log` file with its indexes: batches from `baseOffset` up to `endOffset`. Positions in it
- * are bytes from its beginning. Methods throw `DiskError`, and `CorruptionError` when stored bytes
- * make no sense.
+ * One `.log` file and its indexes, holding offsets [baseOffset, endOffset). Positions are in bytes
+ * from the start of the file. Methods throw `DiskError` and `CorruptionError`.
  */
 export class Segment {
   readonly baseOffset: Offset
@@ -86,15 +85,13 @@ export class Segment {
   readonly #rollJitterMs: number
   /** index.interval.bytes; may change at any time. */
   indexIntervalBytes: number
-  /** The next offset. */
   endOffset: Offset
   sizeBytes: number
   /** Largest batch timestamp, -1 when there is none. */
   largest: TimestampOffset
-  /** Something was written since the last sync. */
+  /** The segment has unsynced writes. */
   isDirty = false
   isClosed = false
-  /** Timestamp of the first batch, -1 when there is none: the age of the segment counts from it. */
   #firstTimestampMs: TimestampMs = -1
   #bytesSinceIndexEntry = 0
 
@@ -114,7 +111,7 @@ export class Segment {
     this.largest = { timestampMs: -1, offset: baseOffset }
   }
 
-  /** A new segment in place of anything that was left under its name. */
+  /** Creates an empty segment, replacing any files with the same names. */
   static create(options: SegmentOptions): Segment {
     const { disk, directory, baseOffset, suffix = '' } = options
     for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
@@ -123,12 +120,12 @@ export class Segment {
     return new Segment(options)
   }
 
-  /** Of the first batch, -1 when there is none. */
+  /** The first batch's timestamp, from which the segment's age is measured; -1 if none. */
   get firstTimestampMs(): TimestampMs {
     return this.#firstTimestampMs
   }
 
-  /** The largest timestamp, or when the segment was opened if it has none. */
+  /** The largest timestamp or, if there is none, the time the segment was opened. */
   get lastModifiedMs(): TimestampMs {
     return this.largest.timestampMs >= 0 ? this.largest.timestampMs : this.#createdMs
   }
@@ -145,14 +142,12 @@ export class Segment {
         : question.nowMs - this.#createdMs
     if (ageMs > segmentMsMax(config) - this.#rollJitterMs) return true
     const offsetEntriesMax = Math.floor(config.segmentIndexBytes / OFFSET_ENTRY_BYTES)
-    // One place is kept for the entry that is added when the segment is finished.
+    // Reserve one slot for the entry that is added when the segment rolls.
     const timeEntriesMax = Math.floor(config.segmentIndexBytes / TIME_ENTRY_BYTES) - 1
     return this.offsetIndex.count >= offsetEntriesMax || this.timeIndex.count >= timeEntriesMax
   }
 
-  /**
-   * Appends whole, checked batches in one write. Throws `DiskError`, the segment then is as before.
-   */
+  /** Appends validated batches in one write. After a `DiskError` the segment is unchanged. */
   append(records: Buffer): void {
     const start = this.log.append([records])
     this.isDirty = true
@@ -163,8 +158,8 @@ export class Segment {
   }
 
   /**
-   * Takes the stored files as they are, after a clean stop or below the recovery point, checking
-   * the indexes in themselves and the batches after the last entry. Returns what is wrong, or null.
+   * Loads a segment that needs no recovery, checking only the indexes and the batches after the
+   * last index entry. Returns the problem, or null.
    */
   load(): string | null {
     const { offsetIndex, timeIndex } = this
@@ -178,9 +173,9 @@ export class Segment {
   }
 
   /**
-   * Reads and checks every batch, makes offset and time index anew and shows each good batch to
-   * `onBatch`. Stops before the first bad batch, before one that reaches `limit` and before one of an
-   * epoch older than `fromEpoch` or than what it follows; nothing is cut yet, see `cutAt`.
+   * Validates every batch, rebuilds the offset and time indexes and passes each valid batch to
+   * `onBatch`. Stops at a batch that is invalid, reaches `limit`, or has an older epoch than
+   * `fromEpoch` or the previous batch. It does not truncate the file.
    */
   rebuild(
     onBatch: (buffer: Buffer, at: number) => void,
@@ -226,19 +221,19 @@ export class Segment {
     })
   }
 
-  /** Leaves no time index behind, so that the next one to open the segment has to rebuild it. Call on no segment in use. */
+  /** Removes the time index to force a rebuild on the next open. The segment must not be in use. */
   forgetIndexes(): void {
     this.timeIndex.file.remove()
   }
 
-  /** Drops the bytes after the last good batch that `rebuild` found. */
+  /** Truncates the file after the last valid batch that `rebuild` found. */
   cutAt(position: number): void {
     this.log.truncate(position)
     this.sizeBytes = position
     this.isDirty = true
   }
 
-  /** Batches from the first that reaches `offset`; empty at the end. */
+  /** Reads from the first batch that reaches `offset`. */
   read(request: SegmentRead): Buffer {
     const start = this.positionOf(request.offset)
     const available = this.sizeBytes - start
@@ -251,20 +246,14 @@ export class Segment {
     return this.#endsBefore(start + whole.length, request.endOffset) ? bytes : whole
   }
 
-  /**
-   * Position of the first batch whose last offset is at least `offset`; the size when there is
-   * none.
-   */
+  /** Position of the first batch that reaches `offset`, or the segment size if there is none. */
   positionOf(offset: Offset): number {
     if (offset >= this.endOffset) return this.sizeBytes
     if (offset <= this.baseOffset) return 0
     return this.#hints.get(offset) ?? this.#seek(offset)
   }
 
-  /**
-   * Shows the headers of the batches that reach `from` or come later; control batches are shown
-   * whole.
-   */
+  /** Visits the batches that reach `from`. Only control batches are loaded beyond the header. */
   forEachBatch(from: Offset, onBatch: (buffer: Buffer, at: number) => boolean): void {
     const start = this.positionOf(from)
     const options = { from: start, end: this.sizeBytes, whole: 'control' as const, onBatch }
@@ -272,7 +261,6 @@ export class Segment {
     if (problem !== null) throw this.#corrupt(position, problem)
   }
 
-  /** The whole batch that begins at `position`. */
   batchAt(position: number): Buffer {
     const available = this.sizeBytes - position
     return this.#withFirstBatch(
@@ -282,10 +270,7 @@ export class Segment {
     )
   }
 
-  /**
-   * Where to look for records of `timestampMs` or later: all batches before this position are
-   * older.
-   */
+  /** The position to start a timestamp search from. All earlier batches are older. */
   positionBefore(timestampMs: TimestampMs): number {
     const older = this.timeIndex.lookup(timestampMs)
     if (older === null) return 0
@@ -300,8 +285,8 @@ export class Segment {
   }
 
   /**
-   * Removes every batch that reaches `offset` and returns the new end: `offset`, or the base offset
-   * of the batch that held it, since batches are never split.
+   * Removes every batch that reaches `offset` and returns the new end offset. Batches are never
+   * split, so the result can be below `offset`.
    */
   truncateTo(offset: Offset): Offset {
     if (offset >= this.endOffset) return this.endOffset
@@ -318,13 +303,13 @@ export class Segment {
     this.#reset()
     const problem = this.#scanTail()
     if (problem !== null) throw new CorruptionError(`${this.log.path}: ${problem}`)
-    // A damaged header (a write that never reached the disk leaves zeros) names no place; what is left does.
+    // If the header is corrupt (a lost write leaves zeros), use the end of the remaining data.
     const cutBase = isLegal ? batchBaseOffset(cut, 0) : -1
     this.endOffset = Math.max(this.endOffset, Math.min(offset, cutBase))
     return this.endOffset
   }
 
-  /** The segment takes no more batches: completes its indexes and drops their memory. */
+  /** Writes the indexes and frees their memory when the segment becomes inactive. */
   finish(): void {
     this.persistIndexes()
     this.offsetIndex.file.release()
@@ -333,12 +318,12 @@ export class Segment {
   }
 
   /**
-   * Makes all that was written so far durable, only the log while the segment is active. `done` is called once for each
-   * file, later; returns how many there are.
+   * Syncs the log and, unless the segment is active, its indexes. Returns the number of files and
+   * calls `done` asynchronously once for each.
    */
   fsync(isActive: boolean, done: (error: DiskErrorCode | null) => void): number {
     this.isDirty = false
-    // An index that cannot even be opened is told of with the log.
+    // A failure to open an index is reported through the log's callback.
     let unopened: DiskErrorCode | null = null
     this.log.fsync((error) => done(error ?? unopened))
     if (isActive) return 1
@@ -349,7 +334,6 @@ export class Segment {
     return 1 + stored.length - errors.length
   }
 
-  /** A clean stop. */
   close(): void {
     this.persistIndexes()
     this.closeFiles()
@@ -372,9 +356,7 @@ export class Segment {
     this.aborted.file.remove()
   }
 
-  /**
-   * Kafka's rule: an entry for a batch when more than the interval was written since the last one.
-   */
+  /** As in Kafka, a batch is indexed if more than the interval was written since the last entry. */
   #account(buffer: Buffer, at: number, position: number): void {
     const sizeBytes = batchSizeBytes(buffer, at)
     const lastOffset = batchLastOffset(buffer, at)
@@ -394,10 +376,7 @@ export class Segment {
     if (timestampMs > this.largest.timestampMs) this.largest = { timestampMs, offset }
   }
 
-  /**
-   * End offset, largest timestamp and index distance from the indexes and the batches they leave
-   * out.
-   */
+  /** Restores the end offset and timestamps from the indexes and the batches after them. */
   #scanTail(): string | null {
     const entry = this.offsetIndex.last()
     const from = entry?.position ?? 0
@@ -446,7 +425,7 @@ export class Segment {
     return present(this.#search(offset), `${this.log.path}: the batch of ${offset}`)
   }
 
-  /** Null when the index names a place where the batch it means does not begin. */
+  /** Returns null if the index entry does not match the batch at its position. */
   #search(offset: Offset): number | null {
     const entry = this.offsetIndex.lookup(offset)
     let isEntryRight = entry === null
@@ -471,8 +450,7 @@ export class Segment {
   }
 
   /**
-   * An index was damaged while in use. Throws `CorruptionError` when the log itself is what is
-   * damaged.
+   * Rebuilds an index found corrupt at run time. Throws `CorruptionError` if the log is corrupt.
    */
   #repairIndexes(): void {
     const { endOffset, sizeBytes, largest } = this
@@ -482,7 +460,7 @@ export class Segment {
     throw this.#corrupt(position, problem ?? `the end is not ${endOffset}`)
   }
 
-  /** `bytes` from `start`, read again when the first batch is longer than that. */
+  /** Returns `bytes`, or rereads from `start` if the first batch is longer. */
   #withFirstBatch(bytes: Buffer, start: number, available: number): Buffer {
     const head = bytes.length < BATCH_HEADER_BYTES ? this.#readAt(start, BATCH_HEADER_BYTES) : bytes
     const problem = headerProblem(head, 0, available)
@@ -515,7 +493,7 @@ export class Segment {
     return bytes
   }
 
-  /** Entries that cannot be written now wait; the segment cannot be finished before they are. */
+  /** Entries that fail to write stay buffered. The segment cannot roll until they are written. */
   #persistSoon(): void {
     try {
       this.offsetIndex.file.persistIfMany()
@@ -525,7 +503,7 @@ export class Segment {
     }
   }
 
-  /** Until then the newest entries are in memory only. */
+  /** Writes the index entries that are still only in memory. */
   persistIndexes(): void {
     this.timeIndex.appendIfLater(this.largest)
     this.offsetIndex.file.persist()

@@ -13,18 +13,17 @@ import {
 export interface SwapRecoveryOptions {
   readonly disk: Disk
   readonly directory: string
-  /** What is in the directory. */
+  /** The file names in the directory. */
   readonly names: readonly string[]
-  /** Everything below was synced. */
+  /** All offsets below this were synced. */
   readonly recoveryPoint: Offset
   readonly onFinished: (baseOffset: Offset, endOffset: Offset) => void
 }
 
 /**
- * Ends what a stop has interrupted of a compaction. A log under `.swap` is whole and durable: it takes the place of all
- * segments that begin within it. One that reaches over the recovery point is of a log that was cut since, so
- * it counts for nothing; the segments that it was made of are still there then. What is left of others goes. Returns what is
- * in the directory now.
+ * Completes an interrupted compaction and returns the resulting file names. A `.swap` log is
+ * complete and durable, and replaces every segment that starts within it. One that extends past the
+ * recovery point predates a truncation and is discarded; its originals still exist in that case.
  */
 export function finishSwaps(options: SwapRecoveryOptions): readonly string[] {
   const { disk, directory, names } = options

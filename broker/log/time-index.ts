@@ -14,8 +14,8 @@ export interface TimestampOffset {
 }
 
 /**
- * Kafka's `.timeindex`: int64 timestamp, int32 offset less the base offset. Timestamps rise
- * strictly, so everything up to an entry's offset is at most as new as its timestamp.
+ * Kafka's `.timeindex`: an int64 timestamp and an int32 relative offset per entry. Timestamps
+ * strictly increase, so no record up to an entry's offset is newer than its timestamp.
  */
 export class TimeIndex {
   readonly file: EntryFile
@@ -31,7 +31,7 @@ export class TimeIndex {
     return this.file.count
   }
 
-  /** Ignored unless the timestamp is above that of the last entry (and not -1, "none"). */
+  /** Does nothing unless the timestamp is above that of the last entry and is not -1. */
   appendIfLater(largest: TimestampOffset): void {
     const lastMs = this.count === 0 ? -1 : this.#timestampAt(this.count - 1)
     if (largest.timestampMs <= lastMs) return
@@ -40,7 +40,6 @@ export class TimeIndex {
     entry.bytes.writeInt32BE(largest.offset - this.#baseOffset, entry.position + OFFSET_FIELD)
   }
 
-  /** All entries, rising; for checks. */
   entries(): readonly TimestampOffset[] {
     return Array.from({ length: this.count }, (_, slot) => this.#at(slot))
   }
@@ -60,17 +59,14 @@ export class TimeIndex {
     this.file.truncate(this.#slotsWhile((slot) => this.#offsetAt(slot) < offset))
   }
 
-  /**
-   * Drops the zeros that Kafka's preallocation leaves behind after a crash; the first entry may be
-   * zero.
-   */
+  /** Drops the zeroed entries that Kafka's preallocation leaves. The first entry may be zero. */
   trimZeros(): void {
     let count = this.count
     while (count > 1 && this.#timestampAt(count - 1) === 0) count -= 1
     if (count < this.count) this.file.truncate(count)
   }
 
-  /** Whether the file can be right for offsets below `nextOffset`: whole entries that rise. */
+  /** Checks for complete, increasing entries with offsets below `nextOffset`. */
   isSane(nextOffset: Offset): boolean {
     if (!this.file.isStored || !this.file.isAligned) return false
     const bytes = this.file.load()
@@ -86,7 +82,7 @@ export class TimeIndex {
     return this.#baseOffset + offset < nextOffset
   }
 
-  /** How many of the first slots fulfil `test`, which no later slot does again. */
+  /** Binary search for the number of leading slots that satisfy `test`. */
   #slotsWhile(test: (slot: number) => boolean): number {
     let low = 0
     let high = this.count

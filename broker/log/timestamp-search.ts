@@ -12,14 +12,13 @@ import {
 import { scanBatches } from './batch-scan.ts'
 import type { Segment } from './segment.ts'
 
-/** A record found by its timestamp. */
 export interface FoundRecord {
   readonly offset: Offset
   readonly timestampMs: ExactInt64
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** The first record of at least `timestampMs` at or after `from`; null when there is none. */
+/** The first record at or after `from` with a timestamp of at least `timestampMs`, or null. */
 export function findByTimestamp(
   segments: readonly Segment[],
   timestampMs: ExactInt64,
@@ -39,8 +38,8 @@ export function findByTimestamp(
 }
 
 /**
- * The first record that has the largest timestamp of the batches at or after `from`; null when none
- * of them has a timestamp, or the record that has it lies before `from` in its batch.
+ * The first record with the largest timestamp among the batches that reach `from`. Returns null if
+ * none has a timestamp, or if that record is below `from` within its batch.
  */
 export function findLargestTimestamp(
   segments: readonly Segment[],
@@ -94,9 +93,8 @@ function findIn(
 }
 
 /**
- * A batch whose records cannot be read (the broker does not unpack what it stores) answers as a
- * whole: its first offset and its largest timestamp. Null when the header claims a timestamp that
- * no record has.
+ * If the records cannot be decoded, returns the batch's first offset and largest timestamp. Returns
+ * null if no record matches, which happens when the header's timestamp is wrong.
  */
 function findInBatch(
   segment: Segment,

@@ -1,31 +1,30 @@
 import type { ProducerId, TimestampMs } from '../../src/base/ids.ts'
 
-/** Stands for one verification: a batch may be the first of a transaction only with the guard that was given for it. */
+/** Identifies one verification. The first batch of a transaction must present it. */
 export type VerificationGuard = object
 
 export interface Verification {
   readonly guard: VerificationGuard
   epoch: number
-  /** The smallest first sequence that was seen while the coordinator was asked. */
+  /** The lowest base sequence seen during the verification. */
   lowestSequence: number
-  /** The producer speaks transaction protocol 2, where the epoch rises with every transaction (KIP-890). */
+  /** The producer uses transaction protocol 2, which bumps the epoch per transaction (KIP-890). */
   readonly supportsEpochBump: boolean
   readonly startedAtMs: TimestampMs
 }
 
-/** What the leader is told of a batch before it asks the transaction coordinator. */
 export interface VerificationRequest {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** -1 for the batches of coordinators, which have no sequences. */
+  /** -1 for a coordinator's batches, which have no sequence numbers. */
   readonly sequence: number
   readonly supportsEpochBump: boolean
 }
 
 /**
- * Producers whose transaction on this partition is being verified with the transaction coordinator (KIP-890, part 1).
- * Memory of the leader alone. It ends with the first batch or the end marker: a batch that was verified before a
- * marker has come in does not begin a transaction after it.
+ * The transactions being verified with their coordinator (KIP-890, part 1), kept only in the
+ * leader's memory. The first batch or a marker clears the entry, so a batch verified before a
+ * marker cannot start a transaction after it.
  */
 export class VerificationStates {
   readonly #byProducer = new Map<ProducerId, Verification>()
@@ -38,7 +37,7 @@ export class VerificationStates {
     return this.#byProducer.get(producerId) ?? null
   }
 
-  /** Begins a verification or joins the one that is under way. */
+  /** Starts a verification or joins the one in progress. */
   begin(request: VerificationRequest, nowMs: TimestampMs): VerificationGuard {
     const { producerId, producerEpoch, sequence, supportsEpochBump } = request
     const known = this.#byProducer.get(producerId)
@@ -61,7 +60,7 @@ export class VerificationStates {
     this.#byProducer.delete(producerId)
   }
 
-  /** Forgets those that led to nothing for `expirationMs`. */
+  /** Removes verifications older than `expirationMs`. */
   expire(nowMs: TimestampMs, expirationMs: number): void {
     for (const [producerId, { startedAtMs }] of this.#byProducer) {
       if (nowMs - startedAtMs >= expirationMs) this.#byProducer.delete(producerId)

@@ -2,7 +2,7 @@ import { assert } from '../../src/base/assert.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import { BATCH_HEADER_BYTES, batchLastOffset, batchSizeBytes } from '../../src/wire/record-batch.ts'
 
-/** The whole batches at the start of `records`: a leader may cut the last one at the byte limit. */
+/** Drops a partial last batch, which a leader may send at the byte limit. */
 export function wholeBatches(records: Buffer): Buffer {
   let position = 0
   while (position + BATCH_HEADER_BYTES <= records.length) {
@@ -13,7 +13,7 @@ export function wholeBatches(records: Buffer): Buffer {
   return position === records.length ? records : records.subarray(0, position)
 }
 
-/** The offset that follows the last of `records`, which are whole batches and at least one. */
+/** The offset after the last batch. `records` must hold one or more complete batches. */
 export function offsetAfter(records: Buffer): Offset {
   assert(records.length >= BATCH_HEADER_BYTES, 'there is a batch')
   let lastPosition = 0

@@ -4,16 +4,15 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { CompletionReason, DelayedOperation } from './purgatory.ts'
 
-/** One partition of a DeleteRecords answer. */
 export interface DeleteRecordsResult {
   readonly topic: string
   readonly partition: number
   readonly error: ErrorCode
-  /** The least log start of the leader and the followers that are alive; -1 on an error. */
+  /** The lowest log start offset among the leader and its live followers; -1 on error. */
   readonly lowWatermark: Offset
 }
 
-/** One partition that waits: what it has come to, and the log start that all replicas must reach; null: no wait. */
+/** `requiredOffset` is the log start offset that all replicas must reach; null after an error. */
 export interface AwaitedDeletion {
   readonly result: DeleteRecordsResult
   readonly requiredOffset: Offset | null
@@ -26,14 +25,14 @@ export interface DelayedDeleteRecordsOptions {
 }
 
 /**
- * A DeleteRecords that waits until the leader's new log starts are durable and the followers have taken them over.
- * Lost leadership ends the wait of a partition; at the deadline what is still missing is REQUEST_TIMED_OUT, with the
- * log start left where it is (Kafka's DelayedDeleteRecords).
+ * A DeleteRecords request that waits until the new log start offsets are durable on the leader and
+ * adopted by the followers. A partition stops waiting if this broker loses its leadership. At the
+ * deadline the remaining partitions get REQUEST_TIMED_OUT; the deletion is not undone.
  */
 export class DelayedDeleteRecords implements DelayedOperation {
   readonly #options: DelayedDeleteRecordsOptions
   readonly #results: DeleteRecordsResult[]
-  /** Log start to wait for by the index in `#results`. */
+  /** Required log start offsets, by index in `#results`. */
   readonly #awaited = new Map<number, Offset>()
   #isDurable = false
 
@@ -45,7 +44,6 @@ export class DelayedDeleteRecords implements DelayedOperation {
     })
   }
 
-  /** The partitions that are waited for. */
   get keys(): readonly string[] {
     return [...this.#awaited.keys()].flatMap((index) => {
       const result = this.#results[index]
@@ -53,7 +51,7 @@ export class DelayedDeleteRecords implements DelayedOperation {
     })
   }
 
-  /** The checkpoint is written, or why not. */
+  /** Called when the checkpoint write has finished or failed. */
   onDurable(hasFailed: boolean): void {
     this.#isDurable = true
     if (!hasFailed) return

@@ -13,14 +13,14 @@ import type { Purgatory } from './purgatory.ts'
 export interface DeleteRecordsEntry {
   readonly topic: string
   readonly partition: number
-  /** Records below it go; -1: all that are committed. */
+  /** Records below this offset are deleted; -1 means the high watermark. */
   readonly offset: Offset
 }
 
 export interface DeleteRecordsInput {
   readonly timeoutMs: number
   readonly entries: readonly DeleteRecordsEntry[]
-  /** Called once, possibly at once, with the results in the order of the entries. */
+  /** Called once, possibly synchronously, with the results in the order of the entries. */
   readonly respond: (results: readonly DeleteRecordsResult[]) => void
 }
 
@@ -30,7 +30,7 @@ export interface DeleteRecordsServiceOptions {
   readonly logs: LogManager
 }
 
-/** Raises log starts on leaders, and holds the answers that wait for the followers to do the same. */
+/** Raises log start offsets on leaders and delays the response until the followers catch up. */
 export class DeleteRecordsService {
   readonly #options: DeleteRecordsServiceOptions
 

@@ -3,13 +3,12 @@ import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { Partition } from './partition.ts'
 
-/** One entry of OffsetForLeaderEpoch. */
 export interface EpochEntry {
   readonly topic: string
   readonly partition: number
-  /** The leader epoch the asker believes in; -1: unchecked. */
+  /** The leader epoch known to the requester; -1 skips the check. */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** The epoch asked about. */
+  /** The epoch whose end offset is requested. */
   readonly leaderEpoch: LeaderEpoch
 }
 
@@ -17,13 +16,13 @@ export interface EpochResult {
   readonly topic: string
   readonly partition: number
   readonly error: ErrorCode
-  /** The largest epoch known that is not above the one asked about; -1 when there is none. */
+  /** The largest known epoch that is not above the requested one; -1 if there is none. */
   readonly leaderEpoch: LeaderEpoch
-  /** Where that epoch ends: the start of the next, or the log end; -1 when unknown. */
+  /** The start offset of the next epoch, or the log end offset; -1 if unknown. */
   readonly endOffset: Offset
 }
 
-/** Answers one entry of OffsetForLeaderEpoch; only the leader answers (KIP-101, KIP-279, KIP-320). */
+/** Serves one OffsetForLeaderEpoch entry on the leader (KIP-101, KIP-279, KIP-320). */
 export function lookUpEpoch(partition: Partition, entry: EpochEntry): EpochResult {
   const error = partition.accessError(entry.currentLeaderEpoch, true)
   if (error !== ErrorCode.NONE) return epochFailure(entry, error)
@@ -37,13 +36,11 @@ export function lookUpEpoch(partition: Partition, entry: EpochEntry): EpochResul
   }
 }
 
-/** The answer for a partition that cannot be asked. */
 export function epochFailure(entry: EpochEntry, error: ErrorCode): EpochResult {
   const { topic, partition } = entry
   return { topic, partition, error, leaderEpoch: -1, endOffset: -1 }
 }
 
-/** All entries of a request, in their order. */
 export function lookUpEpochs(
   entries: readonly EpochEntry[],
   hosted: Pick<HostedPartitions, 'find'>,

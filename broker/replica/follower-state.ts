@@ -1,13 +1,12 @@
 import type { BrokerId, Offset } from '../../src/base/ids.ts'
 
-/** What one fetch of a follower tells its leader. */
 export interface FollowerFetch {
-  /** The offset asked for: everything below it is in the follower's log. */
+  /** The fetch offset. The follower has every record below it. */
   readonly offset: Offset
   readonly logStartOffset: Offset
-  /** The leader's log end when the fetch was read. */
+  /** The leader's log end offset at the time of the fetch. */
   readonly leaderEndOffset: Offset
-  /** The epoch of the follower's registration; -1 when the request has none. */
+  /** The follower's broker epoch; -1 if the request has none. */
   readonly brokerEpoch: number
   readonly nowMs: number
 }
@@ -15,8 +14,8 @@ export interface FollowerFetch {
 const UNKNOWN_OFFSET = -1
 
 /**
- * A follower as its leader knows it from its fetches. The end offset is unknown (-1) until the first fetch
- * in the leader's time, so a new leader's high watermark waits for every in-sync follower to be heard.
+ * The leader's view of a follower. The log end offset is -1 until the first fetch, so a new
+ * leader's high watermark cannot advance until every ISR member has fetched.
  */
 export class FollowerState {
   readonly brokerId: BrokerId
@@ -24,7 +23,7 @@ export class FollowerState {
   logStartOffset: Offset = UNKNOWN_OFFSET
   /** Null until the first fetch. */
   brokerEpoch: number | null = null
-  /** Monotonic time at which all of the leader's log was last known to be here. */
+  /** Monotonic time at which the follower was last known to be caught up. */
   lastCaughtUpMs: number
   #lastFetchMs = -Infinity
   #leaderEndOffsetAtLastFetch: Offset = UNKNOWN_OFFSET
@@ -35,9 +34,9 @@ export class FollowerState {
   }
 
   /**
-   * Takes in a fetch. It proves the follower caught up now when it asks for the leader's end, or at its
-   * previous fetch when it asks for what was the end then: a follower that always lags by the newest few
-   * records, because producers never pause, is not out of sync.
+   * The follower is caught up now if it fetches at the leader's log end offset, or as of its
+   * previous fetch if it has reached the log end offset of that time. The second rule keeps a
+   * follower in the ISR when producers never pause.
    */
   onFetch(fetch: FollowerFetch): void {
     if (fetch.offset >= fetch.leaderEndOffset) {
@@ -55,14 +54,14 @@ export class FollowerState {
     )
   }
 
-  /** The same broker leads again in a newer epoch: offsets stay true, lag is counted anew. */
+  /** The same broker leads in a newer epoch. Offsets remain valid and the lag timer restarts. */
   onReelection(isInSync: boolean, leaderEndOffset: Offset, nowMs: number): void {
     this.lastCaughtUpMs = isInSync ? nowMs : -Infinity
     this.#lastFetchMs = nowMs
     this.#leaderEndOffsetAtLastFetch = leaderEndOffset
   }
 
-  /** At the leader's end, or there not longer than `maxLagMs` (replica.lag.time.max.ms) ago. */
+  /** `maxLagMs` is replica.lag.time.max.ms. */
   isCaughtUp(leaderEndOffset: Offset, nowMs: number, maxLagMs: number): boolean {
     return this.logEndOffset === leaderEndOffset || nowMs - this.lastCaughtUpMs <= maxLagMs
   }

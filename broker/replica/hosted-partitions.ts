@@ -23,33 +23,31 @@ export interface HostedPartitionsOptions {
   readonly directories: LogDirectories
   readonly removals: LogRemovals
   readonly random?: Random
-  /** How many copies of logs grow in a directory; they count as much as logs. */
+  /** The number of future logs in a directory. Placement counts them like current logs. */
   readonly futuresIn: (directory: LogDirectory) => number
   readonly context: PartitionContext
-  /** A log could not be opened: its partition is offline from now on. */
+  /** Called when a log cannot be opened or removed. */
   readonly onStorageFailure?: (directory: LogDirectory, error: StorageFailure) => void
 }
 
-/** A partition that was asked for, or why it cannot be used here. */
+/** A hosted partition, or the error code to return for it. */
 export type Lookup =
   | { readonly partition: Partition; readonly error: typeof ErrorCode.NONE }
   | { readonly partition: null; readonly error: ErrorCode }
 
-/** A partition whose log could not be opened, or failed. */
 interface OfflinePartition {
   readonly topicId: Uuid
-  /** Null: it is in some directory that could not be read at the start. */
+  /** Null if the log is in one of the directories that were unreadable at startup. */
   readonly directoryId: Uuid | null
 }
 
-/** The partitions of one broker: their logs are opened, found and removed here. */
+/** Opens, looks up and removes the partitions that this broker hosts. */
 export class HostedPartitions {
   readonly #options: HostedPartitionsOptions
   readonly #placement: LogPlacement
   readonly #partitions = new Map<string, Partition>()
-  /** The partitions in a list, which is replaced and never changed; null until it is asked for again. */
+  /** Cached result of `values`. It is replaced, never mutated. */
   #list: readonly Partition[] | null = null
-  /** Where they lie, by the same keys. */
   readonly #directories = new Map<string, LogDirectory>()
   readonly #offline = new Map<string, OfflinePartition>()
 
@@ -68,7 +66,6 @@ export class HostedPartitions {
     return this.#placement
   }
 
-  /** Where the log of a hosted partition lies. */
   directoryOf({ key }: Partition): LogDirectory {
     return present(this.#directories.get(key), `the log directory of ${key}`)
   }
@@ -77,7 +74,7 @@ export class HostedPartitions {
     return [...this.values()].filter(({ key }) => this.#directories.get(key) === directory)
   }
 
-  /** Kafka's file of the log directory in which the partition lies. Throws what the disk gives. */
+  /** Writes the cleaner checkpoint of the partition's log directory. Throws `DiskError`. */
   writeCleanerOffsets(partition: Partition): void {
     const directory = this.directoryOf(partition)
     directory.cleanerOffsets.write(this.in(directory))
@@ -89,7 +86,7 @@ export class HostedPartitions {
     return count + this.#options.futuresIn(directory)
   }
 
-  /** Where the metadata should have a replica: null when it is not here, LOST when it is in some offline directory. */
+  /** The replica's directory ID: null if it is not hosted, LOST if the directory is unknown. */
   actualDirectory(key: string): Uuid | null {
     const offline = this.#offline.get(key)
     if (offline !== undefined) return offline.directoryId ?? DirectoryId.LOST
@@ -100,19 +97,18 @@ export class HostedPartitions {
     return this.#offline.has(key)
   }
 
-  /** The log lies in `directory` now, under its own name; it is opened there. Throws what the disk gives. */
+  /** Reopens a log that was moved to `directory`. Throws `StorageFailure`. */
   relocate(partition: Partition, directory: LogDirectory): void {
     const place = { directory, isThere: false }
     partition.replaceLog(this.#openLog(partition.key, partition, place, true))
     this.place(partition, directory)
   }
 
-  /** From now on the partition counts to `directory`. */
   place({ key }: Partition, directory: LogDirectory): void {
     this.#directories.set(key, directory)
   }
 
-  /** A partition that this broker is to host no longer; should its directory come back, it holds an old copy. */
+  /** Forgets an unassigned offline replica. If its directory returns, the copy there is stale. */
   forgetOffline(key: string): void {
     if (this.#offline.delete(key)) this.#options.checkpoints.forget(key)
   }
@@ -127,9 +123,9 @@ export class HostedPartitions {
   }
 
   /**
-   * By name or by id. Not hosted here: NOT_LEADER_OR_FOLLOWER when the topic has such a partition,
-   * so that clients look for it elsewhere, else UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID. Another
-   * topic of the same name: INCONSISTENT_TOPIC_ID.
+   * A partition that exists but is not hosted here gets NOT_LEADER_OR_FOLLOWER, so that clients
+   * refresh their metadata. A hosted topic with the same name but another ID gets
+   * INCONSISTENT_TOPIC_ID.
    */
   find(topic: string, index: number, topicId: Uuid = ZERO_UUID): Lookup {
     const key = topicPartitionKey(topic, index)
@@ -151,8 +147,8 @@ export class HostedPartitions {
   }
 
   /**
-   * The hosted partition, opened when it is not yet; null when its log cannot be used. `mayBeHere` is false for one that has
-   * come to this broker since it started.
+   * Returns the partition, opening its log if necessary, or null if the log is offline. `mayBeHere`
+   * is false if the replica was assigned after this broker started.
    */
   open(state: PartitionState, mayBeHere = true): Partition | null {
     const key = topicPartitionKey(state.topic, state.partition)
@@ -190,7 +186,7 @@ export class HostedPartitions {
     }
   }
 
-  /** The partition's disk failed: it is not served any more until the node starts again. */
+  /** Takes the partition offline until the broker restarts. */
   fail(partition: Partition, error: Error): void {
     if (this.#partitions.get(partition.key) !== partition) return
     const { key, topicId } = partition
@@ -203,7 +199,7 @@ export class HostedPartitions {
     partition.retire()
   }
 
-  /** Ends hosting, and the log goes with all that is known of it. */
+  /** Stops hosting the partition and deletes its log and checkpoints. */
   remove(partition: Partition): void {
     const { key, log } = partition
     const { checkpoints, removals, onStorageFailure } = this.#options
@@ -220,7 +216,7 @@ export class HostedPartitions {
     if (failure !== null) onStorageFailure?.(directory, failure)
   }
 
-  /** Reads the settings of the topic again. */
+  /** Reloads the topic configuration. */
   configure(partition: Partition): void {
     partition.configure(this.#configOf(partition.topic))
   }
@@ -238,7 +234,7 @@ export class HostedPartitions {
   ): PartitionLog {
     const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
-    // A log that is not there yet begins at 0, whatever the file has of an older topic of the name.
+    // A new log starts at 0, even if the file has an entry for an older topic of the same name.
     const noted = isThere ? logStarts.offset(key) : 0
     const cleanedTo = checkpoints.cleanedTo(key) ?? (isThere ? cleanerOffsets.offset(key) : 0)
     const log = PartitionLog.open({
@@ -271,8 +267,8 @@ export class HostedPartitions {
 }
 
 /**
- * A log that ends below its stored high watermark has lost what was not synced. What it has above the recovery point may
- * then be older than that: records that were truncated, and are back since the truncation was lost as well.
+ * A log that ends below its checkpointed high watermark has lost unsynced writes. Its records above
+ * the recovery point are then suspect: they may have reappeared because a truncation was lost too.
  */
 function committedUpTo(log: PartitionLog, highWatermark: Offset): Offset {
   return highWatermark <= log.logEndOffset ? highWatermark : log.recoveryPoint

@@ -2,18 +2,18 @@ import { assert } from '../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch } from '../../src/base/ids.ts'
 import type { ErrorCode } from '../../src/wire/error-codes.ts'
 
-/** A change of the in-sync set that the controller has been asked for (AlterPartition). */
+/** An ISR change requested from the controller with AlterPartition. */
 export interface IsrProposal {
   readonly kind: 'expand' | 'shrink'
   readonly isr: readonly BrokerId[]
-  /** The proposed members with the broker epochs the leader knows them by; -1 when unknown (KIP-903). */
+  /** The proposed members and their broker epochs; -1 if unknown (KIP-903). */
   readonly members: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: number }[]
   readonly leaderEpoch: number
-  /** The partition epoch the change is based on: the controller compares and sets. */
+  /** The controller applies the change only if the partition epoch still matches. */
   readonly partitionEpoch: number
 }
 
-/** The controller's answer to a proposal. */
+/** The AlterPartition result for one partition. */
 export interface IsrAnswer {
   readonly error: ErrorCode
   readonly leaderEpoch: LeaderEpoch
@@ -22,10 +22,10 @@ export interface IsrAnswer {
 }
 
 /**
- * The in-sync replicas as a leader sees them. `committed` is what the controller is known to have
- * recorded and rules the min.insync.replicas check before an append. `maximal` adds the members of a
- * proposal whose fate is unknown: the high watermark has to wait for all of them, because the controller
- * may already elect any of them (KIP-497, invariant R9).
+ * The leader's view of the ISR. `committed` is the ISR that the controller has confirmed, and is
+ * used for the min.insync.replicas check before an append. `maximal` adds the members of a pending
+ * proposal. The high watermark waits for all of them, because the controller may already consider
+ * them electable (KIP-497).
  */
 export class InSyncSet {
   #committed: ReadonlySet<BrokerId>
@@ -45,7 +45,7 @@ export class InSyncSet {
     return this.#maximal
   }
 
-  /** The proposal in flight; one at a time. */
+  /** The pending proposal. There is at most one. */
   get proposal(): IsrProposal | null {
     return this.#proposal
   }
@@ -56,14 +56,14 @@ export class InSyncSet {
     this.#maximal = new Set([...this.#committed, ...proposal.isr])
   }
 
-  /** The controller's word, from an answer or from metadata; ends a proposal. */
+  /** Adopts the ISR from an AlterPartition response or from metadata, and clears the proposal. */
   commit(isr: readonly BrokerId[]): void {
     this.#committed = new Set(isr)
     this.#maximal = this.#committed
     this.#proposal = null
   }
 
-  /** The proposal is known never to have been applied. */
+  /** Discards a proposal that the controller is known not to have applied. */
   rollBack(): void {
     assert(this.#proposal !== null, 'only a proposal can be rolled back')
     this.#maximal = this.#committed

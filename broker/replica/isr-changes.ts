@@ -6,17 +6,16 @@ import type { IsrAnswer, IsrProposal } from './in-sync-set.ts'
 import type { ProposalBase } from './leader-role.ts'
 import type { Partition } from './partition.ts'
 
-/** A follower's fetch that passed all checks. */
+/** A follower fetch that has passed validation. */
 export interface AcceptedFetch {
   readonly brokerId: BrokerId
   readonly brokerEpoch: number
-  /** That the follower is in; the leader's own, or the fetch was not accepted. */
   readonly leaderEpoch: LeaderEpoch
   readonly offset: Offset
   readonly logStartOffset: Offset
 }
 
-/** On the leader: learns the follower's position, may ask for its admission and raise the high watermark. */
+/** Records a follower's position, which may expand the ISR and advance the high watermark. */
 export function onFollowerFetch(partition: Partition, fetch: AcceptedFetch): void {
   const role = partition.leaderRole
   const follower = role?.followers.get(fetch.brokerId)
@@ -44,7 +43,7 @@ export function onFollowerFetch(partition: Partition, fetch: AcceptedFetch): voi
   if (hasAdvanced || startBefore !== fetch.logStartOffset) partition.markChanged()
 }
 
-/** Asks the controller to drop members that lag too long. For the periodic check. */
+/** Proposes removing the followers that lag too long. Called periodically. */
 export function shrinkIsr(partition: Partition): void {
   const role = partition.leaderRole
   if (role === null) return
@@ -59,9 +58,9 @@ export function shrinkIsr(partition: Partition): void {
 }
 
 /**
- * The controller answered a proposal. `retry`: send the same proposal again, its fate is unknown. After
- * most refusals the proposal stays pending, and the maximal ISR large, until newer metadata comes: the
- * change may have been made by an earlier try. Only answers that prove it was not made roll it back.
+ * Handles the controller's response. `retry` means that the outcome is unknown and the proposal
+ * must be resent. After most errors the proposal stays pending until newer metadata arrives,
+ * because an earlier attempt may have succeeded. Only errors that rule this out roll it back.
  */
 export function onIsrAnswer(
   partition: Partition,

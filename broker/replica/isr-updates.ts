@@ -12,7 +12,7 @@ import { onIsrAnswer } from './isr-changes.ts'
 import type { Partition } from './partition.ts'
 import type { StepRunner } from './step-runner.ts'
 
-/** Sends an AlterPartition v3 to the active controller; `done` is called once, possibly at once. */
+/** Sends AlterPartition v3 to the active controller. Calls `done` once, possibly synchronously. */
 export type AlterPartitionSender = (
   request: Input<AlterPartitionRequest>,
   done: (error: Error | null, response: AlterPartitionResponse | null) => void,
@@ -31,12 +31,12 @@ interface Update {
   readonly proposal: IsrProposal
 }
 
-/** As Kafka's AlterPartitionManager. */
+/** The same backoff as Kafka's AlterPartitionManager. */
 const RETRY_BACKOFF_MS = 50
 
 /**
- * Carries proposed in-sync sets to the controller: one request of the broker at a time, with all that has
- * gathered meanwhile. Each partition has at most one proposal in flight, so the line is bounded by them.
+ * Sends ISR proposals to the controller in batches, with one request in flight. The queue is
+ * bounded because each partition has at most one pending proposal.
  */
 export class IsrUpdates {
   readonly #options: IsrUpdatesOptions
@@ -49,12 +49,12 @@ export class IsrUpdates {
     this.#options = options
   }
 
-  /** Puts a proposal in line; an older one of the partition, overtaken by metadata, is dropped. */
+  /** Queues a proposal, replacing any superseded one for the same partition. */
   submit(partition: Partition, proposal: IsrProposal): void {
     this.#waiting.set(partition.key, { partition, proposal })
   }
 
-  /** Sends what is in line unless a request is under way. Called at the end of each step. */
+  /** Sends the queued proposals unless a request is in flight. Called at the end of each step. */
   flush(): void {
     const isHeld = this.#isInFlight || this.#retryTimer !== null || this.#isClosed
     if (isHeld || this.#waiting.size === 0) return
@@ -107,7 +107,7 @@ export class IsrUpdates {
         partitionIndex: partition.partition,
         leaderEpoch: proposal.leaderEpoch,
         newIsrWithEpochs: proposal.members,
-        // A leader elected uncleanly has recovered as soon as it leads: there is nothing left to recover.
+        // Always RECOVERED, because an uncleanly elected leader has no recovery work to do.
         leaderRecoveryState: 0,
         partitionEpoch: proposal.partitionEpoch,
       }
@@ -121,7 +121,7 @@ export class IsrUpdates {
   }
 }
 
-/** Metadata may have settled the matter while the proposal was in line. */
+/** Newer metadata may have superseded the proposal while it was queued. */
 function isStillProposed(update: Update): boolean {
   return update.partition.leaderRole?.inSync.proposal === update.proposal
 }

@@ -3,28 +3,27 @@ import type { PartitionState } from '../metadata/image.ts'
 import { FollowerState } from './follower-state.ts'
 import { InSyncSet, type IsrProposal } from './in-sync-set.ts'
 
-/** What a leader must know of the other brokers. */
 export interface FollowerEligibility {
-  /** Unfenced, not shutting down, and known to the leader by the epoch it is registered with (KIP-903). */
+  /** The broker is unfenced, not shutting down, and fetches with its current epoch (KIP-903). */
   isEligible(brokerId: BrokerId, brokerEpoch: number | null): boolean
 }
 
 export interface LeaderRoleOptions {
   readonly brokerId: BrokerId
   readonly state: PartitionState
-  /** The leader's log end when the epoch began. */
+  /** The leader's log end offset at the start of the epoch. */
   readonly epochStartOffset: Offset
   readonly replicaLagTimeMaxMs: number
   readonly eligibility: FollowerEligibility
   readonly nowMs: number
   /**
-   * The role of the epoch just before, when this broker led then as well: no other leader can have made the
-   * followers truncate in between, so what is known of their offsets stays true.
+   * The role in the immediately preceding epoch, if this broker led it too. No other leader can
+   * have made the followers truncate since then, so their offsets remain valid.
    */
   readonly previous: LeaderRole | null
 }
 
-/** What is true of a partition only on its leader and within one leader epoch: the followers and the in-sync set. */
+/** Leader-only state for one leader epoch: the followers and the ISR. */
 export class LeaderRole {
   readonly leaderEpoch: LeaderEpoch
   readonly epochStartOffset: Offset
@@ -51,7 +50,7 @@ export class LeaderRole {
     return this.#followers
   }
 
-  /** Takes the assigned replicas: new ones begin unheard, those gone are forgotten. */
+  /** Applies the replica assignment. New followers start with unknown offsets. */
   assign(replicas: readonly BrokerId[], nowMs: number): void {
     for (const id of [...this.#followers.keys()]) {
       if (!replicas.includes(id)) this.#followers.delete(id)
@@ -63,10 +62,10 @@ export class LeaderRole {
   }
 
   /**
-   * How far the high watermark may be: the least log end among the leader, the maximal ISR, and those
-   * replicas that are caught up and about to join it (else the watermark runs away from a follower that the
-   * controller is just admitting). Null while the committed ISR is smaller than the effective
-   * min.insync.replicas: then nothing is committed at all (KIP-966, strict min ISR).
+   * The upper bound for the high watermark: the lowest log end offset among the leader, the maximal
+   * ISR and caught-up replicas that are about to join it. Without the last group, the high
+   * watermark could keep outrunning a joining follower. Returns null while the committed ISR is
+   * below the effective min.insync.replicas, because nothing may be committed then (KIP-966).
    */
   committedUpTo(logEndOffset: Offset, minInsyncReplicas: number, nowMs: number): Offset | null {
     if (this.inSync.committed.size < minInsyncReplicas) return null
@@ -80,7 +79,7 @@ export class LeaderRole {
     return upTo
   }
 
-  /** A proposal that admits `follower`, or null when it may not join, is in, or a proposal is in flight. */
+  /** A proposal that adds `follower`, or null if it cannot join now. */
   expansion(
     follower: FollowerState,
     highWatermark: Offset,
@@ -93,7 +92,7 @@ export class LeaderRole {
     return this.#proposal('expand', [...this.inSync.committed, follower.brokerId], base)
   }
 
-  /** A proposal without the members that lag longer than replica.lag.time.max.ms, or null. */
+  /** A proposal that removes the members lagging beyond replica.lag.time.max.ms, or null. */
   shrinking(logEndOffset: Offset, nowMs: number, base: ProposalBase): IsrProposal | null {
     if (this.inSync.proposal !== null) return null
     const kept = [...this.inSync.committed].filter((id) => {
@@ -125,7 +124,7 @@ export class LeaderRole {
 }
 
 export interface ProposalBase {
-  /** Epoch of the leader's own registration. */
+  /** The leader's own broker epoch. */
   readonly brokerEpoch: number
   readonly partitionEpoch: number
 }

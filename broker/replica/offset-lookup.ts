@@ -9,10 +9,10 @@ const CONSUMER_ID = -1
 const DEBUGGING_REPLICA_ID = -2
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
-/** OFFSET_NOT_AVAILABLE is understood from this version on; LEADER_NOT_AVAILABLE stands for it before. */
+/** First version with OFFSET_NOT_AVAILABLE. Older versions get LEADER_NOT_AVAILABLE. */
 const OFFSET_NOT_AVAILABLE_VERSION = 5
 
-/** Timestamps of ListOffsets with a meaning of their own, and the version each came with. */
+/** Special ListOffsets timestamps. `SPECIAL_SINCE` gives the first version that supports each. */
 const LATEST = -1
 const EARLIEST = -2
 const MAX_TIMESTAMP = -3
@@ -28,7 +28,6 @@ const SPECIAL_SINCE: ReadonlyMap<ExactInt64, number> = new Map([
   [EARLIEST_PENDING_UPLOAD, 11],
 ])
 
-/** A ListOffsets request. */
 export interface ListOffsetsInput {
   /** A broker id, -1 for a client, -2 for a debugging tool. */
   readonly replicaId: BrokerId
@@ -41,9 +40,9 @@ export interface ListOffsetsInput {
 export interface ListOffsetsEntry {
   readonly topic: string
   readonly partition: number
-  /** -1: unchecked. */
+  /** -1 skips the epoch check. */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** Milliseconds, or one of Kafka's special values below zero. */
+  /** Milliseconds, or one of Kafka's negative special values. */
   readonly timestamp: ExactInt64
 }
 
@@ -52,7 +51,7 @@ export interface ListOffsetsResult {
   readonly partition: number
   readonly error: ErrorCode
   readonly timestamp: ExactInt64
-  /** -1: there is no such record. */
+  /** -1 if no record matches. */
   readonly offset: Offset
   readonly leaderEpoch: LeaderEpoch
 }
@@ -65,7 +64,7 @@ interface Found {
 
 const NOTHING: Found = { offset: -1, timestampMs: -1, leaderEpoch: -1 }
 
-/** Answers a whole request in the order of its entries; a partition listed twice is INVALID_REQUEST. */
+/** Results are in the order of the entries. A partition listed twice gets INVALID_REQUEST. */
 export function lookUpOffsets(
   input: ListOffsetsInput,
   hosted: Pick<HostedPartitions, 'find'>,
@@ -84,9 +83,9 @@ export function lookUpOffsets(
 }
 
 /**
- * Answers one entry of ListOffsets. A client is told of an offset only below what it may fetch. While the
- * high watermark of a new leader lags behind the start of its epoch, "latest" is not answered to clients:
- * it could go back (KIP-207).
+ * Serves one ListOffsets entry. A client sees only offsets that it may fetch. While a new leader's
+ * high watermark is below its epoch start offset, clients cannot get the latest offset, because it
+ * could appear to move backwards (KIP-207).
  */
 export function lookUpOffset(
   partition: Partition,
@@ -125,7 +124,6 @@ export function lookUpOffset(
   }
 }
 
-/** The answer for a partition that cannot be asked. */
 export function offsetFailure(
   entry: Pick<ListOffsetsEntry, 'topic' | 'partition'>,
   error: ErrorCode,
@@ -166,7 +164,7 @@ function find(
   }
 }
 
-/** Where no record has a time, the first of them has the largest. */
+/** If no record has a timestamp, the first record counts as having the largest. */
 function firstOf({ log }: Partition): Found | null {
   const offset = log.logStartOffset
   if (offset >= log.logEndOffset) return null

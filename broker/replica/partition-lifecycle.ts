@@ -13,10 +13,10 @@ import type { ReplicaManagerOptions } from './replica-manager-options.ts'
 import type { StepRunner } from './step-runner.ts'
 import { isStorageFailure, type StorageFailure } from './storage-failure.ts'
 
-/** What a partition has become on this broker; `removed`: it is hosted no longer. */
+/** `removed` means that the partition was unassigned, deleted or taken offline. */
 export type LeadershipKind = 'leader' | 'follower' | 'removed'
 
-/** Told once for each leader epoch, after the waits of the epoch before have ended. */
+/** Called once per leader epoch, after the previous epoch's delayed operations have completed. */
 export type LeadershipListener = (
   partition: Partition,
   kind: LeadershipKind,
@@ -72,7 +72,7 @@ export class PartitionLifecycle {
     this.failDirectory(directory, error)
   }
 
-  /** All replicas in it are offline until the broker starts again; the other directories live on (KIP-112). */
+  /** The directory's replicas stay offline until restart; others are unaffected (KIP-112). */
   failDirectory(directory: LogDirectory, error: StorageFailure): void {
     if (!directory.isOnline) return
     directory.goOffline()
@@ -83,7 +83,7 @@ export class PartitionLifecycle {
     for (const partition of this.#hosted.in(directory)) this.#takeOffline(partition, error)
   }
 
-  /** The controller is told where the replica lies when the metadata has it elsewhere. */
+  /** Reports the replica's directory to the controller if the metadata has a different one. */
   reportDirectory(key: string, state: PartitionState): void {
     const actual = this.#hosted.actualDirectory(key)
     if (actual === null || !isNewsOfDirectory(state, this.#options.brokerId, actual)) return

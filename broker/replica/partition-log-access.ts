@@ -5,7 +5,7 @@ import { NO_RECORDS } from './fetch/fetch-result.ts'
 import type { AppendedTransaction, Partition } from './partition.ts'
 import type { ReplicaManager } from './replica-manager.ts'
 
-/** What a coordinator may do with the logs of its topic; has the shape its runtime declares. */
+/** A coordinator's access to the logs of its topic. It matches the coordinator runtime's type. */
 export interface PartitionLogAccess {
   append(
     partition: number,
@@ -28,9 +28,9 @@ export interface PartitionLogAccess {
 }
 
 /**
- * Gives a coordinator the logs of `topic`. `append` is made as acks=all and does not wait; the offsets and
- * `read` are for partitions that are hosted here. `maxBatchBytes` stands in for the topic's own
- * max.message.bytes until one of its partitions was used.
+ * `append` applies the checks of acks=all but does not wait. `read` and the offset getters require
+ * a hosted partition. `maxBatchBytes` applies until a partition has been accessed, and then the
+ * topic's max.message.bytes does.
  */
 export function partitionLogAccess(
   replicas: ReplicaManager,
@@ -57,7 +57,7 @@ export function partitionLogAccess(
     },
     logStartOffset: (index) => hosted(index).log.logStartOffset,
     logEndOffset: (index) => hosted(index).log.logEndOffset,
-    // A disk that fails takes the partition away in the middle of a step.
+    // A disk failure can take the partition offline in the middle of a step.
     highWatermark: (index) => replicas.partition(topic, index)?.log.highWatermark ?? 0,
     get maxBatchBytes() {
       return latest?.config.log.maxMessageBytes ?? maxBatchBytes

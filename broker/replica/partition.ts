@@ -17,16 +17,15 @@ import { LeaderRole, type FollowerEligibility } from './leader-role.ts'
 import type { StepRunner } from './step-runner.ts'
 import type { TopicConfig } from './topic-config.ts'
 
-/** What a partition needs of its broker. */
+/** Broker-wide dependencies shared by all partitions. */
 export interface PartitionContext {
   readonly brokerId: BrokerId
-  /** Epoch of this broker's registration. */
   readonly brokerEpoch: () => number
   readonly clock: Clock
   readonly events: EventSink
   readonly replicaLagTimeMaxMs: number
   readonly broker: (id: BrokerId) => BrokerRegistration | undefined
-  /** Asks the controller for a change of the in-sync set; `onIsrAnswer` is called with the outcome. */
+  /** Queues an AlterPartition request for an ISR change. */
   readonly proposeIsr: (partition: Partition, proposal: IsrProposal) => void
   readonly steps: StepRunner
 }
@@ -41,7 +40,7 @@ export interface PartitionOptions {
   readonly context: PartitionContext
 }
 
-/** What a change of role did; nothing when the state was older than what is known. */
+/** `isApplied` is false if the metadata was older than the partition's current state. */
 export interface RoleChange {
   readonly isApplied: boolean
   readonly isNewEpoch: boolean
@@ -53,9 +52,9 @@ const NOWHERE: Assignment = { replicas: [], directories: [] }
 const IGNORED: RoleChange = { isApplied: false, isNewEpoch: false }
 
 /**
- * One replica that this broker hosts: its role by the newest metadata, its log and, on the leader, the
- * in-sync set and the high watermark. Every step is synchronous and calls `surroundings.changed` last, when
- * the state is whole again (Kafka's Partition.scala).
+ * A replica hosted by this broker: its role, its log and, on the leader, the ISR and high watermark
+ * (Kafka's Partition). Methods are synchronous and call `markChanged` last, when the state is
+ * consistent again. See also `isr-changes.ts`, `follower/` and `fetch/partition-read.ts`.
  */
 export class Partition {
   readonly topic: string
@@ -103,7 +102,7 @@ export class Partition {
     return this.#role
   }
 
-  /** -1: there is none. */
+  /** -1 if the partition has no leader. */
   get leaderId(): BrokerId {
     return this.#leaderId
   }
@@ -133,14 +132,13 @@ export class Partition {
     return Math.min(this.#config.minInsyncReplicas, this.replicas.length)
   }
 
-  /** New settings of the topic. */
   configure(config: TopicConfig): void {
     this.#config = config
     this.log.updateConfig(config.log)
     if (this.advanceHighWatermark()) this.markChanged()
   }
 
-  /** The log has moved: this one, from another log directory, has the same in it. */
+  /** Switches to an identical log in another log directory. */
   replaceLog(log: PartitionLog): void {
     const { logEndOffset, highWatermark } = this.#log
     assert(log.logEndOffset === logEndOffset, `${this.key} ends where it did before its move`)
@@ -149,7 +147,7 @@ export class Partition {
     this.markChanged()
   }
 
-  /** Takes up leadership, or a new in-sync set or assignment within the epoch that is already led. */
+  /** Becomes the leader, or applies a new ISR or assignment within the current epoch. */
   makeLeader(state: PartitionState): RoleChange {
     if (!this.#isNews(state)) return IGNORED
     assert(state.leader === this.context.brokerId, `${this.key} is led by ${state.leader}`)
@@ -162,7 +160,7 @@ export class Partition {
     return { isApplied: true, isNewEpoch }
   }
 
-  /** Takes up following, also of nobody (leader -1). Truncation waits for the leader's word on epochs. */
+  /** Becomes a follower. Truncation waits until the leader reports a diverging epoch. */
   makeFollower(state: PartitionState): RoleChange {
     if (!this.#isNews(state)) return IGNORED
     assert(state.leader !== this.context.brokerId, `${this.key} is led by this broker`)
@@ -181,7 +179,7 @@ export class Partition {
     return { isApplied: true, isNewEpoch: isNewEpoch || wasLeader }
   }
 
-  /** This broker hosts the partition no longer; whoever still holds it finds that nobody leads. */
+  /** Stops hosting. Code that still holds this object sees a partition without a leader. */
   retire(): void {
     this.#role = null
     this.#leaderId = -1
@@ -190,8 +188,8 @@ export class Partition {
   }
 
   /**
-   * Why a request with `currentLeaderEpoch` (-1: unchecked) may not be served here, or NONE:
-   * FENCED_LEADER_EPOCH when it is older than the epoch here, UNKNOWN_LEADER_EPOCH when newer (KIP-320).
+   * Validates a request's leader epoch (KIP-320) and, if required, that this broker is the leader.
+   * An epoch of -1 is not checked.
    */
   accessError(currentLeaderEpoch: LeaderEpoch, needsLeader: boolean): ErrorCode {
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch < this.#leaderEpoch) {
@@ -234,14 +232,14 @@ export class Partition {
     return result
   }
 
-  /** On the leader: the guard for the first batch of a transaction; null when it is open here already. */
+  /** Returns the guard for a transaction's first batch, or null if it is already open here. */
   beginVerification(request: VerificationRequest): VerificationGuard | null {
     return this.log.beginVerification(request, this.context.clock.wallMs())
   }
 
   /**
-   * On the leader: the least log start of itself and of the followers whose brokers are alive (one that is dead takes
-   * the log start over when it comes back). Null when this broker does not lead.
+   * The lowest log start offset among the leader and its live followers; null on a follower. A
+   * fenced follower adopts the log start offset when it returns.
    */
   get lowWatermark(): Offset | null {
     if (this.#role === null) return null
@@ -254,8 +252,8 @@ export class Partition {
   }
 
   /**
-   * Raises the log start on the leader (DeleteRecords). POLICY_VIOLATION for a topic that is only compacted;
-   * OFFSET_OUT_OF_RANGE above the high watermark, since what is not committed may not be taken for deleted.
+   * Raises the log start offset for DeleteRecords. Returns POLICY_VIOLATION for a compact-only
+   * topic and OFFSET_OUT_OF_RANGE above the high watermark.
    */
   deleteRecordsBefore(offset: Offset): ErrorCode {
     if (this.#role === null) return ErrorCode.NOT_LEADER_OR_FOLLOWER
@@ -270,10 +268,7 @@ export class Partition {
     return error
   }
 
-  /**
-   * Whether everything below `offset` is committed; null while it is not. NOT_ENOUGH_REPLICAS_AFTER_APPEND
-   * when it is, but too few replicas are in sync for the promise of acks=all.
-   */
+  /** The acks=all result for the records below `offset`, or null while they are uncommitted. */
   commitOutcome(offset: Offset): ErrorCode | null {
     const role = this.#role
     if (role === null) return ErrorCode.NOT_LEADER_OR_FOLLOWER
@@ -282,13 +277,13 @@ export class Partition {
     return hasEnough ? ErrorCode.NONE : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
   }
 
-  /** Whether a request comes from an earlier registration of a broker than the newest one known (KIP-903). */
+  /** Whether a request carries an older broker epoch than the current registration (KIP-903). */
   isFromPastLife(brokerId: BrokerId, brokerEpoch: number): boolean {
     const broker = this.context.broker(brokerId)
     return brokerEpoch !== -1 && broker !== undefined && brokerEpoch < broker.epoch
   }
 
-  /** Other brokers' registrations changed: who was waited for may no longer count. */
+  /** A follower that was holding back the high watermark may have become ineligible. */
   onBrokersChanged(): void {
     if (this.advanceHighWatermark()) this.markChanged()
   }
@@ -303,7 +298,7 @@ export class Partition {
     this.markChanged()
   }
 
-  /** True when the high watermark of the leader has moved; it never moves back. */
+  /** Returns whether the leader's high watermark advanced. It never moves backwards. */
   advanceHighWatermark(): boolean {
     const role = this.#role
     if (role === null) return false
@@ -326,7 +321,7 @@ export class Partition {
     this.context.steps.partitionChanged(this.key)
   }
 
-  /** An event of this partition, for parts of the replication layer that have no sink of their own. */
+  /** Emits an event with this partition's topic, index and leader epoch. */
   emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
     const { topic, partition } = this
     this.context.events.emit(kind, {
@@ -338,8 +333,9 @@ export class Partition {
   }
 
   /**
-   * Older states are ignored. This broker takes up its partitions when its metadata are at its registration, so no
-   * record of its log is of a later epoch, unless a bit of it, which no CRC covers, has flipped on the disk.
+   * Returns false for stale metadata. Partitions are opened only after the metadata has caught up
+   * with this broker's registration, so a later epoch in the log means disk corruption: the batch
+   * CRC does not cover the leader epoch.
    */
   #isNews(state: PartitionState): boolean {
     if (state.leaderEpoch < this.#leaderEpoch) return false
@@ -365,8 +361,8 @@ export class Partition {
     this.#leaderEpoch = state.leaderEpoch
     this.#assignment = state
     const epochStartOffset = this.log.logEndOffset
-    // Followers may have entries of a later epoch than any in this log. They find where to cut
-    // only if the new epoch and its start are known before its first record is (KIP-279).
+    // Followers may have records from an epoch that this log lacks. To find their truncation offset
+    // they need the new epoch's start offset before its first record is written (KIP-279).
     if (this.log.latestEpoch < state.leaderEpoch) {
       this.log.startEpoch(state.leaderEpoch, epochStartOffset)
     }
@@ -384,8 +380,8 @@ export class Partition {
 
   #continueLeading(role: LeaderRole, state: PartitionState): void {
     this.#assignment = state
-    // The same partition epoch is news only about the assignment: the in-sync set of it came with the
-    // controller's answer, and a proposal made since then must not be forgotten.
+    // With an unchanged partition epoch, the ISR already arrived in an AlterPartition response.
+    // Applying it again would discard a newer proposal.
     if (state.partitionEpoch > this.#partitionEpoch) this.#adoptIsr(role, state.isr)
     role.assign(state.replicas, this.#nowMs())
   }

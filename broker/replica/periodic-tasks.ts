@@ -2,13 +2,13 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { StepRunner } from './step-runner.ts'
 
 export interface PeriodicTask {
-  /** `Number.MAX_SAFE_INTEGER` and more, Kafka's way to say so, is never. */
+  /** `Number.MAX_SAFE_INTEGER` or more disables the task, like Long.MAX_VALUE in Kafka. */
   readonly everyMs: number
   readonly tag: string
   readonly run: () => void
 }
 
-/** Steps that are run again and again until the end. */
+/** Runs each task repeatedly, as a step, until closed. */
 export class PeriodicTasks {
   readonly #clock: Clock
   readonly #steps: StepRunner

@@ -1,12 +1,11 @@
 import { assert } from '../../src/base/assert.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 
-/** `ready`: nothing is left to wait for; `expired`: the deadline came first; `closed`: the broker goes away. */
+/** `expired` means that the deadline passed, and `closed` that the broker is shutting down. */
 export type CompletionReason = 'ready' | 'expired' | 'closed'
 
-/** Something that waits for a change of one of some partitions. */
 export interface DelayedOperation {
-  /** Looks again after `key` changed; null is the first look. Must be cheap and must not answer. */
+  /** Called with null initially and then with each changed key. Must be cheap and not respond. */
   isReady(key: string | null): boolean
   /** Called exactly once. */
   complete(reason: CompletionReason): void
@@ -16,7 +15,7 @@ export interface PurgatoryOptions {
   readonly clock: Clock
   /** Names the timers in traces. */
   readonly name: string
-  /** Operations that may wait; one more is completed as expired at once. */
+  /** Maximum number of waiting operations. Further ones expire immediately. */
   readonly limit: number
 }
 
@@ -24,14 +23,14 @@ interface Entry {
   readonly operation: DelayedOperation
   readonly keys: readonly string[]
   readonly deadlineMs: number
-  /** Those that wait as long as it does; null when it waits without a deadline. */
+  /** Null if the operation has no deadline. */
   readonly cohort: Cohort | null
   isDone: boolean
 }
 
 /**
- * The entries of one time-out. They expire in the order in which they came, so one timer, set for the first,
- * serves all: nearly all are ready before, and a timer for each would be set in vain.
+ * The entries that share a timeout. They expire in arrival order, so one timer serves them all.
+ * Most entries complete early, which would make a timer per entry wasteful.
  */
 interface Cohort {
   readonly timeoutMs: number
@@ -40,9 +39,9 @@ interface Cohort {
 }
 
 /**
- * Where requests wait. An entry is found by the keys (partitions) it depends on and is completed once: when
- * it becomes ready, at its deadline, or when the purgatory closes. A completion may cause further changes:
- * their keys are queued and looked at after it, so nothing is nested.
+ * Holds delayed operations, indexed by the partitions they wait on. Each completes once: when it is
+ * ready, at its deadline or on close. Changes caused by a completion are queued and checked
+ * afterwards, so checks never nest.
  */
 export class Purgatory {
   readonly #options: PurgatoryOptions
@@ -58,12 +57,11 @@ export class Purgatory {
     this.#options = options
   }
 
-  /** Operations that wait now. */
   get size(): number {
     return this.#size
   }
 
-  /** Completes a ready operation at once; keeps any other until a key changes or `timeoutMs` have passed. */
+  /** Completes the operation now if it is ready, and otherwise waits up to `timeoutMs`. */
   watch(operation: DelayedOperation, keys: readonly string[], timeoutMs: number): void {
     if (operation.isReady(null)) return operation.complete('ready')
     if (this.#isClosed) return operation.complete('closed')
@@ -78,7 +76,7 @@ export class Purgatory {
     if (cohort.timer === null) this.#wakeAfter(cohort, cohort.timeoutMs)
   }
 
-  /** `key` changed: completes what waits on it and is ready now. */
+  /** Completes the operations that wait on `key` and are now ready. */
   check(key: string): void {
     if (!this.#byKey.has(key)) return
     this.#changedKeys.add(key)
@@ -94,7 +92,7 @@ export class Purgatory {
     }
   }
 
-  /** Completes all that wait; later operations complete at once. */
+  /** Completes all waiting operations. Later ones complete immediately. */
   close(): void {
     this.#isClosed = true
     const entries = new Set([...this.#byKey.values()].flatMap((watchers) => [...watchers]))
@@ -120,7 +118,7 @@ export class Purgatory {
     })
   }
 
-  /** Completes what is due and waits for the next; a cohort without entries is given up. */
+  /** Expires the due entries and sets the timer for the next. Drops an empty cohort. */
   #expire(cohort: Cohort): void {
     const nowMs = this.#options.clock.monoMs()
     for (const entry of cohort.entries) {

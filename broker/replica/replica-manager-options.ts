@@ -11,10 +11,9 @@ import type { AlterPartitionSender } from './isr-updates.ts'
 import type { LogDirectories, LogDirectory } from './log-manager/log-directories.ts'
 import type { StorageFailure } from './storage-failure.ts'
 
-/** What the replicas of a broker need of it. */
 export interface ReplicaManagerOptions {
   readonly brokerId: BrokerId
-  /** Epoch of this broker's registration, -1 before there is one. */
+  /** This broker's epoch; -1 before it has registered. */
   readonly brokerEpoch: () => number
   readonly config: Config
   readonly clock: Clock
@@ -26,13 +25,13 @@ export interface ReplicaManagerOptions {
   readonly image: () => MetadataImage
   readonly alterPartition: AlterPartitionSender
   readonly interBrokerListenerName: string
-  /** For segment.jitter.ms and names of folders. */
+  /** Used for segment.jitter.ms and folder names. */
   readonly random: Random
   /**
-   * A log directory has failed, as it was in use or when a log in it was opened; it and its partitions are offline from
-   * now on. Kafka halts a broker whose last log directory fails; whether to do so is the caller's choice.
+   * Called when a log directory and its partitions go offline. Kafka halts a broker whose last log
+   * directory fails; here the caller decides.
    */
   readonly onDirectoryFailure?: (directory: LogDirectory, error: StorageFailure) => void
-  /** The metadata has a replica elsewhere than in this log directory (LOST: in one that is offline), where it is. */
+  /** Reports a replica's actual directory (LOST if unknown) when the metadata disagrees. */
   readonly assignDirectory?: (state: PartitionState, directoryId: Uuid) => void
 }

@@ -27,8 +27,8 @@ import { StepRunner } from './step-runner.ts'
 import { isStorageFailure, readVerified, type StorageFailure } from './storage-failure.ts'
 
 /**
- * All replicas of one broker. Every entry is one step: it changes state, and at its end the requests that
- * wait for what changed are looked at, proposals and fetches are sent, and listeners are told.
+ * The entry point to the broker's replicas. It wires the replication components together and runs
+ * each call that changes state as one step of the `StepRunner`.
  */
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions
@@ -112,7 +112,7 @@ export class ReplicaManager {
     })
   }
 
-  /** Requests that wait: for the high watermark, for data. */
+  /** The number of requests in each purgatory. */
   get waitingCounts(): { readonly produce: number; readonly fetch: number } {
     return { produce: this.#steps.producePurgatory.size, fetch: this.#steps.fetchPurgatory.size }
   }
@@ -125,41 +125,38 @@ export class ReplicaManager {
     return this.#hosted.in(directory)
   }
 
-  /** Copies of replicas that are on their way to the directory. */
   futuresIn(directory: LogDirectory): readonly FutureLog[] {
     return this.#logs.moves.futuresIn(directory)
   }
 
-  /** AlterReplicaLogDirs of one replica; what is begun goes on after it. */
+  /** Starts an AlterReplicaLogDirs move, which continues in the background. */
   alterLogDirectory(topic: string, index: number, path: string): ErrorCode {
     const key = topicPartitionKey(topic, index)
     return this.#steps.run(() => this.#logs.moves.alter(topic, index, key, path))
   }
 
-  /** The directory cannot be used: it goes offline with all that lies in it. */
+  /** Takes the directory and all its replicas offline. */
   failDirectory(directory: LogDirectory, error: StorageFailure): void {
     this.#steps.run(() => this.#lifecycle.failDirectory(directory, error))
   }
 
-  /** DeleteRecords: see `DeleteRecordsInput`. */
   deleteRecords(input: DeleteRecordsInput): void {
     this.#steps.run(() => this.#deletions.deleteRecords(input))
   }
 
-  /** `listener` hears of every role taken up or lost from now on. */
   onLeadership(listener: LeadershipListener): void {
     this.#lifecycle.onLeadership(listener)
   }
 
-  /** `listener` hears the key of every partition that changed, after the requests that wait for it here. */
+  /** Calls `listener` with the key of each changed partition, after the purgatory checks. */
   onChange(listener: (key: string) => void): void {
     this.#steps.onChange(listener)
   }
 
   /**
-   * Takes up all partitions that `image` assigns to this broker. To be called once, when the image has caught
-   * up with the metadata log (it holds this broker's newest registration): older states must not be acted on.
-   * Until then `applyDelta` does nothing.
+   * Opens the partitions that `image` assigns to this broker. Call it once the image includes this
+   * broker's latest registration, because older partition states must not be acted on. Until then
+   * `applyDelta` does nothing.
    */
   start(image: MetadataImage): void {
     if (this.#isStarted || this.#isClosed) return
@@ -180,13 +177,12 @@ export class ReplicaManager {
     for (const task of this.#logs.periodicTasks()) this.#tasks.repeat(task)
   }
 
-  /** Follows published metadata: roles, assignments, removed topics, topic settings, brokers. */
   applyDelta(delta: MetadataDelta, image: MetadataImage): void {
     if (!this.#isStarted || this.#isClosed) return
     this.#steps.run(() => this.#lifecycle.applyDelta(delta, image))
   }
 
-  /** The broker's settings have changed, and with them the defaults of its topics. */
+  /** Reloads topic configurations after a change to the broker defaults. */
   onConfigsChanged(): void {
     if (!this.#isStarted || this.#isClosed) return
     this.#steps.run(() => {
@@ -194,12 +190,12 @@ export class ReplicaManager {
     })
   }
 
-  /** Compacts now what may be compacted; active segments are closed first. `done` is called once. */
+  /** Rolls and compacts every compacted log now. Calls `done` once. */
   compactAll(done: (summary: CompactionSummary) => void): void {
     this.#steps.run(() => this.#logs.cleaner.compactAll(done))
   }
 
-  /** Applies retention now. Returns how many segments went. */
+  /** Applies retention now and returns the number of deleted segments. */
   retainAll(): number {
     return this.#steps.run(() => this.#logs.deleteOldSegments())
   }
@@ -208,7 +204,6 @@ export class ReplicaManager {
     this.#logs.removals.removeAll()
   }
 
-  /** Produce: see `AppendInput`. */
   append(input: AppendInput): void {
     const { transaction } = input
     this.#steps.run(() => {
@@ -217,14 +212,13 @@ export class ReplicaManager {
     })
   }
 
-  /** For coordinators: see `TransactionalAppends.verifyOne`. */
   verifyTransaction(...question: Parameters<TransactionalAppends['verifyOne']>): void {
     this.#steps.run(() => this.#transactions.verifyOne(...question))
   }
 
   /**
-   * For coordinators: appends one batch as acks=all does, without waiting. `lastOffset` is -1 on an error;
-   * NOT_LEADER_OR_FOLLOWER when this broker does not lead in `leaderEpoch`.
+   * Appends a coordinator's batch with the checks of acks=all, without waiting. Returns
+   * NOT_LEADER_OR_FOLLOWER unless this broker leads in `leaderEpoch`. `lastOffset` is -1 on error.
    */
   appendAsCoordinator(
     topic: string,
@@ -242,8 +236,8 @@ export class ReplicaManager {
   }
 
   /**
-   * For coordinators: whole batches from `offset` of a hosted partition to its log end, all of them sound, for what a
-   * coordinator believes it tells to clients. Throws what else the disk gives, which takes the partition offline.
+   * Reads batches for a coordinator. CRCs are verified because the coordinator serves this state to
+   * clients. A storage failure takes the partition offline and is rethrown.
    */
   readAsCoordinator(partition: Partition, offset: Offset, maxBytes: number): Buffer {
     try {
@@ -255,27 +249,23 @@ export class ReplicaManager {
     }
   }
 
-  /** Fetch, of consumers and followers; `respond` is called once, possibly at once. */
+  /** Calls `respond` once, possibly synchronously. */
   fetch(input: FetchInput, respond: FetchRespond): void {
     this.#steps.run(() => this.#fetches.fetch(input, respond))
   }
 
-  /** ListOffsets, answered in the order of the entries; a partition listed twice is INVALID_REQUEST. */
   listOffsets(input: ListOffsetsInput): readonly ListOffsetsResult[] {
     return lookUpOffsets(input, this.#hosted)
   }
 
-  /** OffsetForLeaderEpoch, answered in the order of the entries. */
   offsetForLeaderEpoch(entries: readonly EpochEntry[]): readonly EpochResult[] {
     return lookUpEpochs(entries, this.#hosted)
   }
 
-  /** The hosted partitions as they are; no copy is made. */
   hosted(): readonly Partition[] {
     return this.#hosted.values()
   }
 
-  /** By `topic-partition`, or null. */
   hostedByKey(key: string): Partition | null {
     return this.#hosted.get(key)
   }
@@ -284,12 +274,11 @@ export class ReplicaManager {
     return this.#hosted.directoryOf(partition).path
   }
 
-  /** The hosted partition, or null. */
   partition(topic: string, index: number): Partition | null {
     return this.#hosted.get(topicPartitionKey(topic, index))
   }
 
-  /** Why there is no such partition here. */
+  /** The error code for a partition that is not hosted here. */
   absenceOf(topic: string, index: number): ErrorCode {
     return this.#hosted.find(topic, index).error
   }
@@ -299,9 +288,8 @@ export class ReplicaManager {
   }
 
   /**
-   * For coordinators: calls `done` once, possibly at once. NONE when the high watermark is above `offset`
-   * while this broker leads in `leaderEpoch`; NOT_LEADER_OR_FOLLOWER when it does not (any more);
-   * REQUEST_TIMED_OUT after `timeoutMs`.
+   * Calls `done` once, possibly synchronously: with NONE when the high watermark passes `offset`,
+   * NOT_LEADER_OR_FOLLOWER if this broker does not lead in `leaderEpoch`, or REQUEST_TIMED_OUT.
    */
   whenCommitted(
     topic: string,
@@ -316,15 +304,14 @@ export class ReplicaManager {
     this.#produces.whenCommitted(partition, offset, leaderEpoch, timeoutMs, done)
   }
 
-  /** Writes all that `close` would, and goes on. Throws `DiskError`. */
+  /** Writes the same checkpoints as `close` but keeps running. Throws `DiskError`. */
   checkpoint(): void {
     this.#logs.checkpoint()
   }
 
   /**
-   * Ends in order: all that waits is answered, logs are flushed, checkpoints written and synced, files closed;
-   * then `done`. After it the caller may write its clean-shutdown mark, unless `error` says that the disk
-   * or the store refused.
+   * Shuts down cleanly: completes delayed operations, then flushes, checkpoints and closes the
+   * logs. If `done` receives no error, the caller may write its clean shutdown marker.
    */
   close(done: (error: Error | null) => void = () => {}): void {
     if (this.#isClosed) return done(null)

@@ -7,8 +7,8 @@ const MAX_DELAYED_DELETIONS = 10_000
 
 /**
  * Defers the effects of partition changes until the replica state is consistent, like Kafka's
- * ActionQueue. A step is the synchronous handling of one request, timer or I/O completion. When
- * the outermost step ends, the runner checks the purgatories for each changed partition, notifies
+ * ActionQueue. A step is the synchronous handling of one request, timer or I/O completion. When the
+ * outermost step ends, the runner checks the purgatories for each changed partition, notifies
  * listeners and flushes outgoing requests.
  */
 export class StepRunner {

@@ -3,14 +3,14 @@ import type { Offset } from '../../src/base/ids.ts'
 import { batchSizeBytes, isBatchCrcValid } from '../../src/wire/record-batch.ts'
 import type { Partition } from './partition.ts'
 
-/** Errors that take one partition offline on this broker (KAFKA_STORAGE_ERROR); all others are bugs. */
+/** Errors that take a replica offline (KAFKA_STORAGE_ERROR). Any other exception is a bug. */
 export type StorageFailure = DiskError | CorruptionError
 
 export function isStorageFailure(error: unknown): error is StorageFailure {
   return error instanceof DiskError || error instanceof CorruptionError
 }
 
-/** Runs `fn` and gives the failure of the storage in it, or null. */
+/** Runs `fn` and returns the storage failure it throws, or null. */
 export function storageFailureOf(fn: () => void): StorageFailure | null {
   try {
     fn()

@@ -3,7 +3,6 @@ import { parseConfigValue, type ConfigType, type ConfigValue } from '../../src/b
 import type { CodecId } from '../../src/wire/record-batch.ts'
 import type { LogConfig } from '../log/log-config.ts'
 
-/** The settings of one topic: the broker's defaults with the topic's own values over them. */
 export interface TopicConfig {
   readonly log: LogConfig
   readonly minInsyncReplicas: number
@@ -15,9 +14,9 @@ const MINUTE_MS = 60_000
 const HOUR_MS = 3_600_000
 
 /**
- * Reads the settings of a topic. `overrides` are the topic's own values under Kafka's topic names; what is
- * missing there comes from the broker's synonym (`segment.bytes` from `log.segment.bytes`). The controller
- * has checked the texts; one that cannot be read all the same leaves the default.
+ * Resolves a topic's configuration. A setting missing from `overrides` comes from its broker
+ * synonym, such as `log.segment.bytes` for `segment.bytes`. The controller validates overrides; one
+ * that still cannot be parsed falls back to the default.
  */
 export function topicConfigOf(config: Config, overrides: ReadonlyMap<string, string>): TopicConfig {
   const own = new Overrides(overrides)
@@ -109,18 +108,16 @@ function flushingOf(own: Overrides, config: Config): Pick<LogConfig, 'flushMessa
   }
 }
 
-/** log.roll.jitter.ms, else log.roll.jitter.hours. */
 function rollJitterMs(config: Config): number {
   const own = config.nullableNumber('log.roll.jitter.ms')
   return own ?? config.int('log.roll.jitter.hours') * HOUR_MS
 }
 
-/** log.roll.ms, else log.roll.hours. */
 function rollMs(config: Config): number {
   return config.nullableNumber('log.roll.ms') ?? config.int('log.roll.hours') * HOUR_MS
 }
 
-/** log.retention.ms, else minutes, else hours; below zero is -1, without limit. */
+/** Any negative value means unlimited and is returned as -1. */
 function retentionMs(config: Config): number {
   const minutes = config.nullableNumber('log.retention.minutes')
   const retention =

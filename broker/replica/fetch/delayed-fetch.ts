@@ -8,13 +8,12 @@ import type { DelayedOperation } from '../purgatory.ts'
 export interface DelayedFetchOptions {
   readonly reader: PartitionReader
   readonly entries: readonly FetchEntry[]
-  /** Of the entries: what `isReady` will be told. */
+  /** The `topic-partition` key of each entry. */
   readonly keys: readonly string[]
   readonly minBytes: number
-  /** What the first read of each entry gave. */
   readonly firstResults: readonly FetchPartitionResult[]
   readonly find: (entry: FetchEntry) => Partition | null
-  /** Reads again and answers. */
+  /** Reads again and sends the response. */
   readonly finish: () => void
 }
 
@@ -22,16 +21,16 @@ interface Waiting {
   readonly entry: FetchEntry
   readonly leaderEpoch: LeaderEpoch
   readonly wasLeader: boolean
-  /** Bytes counted so far, and up to which offset. */
+  /** Bytes available below `countedTo`. */
   bytes: number
   countedTo: Offset
 }
 
 /**
- * A Fetch that waits for min bytes. It is ready when enough can be read or when waiting cannot add to the
- * answer: the partition is gone, its leader or epoch changed, its log was cut below the position, or the
- * position is in an older segment than the end, as one read stops at a segment's end. Bytes are counted once
- * each, from where the last look ended.
+ * A Fetch request that waits for `minBytes`. It also completes when waiting cannot improve the
+ * response: the partition is gone, its leader or epoch changed, the fetch offset is no longer in
+ * the log, or the fetch offset is in an older segment (a read stops at the end of a segment). Each
+ * check counts only the bytes added since the previous one.
  */
 export class DelayedFetch implements DelayedOperation {
   readonly #options: DelayedFetchOptions
@@ -85,7 +84,7 @@ export class DelayedFetch implements DelayedOperation {
     return this.#hasEnough()
   }
 
-  /** DeleteRecords waits for followers to hear of the log start: one answer is enough, they take it over at once. */
+  /** DeleteRecords waits for followers to learn a new log start offset, so send it promptly. */
   #isNewStart(partition: Partition, { logStartOffset }: FetchEntry): boolean {
     const isKnown = this.#options.reader.kind === 'follower' && logStartOffset >= 0
     return isKnown && partition.log.logStartOffset > logStartOffset

@@ -15,7 +15,7 @@ import {
 import { readPartition, type PartitionRead, type PartitionReader } from './partition-read.ts'
 import type { ReplicaSelector } from './replica-selector.ts'
 
-/** From this version on a consumer may read from a follower (KIP-392). */
+/** First Fetch version that lets a consumer read from a follower (KIP-392). */
 const FOLLOWER_READ_VERSION = 11
 
 export interface FetchServiceOptions {
@@ -23,14 +23,14 @@ export interface FetchServiceOptions {
   /** fetch.max.bytes. */
   readonly maxBytes: number
   readonly hosted: Pick<HostedPartitions, 'find'>
-  /** Of replica.selector.class; null: all consumers read from leaders. */
+  /** From replica.selector.class. If null, all consumers read from leaders. */
   readonly selector: ReplicaSelector | null
   readonly lifecycle: Pick<PartitionLifecycle, 'onStorageFailure'>
 }
 
 export type FetchRespond = (results: readonly FetchPartitionResult[]) => void
 
-/** Reads for Fetch requests, of consumers and followers, and lets those wait that ask for more than there is. */
+/** Serves Fetch requests from consumers and followers. */
 export class FetchService {
   readonly #options: FetchServiceOptions
 
@@ -39,8 +39,9 @@ export class FetchService {
   }
 
   /**
-   * Answers at once when there is enough, an error, a divergence or no wish to wait; else at the first change
-   * that makes it so, or after `maxWaitMs`. Results are in the order of the entries.
+   * Responds immediately if `minBytes` are available, `maxWaitMs` is 0, or a partition has an
+   * error, a diverging epoch or a preferred replica. Otherwise the request waits in the purgatory.
+   * Results are in the order of the entries.
    */
   fetch(input: FetchInput, respond: FetchRespond): void {
     const maxBytes = Math.min(input.maxBytes, this.#options.maxBytes)
@@ -61,7 +62,7 @@ export class FetchService {
     this.#options.purgatory.watch(operation, keys, input.maxWaitMs)
   }
 
-  /** Reads in order: the first batch of the answer may break the limits, then what does not fit is left out. */
+  /** Only the first batch of the response may exceed the size limits (KIP-74). */
   #read(
     input: FetchInput,
     reader: PartitionReader,

@@ -4,11 +4,11 @@ import { ZERO_UUID, type Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { FetchEntry, FetchPartitionResult } from './fetch-result.ts'
 
-/** A partition that a request wants, with what its session has told of it last; -1 before. */
+/** A requested partition and the offsets last sent for it in this session (initially -1). */
 export interface SessionPartition {
-  /** By topic id where the request has one, else by name. */
+  /** Based on the topic ID if the request has one, otherwise on the name. */
   readonly key: string
-  /** As the newest request has it; `topic` is the name that was found for the id, or ''. */
+  /** From the latest request. `topic` is '' if the topic ID could not be resolved. */
   entry: FetchEntry
   highWatermark: Offset
   logStartOffset: Offset
@@ -19,14 +19,14 @@ export type PartitionRef = Pick<FetchEntry, 'topic' | 'topicId' | 'partition'>
 const EPOCH_MAX = 2_147_483_647
 const UNKNOWN_OFFSET = -1
 
-/** After 2147483647 comes 1, since 0 asks for a new session. */
+/** The epoch wraps to 1, because 0 requests a new session. */
 export function nextSessionEpoch(epoch: number): number {
   return epoch === EPOCH_MAX ? 1 : epoch + 1
 }
 
 /**
- * What one fetcher reads from this broker (KIP-227): its partitions in the order in which they are read, and what it
- * was told of each. A partition that gave records goes to the end, so that none is starved by a byte limit.
+ * An incremental fetch session (KIP-227). A partition that returned records moves to the end of the
+ * read order, so that the response size limit cannot starve the others.
  */
 export class FetchSession {
   readonly id: number
@@ -34,7 +34,7 @@ export class FetchSession {
   readonly usesTopicIds: boolean
   readonly createdAtMs: number
   lastUsedMs: number
-  /** That the next request must carry. */
+  /** The epoch that the next request must carry. */
   epoch = 1
   readonly #partitions = new Map<string, SessionPartition>()
 
@@ -54,12 +54,12 @@ export class FetchSession {
     return this.#partitions.size
   }
 
-  /** In the order in which they are to be read. */
+  /** The partitions in read order. */
   get partitions(): readonly SessionPartition[] {
     return [...this.#partitions.values()]
   }
 
-  /** Adds and changes, then forgets: a partition that is in both lists is gone, as in Kafka. */
+  /** A partition in both lists is removed, as in Kafka. */
   update(wanted: readonly FetchEntry[], forgotten: readonly PartitionRef[]): void {
     for (const entry of wanted) {
       const key = sessionKey(entry)
@@ -71,8 +71,8 @@ export class FetchSession {
   }
 
   /**
-   * The part of the results that is news. Left out is what has no records, no error and the high watermark and log start
-   * that were told before. After an error or a divergence the partition is told again whatever it holds.
+   * Returns the results that an incremental response must include: those with records, an error, a
+   * diverging epoch, a preferred replica or changed offsets.
    */
   takeNews(
     asked: readonly SessionPartition[],
@@ -101,7 +101,7 @@ export function newSessionPartition(entry: FetchEntry): SessionPartition {
   }
 }
 
-/** Notes what an answer tells of a partition. True when it is more than was told before. */
+/** Caches the offsets of a result and returns whether the response must include it. */
 export function noteResult(partition: SessionPartition, result: FetchPartitionResult): boolean {
   const isGood = result.error === ErrorCode.NONE
   const highWatermark = isGood ? result.highWatermark : UNKNOWN_OFFSET

@@ -11,35 +11,33 @@ import {
   type SessionPartition,
 } from './fetch-session.ts'
 
-/** Kafka's min.incremental.fetch.session.eviction.ms, a constant there too. */
+/** Kafka's min.incremental.fetch.session.eviction.ms, which is not configurable there either. */
 export const SESSION_EVICTION_MS = 120_000
 const NO_SESSION = 0
-/** Of a request that wants a session, and of one that wants none (or ends the one it names). */
+/** INITIAL_EPOCH requests a new session. FINAL_EPOCH requests none and closes the named one. */
 const INITIAL_EPOCH = 0
 const FINAL_EPOCH = -1
 
-/** What a Fetch request says about sessions and partitions. */
 export interface FetchSessionRequest {
   readonly sessionId: number
   readonly sessionEpoch: number
   readonly isFollower: boolean
-  /** Fetch version 13 and above: the entries have topic ids and no names. */
+  /** From Fetch version 13, entries have topic IDs instead of names. */
   readonly usesTopicIds: boolean
   readonly wanted: readonly FetchEntry[]
   readonly forgotten: readonly PartitionRef[]
 }
 
-/** What of the results is to be answered, and in which session. */
 export interface FetchSessionAnswer {
   readonly error: ErrorCode
   readonly sessionId: number
   readonly results: readonly FetchPartitionResult[]
 }
 
-/** A request that may be served: what to read, and how its answer is made. */
+/** The partitions to read for one request, and the way to build its response. */
 export interface FetchContext {
   readonly partitions: readonly SessionPartition[]
-  /** `results` belong to `asked` one by one: the partitions of this context, in any order. Once. */
+  /** Call once. `results` is parallel to the first argument: `partitions` in any order. */
   answer(
     asked: readonly SessionPartition[],
     results: readonly FetchPartitionResult[],
@@ -54,14 +52,14 @@ export interface FetchSessionsOptions {
 }
 
 /**
- * The incremental fetch sessions of one broker (KIP-227), followers' and consumers'. When there is no room, a session
- * that was idle for two minutes makes place, or else the least valuable one of two minutes of age: followers' sessions
- * count more than others, then larger ones more than smaller ones. A follower need not wait that time to displace a
- * session that is none. Who gets no session is answered in full, with session id 0.
+ * The broker's fetch session cache (KIP-227). When it is full, a session idle for two minutes is
+ * evicted, or else the least valuable session that is at least two minutes old. Follower sessions
+ * rank above consumer sessions, then larger above smaller. A follower may evict a consumer session
+ * of any age. A fetcher that gets no session receives full responses with session ID 0.
  */
 export class FetchSessions {
   readonly #options: FetchSessionsOptions
-  /** The session that was used longest ago comes first. */
+  /** Ordered from least to most recently used. */
   readonly #sessions = new Map<number, FetchSession>()
 
   constructor(options: FetchSessionsOptions) {
@@ -72,7 +70,7 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
-  /** What the request wants in all, or the error that its whole answer consists of. */
+  /** Returns the request's fetch context, or a top-level error code. */
   open(request: FetchSessionRequest): FetchContext | ErrorCode {
     const { sessionId, sessionEpoch } = request
     if (sessionEpoch !== INITIAL_EPOCH && sessionEpoch !== FINAL_EPOCH) {
@@ -98,7 +96,7 @@ export class FetchSessions {
     return {
       partitions: session.partitions,
       answer: (asked, results) =>
-        // A later request of the session has come meanwhile: this one's answer would confuse what was told.
+        // If a newer request has arrived, this response must not change the cached offsets.
         session.epoch === epoch
           ? {
               error: ErrorCode.NONE,
@@ -186,7 +184,7 @@ function sessionlessContext(wanted: readonly FetchEntry[]): FetchContext {
   }
 }
 
-/** A partition that is listed twice counts once, as it was listed last. */
+/** If a partition is listed twice, the last entry wins. */
 function partitionsOf(wanted: readonly FetchEntry[]): readonly SessionPartition[] {
   const partitions = new Map<string, SessionPartition>()
   for (const entry of wanted) {

@@ -10,14 +10,14 @@ import {
   type FetchPartitionResult,
 } from './fetch-result.ts'
 
-/** Who reads; it decides how far the log may be seen. */
+/** The kind of reader determines how much of the log is visible. */
 export type PartitionReader =
   | { readonly kind: 'follower'; readonly brokerId: BrokerId; readonly brokerEpoch: number }
   | {
       readonly kind: 'consumer'
       readonly isCommittedOnly: boolean
       readonly needsLeader: boolean
-      /** The follower that this consumer should read `partition` from instead; null: none (KIP-392). */
+      /** Selects the consumer's preferred read replica, if any (KIP-392). */
       readonly preferred: ((partition: Partition, fetchOffset: Offset) => BrokerId | null) | null
     }
 
@@ -25,13 +25,12 @@ export interface PartitionRead {
   readonly reader: PartitionReader
   readonly entry: FetchEntry
   readonly maxBytes: number
-  /** The first batch is given even when it is larger than `maxBytes`. */
+  /** Return the first batch even if it is larger than `maxBytes`. */
   readonly minOneBatch: boolean
-  /** Whether a follower's position counts: true on the first read of a request, false on the one after waiting. */
+  /** True for the first read of a request, false for the read after the purgatory. */
   readonly updatesFollower: boolean
 }
 
-/** The end of what `reader` may see: the log end, the high watermark or the last stable offset. */
 export function visibleEnd(partition: Partition, reader: PartitionReader): Offset {
   const { log } = partition
   if (reader.kind === 'follower') return log.logEndOffset
@@ -39,8 +38,8 @@ export function visibleEnd(partition: Partition, reader: PartitionReader): Offse
 }
 
 /**
- * Reads one partition for a Fetch (semantics of Kafka's Partition.fetchRecords): epoch and role checks,
- * divergence (truncation on fetch, as KIP-595 has it), range, bytes, and for a follower its position.
+ * Reads one partition for a Fetch request, like Kafka's Partition.fetchRecords. It checks the epoch
+ * and role, log divergence (KIP-595) and the offset range, and records a follower's position.
  * Throws `StorageFailure`.
  */
 export function readPartition(partition: Partition, read: PartitionRead): FetchPartitionResult {
@@ -95,7 +94,7 @@ function accessError(partition: Partition, read: PartitionRead): ErrorCode {
   if (error !== ErrorCode.NONE || reader.kind === 'consumer') return error
   const isAssigned = partition.leaderRole?.followers.has(reader.brokerId) === true
   if (!isAssigned) {
-    // The follower may know of a newer assignment than this leader does: both errors make it try again.
+    // The follower may have a newer assignment than this leader. It retries on both errors.
     return entry.currentLeaderEpoch === -1
       ? ErrorCode.NOT_LEADER_OR_FOLLOWER
       : ErrorCode.UNKNOWN_LEADER_EPOCH
@@ -105,7 +104,7 @@ function accessError(partition: Partition, read: PartitionRead): ErrorCode {
     : ErrorCode.NONE
 }
 
-/** Where the reader's log leaves the one here; null when it does not, `unknown` when it cannot be told. */
+/** The epoch where the reader's log diverges from this one, or null if it does not. */
 function divergence(
   partition: Partition,
   entry: FetchEntry,

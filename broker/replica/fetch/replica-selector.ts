@@ -4,14 +4,13 @@ import { endpointNamed, type BrokerRegistration } from '../../metadata/cluster-i
 import type { FollowerState } from '../follower-state.ts'
 import type { Partition } from '../partition.ts'
 
-/** A consumer as a selector sees it. */
 export interface SelectorClient {
-  /** client.rack; '' when it has none. */
+  /** client.rack; '' if unset. */
   readonly rackId: string
   readonly listenerName: string
 }
 
-/** Which follower a consumer is to read from (KIP-392); null: the leader. Asked on the leader only. */
+/** Runs on the leader to choose a consumer's read replica (KIP-392). Null means the leader. */
 export type ReplicaSelector = (
   partition: Partition,
   client: SelectorClient,
@@ -23,7 +22,7 @@ type BrokerOf = (id: BrokerId) => BrokerRegistration | undefined
 const RACK_AWARE = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 const LEADER = 'org.apache.kafka.common.replica.LeaderSelector'
 
-/** The selector that replica.selector.class names; null without one. Throws `ConfigError` for a class that is not here. */
+/** Resolves replica.selector.class. Throws `ConfigError` for an unsupported class. */
 export function replicaSelectorOf(
   className: string | null,
   ownId: BrokerId,
@@ -39,8 +38,8 @@ export function replicaSelectorOf(
 }
 
 /**
- * The most caught-up replica in the client's rack, unless the leader itself is there. Only members of the ISR that
- * have the offset count: one that lags would fall behind further with each consumer it is given.
+ * The most caught-up replica in the client's rack, unless the leader is in that rack. Only ISR
+ * members that have the offset qualify, because more load would slow a lagging replica further.
  */
 function replicaInRack(
   partition: Partition,

@@ -3,7 +3,7 @@ import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { Partition } from '../partition.ts'
 
-/** One partition's part of a fetch answer, as the follower takes it in. */
+/** One partition of a Fetch response, as applied by a follower. */
 export interface FetchedData {
   readonly leaderEpoch: LeaderEpoch
   readonly records: Buffer | null
@@ -12,7 +12,7 @@ export interface FetchedData {
 }
 
 /**
- * On a follower: appends what the leader sent and follows its high watermark and log start. Throws
+ * Appends fetched records and follows the leader's high watermark and log start offset. Throws
  * `StorageFailure`.
  */
 export function appendAsFollower(partition: Partition, data: FetchedData): ErrorCode {

@@ -19,11 +19,11 @@ import { appendAsFollower } from './follower-append.ts'
 import { resetFromLeader } from './follower-reset.ts'
 import { truncationFor, truncateReplica } from './follower-truncation.ts'
 
-/** 17: topic ids, replica state and epoch, diverging epochs; served by every Kafka since 3.9. */
+/** Has topic IDs, the replica epoch and diverging epochs. Kafka supports it since 3.9. */
 const FETCH_VERSION = 17
-/** A fetch unanswered for this long is taken to be waiting for data, so a new partition may interrupt it. */
+/** A fetch in flight for this long counts as a long poll, which a new partition may interrupt. */
 const LONG_POLL_AFTER_MS = 10
-/** A timer may run a rounding error before its time; waiting anew must not take no time at all. */
+/** A timer can fire early by a rounding error, so the next delay must not be zero. */
 const MIN_DELAY_MS = 1
 const UNKNOWN_OFFSET = -1
 
@@ -31,14 +31,14 @@ export interface FollowerFetcherOptions {
   readonly brokerId: BrokerId
   readonly brokerEpoch: () => number
   readonly leaderId: BrokerId
-  /** Where the leader listens for brokers; null while that is not known. */
+  /** The leader's inter-broker address; null if unknown. */
   readonly leaderAddress: () => Address | null
   readonly clock: Clock
   readonly network: Network
   readonly settings: FetcherSettings
   readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
-  /** Makes the recovery point of a log that was cut durable; `done` says whether it is. */
+  /** Makes the recovery point of a truncated log durable. */
   readonly afterTruncation: (partition: Partition, done: (isDurable: boolean) => void) => void
 }
 
@@ -52,15 +52,15 @@ export interface FetcherSettings {
   readonly requestTimeoutMs: number
 }
 
-/** A partition as it is fetched in one leader epoch; a new epoch makes a new value. */
+/** Fetch state of a partition. It is replaced for each leader epoch. */
 interface Fetched {
   readonly partition: Partition
   readonly leaderEpoch: LeaderEpoch
-  /** Not asked for before this (monotonic) time. */
+  /** Monotonic time before which the partition is not fetched. */
   retryAtMs: number
-  /** Its position is being found out; it is not asked for meanwhile. */
+  /** Fetching is paused during an offset reset and after a truncation. */
   isResetting: boolean
-  /** As the leader told last; -1 before. An answer without the partition says that they still hold. */
+  /** The last offsets received (initially -1). They still apply if a response omits them. */
   leaderHighWatermark: Offset
   leaderLogStartOffset: Offset
 }
@@ -81,16 +81,17 @@ const UNCHANGED = {
 } as const
 
 /**
- * Fetches from one leader everything this broker follows there: one request in flight, all partitions in it or in the
- * session it belongs to (KIP-227), partitions that got data last. Truncates where the leader says that the logs part. Errors delay the
- * partition (or, for the connection, all) by replica.fetch.backoff.ms; new metadata is what cures most of them.
+ * Replicates all partitions that this broker follows from one leader, with one request in flight
+ * and an incremental fetch session (KIP-227). It truncates a log when the leader reports a
+ * diverging epoch. A partition error delays that partition by replica.fetch.backoff.ms, and a
+ * connection error delays all of them. New metadata resolves most errors.
  */
 export class FollowerFetcher {
   readonly #options: FollowerFetcherOptions
   readonly #partitions = new Map<string, Fetched>()
   readonly #session = new FetchSessionClient()
   #connection: ClientConnection | null = null
-  /** The partitions of the request in flight with the offset asked for; null when there is none. */
+  /** The partitions and fetch offsets of the request in flight. */
   #inFlight: ReadonlyMap<Fetched, Offset> | null = null
   #sentAtMs = 0
   #retryAtMs = 0
@@ -105,7 +106,7 @@ export class FollowerFetcher {
     return this.#partitions.size
   }
 
-  /** Begins to fetch a partition in the leader epoch it is in now. `pump` sends. */
+  /** Adds a partition in its current leader epoch. Call `pump` to send a request. */
   add(partition: Partition): void {
     const before = this.#partitions.get(partition.key)
     const known = before?.partition === partition ? before : null
@@ -124,7 +125,7 @@ export class FollowerFetcher {
     this.#partitions.delete(key)
   }
 
-  /** The leader may be back or elsewhere: no back-off is kept, and a connection to another place is dropped. */
+  /** The leader's registration changed. Clears backoffs and reconnects if its address changed. */
   onLeaderChanged(): void {
     const address = this.#options.leaderAddress()
     const current = this.#connection?.address
@@ -142,7 +143,7 @@ export class FollowerFetcher {
     this.#cancelTimer()
   }
 
-  /** Sends a fetch when there is something to ask for, or sets a timer for when there will be. */
+  /** Sends a fetch if a partition is due, and otherwise sets a timer. */
   pump(): void {
     if (this.#isClosed || this.#partitions.size === 0) return this.#cancelTimer()
     const nowMs = this.#options.clock.monoMs()
@@ -187,11 +188,11 @@ export class FollowerFetcher {
     if (error !== null || response === null) return this.#onLost()
     const isIncremental = !this.#session.isFull
     if (!this.#session.onAnswer(response)) {
-      // Without its session a follower goes on at once in a new one; other errors are not cured by asking.
+      // After a session error, start a new session immediately. Other errors need a backoff.
       return isSessionError(response.errorCode) && isIncremental ? this.pump() : this.#onLost()
     }
     const { responses } = response
-    // An idle leader has nothing to tell.
+    // Skip building the index for the empty responses of an idle leader.
     const fetchedByTopic = responses.length === 0 ? NOTHING_ASKED : byTopic(asked.keys())
     const told = new Set<Fetched>()
     for (const topic of responses) {
@@ -215,8 +216,8 @@ export class FollowerFetcher {
   }
 
   /**
-   * What an answer of a session leaves out is as it was told before, with no more records. What was told before may not
-   * have been heeded, if the partition was in another epoch then: all is asked for again.
+   * A partition omitted from an incremental response is unchanged. If its last response was
+   * ignored, for example after an epoch change, the session restarts to get the offsets again.
    */
   #noteUnchanged(asked: ReadonlyMap<Fetched, Offset>, told: ReadonlySet<Fetched>): void {
     for (const [fetched, offset] of asked) {
@@ -239,7 +240,7 @@ export class FollowerFetcher {
   #onData(fetched: Fetched, askedOffset: Offset, data: PartitionAnswer): void {
     const { partition } = fetched
     const current = this.#partitions.get(partition.key)
-    // What the leader has told now is not told again, so it must not be thought known when it is not heeded.
+    // The leader will not repeat these offsets, so mark them unknown until they are applied.
     if (current !== undefined) current.leaderHighWatermark = UNKNOWN_OFFSET
     const isCurrent =
       current === fetched &&
@@ -263,12 +264,12 @@ export class FollowerFetcher {
     fetched.leaderHighWatermark = data.highWatermark
     fetched.leaderLogStartOffset = data.logStartOffset
     if (data.records === null || data.records.length === 0) return
-    // Whoever got data goes to the end, so that a full answer cannot starve the others.
+    // Move the partition to the end, so that the response size limit cannot starve the others.
     this.#partitions.delete(partition.key)
     this.#partitions.set(partition.key, fetched)
   }
 
-  /** The position is outside of the leader's log: asks for its ends and cuts or restarts the log here. */
+  /** Handles OFFSET_OUT_OF_RANGE by querying the leader's offsets and truncating. */
   #reset(fetched: Fetched): void {
     const connection = this.#connect()
     if (connection === null) return this.#delay(fetched)
@@ -311,13 +312,13 @@ export class FollowerFetcher {
   }
 
   /**
-   * A partition that is not in the request in flight would have to wait out the leader's long poll, up to
-   * replica.fetch.wait.max.ms; acks=all would wait with it. So the poll is given up and asked anew.
+   * Abandons a long poll when a partition that is not part of it becomes due. Otherwise that
+   * partition, and acks=all requests for it, would wait up to replica.fetch.wait.max.ms.
    */
   #interruptLater(nowMs: number): void {
     const asked = this.#inFlight
     let dueMs = Infinity
-    // Every step of the broker comes here, and nearly always all partitions are in the request.
+    // This loop runs very often and usually finds nothing, so it builds no array.
     for (const fetched of this.#partitions.values()) {
       const isLeft = asked?.has(fetched) !== true && !fetched.isResetting
       if (isLeft) dueMs = Math.min(dueMs, fetched.retryAtMs)
@@ -367,7 +368,7 @@ export class FollowerFetcher {
     return this.#connection
   }
 
-  /** Also gives up the request in flight: its answer will not be heeded. */
+  /** Also abandons the request in flight, whose response will be ignored. */
   #disconnect(): void {
     const connection = this.#connection
     if (this.#inFlight !== null) this.#session.onLost()
@@ -403,7 +404,7 @@ export class FollowerFetcher {
   }
 }
 
-/** By topic id and index, as an answer names partitions. */
+/** Indexes partitions by topic ID and partition index, as a response identifies them. */
 function byTopic(asked: Iterable<Fetched>): AskedByTopic {
   const topics = new Map<Uuid, Map<number, Fetched>>()
   for (const fetched of asked) {

@@ -18,19 +18,19 @@ export interface FollowerFetchersOptions extends Omit<
   readonly interBrokerListenerName: string
 }
 
-/** The fetchers of one broker, one for each leader that it follows in at least one partition. */
+/** Keeps one fetcher for each leader that this broker follows. */
 export class FollowerFetchers {
   readonly #options: FollowerFetchersOptions
   readonly #byLeader = new Map<BrokerId, FollowerFetcher>()
   readonly #leaderOf = new Map<string, BrokerId>()
-  /** Leaders whose fetcher got or lost a partition since the last `pump`. */
+  /** Leaders whose fetcher gained or lost a partition since the last `pump`. */
   readonly #touched = new Set<BrokerId>()
 
   constructor(options: FollowerFetchersOptions) {
     this.#options = options
   }
 
-  /** Follows the partition's leader of now; a partition without one is not fetched. */
+  /** Assigns the partition to the fetcher of its current leader, if it has a leader. */
   assign(partition: Partition): void {
     const { key, leaderId } = partition
     if (this.#leaderOf.get(key) !== leaderId) this.remove(key)
@@ -48,7 +48,7 @@ export class FollowerFetchers {
     this.#touched.add(leaderId)
   }
 
-  /** Sends what can be sent and ends fetchers without partitions. Called when all changes of a step are in. */
+  /** Sends due requests and closes idle fetchers. Called at the end of each step. */
   pump(): void {
     for (const leaderId of this.#touched) {
       const fetcher = this.#byLeader.get(leaderId)
@@ -92,7 +92,6 @@ export class FollowerFetchers {
   }
 }
 
-/** The replica.fetch.* settings. */
 export function fetcherSettingsOf(config: Config): FetcherSettings {
   return {
     waitMaxMs: config.int('replica.fetch.wait.max.ms'),

@@ -20,13 +20,14 @@ export interface ResetOptions {
   readonly isCurrent: () => boolean
   readonly steps: StepRunner
   readonly onStorageFailure: (error: StorageFailure) => void
-  /** Called once unless the partition is not current any more. */
+  /** Called once, unless the partition is no longer current. */
   readonly done: (isReset: boolean) => void
 }
 
 /**
- * A follower's position is outside of its leader's log. If the leader's log ends before the one here, the
- * rest here is cut; if it begins after the end of the one here, the log here is restarted at that point.
+ * Resets a follower whose fetch offset is out of range. If the leader's log is shorter, the local
+ * log is truncated. If the leader's log starts after the local log ends, the local log restarts at
+ * the leader's log start offset.
  */
 export function resetFromLeader(options: ResetOptions): void {
   const { partition } = options

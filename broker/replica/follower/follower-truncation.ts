@@ -2,17 +2,16 @@ import { assert } from '../../../src/base/assert.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Partition } from '../partition.ts'
 
-/** What truncation asks of a follower's log. */
 export interface TruncatedLog {
   readonly logEndOffset: Offset
   endOffsetForEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly endOffset: Offset }
 }
 
 /**
- * Where a follower cuts its log when the leader answers that its largest epoch not above the follower's last
- * one is `leaderEpoch`, ending at `leaderEndOffset`. When the follower has that epoch, both have the same
- * records up to the smaller of the two ends. When it has not, it cuts back to the end of its own largest
- * epoch below and asks again: after fast leader changes several such steps may be needed (KIP-279).
+ * The truncation offset for a diverging epoch from the leader. If the follower has that epoch, the
+ * logs match up to the smaller of the two end offsets. Otherwise the follower truncates to the end
+ * of its largest earlier epoch and fetches again, which can take several rounds after rapid leader
+ * changes (KIP-279).
  */
 export function truncationFor(
   log: TruncatedLog,
@@ -26,7 +25,6 @@ export function truncationFor(
   return Math.min(own.endOffset, common, log.logEndOffset)
 }
 
-/** On a follower: cuts the log at `offset`, which came from a comparison with the leader. */
 export function truncateReplica(partition: Partition, offset: Offset, reason: string): void {
   assert(!partition.isLeader, `${partition.key} is led here and never cut`)
   const from = partition.log.logEndOffset
@@ -35,7 +33,7 @@ export function truncateReplica(partition: Partition, offset: Offset, reason: st
   emitTruncation(partition, from, fromEpoch, reason)
 }
 
-/** On a follower: drops the whole log and goes on at `offset`, the leader's log start. */
+/** Discards the follower's log and restarts it at the leader's log start offset. */
 export function restartReplicaAt(partition: Partition, offset: Offset, reason: string): void {
   assert(!partition.isLeader, `${partition.key} is led here and never cut`)
   const from = partition.log.logEndOffset

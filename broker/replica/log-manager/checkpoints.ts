@@ -10,16 +10,17 @@ const CLEANED = 'cleaned-to/'
 const COMPACTED = 'compacted-to/'
 const MOVED = 'moved-to/'
 
-/** The end of a move between log directories. */
+/** The destination of a completed move between log directories. */
 export interface MovedTo {
   readonly directoryId: Uuid
-  /** Under which name the log lies there, unless it has its own already. */
+  /** The log's folder name until it is renamed to `topic-partition`. */
   readonly folder: string
 }
 
 /**
- * High watermarks, recovery points, log starts and what was compacted, in the node's store, by `topic-partition`. A high watermark read back
- * may be older than the one acted on before the stop: it is a lower bound, which is all a replica needs.
+ * Per-partition offsets in the node's store, keyed by `topic-partition`. A missing offset reads as
+ * 0. A stored high watermark may be stale, which is safe because a replica needs only a lower
+ * bound.
  */
 export class Checkpoints {
   readonly #store: Store
@@ -28,40 +29,35 @@ export class Checkpoints {
     this.#store = store
   }
 
-  /** 0 when none was written. */
   highWatermark(key: string): Offset {
     return this.#offset(HIGH_WATERMARK + key)
   }
 
-  /** Records below this are known to be on the disk; 0 when none was written. */
   recoveryPoint(key: string): Offset {
     return this.#offset(RECOVERY_POINT + key)
   }
 
-  /** Where the log begins for readers, after records were deleted; 0 when none was written. */
   logStartOffset(key: string): Offset {
     return this.#offset(LOG_START + key)
   }
 
-  /** Where the last compaction ended; null when none was written. */
+  /** The first dirty offset, or null if none was stored. */
   cleanedTo(key: string): Offset | null {
     return typeof this.#store.get(CLEANED + key) === 'number' ? this.#offset(CLEANED + key) : null
   }
 
-  /** Compaction may have made gaps below; 0 when none was written. */
   compactedTo(key: string): Offset {
     return this.#offset(COMPACTED + key)
   }
 
-  /** Where the log of this topic's partition was moved to; null when it never was. */
   movedTo(key: string, topicId: Uuid): MovedTo | null {
     const stored = this.#store.get(MOVED + key) as (MovedTo & { topicId: Uuid }) | undefined
     return stored?.topicId === topicId ? stored : null
   }
 
   /**
-   * The copy in `folder` of another log directory is the log from now on. How far it was compacted is not known of it;
-   * that it may have the gaps of the log is.
+   * Records that a future log has become the current log. The copy may contain the original's
+   * compaction gaps, but its first dirty offset is unknown and is reset to 0.
    */
   writeMove(
     { key, topicId }: Partition,
@@ -76,8 +72,9 @@ export class Checkpoints {
   }
 
   /**
-   * Must be durable before a log that was cut below its recovery point is appended to: else, after a power
-   * cut, bytes that were never synced are taken for synced ones. True when it has changed.
+   * Returns whether anything changed. After a truncation below the recovery point, this must be
+   * durable before the next append. Otherwise recovery after a power loss would trust unsynced
+   * bytes.
    */
   writeRecoveryPoint(partition: Partition): boolean {
     const { key, log } = partition
@@ -88,7 +85,7 @@ export class Checkpoints {
     return changes.includes(true)
   }
 
-  /** Writes what has changed; true when there was anything. */
+  /** Writes the offsets that changed and returns whether there were any. */
   write(partitions: Iterable<Partition>): boolean {
     let hasChanged = false
     for (const partition of partitions) {

@@ -3,9 +3,9 @@ import type { Disk, DiskFile, DiskSpace } from '../../../src/ports/disk.ts'
 import { DELETED_SUFFIX, parseSegmentFileName } from '../../log/log-file-names.ts'
 
 /**
- * The disk of a log whose files are not removed at once, as in Kafka: those of a segment get the ending `.deleted`, under
- * which a log that is opened takes no notice of them, and `removeLater` is told. For the log they are gone; a power cut
- * undoes the one as it would the other.
+ * A disk that, like Kafka, renames segment files to `.deleted` and schedules their removal instead
+ * of removing them immediately. Recovery ignores such files. A power loss can undo the rename just
+ * as it could undo a removal.
  */
 export class DeferredRemovalDisk implements Disk {
   readonly #disk: Disk

@@ -7,19 +7,19 @@ import type { Partition } from '../partition.ts'
 import { storageFailureOf, readVerified } from '../storage-failure.ts'
 import type { LogDirectory } from './log-directories.ts'
 
-/** The copy tells nothing of its own: what happens in it has happened in the log before. */
+/** A future log emits no events, because they would repeat those of the current log. */
 const SILENT: EventSink = { emit: () => undefined }
 
-/** The growing copy of a log in another log directory (KIP-113). */
+/** A copy of a log that is being built in another log directory (KIP-113). */
 export class FutureLog {
   readonly partition: Partition
   readonly target: LogDirectory
-  /** Its name in the target until it takes the place of the log. */
+  /** The folder name used until the copy replaces the current log. */
   readonly folder: string
   readonly log: PartitionLog
   readonly #clock: Clock
 
-  /** Throws `DiskError` of the target. */
+  /** Throws `DiskError` if the target directory fails. */
   constructor(partition: Partition, target: LogDirectory, folder: string, clock: Clock) {
     this.partition = partition
     this.target = target
@@ -41,7 +41,7 @@ export class FutureLog {
     })
   }
 
-  /** Records that the log has and the copy has not. */
+  /** The number of offsets still to copy. */
   get lag(): number {
     return this.partition.log.logEndOffset - this.log.logEndOffset
   }
@@ -50,15 +50,15 @@ export class FutureLog {
     return this.lag === 0 && this.log.logStartOffset === this.partition.log.logStartOffset
   }
 
-  /** Whether as much of the copy is durable as of the log: to go on with it breaks no promise. */
+  /** Whether the copy is synced as far as the current log, so that a swap loses no durability. */
   get isAsDurable(): boolean {
     return this.log.recoveryPoint >= this.partition.log.recoveryPoint
   }
 
   /**
-   * Copies up to `maxBytes`, at least a batch. Returns how many bytes; 0 also where the log has a gap up to its end, until
-   * something is appended to it. `source` runs what reads the log, so that its failures are told from those of the copy,
-   * which are thrown.
+   * Copies up to `maxBytes`, but at least one batch, and returns the number of bytes. Returns 0 if
+   * only a compaction gap remains. `source` wraps the read and handles failures of the current log;
+   * failures of the copy are thrown.
    */
   copy(maxBytes: number, source: (read: () => Buffer) => Buffer | null): number {
     this.#follow()
@@ -72,7 +72,7 @@ export class FutureLog {
     return records.length
   }
 
-  /** The log was cut, or its start was raised: the copy does the same. Throws `DiskError` of the target. */
+  /** Applies the current log's truncations and log start offset. Throws `DiskError`. */
   #follow(): void {
     const { log } = this.partition
     const { logStartOffset, logEndOffset } = log
@@ -85,12 +85,12 @@ export class FutureLog {
     this.log.incrementLogStartOffset(logStartOffset)
   }
 
-  /** The log has changed: what it has lost goes from the copy before anything else can take its place. */
+  /** Mirrors a truncation immediately, before new records can reuse the offsets. */
   truncated(): void {
     if (this.lag < 0) this.#follow()
   }
 
-  /** The copy goes; that it cannot be removed does not matter, the next start finds it. */
+  /** Removes the copy. A failure is ignored, because the next startup finds the folder. */
   discard(): void {
     this.log.abandon()
     storageFailureOf(() => this.target.disk.remove(this.folder))

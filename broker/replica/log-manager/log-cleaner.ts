@@ -22,11 +22,11 @@ export interface LogCleanerOptions {
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
 }
 
-/** What a compaction on call has done. */
+/** The result of an on-demand compaction. */
 export interface CompactionSummary {
-  /** Logs that were written anew, wholly or in part. */
+  /** The number of logs that were compacted, fully or in part. */
   readonly partitions: number
-  /** Of those segments. */
+  /** Size of the rewritten segments before compaction. */
   readonly bytesBefore: number
   readonly bytesAfter: number
 }
@@ -43,14 +43,14 @@ interface Job {
 }
 
 /**
- * Compacts the logs of a broker (Kafka's LogCleaner with one thread): whenever it has nothing to do, after
- * log.cleaner.backoff.ms, it looks for the log with the largest dirty part. A compaction runs in steps between
- * which the broker serves. Before a log is touched its recovery point is stored, so that no start takes the gaps of a
- * compaction for records that were lost.
+ * Compacts the broker's logs, like Kafka's LogCleaner with one thread. It picks the log with the
+ * highest dirty ratio and sleeps for log.cleaner.backoff.ms when none is due. A compaction runs in
+ * small steps so that the broker keeps serving requests. The recovery point is checkpointed first,
+ * so that recovery never mistakes compaction gaps for lost records.
  */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
-  /** Their bytes cannot be compacted; not tried again in this life of the broker. */
+  /** Corrupt logs, which are skipped until the broker restarts. */
   readonly #uncleanable = new Set<Partition>()
   readonly #calls: Call[] = []
   #job: Job | null = null
@@ -66,8 +66,8 @@ export class LogCleaner {
   }
 
   /**
-   * Compacts all that may be compacted, whatever its dirty part is. Active segments that hold records are closed first.
-   * `done` is called once, possibly at once.
+   * Rolls the active segments and compacts every compacted log, regardless of its dirty ratio.
+   * Calls `done` once, possibly synchronously.
    */
   compactAll(done: (summary: CompactionSummary) => void): void {
     const { clock, hosted } = this.#options
@@ -89,7 +89,7 @@ export class LogCleaner {
     const { config } = this.#options
     if (this.#isClosed || !config.boolean('log.cleaner.enable')) return
     this.#after(config.long('log.cleaner.backoff.ms'), () => this.#next())
-    // A log that was not flushed in time for this round is so for the next.
+    // Only flushed segments are cleanable, so flush now for the next round.
     for (const { log } of this.#compacted()) {
       const activeBase = log.segmentBaseOffsets.at(-1) ?? 0
       if (log.recoveryPoint < activeBase && log.cleanedTo < activeBase && !log.hasFailed) {
@@ -128,7 +128,7 @@ export class LogCleaner {
     }
   }
 
-  /** The log with the largest share of dirty bytes, of those that are dirty enough or overdue. */
+  /** The log with the highest dirty ratio among those that are dirty enough or overdue. */
   #filthiest(): Job | null {
     const nowMs = this.#options.clock.wallMs()
     let best: Partition | null = null
@@ -168,7 +168,7 @@ export class LogCleaner {
     store.sync((error) => {
       this.#options.steps.run(() => {
         if (!this.#goesOn(job)) return
-        // Cut meanwhile: what was stored does not hold for it.
+        // A truncation during the sync invalidates the checkpointed range.
         const isCut = log.compactedTo < range.firstUncleanableOffset
         if (error !== null || isCut) this.#afterFailure()
         else this.#begin(job, range)
@@ -223,7 +223,7 @@ export class LogCleaner {
     this.#next()
   }
 
-  /** False, and another log is looked for, when the partition is hosted no longer or its disk has failed. */
+  /** Abandons the job and returns false if its partition was removed or its log failed. */
   #goesOn(job: Job): boolean {
     if (this.#isClosed || this.#job !== job) return false
     if (this.#isHosted(job.partition) && !job.partition.log.hasFailed) return true
@@ -231,7 +231,7 @@ export class LogCleaner {
     return false
   }
 
-  /** Not at once: what has failed may fail again. */
+  /** Continues asynchronously, because the same failure may occur again. */
   #afterFailure(): void {
     this.#job = null
     if (this.#calls.length > 0) this.#after(0, () => this.#next())
@@ -242,7 +242,7 @@ export class LogCleaner {
     return this.#options.hosted.values().includes(partition)
   }
 
-  /** True when `fn` ended well. Bytes that are damaged concern this log alone, a disk that fails the broker. */
+  /** Returns whether `fn` succeeded. Corruption affects one log, a disk error its directory. */
   #guard(partition: Partition, fn: () => void): boolean {
     try {
       fn()

@@ -6,32 +6,31 @@ import type { EventSink } from '../../../src/ports/events.ts'
 import { isStorageFailure } from '../storage-failure.ts'
 import { CleanerCheckpoint, LogStartCheckpoint } from './offset-checkpoint.ts'
 
-/** One of `log.dirs` as the node found it at its start. */
+/** An entry of `log.dirs` as found at startup. */
 export interface OpenedDirectory {
   readonly path: string
-  /** Null when it could not be read, so that its id is not known. */
+  /** Null if the directory was unreadable, in which case its ID is unknown. */
   readonly opened: {
     readonly id: Uuid
     readonly disk: Disk
-    /** The last run ended in order and flushed what is here: nothing beyond recovery points needs a scan. */
+    /** The previous shutdown was clean, so the logs need no recovery. */
     readonly isCleanStart: boolean
   } | null
 }
 
-/** What a directory has while it can be used. */
 interface DirectoryFiles {
   readonly disk: Disk
   readonly logStarts: LogStartCheckpoint
   readonly cleanerOffsets: CleanerCheckpoint
 }
 
-/** One log directory of a broker (KIP-112). Once it has failed it stays offline until the broker starts again. */
+/** A log directory (KIP-112). After a failure it stays offline until the broker restarts. */
 export class LogDirectory {
   readonly path: string
-  /** Null when it could not be read at the start. */
+  /** Null if the directory was unreadable at startup. */
   readonly id: Uuid | null
   readonly isCleanStart: boolean
-  /** To get no new replicas, unless it is asked for by name (cordoned.log.dirs, KIP-1066). */
+  /** A cordoned directory is avoided for new replicas (cordoned.log.dirs, KIP-1066). */
   isCordoned = false
   #files: DirectoryFiles | null = null
 
@@ -52,7 +51,7 @@ export class LogDirectory {
     return this.#files !== null
   }
 
-  /** To be asked for only while the directory is online, as the checkpoints below. */
+  /** This getter and the two checkpoint getters throw if the directory is offline. */
   get disk(): Disk {
     return this.#present().disk
   }
@@ -65,7 +64,7 @@ export class LogDirectory {
     return this.#present().cleanerOffsets
   }
 
-  /** The volume; null when it is offline or cannot tell. */
+  /** Null if the directory is offline or its capacity is unknown. */
   get space(): DiskSpace | null {
     return this.#files?.disk.space() ?? null
   }
@@ -83,7 +82,7 @@ export class LogDirectory {
 export class LogDirectories {
   readonly all: readonly LogDirectory[]
 
-  /** Throws what the disk gives when no directory can be used. */
+  /** Throws the first storage failure if no directory is usable. */
   constructor(opened: readonly OpenedDirectory[], events: EventSink) {
     const failures: unknown[] = []
     this.all = opened.map((each) => {
@@ -107,7 +106,7 @@ export class LogDirectories {
     return this.all.some(({ isOnline }) => !isOnline)
   }
 
-  /** Cordons those that are named, `*` for all, and no others. True when that is a change. */
+  /** Cordons exactly the listed directories (`*` for all). Returns whether anything changed. */
   cordon(paths: readonly string[]): boolean {
     let isChanged = false
     for (const directory of this.all) {
@@ -122,7 +121,7 @@ export class LogDirectories {
     return this.all.find((each) => each.path === path) ?? null
   }
 
-  /** Of those that are online. */
+  /** Searches online directories only. */
   byId(id: Uuid): LogDirectory | null {
     return this.online.find((each) => each.id === id) ?? null
   }

@@ -34,7 +34,7 @@ export interface LogMovesOptions {
   readonly steps: StepRunner
   readonly onStorageFailure: (partition: Partition, error: StorageFailure) => void
   readonly onDirectoryFailure: (directory: LogDirectory, error: StorageFailure) => void
-  /** The replica lies elsewhere now, which is durable. */
+  /** Called after the move has been synced. */
   readonly onMoved: (key: string, state: PartitionState) => void
 }
 
@@ -45,13 +45,13 @@ interface Move {
 }
 
 const MOVE_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
-/** Wait of a copy that has all there is, and must still wait for something else. */
+/** Poll interval for a move that has nothing to copy but cannot finish yet. */
 const WAIT_MS = 100
 
 /**
- * Moves replicas between the log directories of a broker (AlterReplicaLogDirs, KIP-113): a copy grows beside the log, and
- * when it has all of it, and as much of it durably, takes its place in one step. How a crash at any point leaves one
- * good log is said in docs/decisions/0012-several-log-directories.md.
+ * Moves replicas between log directories (AlterReplicaLogDirs, KIP-113). A future log replaces the
+ * current log in one step once it is equally complete and durable. For crash safety, see
+ * docs/decisions/0012-several-log-directories.md.
  */
 export class LogMoves {
   readonly #options: LogMovesOptions
@@ -62,14 +62,13 @@ export class LogMoves {
     this.#options = options
   }
 
-  /** The copies that grow in a directory. */
   futuresIn(directory: LogDirectory): readonly FutureLog[] {
     return [...this.#moves.values()]
       .map(({ future }) => future)
       .filter(({ target }) => target === directory)
   }
 
-  /** Asks for the replica to be in the directory of this path; the errors are Kafka's. */
+  /** Starts moving a replica to `path`. The error codes match Kafka's. */
   alter(topic: string, partitionIndex: number, key: string, path: string): ErrorCode {
     const { directories, hosted, image } = this.#options
     if (isTooLongToMove(key)) return ErrorCode.INVALID_TOPIC_EXCEPTION
@@ -79,7 +78,7 @@ export class LogMoves {
     if (target.isCordoned) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
     const partition = hosted.get(key)
     if (partition === null) {
-      // The replica that comes later is created there.
+      // If the replica is assigned later, it will be created in this directory.
       hosted.placement.prefer(key, target)
       return image().partition(topic, partitionIndex) === null
         ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -88,13 +87,13 @@ export class LogMoves {
     if (this.#moves.get(key)?.future.target === target) return ErrorCode.NONE
     this.cancel(key)
     if (hosted.directoryOf(partition) === target) return ErrorCode.NONE
-    // The replica might have a copy in a directory that cannot be looked into.
+    // An offline directory might already hold a copy of the replica.
     if (directories.hasOffline) return ErrorCode.KAFKA_STORAGE_ERROR
     this.#begin(partition, target)
     return ErrorCode.NONE
   }
 
-  /** Moves that the last run has not ended begin anew. */
+  /** Restarts, from the beginning, the moves that the previous run left unfinished. */
   resume(): void {
     const { directories, hosted } = this.#options
     if (directories.all.length === 1) return
@@ -112,13 +111,11 @@ export class LogMoves {
     }
   }
 
-  /** The log, its end or its role has changed. */
   onChanged(key: string): void {
     const move = this.#moves.get(key)
     if (move !== undefined) this.#guard(move.future.target, () => move.future.truncated())
   }
 
-  /** Ends the move; the replica stays where it is. */
   cancel(key: string): void {
     const move = this.#moves.get(key)
     if (move === undefined) return
@@ -126,12 +123,11 @@ export class LogMoves {
     if (move.future.target.isOnline) move.future.discard()
   }
 
-  /** The directory has failed: nothing moves there any more. */
   cancelIn(directory: LogDirectory): void {
     for (const { partition } of this.futuresIn(directory)) this.cancel(partition.key)
   }
 
-  /** The copies stay; the next start begins them anew. */
+  /** Future logs stay on disk, and `resume` restarts them at the next startup. */
   close(): void {
     this.#isClosed = true
     for (const move of this.#moves.values()) this.#forget(move)
@@ -175,7 +171,7 @@ export class LogMoves {
       })
       if (!this.#isUnderWay(move)) return
       if (!future.isCaughtUp) {
-        // All moves together keep to the limit.
+        // The rate limit is shared by all moves.
         const pauseMs = (copied * this.#moves.size * 1000) / rate
         this.#after(move, copied === 0 ? WAIT_MS : pauseMs)
       } else if (!future.isAsDurable) this.#flush(move)
@@ -200,8 +196,9 @@ export class LogMoves {
   }
 
   /**
-   * Copy and log are equal, and this step is all that happens. The note of where the log lies is put first, so that no
-   * later checkpoint of it is durable without the note; then the log goes aside, then the copy takes its name.
+   * Replaces the current log with the identical future log. The new location is stored first, so
+   * that no later checkpoint can be durable without it. Then the old log is renamed for deletion
+   * and the future log takes its name.
    */
   #swap(move: Move): void {
     const { checkpoints, hosted, removals, onDirectoryFailure } = this.#options
@@ -228,7 +225,7 @@ export class LogMoves {
       hosted.relocate(partition, target)
     })
     if (targetFailure !== null) {
-      // What the note says holds: the replica is there, and offline.
+      // The stored location is authoritative, so the replica is offline in the target.
       hosted.place(partition, target)
       onDirectoryFailure(target, targetFailure)
     } else this.#tellSwapped(partition, source, target)
@@ -241,7 +238,7 @@ export class LogMoves {
     this.#options.events.emit('replica.moved', fields)
   }
 
-  /** Once all names are durable the old log is removed. */
+  /** Removes the old log once the renames and the new location are durable. */
   #settle(partition: Partition, source: LogDirectory, target: LogDirectory, aside: string): void {
     const { store, onMoved, image, removals, steps } = this.#options
     let left = 3
@@ -262,7 +259,7 @@ export class LogMoves {
     else end(false)
   }
 
-  /** Whether the metadata has the replica where it is: only then may it lie somewhere else. */
+  /** A swap must wait until the metadata shows the replica's current directory. */
   #isSettled({ key, topic, partition }: Partition): boolean {
     const { image, brokerId, hosted } = this.#options
     const state = image().partition(topic, partition)
@@ -285,14 +282,14 @@ export class LogMoves {
     this.#moves.delete(move.future.partition.key)
   }
 
-  /** What fails in `fn` is the directory. */
+  /** Treats a storage failure in `fn` as a failure of `directory`. */
   #guard(directory: LogDirectory, fn: () => void): void {
     const failure = storageFailureOf(fn)
     if (failure !== null) this.#options.onDirectoryFailure(directory, failure)
   }
 }
 
-/** replica.alter.log.dirs.io.max.bytes.per.second, which only dynamic settings of brokers have; `Infinity`: no limit. */
+/** The dynamic-only broker setting `MOVE_RATE` in bytes per second; `Infinity` if unset. */
 function moveRateOf(image: MetadataImage, brokerId: BrokerId): number {
   const { configs } = image
   const text =

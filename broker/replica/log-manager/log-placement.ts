@@ -15,31 +15,28 @@ export interface LogPlacementOptions {
   readonly brokerId: BrokerId
   readonly directories: LogDirectories
   readonly checkpoints: Checkpoints
-  /** How many logs lie in a directory now. */
   readonly countIn: (directory: LogDirectory) => number
 }
 
-/** Where a log is or is to be. */
 export interface Place {
   readonly directory: LogDirectory
-  /** The log is there already. */
+  /** The log already exists in the directory. */
   readonly isThere: boolean
 }
 
-/** Of partitions that may never come. */
+/** Bounds the preferences kept for partitions that may never be assigned. */
 const MAX_PREFERRED = 10_000
 
-/** Says in which log directory the log of a partition lies, and chooses one for a log that is new. */
+/** Finds the log directory of an existing log, or chooses one for a new log. */
 export class LogPlacement {
   readonly #options: LogPlacementOptions
-  /** What AlterReplicaLogDirs asked for before the partition was here. */
+  /** Directories requested by AlterReplicaLogDirs before the replica was assigned (KIP-113). */
   readonly #preferred = new Map<string, LogDirectory>()
 
   constructor(options: LogPlacementOptions) {
     this.#options = options
   }
 
-  /** A log of this partition that is created later goes to `directory` (KIP-113). */
   prefer(key: string, directory: LogDirectory): void {
     const [oldest] = this.#preferred.keys()
     if (this.#preferred.size >= MAX_PREFERRED && oldest !== undefined) {
@@ -49,9 +46,9 @@ export class LogPlacement {
   }
 
   /**
-   * Null: the log is in a directory that is offline, or may be. `mayBeHere` is false for a partition that has come to this
-   * broker only now: its log is nowhere yet. Throws `CorruptionError` when two directories hold it and nothing says which is
-   * right. Strays were set aside before.
+   * Returns null if the log is, or may be, in an offline directory. `mayBeHere` is false for a
+   * newly assigned replica, which has no log yet. Throws `CorruptionError` if two directories hold
+   * the log and neither is the assigned one. Call `setStrayAside` first.
    */
   placeOf(state: PartitionState, mayBeHere: boolean): Place | null {
     const { directories, brokerId } = this.#options
@@ -73,9 +70,9 @@ export class LogPlacement {
   }
 
   /**
-   * The directory of an older topic of the same name, deleted while this node was down, is set aside under
-   * a `-stray` name; nothing of it may be taken for the new topic's data, checkpoints included. So is one that a power
-   * cut has left without a topic id: it was never synced, since the id is before all else. Throws what the disk gives.
+   * Renames a log to `-stray` and drops its checkpoints if it belongs to an older topic of the same
+   * name. The same applies to a log that lost its topic ID in a power loss: the ID is synced first,
+   * so nothing in that log was synced. Throws `StorageFailure`.
    */
   setStrayAside({ disk }: LogDirectory, key: string, topicId: Uuid): void {
     const { checkpoints, directories } = this.#options
@@ -90,8 +87,8 @@ export class LogPlacement {
   }
 
   /**
-   * Where a move between directories has ended: null when it is offline, undefined when the log never moved or the
-   * directory is gone. What the step of the swap had still to do is done.
+   * The destination of a recorded move, after finishing an interrupted swap. Returns null if the
+   * destination is offline, and undefined if the log never moved or the destination is gone.
    */
   #movedTo(key: string, topicId: Uuid): LogDirectory | null | undefined {
     const { directories, checkpoints } = this.#options
@@ -104,14 +101,14 @@ export class LogPlacement {
       if (!disk.exists(moved.folder)) return undefined
       disk.rename(moved.folder, key)
     }
-    // An old copy, in a directory that was offline or that a power cut took back in time.
+    // A directory that was offline, or lost a rename in a power loss, may hold a stale copy.
     for (const other of directories.online) if (other !== directory) other.disk.remove(key)
     return directory
   }
 
   /**
-   * A process that died between the two renames of a swap has left the log aside and its copy, which has all of it, under
-   * the name of a copy.
+   * Recovers from a crash between the two renames of a swap, which leaves the old log marked for
+   * deletion and the complete copy under its future name.
    */
   #adopt(key: string, topicId: Uuid): LogDirectory | null {
     const { directories } = this.#options
@@ -131,7 +128,7 @@ export class LogPlacement {
     return null
   }
 
-  /** A log that lies elsewhere than the metadata says, while that directory is offline, is an old copy. */
+  /** A log outside its assigned directory is treated as stale while that directory is offline. */
   #amongFound(key: string, found: readonly LogDirectory[], assigned: Uuid): Place | null {
     const { directories } = this.#options
     const right = found.find(({ id }) => id === assigned)
@@ -151,7 +148,7 @@ export class LogPlacement {
     return directory?.isOnline === true ? directory : null
   }
 
-  /** Kafka's rule: the directory with the fewest logs, of several the first of `log.dirs`; a cordoned one if there is no other. */
+  /** Kafka's rule: the first directory with the fewest logs, avoiding cordoned ones. */
   #emptiest(): LogDirectory {
     const { directories, countIn } = this.#options
     const { online } = directories

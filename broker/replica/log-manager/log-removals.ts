@@ -24,12 +24,12 @@ interface Waiting {
 }
 
 /**
- * Logs, and files of them, that are wanted no longer: they are renamed at once, which frees their name, and removed after
- * log.segment.delete.delay.ms, as in Kafka. What an end of the node leaves of them goes at its next start.
+ * Deletes logs and segment files as Kafka does: they are renamed immediately, which frees the name,
+ * and removed after log.segment.delete.delay.ms. Leftovers are removed at the next startup.
  */
 export class LogRemovals {
   readonly #options: LogRemovalsOptions
-  /** In the order in which they are due; a delay that changes holds for those that come later. */
+  /** Ordered by due time. A changed delay applies only to later entries. */
   readonly #waiting: Waiting[] = []
   #timer: Timer | null = null
   #isClosed = false
@@ -38,21 +38,20 @@ export class LogRemovals {
     this.#options = options
   }
 
-  /** Gives the closed log of a partition another name, which is returned. Throws what the disk gives. */
+  /** Renames a closed log for deletion and returns the new name. Throws `DiskError`. */
   setAside({ disk }: LogDirectory, key: string): string {
     const folder = deletedFolder(key, this.#options.random)
     disk.rename(key, folder)
     return folder
   }
 
-  /** The disk of the directory for a log whose files are removed after its topic's file.delete.delay.ms. */
+  /** A disk that delays the removal of segment files by the topic's file.delete.delay.ms. */
   diskFor(directory: LogDirectory, delayMs: () => number): Disk {
     return new DeferredRemovalDisk(directory.disk, (path) =>
       this.removeLater(directory, path, delayMs()),
     )
   }
 
-  /** The folder or file goes after the delay. */
   removeLater(
     directory: LogDirectory,
     path: string,
@@ -66,8 +65,8 @@ export class LogRemovals {
   }
 
   /**
-   * To be called when all logs are open. While a directory is offline nothing goes: a log that was aside when its
-   * copy took its place may be the only one that can be read.
+   * Call after all logs are open. Nothing is removed while a directory is offline, because a log
+   * that was replaced in a move may be the only readable copy.
    */
   removeLeftOvers(): void {
     const { directories, onDirectoryFailure } = this.#options

@@ -11,9 +11,9 @@ const CLEANER_FILE = 'cleaner-offset-checkpoint'
 const ENTRY = /^(\S+) (\d+) (\d+)$/
 
 /**
- * Kafka's `log-start-offset-checkpoint` of one log directory: where logs begin for readers after DeleteRecords, for
- * those that begin inside of a segment; all others begin where their first segment does. It is there for Apache's
- * tools and for data directories that Apache Kafka wrote; a file that is damaged says nothing, as in Kafka.
+ * Kafka's `log-start-offset-checkpoint` for one log directory. It lists only the logs whose start
+ * offset is above the base offset of their first segment. The file exists for Apache Kafka's tools
+ * and data directories.
  */
 export class LogStartCheckpoint {
   readonly #disk: Disk
@@ -26,12 +26,12 @@ export class LogStartCheckpoint {
     })
   }
 
-  /** 0 when the log begins with its first segment. */
+  /** Returns 0 if the log starts at its first segment. */
   offset(key: string): Offset {
     return this.#offsets.get(key) ?? 0
   }
 
-  /** Replaces the file when it has to say something else. True when it was written; `sync` makes it durable. */
+  /** Rewrites the file if it changed and returns whether it did. `sync` makes it durable. */
   write(partitions: Iterable<Partition>): boolean {
     const offsets = new Map<string, Offset>()
     const entries: string[] = []
@@ -64,9 +64,9 @@ function isSame(left: ReadonlyMap<string, Offset>, right: ReadonlyMap<string, Of
 }
 
 /**
- * Kafka's `cleaner-offset-checkpoint` of one log directory: the first dirty offset of every log that was compacted. The
- * node's store is what this broker goes by; the file is there for Apache's tools, and for data directories that
- * Apache Kafka wrote. It need not be synced: without it all is compacted once more.
+ * Kafka's `cleaner-offset-checkpoint` for one log directory: the first dirty offset of each
+ * compacted log. The node's store takes precedence; the file exists for Apache Kafka's tools and
+ * data directories. It is not synced, because losing it only repeats a compaction.
  */
 export class CleanerCheckpoint {
   readonly #disk: Disk
@@ -79,7 +79,7 @@ export class CleanerCheckpoint {
     })
   }
 
-  /** As it was at the start; 0 when the log was not in the file. */
+  /** The offset read at startup; 0 if the file had no entry. */
   offset(key: string): Offset {
     return this.#offsets.get(key) ?? 0
   }
@@ -93,10 +93,7 @@ export class CleanerCheckpoint {
   }
 }
 
-/**
- * One of Kafka's files of `topic partition offset` lines, by `topic-partition`. A file that is damaged says nothing,
- * as in Kafka; `onIgnored` is told why.
- */
+/** Reads a file of `topic partition offset` lines. A corrupt file is ignored, as in Kafka. */
 function readOffsetCheckpoint(
   disk: Disk,
   path: string,

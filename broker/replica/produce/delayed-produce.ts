@@ -63,7 +63,7 @@ export class DelayedProduce implements DelayedOperation {
   }
 }
 
-/** A coordinator's wait for one offset of one partition, as the leader of one epoch. */
+/** A coordinator's wait for one offset to be committed within one leader epoch. */
 export class DelayedCommit implements DelayedOperation {
   readonly #partition: Partition
   readonly #offset: Offset

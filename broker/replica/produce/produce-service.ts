@@ -23,27 +23,27 @@ const ERRORS_WITHOUT_LOG_START: ReadonlySet<number> = new Set([
 ])
 
 export interface AppendInput {
-  /** -1 (all), 0 or 1. */
+  /** -1 (all), 0 or 1. The caller validates it. */
   readonly requiredAcks: number
-  /** How long acks=all may take. */
+  /** Maximum wait for acks=all. */
   readonly timeoutMs: number
   readonly origin: AppendOrigin
   readonly entries: readonly AppendEntry[]
-  /** What a transactional producer says; its batches are verified first. */
+  /** Set for a transactional producer, whose batches are verified first. */
   readonly transaction?: ProduceTransaction
-  /** Of end markers: the transaction.version that their coordinator goes by. */
+  /** For transaction markers: the coordinator's transaction.version. */
   readonly transactionVersion?: number
-  /** Called once, possibly at once, with the results in the order of the entries; also for acks 0. */
+  /** Called once, possibly synchronously and even for acks=0, with one result per entry. */
   readonly respond: (results: readonly AppendResult[]) => void
 }
 
 export interface AppendEntry {
   readonly topic: string
-  /** `ZERO_UUID` when the request names topics. */
+  /** `ZERO_UUID` if the request identifies topics by name. */
   readonly topicId: Uuid
   readonly partition: number
   readonly records: Buffer
-  /** Of the verification of its transaction. */
+  /** Proof that the transaction was verified. */
   readonly guard?: VerificationGuard
   /** Set if validation or transaction verification failed. Nothing is appended for the entry. */
   readonly rejection?: AppendResult

@@ -14,16 +14,15 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import { TRANSACTION_STATE_TOPIC } from '../../metadata/topic-name.ts'
 import type { StepRunner } from '../step-runner.ts'
 
-/** The newest version; brokers that ask each other speak it since 3.8. */
+/** The latest AddPartitionsToTxn version. Kafka brokers support it since 3.8. */
 const VERSION = 5
 
 /**
- * What the client that began a transaction understands (KIP-890): `old` has no error for a transaction that must be
- * aborted, `abortable` has TRANSACTION_ABORTABLE, `implicit` lets the broker add its partitions (protocol 2).
+ * The client's level of KIP-890 support: `old` has none, `abortable` understands
+ * TRANSACTION_ABORTABLE, and `implicit` also lets the broker add partitions to the transaction.
  */
 export type TransactionSupport = 'old' | 'abortable' | 'implicit'
 
-/** The transaction that a request says it belongs to. */
 export interface ProduceTransaction {
   readonly transactionalId: string
   readonly support: TransactionSupport
@@ -35,7 +34,7 @@ export interface VerifiedTransaction extends ProduceTransaction {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** Errors by `topic-partition`; a partition that is not in it belongs to the transaction. */
+/** Errors by `topic-partition`. A partition without an entry is part of the transaction. */
 export type VerificationErrors = ReadonlyMap<string, ErrorCode>
 
 export interface TransactionVerifierOptions {
@@ -53,17 +52,17 @@ interface Question {
   readonly done: (errors: VerificationErrors) => void
 }
 
-/** The way to the coordinators on one broker: one request in flight, all that came meanwhile in the next. */
+/** A coordinator broker. One request is in flight, and later verifications are batched. */
 interface Peer {
   readonly connection: MovingConnection
-  /** By transactional id. */
+  /** Keyed by transactional ID. */
   waiting: Map<string, Question>
   isBusy: boolean
 }
 
 /**
- * Asks transaction coordinators whether partitions belong to a transaction, or has them added to it
- * (AddPartitionsToTxn as brokers send it; Kafka's AddPartitionsToTxnManager).
+ * Sends AddPartitionsToTxn to transaction coordinators to verify or add partitions, like Kafka's
+ * AddPartitionsToTxnManager.
  */
 export class TransactionVerifier {
   readonly #options: TransactionVerifierOptions
@@ -75,8 +74,8 @@ export class TransactionVerifier {
   }
 
   /**
-   * Calls `done` once, possibly at once. Of a transaction that is asked about anew before it was sent, the first
-   * question is answered NETWORK_EXCEPTION: the client was connected anew.
+   * Calls `done` once, possibly synchronously. A second verification for the same producer epoch
+   * means that the client reconnected, so the first fails with NETWORK_EXCEPTION if still queued.
    */
   verify(transaction: VerifiedTransaction, done: Question['done']): void {
     const coordinator = this.#coordinatorOf(transaction.transactionalId)
@@ -98,7 +97,7 @@ export class TransactionVerifier {
     this.#pump(coordinator, peer)
   }
 
-  /** Answers all that waits; a connection in use ends. */
+  /** Fails the queued verifications and closes the connections. */
   close(): void {
     this.#isClosed = true
     for (const peer of this.#peers.values()) {
@@ -112,7 +111,7 @@ export class TransactionVerifier {
     this.#peers.clear()
   }
 
-  /** The leader of the partition of `__transaction_state` that the id belongs to. */
+  /** The leader of the `__transaction_state` partition that owns the ID. */
   #coordinatorOf(transactionalId: string): BrokerId | null {
     const image = this.#options.image()
     const count = image.topicsByName.get(TRANSACTION_STATE_TOPIC)?.partitions.size ?? 0
@@ -181,7 +180,7 @@ function requestOf(transaction: VerifiedTransaction) {
   }
 }
 
-/** No answer at all is one that the client may wait for; it is not told of errors between brokers. */
+/** Maps the response to errors for the producer, hiding inter-broker authorization errors. */
 function outcomeOf(
   transaction: VerifiedTransaction,
   response: AddPartitionsToTxnResponse | null,
@@ -208,7 +207,7 @@ function outcomeOf(
   return errors
 }
 
-/** Producers expect INVALID_PRODUCER_EPOCH of a leader, and old ones know no TRANSACTION_ABORTABLE. */
+/** Producers expect INVALID_PRODUCER_EPOCH here, and old ones lack TRANSACTION_ABORTABLE. */
 function producerError(error: ErrorCode, support: TransactionSupport): ErrorCode {
   if (error === ErrorCode.PRODUCER_FENCED) return ErrorCode.INVALID_PRODUCER_EPOCH
   const isUnknown = error === ErrorCode.TRANSACTION_ABORTABLE && support === 'old'

@@ -30,7 +30,7 @@ export interface TransactionalAppendsOptions extends Omit<
   readonly produces: ProduceService
 }
 
-/** What was found out about the entries of one request, by their index. */
+/** Verification results, by the index of the entry in the request. */
 interface Verdicts {
   readonly errors: Map<number, ErrorCode>
   readonly guards: Map<number, VerificationGuard>
@@ -52,9 +52,9 @@ const ON_THE_WAY: ReadonlySet<ErrorCode> = new Set([
 const NOT_LEADER = ErrorCode.NOT_LEADER_OR_FOLLOWER
 
 /**
- * Appends of transactional producers. Before the first batch of a transaction on a partition the leader asks the
- * transaction coordinator (KIP-890; ReplicaManager.handleProduceAppend): what does not belong to an open transaction
- * would never be ended by a marker and hold up its readers for ever.
+ * Verifies a transaction with its coordinator before its first batch is appended to a partition
+ * (KIP-890; Kafka's ReplicaManager.handleProduceAppend). A batch outside an open transaction would
+ * never get a marker and would block read_committed consumers forever.
  */
 export class TransactionalAppends {
   readonly #options: TransactionalAppendsOptions
@@ -82,8 +82,8 @@ export class TransactionalAppends {
   }
 
   /**
-   * For coordinators: verifies that the partition belongs to the producer's transaction. The guard belongs with the
-   * append; null when none is needed. Calls `done` once, possibly at once.
+   * Verifies for a coordinator that the partition is part of the producer's transaction. Calls
+   * `done` once, possibly synchronously. Pass the guard, if there is one, to the append.
    */
   verifyOne(
     topic: string,
@@ -99,12 +99,11 @@ export class TransactionalAppends {
     })
   }
 
-  /** Ends what is being verified. */
   close(): void {
     this.#verifier.close()
   }
 
-  /** Only a client of protocol 2 is not sent away when its last transaction is still being ended. */
+  /** With transaction protocol 2, retries while the previous transaction is still completing. */
   #verify(
     entries: readonly TransactionalEntry[],
     transaction: ProduceTransaction,
@@ -180,8 +179,8 @@ export class TransactionalAppends {
   }
 
   /**
-   * What goes wrong on the way to the coordinator is told as an error for which producers of all ages try again
-   * without looking for another leader.
+   * Coordinator errors become NOT_ENOUGH_REPLICAS, which every producer version retries without
+   * looking for a new leader.
    */
   #reject(entry: AppendEntry, error: ErrorCode, support: TransactionSupport): AppendResult {
     const { partition } = this.#options.hosted.find(entry.topic, entry.partition)
