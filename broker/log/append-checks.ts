@@ -33,13 +33,13 @@ const CODEC_MAX = 4
 /** The message lists this many record errors. The response carries all of them. */
 const SHOWN_ERRORS_MAX = 3
 
-export interface Refusal {
-  readonly kind: 'refused'
+export interface Rejection {
+  readonly kind: 'rejected'
   readonly error: ErrorCode
   readonly message: string
   readonly recordErrors: readonly RecordError[]
   /** The payload is malformed. Kafka then reports no log start offset. */
-  readonly isRequestFault: boolean
+  readonly isMalformed: boolean
 }
 
 export interface AcceptedBatches {
@@ -54,38 +54,41 @@ export interface AcceptedBatches {
  * The checks run in Kafka's order (UnifiedLog.analyzeAndValidateRecords, then LogValidator). The
  * accepted batch is a new buffer if compression.type requires recompression.
  */
-export function checkClientRecords(records: Buffer, rules: RecordRules): AcceptedBatches | Refusal {
+export function checkClientRecords(
+  records: Buffer,
+  rules: RecordRules,
+): AcceptedBatches | Rejection {
   const shape = oneBatch(records)
   if ('kind' in shape) return shape
   const { batch } = shape
   const { config } = rules
   if (readInt64(batch, 0) !== 0) {
-    return refused(
+    return rejected(
       ErrorCode.INVALID_RECORD,
       `The base offset of a batch from a client must be 0, but it is ${readInt64(batch, 0)}`,
     )
   }
   if (batch.length > config.maxMessageBytes) return tooLarge(batch.length, config)
   if (!isBatchCrcValid(batch, 0)) {
-    return refused(ErrorCode.CORRUPT_MESSAGE, 'The CRC of the batch does not match its bytes')
+    return rejected(ErrorCode.CORRUPT_MESSAGE, 'The CRC of the batch does not match its bytes')
   }
   const header = tryReadBatchHeader(batch, 0)
   if (header === null) {
-    return refused(ErrorCode.INVALID_RECORD, 'The batch header has an illegal field')
+    return rejected(ErrorCode.INVALID_RECORD, 'The batch header has an illegal field')
   }
   const problem = checkHeader(header)
   if (problem !== null) return problem
   const summary = summarizeRecords(batch, header, rules)
   if (summary.kind === 'broken') {
     const { isUnreadable, message } = summary
-    return refused(
+    return rejected(
       isUnreadable ? ErrorCode.UNKNOWN_SERVER_ERROR : ErrorCode.INVALID_RECORD,
       message,
     )
   }
-  if (summary.errors.length > 0) return refusedRecords(summary)
+  if (summary.errors.length > 0) return rejectedRecords(summary)
   const accepted = acceptedBatch(batch, header, summary, config)
-  if (accepted.kind === 'refused') return accepted
+  if (accepted.kind === 'rejected') return accepted
   const sizeBytes = accepted.records.length
   if (sizeBytes > config.maxMessageBytes) return tooLarge(sizeBytes, config)
   return checkSegmentSize(sizeBytes, config) ?? accepted
@@ -100,16 +103,17 @@ function acceptedBatch(
   header: BatchHeader,
   summary: RecordSummary,
   config: LogConfig,
-): AcceptedBatches | Refusal {
+): AcceptedBatches | Rejection {
   const codec = config.compressionCodec ?? header.codec
   if (codec !== header.codec) return recompressed(batch, header, config)
-  if (header.codec !== 0 && !summary.hasPlainOffsets) {
-    return refused(ErrorCode.UNKNOWN_SERVER_ERROR, 'The offsets of the records do not follow')
+  if (header.codec !== 0 && !summary.hasConsecutiveOffsets) {
+    return rejected(ErrorCode.UNKNOWN_SERVER_ERROR, 'The record offsets are not consecutive')
   }
   const isCreateTime = config.messageTimestampType === 'CreateTime'
   const { maxTimestamp } = summary
-  const isAsTold = exactMaxTimestamp(batch, 0) === maxTimestamp && header.timestampType === 0
-  if (!isCreateTime || isAsTold) return { kind: 'accepted', records: batch, headers: [header] }
+  const isHeaderCorrect = exactMaxTimestamp(batch, 0) === maxTimestamp && header.timestampType === 0
+  if (!isCreateTime || isHeaderCorrect)
+    return { kind: 'accepted', records: batch, headers: [header] }
   setCreateTime(batch, 0, maxTimestamp)
   return { kind: 'accepted', records: batch, headers: [readBatchHeader(batch, 0)] }
 }
@@ -118,12 +122,12 @@ function recompressed(
   batch: Buffer,
   header: BatchHeader,
   config: LogConfig,
-): AcceptedBatches | Refusal {
+): AcceptedBatches | Rejection {
   let records
   try {
     records = readRecords(batch, 0)
   } catch (error) {
-    if (error instanceof WireError) return refused(ErrorCode.INVALID_RECORD, error.message)
+    if (error instanceof WireError) return rejected(ErrorCode.INVALID_RECORD, error.message)
     throw error
   }
   const written = writeBatch({
@@ -139,16 +143,16 @@ function recompressed(
   return { kind: 'accepted', records: written, headers: [readBatchHeader(written, 0)] }
 }
 
-function refusedRecords({ errors, isUntimely }: RecordSummary): Refusal {
+function rejectedRecords({ errors, hasInvalidTimestamp: isUntimely }: RecordSummary): Rejection {
   if (isUntimely) {
     const message = 'One or more records have been rejected due to invalid timestamp'
-    return refused(ErrorCode.INVALID_TIMESTAMP, message, errors)
+    return rejected(ErrorCode.INVALID_TIMESTAMP, message, errors)
   }
   const shown = errors
     .slice(0, SHOWN_ERRORS_MAX)
     .map(({ batchIndex, message }) => `RecordError(batchIndex=${batchIndex}, message='${message}')`)
   const message = `One or more records have been rejected due to ${errors.length} record errors in total, and only showing the first three errors at most: [${shown.join(', ')}]`
-  return refused(ErrorCode.INVALID_RECORD, message, errors)
+  return rejected(ErrorCode.INVALID_RECORD, message, errors)
 }
 
 /** Batches from a coordinator or the quorum are trusted, so only framing and sizes are checked. */
@@ -156,15 +160,15 @@ export function checkInternalRecords(
   records: Buffer,
   config: LogConfig,
   isSizeLimited: boolean,
-): AcceptedBatches | Refusal {
+): AcceptedBatches | Rejection {
   const headers: BatchHeader[] = []
   for (let at = 0; at < records.length;) {
     const problem = headerProblem(records, at, records.length - at)
     const header = problem === null ? tryReadBatchHeader(records, at) : null
     if (header === null) {
-      return refused(
+      return rejected(
         ErrorCode.INVALID_RECORD,
-        `Not a record batch at ${at}: ${problem ?? 'a field'}`,
+        `Not a record batch at ${at}: ${problem ?? 'invalid field'}`,
       )
     }
     if (isSizeLimited && header.sizeBytes > config.maxMessageBytes) {
@@ -173,7 +177,7 @@ export function checkInternalRecords(
     headers.push(header)
     at += header.sizeBytes
   }
-  if (headers.length === 0) return refused(ErrorCode.INVALID_RECORD, 'There is no record batch')
+  if (headers.length === 0) return rejected(ErrorCode.INVALID_RECORD, 'There is no record batch')
   return checkSegmentSize(records.length, config) ?? { kind: 'accepted', records, headers }
 }
 
@@ -184,7 +188,7 @@ export function checkInternalRecords(
 export function checkReplicatedRecords(
   records: Buffer,
   leaderEpoch: LeaderEpoch,
-): AcceptedBatches | Refusal {
+): AcceptedBatches | Rejection {
   const headers: BatchHeader[] = []
   let at = 0
   while (records.length - at >= BATCH_HEADER_BYTES) {
@@ -192,20 +196,20 @@ export function checkReplicatedRecords(
     const problem = headerProblem(records, at, Math.max(sizeBytes, records.length - at))
     const header = problem === null ? tryReadBatchHeader(records, at) : null
     if (header === null) {
-      return refused(
+      return rejected(
         ErrorCode.CORRUPT_MESSAGE,
-        `Not a record batch at ${at}: ${problem ?? 'a field'}`,
+        `Not a record batch at ${at}: ${problem ?? 'invalid field'}`,
       )
     }
     if (sizeBytes > records.length - at) break
     if (!isBatchCrcValid(records, at)) {
-      return refused(ErrorCode.CORRUPT_MESSAGE, `Wrong CRC in the batch of ${header.baseOffset}`)
+      return rejected(ErrorCode.CORRUPT_MESSAGE, `Wrong CRC at offset ${header.baseOffset}`)
     }
     if (header.partitionLeaderEpoch > leaderEpoch) {
       if (headers.length > 0) break
-      return refused(
+      return rejected(
         ErrorCode.CORRUPT_MESSAGE,
-        `The batch of ${header.baseOffset} is of epoch ${header.partitionLeaderEpoch}, after epoch ${leaderEpoch}`,
+        `The batch at offset ${header.baseOffset} has epoch ${header.partitionLeaderEpoch}, expected at most ${leaderEpoch}`,
       )
     }
     headers.push(header)
@@ -218,40 +222,34 @@ export function checkReplicatedRecords(
  * The single batch of a produce payload. As in Kafka, trailing bytes are ignored only if they could
  * be the start of a truncated batch.
  */
-function oneBatch(records: Buffer): { readonly batch: Buffer } | Refusal {
+function oneBatch(records: Buffer): { readonly batch: Buffer } | Rejection {
   const sizeBytes = completeBatchSize(records, 0)
   if (sizeBytes === null) {
     const message = `The payload of ${records.length} bytes contains no complete record batch`
-    return requestFault(ErrorCode.INVALID_RECORD, message)
+    return malformed(ErrorCode.INVALID_RECORD, message)
   }
   if (typeof sizeBytes !== 'number') return sizeBytes
   const magic = batchMagic(records, 0)
   if (magic !== BATCH_MAGIC) {
-    return requestFault(
-      ErrorCode.INVALID_RECORD,
-      `Records must have magic 2, but have magic ${magic}`,
-    )
+    return malformed(ErrorCode.INVALID_RECORD, `Records must have magic 2, but have magic ${magic}`)
   }
   if (sizeBytes < BATCH_HEADER_BYTES) {
-    return requestFault(ErrorCode.CORRUPT_MESSAGE, `A record batch cannot have ${sizeBytes} bytes`)
+    return malformed(ErrorCode.CORRUPT_MESSAGE, `A record batch cannot have ${sizeBytes} bytes`)
   }
   if (sizeBytes === records.length) return { batch: records }
   const next = completeBatchSize(records, sizeBytes)
   if (typeof next === 'number') {
-    return requestFault(
-      ErrorCode.INVALID_RECORD,
-      'The payload must contain exactly one record batch',
-    )
+    return malformed(ErrorCode.INVALID_RECORD, 'The payload must contain exactly one record batch')
   }
   return next ?? { batch: records.subarray(0, sizeBytes) }
 }
 
 /** The size of the batch, of any magic, at `position`; null if the batch is truncated. */
-function completeBatchSize(records: Buffer, position: number): number | Refusal | null {
+function completeBatchSize(records: Buffer, position: number): number | Rejection | null {
   const remaining = records.length - position
   if (remaining < LOG_OVERHEAD_BYTES) return null
-  const corrupt = (problem: string): Refusal =>
-    requestFault(
+  const corrupt = (problem: string): Rejection =>
+    malformed(
       ErrorCode.CORRUPT_MESSAGE,
       position === 0 ? problem : `${remaining} invalid bytes follow the record batch: ${problem}`,
     )
@@ -267,62 +265,62 @@ function completeBatchSize(records: Buffer, position: number): number | Refusal 
 }
 
 /** An unknown codec is checked first and gets UNKNOWN_SERVER_ERROR, as in Kafka. */
-function checkHeader(header: BatchHeader): Refusal | null {
+function checkHeader(header: BatchHeader): Rejection | null {
   const { recordCount, lastOffsetDelta, producerId } = header
   if (header.codec > CODEC_MAX) {
-    return refused(ErrorCode.UNKNOWN_SERVER_ERROR, `Unknown compression codec ${header.codec}`)
+    return rejected(ErrorCode.UNKNOWN_SERVER_ERROR, `Unknown compression codec ${header.codec}`)
   }
   if (recordCount === 0 || lastOffsetDelta + 1 !== recordCount) {
-    return refused(
+    return rejected(
       ErrorCode.INVALID_RECORD,
-      `A last offset delta of ${lastOffsetDelta} does not fit ${recordCount} records`,
+      `A last offset delta of ${lastOffsetDelta} does not match ${recordCount} records`,
     )
   }
   if (header.isControl) {
-    return refused(ErrorCode.INVALID_RECORD, 'Clients are not allowed to write control records')
+    return rejected(ErrorCode.INVALID_RECORD, 'Clients are not allowed to write control records')
   }
   // Rounding would merge neighbouring IDs and drop one producer's batches as duplicates.
   if (isRounded(producerId)) {
-    return refused(
+    return rejected(
       ErrorCode.INVALID_RECORD,
       'Producer IDs beyond 2^53 are not supported; use the ID returned by InitProducerId',
     )
   }
   if (producerId >= 0 && header.baseSequence < 0) {
-    return refused(
+    return rejected(
       ErrorCode.INVALID_RECORD,
       `Producer ${producerId} has sequence ${header.baseSequence}; it must be at least 0`,
     )
   }
   if (header.isTransactional && producerId < 0) {
-    return refused(ErrorCode.INVALID_RECORD, 'A transactional batch needs a producer id')
+    return rejected(ErrorCode.INVALID_RECORD, 'A transactional batch needs a producer id')
   }
   return null
 }
 
-function checkSegmentSize(sizeBytes: number, config: LogConfig): Refusal | null {
+function checkSegmentSize(sizeBytes: number, config: LogConfig): Rejection | null {
   if (sizeBytes <= config.segmentBytes) return null
-  return refused(
+  return rejected(
     ErrorCode.RECORD_LIST_TOO_LARGE,
     `${sizeBytes} bytes of records exceed the segment size of ${config.segmentBytes}`,
   )
 }
 
-function tooLarge(sizeBytes: number, config: LogConfig): Refusal {
-  return refused(
+function tooLarge(sizeBytes: number, config: LogConfig): Rejection {
+  return rejected(
     ErrorCode.MESSAGE_TOO_LARGE,
     `The record batch size of ${sizeBytes} bytes exceeds the maximum of ${config.maxMessageBytes}`,
   )
 }
 
-function refused(
+function rejected(
   error: ErrorCode,
   message: string,
   recordErrors: readonly RecordError[] = [],
-): Refusal {
-  return { kind: 'refused', error, message, recordErrors, isRequestFault: false }
+): Rejection {
+  return { kind: 'rejected', error, message, recordErrors, isMalformed: false }
 }
 
-function requestFault(error: ErrorCode, message: string): Refusal {
-  return { ...refused(error, message), isRequestFault: true }
+function malformed(error: ErrorCode, message: string): Rejection {
+  return { ...rejected(error, message), isMalformed: true }
 }

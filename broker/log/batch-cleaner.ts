@@ -41,17 +41,17 @@ export class BatchCleaner {
   /** Returns the batch at `position` unchanged or filtered, or null to drop it. */
   clean(buffer: Buffer, position: number): Buffer | null {
     const header = readBatchHeader(buffer, position)
-    const isOver = this.#isOver(buffer, position, header)
+    const isObsolete = this.#isObsolete(buffer, position, header)
     const horizonMs = deleteHorizonMsOf(header)
-    const isMarkerOfNothing = header.isControl && isOver
+    const isObsoleteMarker = header.isControl && isObsolete
     const isDiscarded = header.isControl
-      ? isOver && horizonMs !== null && horizonMs <= this.#options.nowMs
-      : isOver
+      ? isObsolete && horizonMs !== null && horizonMs <= this.#options.nowMs
+      : isObsolete
     const records = isDiscarded ? [] : recordsOf(buffer, position)
     const kept = records.filter((record) => this.#isKept(record, header, horizonMs))
     if (kept.length === 0) return this.#mustStay(header) ? rewriteBatch(header, [], null) : null
     const hasTombstones = kept.some((record) => record.value === null)
-    const needsHorizon = (hasTombstones || isMarkerOfNothing) && horizonMs === null
+    const needsHorizon = (hasTombstones || isObsoleteMarker) && horizonMs === null
     if (!needsHorizon && kept.length === header.recordCount) {
       return buffer.subarray(position, position + header.sizeBytes)
     }
@@ -61,7 +61,7 @@ export class BatchCleaner {
   }
 
   /** True for an aborted batch, or for a marker whose transaction has no batches left. */
-  #isOver(buffer: Buffer, position: number, header: BatchHeader): boolean {
+  #isObsolete(buffer: Buffer, position: number, header: BatchHeader): boolean {
     const { transactions } = this.#options
     if (!header.isControl) return transactions.onBatch(header)
     return transactions.onMarker(header, readEndMarker(buffer, position, header))

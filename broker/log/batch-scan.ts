@@ -20,7 +20,7 @@ const LAST_OFFSET_DELTA_POSITION = 23
 const CONTROL_BIT = 0x20
 /** Covers several small batches. Each large batch needs its own read. */
 const HEADER_CHUNK_BYTES = 8 * 1024
-const WHOLE_CHUNK_BYTES = 1024 * 1024
+const FULL_CHUNK_BYTES = 1024 * 1024
 
 export interface ScanOptions {
   readonly from: number
@@ -49,7 +49,7 @@ export interface ScanEnd {
  */
 export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
   const { end, whole, onBatch } = options
-  const chunkBytes = whole === 'all' ? WHOLE_CHUNK_BYTES : HEADER_CHUNK_BYTES
+  const chunkBytes = whole === 'all' ? FULL_CHUNK_BYTES : HEADER_CHUNK_BYTES
   let { from: position } = options
   let chunk: Buffer = Buffer.alloc(0)
   let chunkStart = position
@@ -93,7 +93,7 @@ export function headerProblem(buffer: Buffer, position: number, bytesLeft: numbe
   return sizeBytes > bytesLeft ? 'cut short' : null
 }
 
-export interface WholeBatchesOptions {
+export interface BatchBounds {
   /** The requested offset. The first batch contains it or starts after it. */
   readonly offset: number
   /** Batches that reach this offset are excluded. */
@@ -108,9 +108,9 @@ export interface WholeBatchesOptions {
  * corrupt one would make a reader skip records. The loop allocates nothing, because one fetch can
  * span thousands of small batches.
  */
-export function wholeBatches(
+export function measureCompleteBatches(
   bytes: Buffer,
-  { offset, endOffset, segmentEnd }: WholeBatchesOptions,
+  { offset, endOffset, segmentEnd }: BatchBounds,
 ): { readonly sizeBytes: number; readonly nextOffset: number; readonly problem: string | null } {
   let at = 0
   let nextOffset = -1

@@ -46,7 +46,7 @@ export function readCheckpoint(disk: Disk, path: string): readonly string[] | nu
   const bytes = readFile(disk, path)
   if (bytes === null || bytes.length === 0) return null
   const lines = bytes.toString('utf8').split('\n')
-  if (lines.pop() !== '') throw new CorruptionError(`${path}: the last line is cut short`)
+  if (lines.pop() !== '') throw new CorruptionError(`${path}: the last line is incomplete`)
   const [version, count, ...entries] = lines
   if (version !== VERSION) {
     throw new CorruptionError(`${path}: expected version ${VERSION}, found ${version}`)

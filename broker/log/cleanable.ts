@@ -6,7 +6,7 @@ import { TIME_ENTRY_BYTES } from './time-index.ts'
 
 const INT32_MAX = 0x7fff_ffff
 
-export interface CleanableQuestion {
+export interface CleanableParams {
   readonly segments: readonly Segment[]
   readonly config: LogConfig
   /** Where the last compaction ended. */
@@ -34,11 +34,11 @@ export interface Cleanable {
  * The range that may be compacted (Kafka's LogCleanerManager.cleanableOffsets). It excludes the
  * active segment, offsets from `limit` on and records newer than min.compaction.lag.ms.
  */
-export function cleanableOf(question: CleanableQuestion): Cleanable {
-  const { segments, cleanedTo, logStartOffset, logEndOffset } = question
-  const isSound = cleanedTo >= logStartOffset && cleanedTo <= logEndOffset
-  const firstDirtyOffset = isSound ? cleanedTo : logStartOffset
-  const endIndex = uncleanableIndex(question, firstDirtyOffset)
+export function cleanableOf(params: CleanableParams): Cleanable {
+  const { segments, cleanedTo, logStartOffset, logEndOffset } = params
+  const isCheckpointValid = cleanedTo >= logStartOffset && cleanedTo <= logEndOffset
+  const firstDirtyOffset = isCheckpointValid ? cleanedTo : logStartOffset
+  const endIndex = uncleanableIndex(params, firstDirtyOffset)
   const firstUncleanableOffset = segments[endIndex]?.baseOffset ?? firstDirtyOffset
   let cleanBytes = 0
   let cleanableBytes = 0
@@ -52,7 +52,7 @@ export function cleanableOf(question: CleanableQuestion): Cleanable {
     firstUncleanableOffset,
     cleanableBytes,
     ratio: totalBytes === 0 ? 0 : cleanableBytes / totalBytes,
-    isOverdue: isOverdue(question, firstDirtyOffset),
+    isOverdue: isOverdue(params, firstDirtyOffset),
   }
 }
 
@@ -95,8 +95,8 @@ function fits(
 }
 
 /** Index of the first uncleanable segment. */
-function uncleanableIndex(question: CleanableQuestion, firstDirtyOffset: Offset): number {
-  const { segments, config, limit, nowMs } = question
+function uncleanableIndex(params: CleanableParams, firstDirtyOffset: Offset): number {
+  const { segments, config, limit, nowMs } = params
   const youngMs = nowMs - config.minCompactionLagMs
   const index = segments.findIndex((segment, at) => {
     const next = segments[at + 1]
@@ -115,7 +115,7 @@ function isDirty(segments: readonly Segment[], index: number, firstDirtyOffset: 
 
 /** A segment's age is measured from its first batch. */
 function isOverdue(
-  { segments, config, nowMs }: CleanableQuestion,
+  { segments, config, nowMs }: CleanableParams,
   firstDirtyOffset: Offset,
 ): boolean {
   return segments.some(

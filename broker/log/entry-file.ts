@@ -94,7 +94,10 @@ export class EntryFile {
 
   /** Keeps the first `count` entries. */
   truncate(count: number): void {
-    assert(count >= 0 && count <= this.#count, `${this.path}: ${count} of ${this.#count} entries`)
+    assert(
+      count >= 0 && count <= this.#count,
+      `${this.path}: cannot keep ${count} of ${this.#count} entries`,
+    )
     this.#count = count
     if (this.#storedCount <= count && this.isAligned) return
     this.#storedCount = Math.min(this.#storedCount, count)
@@ -107,7 +110,7 @@ export class EntryFile {
   load(): Buffer {
     if (this.#memory === null) {
       const bytes = this.#using((file) => file.read(0, this.#count * this.#entryBytes))
-      if (bytes.length < this.#count * this.#entryBytes) throw this.#cutShort()
+      if (bytes.length < this.#count * this.#entryBytes) throw this.#truncatedError()
       this.#memory = Buffer.from(bytes)
       this.close()
     }
@@ -152,16 +155,16 @@ export class EntryFile {
 
   #entry(slot: number): Buffer {
     if (!(slot >= 0 && slot < this.#count)) {
-      assert(false, `${this.path}: entry ${slot} of ${this.#count}`)
+      assert(false, `${this.path}: entry ${slot} is out of range (${this.#count} entries)`)
     }
     if (this.#memory !== null) return this.#memory
     this.#reader ??= this.#disk.open(this.path)
     const bytes = this.#reader.read(slot * this.#entryBytes, this.#entryBytes)
-    if (bytes.length < this.#entryBytes) throw this.#cutShort()
+    if (bytes.length < this.#entryBytes) throw this.#truncatedError()
     return bytes
   }
 
-  #cutShort(): CorruptionError {
+  #truncatedError(): CorruptionError {
     return new CorruptionError(`${this.path} is shorter than when it was opened`)
   }
 

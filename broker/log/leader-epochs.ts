@@ -33,7 +33,7 @@ export class LeaderEpochs {
   readonly #disk: Disk
   #starts: EpochStart[]
   /** The newest epoch is in memory only. */
-  #isAhead = false
+  #hasUnwrittenEpoch = false
 
   constructor(disk: Disk, directory: string, starts: readonly EpochStart[]) {
     this.#disk = disk
@@ -67,7 +67,7 @@ export class LeaderEpochs {
     const starts = this.#with(epoch, startOffset)
     if (starts === null) return
     this.#starts = starts
-    this.#isAhead = true
+    this.#hasUnwrittenEpoch = true
   }
 
   /**
@@ -76,7 +76,7 @@ export class LeaderEpochs {
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const starts = this.#with(epoch, startOffset)
-    if (starts !== null || this.#isAhead) this.#replace(starts ?? this.#starts)
+    if (starts !== null || this.#hasUnwrittenEpoch) this.#replace(starts ?? this.#starts)
   }
 
   /** Drops epochs that start at or after `endOffset`. */
@@ -135,7 +135,7 @@ export class LeaderEpochs {
       starts.map((entry) => `${entry.epoch} ${entry.startOffset}`),
     )
     this.#starts = starts
-    this.#isAhead = false
+    this.#hasUnwrittenEpoch = false
     this.isDirty = true
   }
 }

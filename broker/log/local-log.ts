@@ -75,7 +75,7 @@ export class LocalLog {
       disk: options.disk,
       directory: options.directory,
       recoveryPoint: Math.min(options.recoveryPoint, this.logEndOffset),
-      isClean: recovered.isAsStored,
+      isClean: recovered.isUnchanged,
       onFailure: (code) => this.emit('log.flush-failed', { code }),
     })
   }

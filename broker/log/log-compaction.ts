@@ -45,7 +45,7 @@ export interface CompactionOptions {
 /** `waiting` means that an fsync is in progress. */
 export type CompactionState = 'ready' | 'waiting' | 'done' | 'aborted'
 
-interface Place {
+interface ScanCursor {
   segmentIndex: number
   position: number
   /** The lowest valid base offset for the next batch. */
@@ -64,7 +64,7 @@ export class LogCompaction {
   readonly #map: OffsetMap
   readonly #mapTransactions = new CleanedTransactions()
   readonly #transactions: CleanedTransactions
-  readonly #place: Place = { segmentIndex: 0, position: 0, offset: 0 }
+  readonly #cursor: ScanCursor = { segmentIndex: 0, position: 0, offset: 0 }
   #state: CompactionState = 'ready'
   #run: (() => void) | null
   #groups: (readonly Segment[])[] = []
@@ -117,7 +117,8 @@ export class LogCompaction {
     if (this.#state !== 'ready') return this.#state
     this.#onReady = onReady
     try {
-      if (this.#failure !== null) throw new DiskError(this.#failure, 'a compacted segment')
+      if (this.#failure !== null)
+        throw new DiskError(this.#failure, 'a compacted segment could not be synced')
       this.#run?.()
     } catch (error) {
       this.abort()
@@ -154,7 +155,7 @@ export class LogCompaction {
   }
 
   #buildMap(dirty: readonly Segment[]): void {
-    const segment = dirty[this.#place.segmentIndex]
+    const segment = dirty[this.#cursor.segmentIndex]
     if (segment === undefined) {
       this.#planGroups()
       return
@@ -167,7 +168,7 @@ export class LogCompaction {
     if (isFull) this.#planGroups()
     else if (isAtEnd) {
       const { firstUncleanableOffset } = this.#options.range
-      const next = dirty[this.#place.segmentIndex]?.baseOffset ?? firstUncleanableOffset
+      const next = dirty[this.#cursor.segmentIndex]?.baseOffset ?? firstUncleanableOffset
       // The gap before the next segment has no records to map.
       this.#map.advanceTo(next - 1)
     }
@@ -227,23 +228,23 @@ export class LogCompaction {
       nowMs,
       suffix: CLEANED_SUFFIX,
     })
-    this.#place.segmentIndex = 0
-    this.#place.position = 0
+    this.#cursor.segmentIndex = 0
+    this.#cursor.position = 0
     this.#run = () => this.#cleanGroup()
   }
 
   #cleanGroup(): void {
-    const segment = this.#group[this.#place.segmentIndex]
-    const cleaned = present(this.#cleaned, 'the segment that is written')
+    const segment = this.#group[this.#cursor.segmentIndex]
+    const cleaned = present(this.#cleaned, 'the .cleaned segment')
     if (segment === undefined) {
       this.#syncCleaned(cleaned)
       return
     }
-    if (this.#place.position === 0) {
-      const next = this.#group[this.#place.segmentIndex + 1]?.baseOffset ?? segment.endOffset
+    if (this.#cursor.position === 0) {
+      const next = this.#group[this.#cursor.segmentIndex + 1]?.baseOffset ?? segment.endOffset
       this.#transactions.add(this.#options.segments.abortedTransactions(segment.baseOffset, next))
     }
-    const cleaner = present(this.#cleaner, 'the rules')
+    const cleaner = present(this.#cleaner, 'the batch cleaner')
     const kept: Buffer[] = []
     this.#scan(segment, (buffer, at) => {
       const bytes = cleaner.clean(buffer, at)
@@ -263,9 +264,9 @@ export class LogCompaction {
 
   /** Visits about `stepBytes` of batches. Returns whether the end of the segment was reached. */
   #scan(segment: Segment, onBatch: (buffer: Buffer, at: number) => boolean): boolean {
-    const { position: from } = this.#place
+    const { position: from } = this.#cursor
     const limit = from + this.#options.stepBytes
-    if (from === 0) this.#place.offset = segment.baseOffset
+    if (from === 0) this.#cursor.offset = segment.baseOffset
     let isStopped = false
     const { position, problem } = scanBatches(segment.log, {
       from,
@@ -275,21 +276,21 @@ export class LogCompaction {
       onBatch: (buffer, at, where) => {
         // The CRC does not cover the base offset.
         const isInOrder =
-          batchBaseOffset(buffer, at) >= this.#place.offset &&
+          batchBaseOffset(buffer, at) >= this.#cursor.offset &&
           batchLastOffset(buffer, at) < segment.endOffset
         if (!isInOrder) throw this.#corrupt(segment, 'offsets do not rise', where)
         isStopped = (where >= limit && where > from) || !onBatch(buffer, at)
         if (isStopped) return false
-        this.#place.offset = batchLastOffset(buffer, at) + 1
-        this.#place.position = where + batchSizeBytes(buffer, at)
+        this.#cursor.offset = batchLastOffset(buffer, at) + 1
+        this.#cursor.position = where + batchSizeBytes(buffer, at)
         return true
       },
     })
     if (problem !== null) throw this.#corrupt(segment, problem, position)
-    this.#bytesRead += this.#place.position - from
+    this.#bytesRead += this.#cursor.position - from
     if (isStopped) return false
-    this.#place.segmentIndex += 1
-    this.#place.position = 0
+    this.#cursor.segmentIndex += 1
+    this.#cursor.position = 0
     return true
   }
 
@@ -299,7 +300,7 @@ export class LogCompaction {
 
   #syncCleaned(cleaned: Segment): void {
     cleaned.finish()
-    this.#wait(() => this.#nameSwap(cleaned))
+    this.#wait(() => this.#renameToSwap(cleaned))
     let left = cleaned.fsync(false, (error) => {
       this.#failure ??= error
       left -= 1
@@ -308,7 +309,7 @@ export class LogCompaction {
   }
 
   /** After this rename, recovery uses the compacted segment instead of its originals. */
-  #nameSwap(cleaned: Segment): void {
+  #renameToSwap(cleaned: Segment): void {
     this.#loadSegment(cleaned.baseOffset, CLEANED_SUFFIX).closeFiles()
     this.#rename(cleaned.baseOffset, CLEANED_SUFFIX, SWAP_SUFFIX)
     this.#wait(() => this.#swap(cleaned))

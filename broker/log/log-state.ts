@@ -30,7 +30,7 @@ export function liveStateOf(log: PartitionLog): string {
     if (log.compactedTo === 0) segment.aborted.collect(0, Infinity, aborted)
     lines.push(...aborted.map((each) => abortedLine(baseOffset, each)))
   }
-  if (log.compactedTo > 0) return textOf(lines, log.producerEntries().map(lasting))
+  if (log.compactedTo > 0) return textOf(lines, log.producerEntries().map(withoutCompactedFields))
   lines.push(...recordedEpochs(log).map(epochLine))
   return textOf(lines, log.producerEntries())
 }
@@ -53,7 +53,7 @@ export function rebuiltStateOf(log: PartitionLog): string {
     endOffset = scan.endOffset
   }
   lines.unshift(`log ends at ${endOffset}`)
-  if (log.compactedTo > 0) return textOf(lines, producers.entries().map(lasting))
+  if (log.compactedTo > 0) return textOf(lines, producers.entries().map(withoutCompactedFields))
   lines.push(...[...epochs].map(([epoch, startOffset]) => epochLine({ epoch, startOffset })))
   return textOf(lines, producers.entries())
 }
@@ -135,7 +135,7 @@ function recordedEpochs(log: PartitionLog): readonly EpochStart[] {
 }
 
 /** Compaction preserves a producer's last sequence, but not its markers or timestamps. */
-function lasting(entry: ProducerSnapshot): ProducerSnapshot {
+function withoutCompactedFields(entry: ProducerSnapshot): ProducerSnapshot {
   return { ...entry, lastTimestampMs: -1, coordinatorEpoch: -1 }
 }
 

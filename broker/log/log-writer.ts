@@ -9,7 +9,7 @@ import {
   checkInternalRecords,
   checkReplicatedRecords,
   type AcceptedBatches,
-  type Refusal,
+  type Rejection,
 } from './append-checks.ts'
 import { rejectedAppend, type AppendResult } from './append-result.ts'
 import { readEndMarker, type EndMarker } from './end-marker.ts'
@@ -59,8 +59,8 @@ export class LogWriter {
     const { producers, segments, logStartOffset } = log
     this.#throwIfFailed()
     const checked = this.#checkLeaderAppend(records, options)
-    if (checked.kind === 'refused') {
-      const { error, message, recordErrors, isRequestFault } = checked
+    if (checked.kind === 'rejected') {
+      const { error, message, recordErrors, isMalformed: isRequestFault } = checked
       return rejectedAppend(log, error, {
         message,
         recordErrors,
@@ -71,10 +71,10 @@ export class LogWriter {
     const rules = this.#producerRules(options)
     for (const [index, header] of checked.headers.entries()) {
       if (header.producerId < 0) continue
-      const verdict = producers.check(header, markers?.[index] ?? null, rules)
-      if (verdict === null) continue
-      if (verdict.kind === 'duplicate') return this.#duplicateResult(verdict.batch)
-      return rejectedAppend(log, verdict.error, { message: verdict.message, logStartOffset })
+      const outcome = producers.check(header, markers?.[index] ?? null, rules)
+      if (outcome === null) continue
+      if (outcome.kind === 'duplicate') return this.#duplicateResult(outcome.batch)
+      return rejectedAppend(log, outcome.error, { message: outcome.message, logStartOffset })
     }
     const baseOffset = segments.active.endOffset
     let headers: readonly BatchHeader[]
@@ -87,7 +87,7 @@ export class LogWriter {
     for (const [index, header] of headers.entries()) {
       this.#applyProducer(header, markers?.[index] ?? null)
     }
-    this.#flushIfMany()
+    this.#maybeFlush()
     return {
       topic: log.topic,
       partition: log.partition,
@@ -109,23 +109,23 @@ export class LogWriter {
   ): FollowerAppendResult {
     this.#throwIfFailed()
     const checked = checkReplicatedRecords(records, leaderEpoch)
-    if (checked.kind === 'refused') return this.#followed(checked.error, checked.message)
+    if (checked.kind === 'rejected') return this.#followerResult(checked.error, checked.message)
     const problem = this.#orderProblem(checked.headers)
-    if (problem !== null) return this.#followed(ErrorCode.OFFSET_OUT_OF_RANGE, problem)
+    if (problem !== null) return this.#followerResult(ErrorCode.OFFSET_OUT_OF_RANGE, problem)
     try {
       this.#appendRuns(checked, nowMs)
     } catch (error) {
       throw this.#log.reportFailure(error)
     }
-    this.#flushIfMany()
-    return this.#followed(ErrorCode.NONE, null)
+    this.#maybeFlush()
+    return this.#followerResult(ErrorCode.NONE, null)
   }
 
   get #isAppendTime(): boolean {
     return this.#log.config.messageTimestampType === 'LogAppendTime'
   }
 
-  #checkLeaderAppend(records: Buffer, options: LeaderAppendOptions): AcceptedBatches | Refusal {
+  #checkLeaderAppend(records: Buffer, options: LeaderAppendOptions): AcceptedBatches | Rejection {
     const config = this.#log.config
     if (options.origin !== 'client') {
       return checkInternalRecords(records, config, options.origin === 'coordinator')
@@ -159,7 +159,7 @@ export class LogWriter {
     const { epochs } = this.#log
     assert(
       options.leaderEpoch >= epochs.latest,
-      `an append in epoch ${options.leaderEpoch} after epoch ${epochs.latest}`,
+      `cannot append in epoch ${options.leaderEpoch} after epoch ${epochs.latest}`,
     )
     epochs.assign(options.leaderEpoch, this.#log.logEndOffset)
     let at = 0
@@ -263,7 +263,7 @@ export class LogWriter {
     const { disk, directory, flusher, segments } = this.#log
     flusher.directoryChanged()
     const { indexIntervalBytes } = this.#log.config
-    const rollJitterMs = this.#drawJitterMs()
+    const rollJitterMs = this.#randomJitterMs()
     const next = Segment.create({
       disk,
       directory,
@@ -277,14 +277,14 @@ export class LogWriter {
   }
 
   /** Enforces flush.messages. The append does not wait for the flush. */
-  #flushIfMany(): void {
+  #maybeFlush(): void {
     const { flusher, segments, epochs } = this.#log
     const unflushed = this.#log.logEndOffset - Math.max(flusher.recoveryPoint, flusher.requestedTo)
     if (unflushed >= this.#log.config.flushMessages)
       flusher.flush(segments, epochs, () => undefined)
   }
 
-  #drawJitterMs(): number {
+  #randomJitterMs(): number {
     const { random } = this.#log
     const limitMs = Math.min(
       this.#log.config.segmentJitterMs,
@@ -310,9 +310,9 @@ export class LogWriter {
   /** A follower accepts every batch, but reports one that it would have rejected as leader. */
   #reportOddProducer(header: BatchHeader, marker: EndMarker | null): void {
     if (header.producerId < 0) return
-    const verdict = this.#log.producers.check(header, marker, REPLICA_RULES)
-    if (verdict?.kind !== 'refused') return
-    this.#log.emit('log.odd-producer', { offset: header.baseOffset, problem: verdict.message })
+    const outcome = this.#log.producers.check(header, marker, REPLICA_RULES)
+    if (outcome?.kind !== 'rejected') return
+    this.#log.emit('log.odd-producer', { offset: header.baseOffset, problem: outcome.message })
   }
 
   #duplicateResult({ lastOffset, offsetDelta, timestampMs }: CachedBatch): AppendResult {
@@ -340,7 +340,7 @@ export class LogWriter {
     )
   }
 
-  #followed(error: ErrorCode, message: string | null): FollowerAppendResult {
+  #followerResult(error: ErrorCode, message: string | null): FollowerAppendResult {
     return { error, message, logEndOffset: this.#log.logEndOffset }
   }
 }

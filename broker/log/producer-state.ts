@@ -26,9 +26,9 @@ export interface CachedBatch {
   readonly timestampMs: TimestampMs
 }
 
-export type ProducerVerdict =
+export type ProducerCheckResult =
   | { readonly kind: 'duplicate'; readonly batch: CachedBatch }
-  | { readonly kind: 'refused'; readonly error: ErrorCode; readonly message: string }
+  | { readonly kind: 'rejected'; readonly error: ErrorCode; readonly message: string }
 
 export interface ProducerRules {
   /** Enables duplicate and sequence checks, which coordinators and followers skip. */
@@ -100,7 +100,7 @@ export class ProducerState {
     header: BatchHeader,
     marker: EndMarker | null,
     rules: ProducerRules,
-  ): ProducerVerdict | null {
+  ): ProducerCheckResult | null {
     const producer = this.#producers.get(header.producerId)
     if (rules.isFromClient && producer !== undefined) {
       const batch = duplicateOf(header, producer)
@@ -108,7 +108,7 @@ export class ProducerState {
     }
     if (rules.needsVerification && !this.#isVerified(header, rules.guard)) {
       const message = 'Record was not part of an ongoing transaction'
-      return { kind: 'refused', error: ErrorCode.INVALID_TXN_STATE, message }
+      return { kind: 'rejected', error: ErrorCode.INVALID_TXN_STATE, message }
     }
     if (header.isControl) {
       return producer === undefined ? null : checkMarker(header, marker, producer, rules)
@@ -122,7 +122,7 @@ export class ProducerState {
     if (rules.isFromClient && !isInSequence(header, producer)) return outOfOrder(header, producer)
     if (producer.txnFirstOffset >= 0 && !header.isTransactional) {
       const message = `Expected a transactional write from producer ${header.producerId}, its transaction is open since offset ${producer.txnFirstOffset}`
-      return { kind: 'refused', error: ErrorCode.INVALID_TXN_STATE, message }
+      return { kind: 'rejected', error: ErrorCode.INVALID_TXN_STATE, message }
     }
     return null
   }
@@ -260,13 +260,13 @@ function isInSequence(header: BatchHeader, producer: Producer): boolean {
   return header.baseSequence === (last + 1) % SEQUENCES
 }
 
-function outOfOrder(header: BatchHeader, producer: Producer): ProducerVerdict {
+function outOfOrder(header: BatchHeader, producer: Producer): ProducerCheckResult {
   const last = producer.batches.at(-1)?.lastSequence ?? -1
   const message =
     header.producerEpoch === producer.epoch
       ? `Out of order sequence number for producer ${header.producerId}: ${header.baseSequence} (incoming), ${last} (current end)`
       : `Invalid sequence number for new epoch ${header.producerEpoch} of producer ${header.producerId}: ${header.baseSequence} (incoming), expected 0`
-  return { kind: 'refused', error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, message }
+  return { kind: 'rejected', error: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, message }
 }
 
 /** Rejects a batch that overtook an earlier one while the transaction was being verified. */
@@ -274,17 +274,17 @@ function sequenceProblem(
   header: BatchHeader,
   verification: Verification | null,
   isUnknown: boolean,
-): ProducerVerdict | null {
+): ProducerCheckResult | null {
   if (verification === null) return null
   const { producerId, baseSequence } = header
   const error = ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
   if (baseSequence > verification.lowestSequence) {
     const message = `Out of order sequence number for producer ${producerId}: ${baseSequence} (incoming), ${verification.lowestSequence} (earliest seen)`
-    return { kind: 'refused', error, message }
+    return { kind: 'rejected', error, message }
   }
   if (!verification.supportsEpochBump || !isUnknown || baseSequence === 0) return null
   const message = `Invalid sequence number for producer ${producerId}: ${baseSequence} (incoming), expected 0 from a producer that is not known here`
-  return { kind: 'refused', error, message }
+  return { kind: 'rejected', error, message }
 }
 
 /**
@@ -296,19 +296,19 @@ function checkMarker(
   marker: EndMarker | null,
   producer: Producer,
   { transactionVersion }: ProducerRules,
-): ProducerVerdict | null {
+): ProducerCheckResult | null {
   const isBumped = transactionVersion >= EPOCH_BUMP_TRANSACTION_VERSION
-  const isForLater = isBumped && producer.txnFirstOffset >= 0
-  const leastEpoch = isForLater ? producer.epoch + 1 : producer.epoch
+  const needsEpochBump = isBumped && producer.txnFirstOffset >= 0
+  const leastEpoch = needsEpochBump ? producer.epoch + 1 : producer.epoch
   if (header.producerEpoch < leastEpoch) return oldEpoch(header, producer)
   if (marker === null || marker.coordinatorEpoch >= producer.coordinatorEpoch) return null
   const message = `Coordinator epoch ${marker.coordinatorEpoch} for producer ${header.producerId} is older than ${producer.coordinatorEpoch}`
-  return { kind: 'refused', error: ErrorCode.TRANSACTION_COORDINATOR_FENCED, message }
+  return { kind: 'rejected', error: ErrorCode.TRANSACTION_COORDINATOR_FENCED, message }
 }
 
-function oldEpoch(header: BatchHeader, producer: Producer): ProducerVerdict {
+function oldEpoch(header: BatchHeader, producer: Producer): ProducerCheckResult {
   const message = `Epoch ${header.producerEpoch} of producer ${header.producerId} is smaller than the last seen epoch ${producer.epoch}`
-  return { kind: 'refused', error: ErrorCode.INVALID_PRODUCER_EPOCH, message }
+  return { kind: 'rejected', error: ErrorCode.INVALID_PRODUCER_EPOCH, message }
 }
 
 /** Any epoch change clears the cached batches. On a follower the epoch can also decrease. */

@@ -41,14 +41,14 @@ export interface RecordSummary {
   /** -1 if no record has a timestamp. */
   readonly maxTimestamp: ExactInt64
   /** The offset deltas are consecutive from 0. */
-  readonly hasPlainOffsets: boolean
+  readonly hasConsecutiveOffsets: boolean
   readonly errors: readonly RecordError[]
   /** At least one timestamp is invalid, so the batch gets INVALID_TIMESTAMP. */
-  readonly isUntimely: boolean
+  readonly hasInvalidTimestamp: boolean
 }
 
 /** `isUnreadable` means that record boundaries are lost: UNKNOWN_SERVER_ERROR in Kafka. */
-export interface BrokenRecords {
+export interface InvalidRecords {
   readonly kind: 'broken'
   readonly isUnreadable: boolean
   readonly message: string
@@ -67,7 +67,7 @@ export function summarizeRecords(
   batch: Buffer,
   header: BatchHeader,
   rules: RecordRules,
-): RecordSummary | BrokenRecords {
+): RecordSummary | InvalidRecords {
   const bytes = batch.subarray(BATCH_HEADER_BYTES, header.sizeBytes)
   let records: Buffer
   try {
@@ -92,8 +92,8 @@ function readAll(
   const isAppendTime = header.timestampType === 1
   const maxRecordBytes = header.codec === 0 ? Infinity : rules.config.maxDecompressedMessageBytes
   const errors: RecordError[] = []
-  let isUntimely = false
-  let hasPlainOffsets = true
+  let hasInvalidTimestamp = false
+  let hasConsecutiveOffsets = true
   let maxTimestamp: ExactInt64 = NO_TIMESTAMP
   for (let batchIndex = 0; batchIndex < header.recordCount; batchIndex += 1) {
     const record = readFields(reader, maxRecordBytes)
@@ -101,7 +101,7 @@ function readAll(
       ? header.maxTimestamp
       : addInt64(baseTimestamp, record.timestampDelta)
     if (timestampMs > maxTimestamp) maxTimestamp = timestampMs
-    if (record.offsetDelta !== batchIndex) hasPlainOffsets = false
+    if (record.offsetDelta !== batchIndex) hasConsecutiveOffsets = false
     if (rules.isTopicCompacted && record.keyBytes < 0) {
       const message = `Compacted topic cannot accept message without key in topic partition ${rules.partitionName}`
       errors.push({ batchIndex, message })
@@ -110,10 +110,10 @@ function readAll(
     const message = timeProblem(record, timestampMs, header, rules)
     if (message === null) continue
     errors.push({ batchIndex, message })
-    isUntimely = true
+    hasInvalidTimestamp = true
   }
   if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes after the last record`)
-  return { kind: 'read', maxTimestamp, hasPlainOffsets, errors, isUntimely }
+  return { kind: 'read', maxTimestamp, hasConsecutiveOffsets, errors, hasInvalidTimestamp }
 }
 
 function readFields(reader: Reader, maxBytes: number): RecordFields {
@@ -130,13 +130,13 @@ function readFields(reader: Reader, maxBytes: number): RecordFields {
   const keyBytes = skipSized(reader)
   const valueBytes = skipSized(reader)
   const headerCount = reader.varint()
-  if (headerCount < 0) throw new WireError(`${headerCount} record headers`)
+  if (headerCount < 0) throw new WireError(`invalid record header count ${headerCount}`)
   for (let index = 0; index < headerCount; index += 1) {
     if (skipSized(reader) < 0) throw new WireError('a record header without a key')
     skipSized(reader)
   }
   if (reader.position !== start + sizeBytes) {
-    throw new WireError(`a record of ${reader.position - start} bytes that says ${sizeBytes}`)
+    throw new WireError(`a record declares ${sizeBytes} bytes but has ${reader.position - start}`)
   }
   return { timestampDelta, offsetDelta, keyBytes, valueBytes }
 }
@@ -181,7 +181,7 @@ function timeProblem(
   return `Invalid timestamp type in message ${text}. Producer should not set timestamp type to LogAppendTime.`
 }
 
-function broken(error: unknown, isUnreadable: boolean): BrokenRecords {
+function broken(error: unknown, isUnreadable: boolean): InvalidRecords {
   if (!(error instanceof WireError)) throw error
   return { kind: 'broken', isUnreadable, message: error.message }
 }

@@ -39,7 +39,7 @@ export interface RecoveredLog {
   readonly producers: ProducerState
   readonly logStartOffset: Offset
   /** The files are unchanged since a clean shutdown, and therefore synced. */
-  readonly isAsStored: boolean
+  readonly isUnchanged: boolean
 }
 
 /**
@@ -91,7 +91,7 @@ function loadProblem(segment: Segment, next: Offset | undefined): string | null 
 }
 
 /** Producer state carried from one rebuilt segment to the next. */
-interface Fold {
+interface ProducerReplay {
   readonly state: ProducerState
   endOffset: Offset
 }
@@ -104,9 +104,9 @@ class Recovery {
   readonly #hasEpochs: boolean
   readonly #baseOffsets: readonly Offset[]
   readonly #rebuilt = new Set<Segment>()
-  #fold: Fold | null = null
+  #replay: ProducerReplay | null = null
   #isFirstRecovered = true
-  #isAsStored: boolean
+  #isUnchanged: boolean
 
   constructor(options: RecoveryOptions) {
     const { disk, directory } = options
@@ -116,7 +116,7 @@ class Recovery {
       .map(parseSegmentFileName)
       .flatMap((file) => (file?.kind === 'log' ? [file.offset] : []))
       .sort((a, b) => a - b)
-    this.#isAsStored = options.isCleanShutdown && this.#baseOffsets.length > 0
+    this.#isUnchanged = options.isCleanShutdown && this.#baseOffsets.length > 0
     this.#snapshots = new ProducerSnapshots(disk, directory, names)
     const epochs = LeaderEpochs.load(disk, directory)
     this.#hasEpochs = epochs !== null
@@ -170,11 +170,12 @@ class Recovery {
       const problem = mustRecover ? null : loadProblem(segment, next)
       if (mustRecover) this.#emit('log.segment-recovered', { baseOffset, recoveryPoint })
       if (problem !== null) this.#emit('log.index-rebuilt', { baseOffset, problem })
-      if (mustRecover) this.#distrustFrom(baseOffset)
-      if (problem !== null) this.#isAsStored = false
-      const isCut = (mustRecover || problem !== null) && this.#rebuild(segment, next, mustRecover)
+      if (mustRecover) this.#discardDerivedState(baseOffset)
+      if (problem !== null) this.#isUnchanged = false
+      const isTruncated =
+        (mustRecover || problem !== null) && this.#rebuild(segment, next, mustRecover)
       const isBroken = next !== undefined && this.#isGap(segment, next)
-      if (isCut || isBroken) {
+      if (isTruncated || isBroken) {
         this.#dropAfter(segment, baseOffsets.slice(index + 1))
         return
       }
@@ -196,7 +197,7 @@ class Recovery {
       if (this.#rebuilt.has(segment)) continue
       const { position, problem } = segment.verifyChecksums()
       if (problem === null) continue
-      segment.forgetIndexes()
+      segment.invalidateIndexes()
       throw new CorruptionError(
         `${segment.log.path}: ${problem} at ${position}, below the recovery point ${recoveryPoint}`,
       )
@@ -210,7 +211,7 @@ class Recovery {
   }
 
   /** Discards the snapshots and epochs of the offsets that are about to be rescanned. */
-  #distrustFrom(baseOffset: Offset): void {
+  #discardDerivedState(baseOffset: Offset): void {
     if (!this.#isFirstRecovered) return
     this.#isFirstRecovered = false
     this.#snapshots.removeAbove(baseOffset)
@@ -218,38 +219,38 @@ class Recovery {
   }
 
   /** Rescans the segment. Returns true if its tail was truncated, so that none may follow it. */
-  #rebuild(segment: Segment, next: Offset | undefined, tellsEpochs: boolean): boolean {
+  #rebuild(segment: Segment, next: Offset | undefined, rebuildsEpochs: boolean): boolean {
     const { recoveryPoint } = this.#options
-    const fold = this.#foldAt(segment.baseOffset)
+    const replay = this.#replayAt(segment.baseOffset)
     segment.aborted.file.truncate(0)
     // If a power loss undid a segment's removal, it can follow records from a newer epoch.
-    const fromEpoch = tellsEpochs ? this.#epochs.latest : -1
+    const fromEpoch = rebuildsEpochs ? this.#epochs.latest : -1
     const onBatch = (buffer: Buffer, at: number): void => {
-      if (tellsEpochs) this.#noteEpoch(buffer, at)
+      if (rebuildsEpochs) this.#noteEpoch(buffer, at)
       const header = readBatchHeader(buffer, at)
       if (header.producerId < 0) return
-      const aborted = fold.state.apply(header, readEndMarker(buffer, at, header))
+      const aborted = replay.state.apply(header, readEndMarker(buffer, at, header))
       if (aborted !== null) segment.aborted.append(aborted)
     }
     const { position, problem } = segment.rebuild(onBatch, next, fromEpoch)
     this.#rebuilt.add(segment)
-    fold.endOffset = segment.endOffset
+    replay.endOffset = segment.endOffset
     if (problem === null) return false
     if (problem === REACHES_LIMIT || segment.endOffset === next) {
       // Each truncation starts a new segment. A power loss undid the truncation of this one.
-      segment.cutAt(position)
+      segment.truncateToPosition(position)
       return false
     }
     const where = `${segment.log.path}: ${problem} at ${position}`
     if (segment.endOffset < recoveryPoint) {
       // Force a rescan on the next open, because the partial indexes would look valid.
-      segment.forgetIndexes()
+      segment.invalidateIndexes()
       throw new CorruptionError(
         `${where}, offset ${segment.endOffset}, below the recovery point ${recoveryPoint}`,
       )
     }
     const cutBytes = segment.log.size() - position
-    segment.cutAt(position)
+    segment.truncateToPosition(position)
     this.#emit('log.tail-cut', { endOffset: segment.endOffset, cutBytes, problem })
     return true
   }
@@ -272,7 +273,7 @@ class Recovery {
   }
 
   #dropAfter(segment: Segment, baseOffsets: readonly Offset[]): void {
-    this.#isAsStored = false
+    this.#isUnchanged = false
     for (const baseOffset of baseOffsets.toReversed()) this.#openSegment(baseOffset).remove()
     this.#snapshots.removeAbove(segment.endOffset)
     if (baseOffsets.length > 0) {
@@ -290,7 +291,7 @@ class Recovery {
     const logStartOffset = Math.max(this.#options.logStartOffset, first.baseOffset)
     if (logStartOffset > endOffset) {
       // Every segment is below the log start offset, so start an empty log there.
-      this.#isAsStored = false
+      this.#isUnchanged = false
       this.#segments.removeAbove(-1)
       const { indexIntervalBytes } = config
       this.#segments.push(
@@ -298,7 +299,7 @@ class Recovery {
       )
       endOffset = logStartOffset
       this.#snapshots.removeAbove(-1)
-      this.#fold = null
+      this.#replay = null
     }
     if (endOffset < recoveryPoint)
       this.#emit('log.behind-recovery-point', { endOffset, recoveryPoint })
@@ -311,12 +312,13 @@ class Recovery {
       snapshots: this.#snapshots,
       producers: this.#producersAt(endOffset),
       logStartOffset,
-      isAsStored: this.#isAsStored,
+      isUnchanged: this.#isUnchanged,
     }
   }
 
   #producersAt(endOffset: Offset): ProducerState {
-    const { state } = this.#fold?.endOffset === endOffset ? this.#fold : this.#foldAt(endOffset)
+    const { state } =
+      this.#replay?.endOffset === endOffset ? this.#replay : this.#replayAt(endOffset)
     this.#snapshots.removeAbove(endOffset)
     this.#snapshots.keepOnly(this.#segments.baseOffsets)
     state.expire(this.#options.nowMs, this.#options.config.producerIdExpirationMs)
@@ -324,12 +326,12 @@ class Recovery {
   }
 
   /** Reuses the producer state of the previous segment if it ends at `offset`. */
-  #foldAt(offset: Offset): Fold {
-    if (this.#fold?.endOffset === offset) return this.#fold
+  #replayAt(offset: Offset): ProducerReplay {
+    if (this.#replay?.endOffset === offset) return this.#replay
     const state = new ProducerState()
     loadProducers(this.#segments.all, this.#snapshots, offset, state)
-    this.#fold = { state, endOffset: offset }
-    return this.#fold
+    this.#replay = { state, endOffset: offset }
+    return this.#replay
   }
 
   #noteEpoch(buffer: Buffer, at: number): void {

@@ -2,7 +2,7 @@ import type { Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { LogConfig } from './log-config.ts'
 import type { Segment } from './segment.ts'
 
-export interface RetentionQuestion {
+export interface RetentionParams {
   readonly segments: readonly Segment[]
   readonly config: LogConfig
   readonly logStartOffset: Offset
@@ -15,8 +15,8 @@ export interface RetentionQuestion {
  * (Kafka's UnifiedLog.deleteOldSegments). A segment that extends past the high watermark and an
  * empty active segment never count. If all segments count, the caller must roll first.
  */
-export function expiredSegments(question: RetentionQuestion): number {
-  const { segments, config, logStartOffset, highWatermark, nowMs } = question
+export function expiredSegments(params: RetentionParams): number {
+  const { segments, config, logStartOffset, highWatermark, nowMs } = params
   const mayDelete = config.cleanupPolicy.includes('delete')
   let excessBytes =
     mayDelete && config.retentionBytes >= 0
@@ -29,8 +29,8 @@ export function expiredSegments(question: RetentionQuestion): number {
     if (endOffset > highWatermark || (next === undefined && segment.sizeBytes === 0)) break
     const isBelowStart = next !== undefined && endOffset <= logStartOffset
     const isTooOld = mayDelete && isOlderThan(segment, config.retentionMs, nowMs)
-    const isTooMuch = excessBytes >= segment.sizeBytes
-    if (!isBelowStart && !isTooOld && !isTooMuch) break
+    const isOverSize = excessBytes >= segment.sizeBytes
+    if (!isBelowStart && !isTooOld && !isOverSize) break
     excessBytes -= segment.sizeBytes
     count += 1
   }

@@ -38,7 +38,10 @@ export class SegmentList {
 
   /** Replaces the active segment with one that has the same file names. */
   replaceActive(segment: Segment): void {
-    assert(segment.baseOffset === this.active.baseOffset, 'the active segment is another')
+    assert(
+      segment.baseOffset === this.active.baseOffset,
+      'the replacement must have the same base offset',
+    )
     this.#segments.pop()?.closeFiles()
     this.#segments.push(segment)
   }

@@ -19,7 +19,7 @@ import {
   headerProblem,
   scanBatches,
   tryReadBatchHeader,
-  wholeBatches,
+  measureCompleteBatches,
   type ScanEnd,
 } from './batch-scan.ts'
 import type { LogConfig } from './log-config.ts'
@@ -45,7 +45,7 @@ export interface SegmentOptions {
   readonly rollJitterMs?: number
 }
 
-export interface RollQuestion {
+export interface RollParams {
   readonly config: LogConfig
   readonly batchBytes: number
   readonly lastOffset: Offset
@@ -131,15 +131,15 @@ export class Segment {
   }
 
   /** Whether a batch must go to a new segment (Kafka's LogSegment.shouldRoll). */
-  shouldRoll(question: RollQuestion): boolean {
-    const { config, batchBytes, lastOffset } = question
+  shouldRoll(params: RollParams): boolean {
+    const { config, batchBytes, lastOffset } = params
     if (lastOffset - this.baseOffset > INT32_MAX) return true
     if (this.sizeBytes === 0) return false
     if (this.sizeBytes + batchBytes > config.segmentBytes) return true
     const ageMs =
       this.#firstTimestampMs >= 0
-        ? question.maxTimestampMs - this.#firstTimestampMs
-        : question.nowMs - this.#createdMs
+        ? params.maxTimestampMs - this.#firstTimestampMs
+        : params.nowMs - this.#createdMs
     if (ageMs > segmentMsMax(config) - this.#rollJitterMs) return true
     const offsetEntriesMax = Math.floor(config.segmentIndexBytes / OFFSET_ENTRY_BYTES)
     // Reserve one slot for the entry that is added when the segment rolls.
@@ -152,7 +152,7 @@ export class Segment {
     const start = this.log.append([records])
     this.isDirty = true
     for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
-      this.#account(records, at, start + at)
+      this.#indexBatch(records, at, start + at)
     }
     this.#persistSoon()
   }
@@ -202,7 +202,7 @@ export class Segment {
         else if (header.partitionLeaderEpoch < leaderEpoch) problem = 'older leader epoch'
         if (header === null || problem !== null) return false
         leaderEpoch = header.partitionLeaderEpoch
-        this.#account(buffer, at, position)
+        this.#indexBatch(buffer, at, position)
         onBatch(buffer, at)
         return true
       },
@@ -222,12 +222,12 @@ export class Segment {
   }
 
   /** Removes the time index to force a rebuild on the next open. The segment must not be in use. */
-  forgetIndexes(): void {
+  invalidateIndexes(): void {
     this.timeIndex.file.remove()
   }
 
   /** Truncates the file after the last valid batch that `rebuild` found. */
-  cutAt(position: number): void {
+  truncateToPosition(position: number): void {
     this.log.truncate(position)
     this.sizeBytes = position
     this.isDirty = true
@@ -240,10 +240,10 @@ export class Segment {
     if (available <= 0 || request.offset >= request.endOffset) return EMPTY
     let bytes = this.#readAt(start, Math.min(available, Math.max(0, request.maxBytes)))
     if (request.minOneBatch) bytes = this.#withFirstBatch(bytes, start, available)
-    const whole = this.#wholeBatches(bytes, start, request)
-    const hasPartial = whole.length > 0 && whole.length < bytes.length
-    if (!hasPartial || request.allowsPartialBatch !== true) return whole
-    return this.#endsBefore(start + whole.length, request.endOffset) ? bytes : whole
+    const complete = this.#completeBatches(bytes, start, request)
+    const hasPartial = complete.length > 0 && complete.length < bytes.length
+    if (!hasPartial || request.allowsPartialBatch !== true) return complete
+    return this.#endsBefore(start + complete.length, request.endOffset) ? bytes : complete
   }
 
   /** Position of the first batch that reaches `offset`, or the segment size if there is none. */
@@ -291,9 +291,10 @@ export class Segment {
   truncateTo(offset: Offset): Offset {
     if (offset >= this.endOffset) return this.endOffset
     const position = this.positionOf(offset)
-    const cut = this.log.read(position, BATCH_HEADER_BYTES)
+    const header = this.log.read(position, BATCH_HEADER_BYTES)
     const isLegal =
-      cut.length === BATCH_HEADER_BYTES && headerProblem(cut, 0, this.sizeBytes - position) === null
+      header.length === BATCH_HEADER_BYTES &&
+      headerProblem(header, 0, this.sizeBytes - position) === null
     this.offsetIndex.truncateTo(offset)
     this.timeIndex.truncateTo(offset)
     this.aborted.truncateTo(offset)
@@ -304,8 +305,8 @@ export class Segment {
     const problem = this.#scanTail()
     if (problem !== null) throw new CorruptionError(`${this.log.path}: ${problem}`)
     // If the header is corrupt (a lost write leaves zeros), use the end of the remaining data.
-    const cutBase = isLegal ? batchBaseOffset(cut, 0) : -1
-    this.endOffset = Math.max(this.endOffset, Math.min(offset, cutBase))
+    const removedBaseOffset = isLegal ? batchBaseOffset(header, 0) : -1
+    this.endOffset = Math.max(this.endOffset, Math.min(offset, removedBaseOffset))
     return this.endOffset
   }
 
@@ -357,7 +358,7 @@ export class Segment {
   }
 
   /** As in Kafka, a batch is indexed if more than the interval was written since the last entry. */
-  #account(buffer: Buffer, at: number, position: number): void {
+  #indexBatch(buffer: Buffer, at: number, position: number): void {
     const sizeBytes = batchSizeBytes(buffer, at)
     const lastOffset = batchLastOffset(buffer, at)
     this.#noteTimestamp(batchMaxTimestamp(buffer, at), lastOffset, position)
@@ -469,9 +470,9 @@ export class Segment {
     return sizeBytes > bytes.length ? this.#readAt(start, sizeBytes) : bytes
   }
 
-  #wholeBatches(bytes: Buffer, start: number, { offset, endOffset }: SegmentRead): Buffer {
+  #completeBatches(bytes: Buffer, start: number, { offset, endOffset }: SegmentRead): Buffer {
     const bounds = { offset, endOffset, segmentEnd: this.endOffset }
-    const { sizeBytes, nextOffset, problem } = wholeBatches(bytes, bounds)
+    const { sizeBytes, nextOffset, problem } = measureCompleteBatches(bytes, bounds)
     if (problem !== null) throw this.#corrupt(start + sizeBytes, problem)
     if (nextOffset >= 0) this.#hints.put(nextOffset, start + sizeBytes)
     return bytes.subarray(0, sizeBytes)
@@ -489,7 +490,7 @@ export class Segment {
 
   #readAt(position: number, length: number): Buffer {
     const bytes = this.log.read(position, length)
-    if (bytes.length < length) throw this.#corrupt(position, 'the file is shorter than it was')
+    if (bytes.length < length) throw this.#corrupt(position, 'unexpected end of file')
     return bytes
   }
 

@@ -43,8 +43,8 @@ function finishSwap(baseOffset: Offset, options: SwapRecoveryOptions): void {
   const { disk, directory, recoveryPoint, onFinished } = options
   const path = (kind: SegmentFileKind, suffix: string): string =>
     `${directory}/${segmentFileName(baseOffset, kind)}${suffix}`
-  const { endOffset, isWhole } = readEnd(disk, path('log', SWAP_SUFFIX), baseOffset)
-  const mayBeOld = endOffset > recoveryPoint || !isWhole
+  const { endOffset, isComplete } = readEnd(disk, path('log', SWAP_SUFFIX), baseOffset)
+  const mayBeOld = endOffset > recoveryPoint || !isComplete
   if (mayBeOld && disk.exists(path('log', ''))) return
   for (const name of disk.list(directory).toReversed()) {
     const file = parseSegmentFileName(name)
@@ -62,7 +62,7 @@ function readEnd(
   disk: Disk,
   path: string,
   baseOffset: Offset,
-): { readonly endOffset: Offset; readonly isWhole: boolean } {
+): { readonly endOffset: Offset; readonly isComplete: boolean } {
   const file = disk.open(path)
   try {
     let endOffset = baseOffset
@@ -75,7 +75,7 @@ function readEnd(
         return true
       },
     })
-    return { endOffset, isWhole: problem === null }
+    return { endOffset, isComplete: problem === null }
   } finally {
     file.close()
   }

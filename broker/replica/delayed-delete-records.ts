@@ -13,13 +13,13 @@ export interface DeleteRecordsResult {
 }
 
 /** `requiredOffset` is the log start offset that all replicas must reach; null after an error. */
-export interface AwaitedDeletion {
+export interface PendingDeletion {
   readonly result: DeleteRecordsResult
   readonly requiredOffset: Offset | null
 }
 
 export interface DelayedDeleteRecordsOptions {
-  readonly deletions: readonly AwaitedDeletion[]
+  readonly deletions: readonly PendingDeletion[]
   readonly hosted: Pick<HostedPartitions, 'find'>
   readonly respond: (results: readonly DeleteRecordsResult[]) => void
 }
@@ -33,19 +33,19 @@ export class DelayedDeleteRecords implements DelayedOperation {
   readonly #options: DelayedDeleteRecordsOptions
   readonly #results: DeleteRecordsResult[]
   /** Required log start offsets, by index in `#results`. */
-  readonly #awaited = new Map<number, Offset>()
+  readonly #pending = new Map<number, Offset>()
   #isDurable = false
 
   constructor(options: DelayedDeleteRecordsOptions) {
     this.#options = options
     this.#results = options.deletions.map(({ result }) => result)
     options.deletions.forEach(({ requiredOffset }, index) => {
-      if (requiredOffset !== null) this.#awaited.set(index, requiredOffset)
+      if (requiredOffset !== null) this.#pending.set(index, requiredOffset)
     })
   }
 
   get keys(): readonly string[] {
-    return [...this.#awaited.keys()].flatMap((index) => {
+    return [...this.#pending.keys()].flatMap((index) => {
       const result = this.#results[index]
       return result === undefined ? [] : topicPartitionKey(result.topic, result.partition)
     })
@@ -55,37 +55,38 @@ export class DelayedDeleteRecords implements DelayedOperation {
   onDurable(hasFailed: boolean): void {
     this.#isDurable = true
     if (!hasFailed) return
-    for (const index of this.#awaited.keys()) this.#settle(index, ErrorCode.KAFKA_STORAGE_ERROR, -1)
-    this.#awaited.clear()
+    for (const index of this.#pending.keys())
+      this.#setResult(index, ErrorCode.KAFKA_STORAGE_ERROR, -1)
+    this.#pending.clear()
   }
 
   isReady(): boolean {
-    for (const [index, requiredOffset] of this.#awaited) {
+    for (const [index, requiredOffset] of this.#pending) {
       const result = this.#results[index]
       if (result === undefined) continue
       const { partition } = this.#options.hosted.find(result.topic, result.partition)
       const lowWatermark = partition?.lowWatermark ?? null
       if (lowWatermark === null) {
-        this.#settle(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, -1)
-        this.#awaited.delete(index)
+        this.#setResult(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, -1)
+        this.#pending.delete(index)
       } else if (this.#isDurable && lowWatermark >= requiredOffset) {
-        this.#settle(index, ErrorCode.NONE, lowWatermark)
-        this.#awaited.delete(index)
+        this.#setResult(index, ErrorCode.NONE, lowWatermark)
+        this.#pending.delete(index)
       }
     }
-    return this.#awaited.size === 0
+    return this.#pending.size === 0
   }
 
   complete(reason: CompletionReason): void {
     const error =
       reason === 'closed' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.REQUEST_TIMED_OUT
-    for (const index of this.#awaited.keys()) {
-      this.#settle(index, error, this.#results[index]?.lowWatermark ?? -1)
+    for (const index of this.#pending.keys()) {
+      this.#setResult(index, error, this.#results[index]?.lowWatermark ?? -1)
     }
     this.#options.respond(this.#results)
   }
 
-  #settle(index: number, error: ErrorCode, lowWatermark: Offset): void {
+  #setResult(index: number, error: ErrorCode, lowWatermark: Offset): void {
     const result = this.#results[index]
     if (result !== undefined) this.#results[index] = { ...result, error, lowWatermark }
   }

@@ -3,7 +3,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import {
   DelayedDeleteRecords,
-  type AwaitedDeletion,
+  type PendingDeletion,
   type DeleteRecordsResult,
 } from './delayed-delete-records.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
@@ -52,16 +52,16 @@ export class DeleteRecordsService {
     })
   }
 
-  #deleteBefore({ topic, partition: index, offset }: DeleteRecordsEntry): AwaitedDeletion {
-    const refused = (error: ErrorCode): AwaitedDeletion => ({
+  #deleteBefore({ topic, partition: index, offset }: DeleteRecordsEntry): PendingDeletion {
+    const rejected = (error: ErrorCode): PendingDeletion => ({
       result: { topic, partition: index, error, lowWatermark: -1 },
       requiredOffset: null,
     })
     const { partition, error } = this.#options.hosted.find(topic, index)
-    if (partition === null) return refused(error)
+    if (partition === null) return rejected(error)
     const upTo = offset === -1 ? partition.log.highWatermark : offset
     const deletion = partition.deleteRecordsBefore(upTo)
-    if (deletion !== ErrorCode.NONE) return refused(deletion)
+    if (deletion !== ErrorCode.NONE) return rejected(deletion)
     partition.emit('partition.records-deleted', { key: topicPartitionKey(topic, index), upTo })
     const lowWatermark = partition.lowWatermark ?? -1
     return {

@@ -10,7 +10,7 @@ import { DirectoryId } from '../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../metadata/image.ts'
 import type { Checkpoints } from './log-manager/checkpoints.ts'
 import type { LogDirectories, LogDirectory } from './log-manager/log-directories.ts'
-import { LogPlacement, type Place } from './log-manager/log-placement.ts'
+import { LogPlacement, type LogLocation } from './log-manager/log-placement.ts'
 import type { LogRemovals } from './log-manager/log-removals.ts'
 import { Partition, type PartitionContext } from './partition.ts'
 import { isStorageFailure, storageFailureOf, type StorageFailure } from './storage-failure.ts'
@@ -99,7 +99,7 @@ export class HostedPartitions {
 
   /** Reopens a log that was moved to `directory`. Throws `StorageFailure`. */
   relocate(partition: Partition, directory: LogDirectory): void {
-    const place = { directory, isThere: false }
+    const place = { directory, exists: false }
     partition.replaceLog(this.#openLog(partition.key, partition, place, true))
     this.place(partition, directory)
   }
@@ -229,13 +229,13 @@ export class HostedPartitions {
   #openLog(
     key: string,
     state: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
-    { directory, isThere }: Place,
+    { directory, exists: isThere }: LogLocation,
     isCleanShutdown: boolean,
   ): PartitionLog {
     const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
     // A new log starts at 0, even if the file has an entry for an older topic of the same name.
-    const noted = isThere ? logStarts.offset(key) : 0
+    const checkpointed = isThere ? logStarts.offset(key) : 0
     const cleanedTo = checkpoints.cleanedTo(key) ?? (isThere ? cleanerOffsets.offset(key) : 0)
     const log = PartitionLog.open({
       disk: removals.diskFor(directory, () => this.#configOf(state.topic).fileDeleteDelayMs),
@@ -246,7 +246,7 @@ export class HostedPartitions {
       config: this.#configOf(state.topic).log,
       recoveryPoint: checkpoints.recoveryPoint(key),
       isCleanShutdown,
-      logStartOffset: Math.max(noted, checkpoints.logStartOffset(key)),
+      logStartOffset: Math.max(checkpointed, checkpoints.logStartOffset(key)),
       cleanedTo,
       compactedTo: checkpoints.compactedTo(key),
       nowMs: context.clock.wallMs(),

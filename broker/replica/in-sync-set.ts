@@ -14,7 +14,7 @@ export interface IsrProposal {
 }
 
 /** The AlterPartition result for one partition. */
-export interface IsrAnswer {
+export interface AlterPartitionResult {
   readonly error: ErrorCode
   readonly leaderEpoch: LeaderEpoch
   readonly isr: readonly BrokerId[]
@@ -27,7 +27,7 @@ export interface IsrAnswer {
  * proposal. The high watermark waits for all of them, because the controller may already consider
  * them electable (KIP-497).
  */
-export class InSyncSet {
+export class IsrState {
   #committed: ReadonlySet<BrokerId>
   #maximal: ReadonlySet<BrokerId>
   #proposal: IsrProposal | null = null
@@ -51,7 +51,7 @@ export class InSyncSet {
   }
 
   propose(proposal: IsrProposal): void {
-    assert(this.#proposal === null, 'one change of the in-sync set is in flight at a time')
+    assert(this.#proposal === null, 'only one ISR change may be pending')
     this.#proposal = proposal
     this.#maximal = new Set([...this.#committed, ...proposal.isr])
   }

@@ -2,7 +2,7 @@
 import { assert } from '../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { IsrAnswer, IsrProposal } from './in-sync-set.ts'
+import type { AlterPartitionResult, IsrProposal } from './in-sync-set.ts'
 import type { ProposalBase } from './leader-role.ts'
 import type { Partition } from './partition.ts'
 
@@ -19,15 +19,17 @@ export interface AcceptedFetch {
 export function onFollowerFetch(partition: Partition, fetch: AcceptedFetch): void {
   const role = partition.leaderRole
   const follower = role?.followers.get(fetch.brokerId)
-  if (role === null || follower === undefined) assert(false, `${partition.key} is not followed`)
+  if (role === null || follower === undefined) {
+    assert(false, `${partition.key}: this broker is not the leader of follower ${fetch.brokerId}`)
+  }
   if (fetch.leaderEpoch !== role.leaderEpoch) {
     assert(
       false,
-      `${partition.key}: a fetch of epoch ${fetch.leaderEpoch} counts in ${role.leaderEpoch}`,
+      `${partition.key}: expected a fetch in leader epoch ${role.leaderEpoch}, found ${fetch.leaderEpoch}`,
     )
   }
-  if (partition.isFromPastLife(fetch.brokerId, fetch.brokerEpoch)) {
-    assert(false, `${partition.key}: a fetch of ${fetch.brokerId} in a past life counts`)
+  if (partition.isStaleBrokerEpoch(fetch.brokerId, fetch.brokerEpoch)) {
+    assert(false, `${partition.key}: broker ${fetch.brokerId} fetched with a stale broker epoch`)
   }
   const before = follower.logEndOffset
   const startBefore = follower.logStartOffset
@@ -47,14 +49,8 @@ export function onFollowerFetch(partition: Partition, fetch: AcceptedFetch): voi
 export function shrinkIsr(partition: Partition): void {
   const role = partition.leaderRole
   if (role === null) return
-  propose(
-    partition,
-    role.shrinking(
-      partition.log.logEndOffset,
-      partition.context.clock.steady.monoMs(),
-      proposalBase(partition),
-    ),
-  )
+  const nowMs = partition.context.clock.steady.monoMs()
+  propose(partition, role.shrinking(partition.log.logEndOffset, nowMs, proposalBase(partition)))
 }
 
 /**
@@ -62,19 +58,19 @@ export function shrinkIsr(partition: Partition): void {
  * must be resent. After most errors the proposal stays pending until newer metadata arrives,
  * because an earlier attempt may have succeeded. Only errors that rule this out roll it back.
  */
-export function onIsrAnswer(
+export function onAlterPartitionResult(
   partition: Partition,
   proposal: IsrProposal,
-  answer: IsrAnswer,
+  result: AlterPartitionResult,
 ): 'done' | 'retry' {
   const role = partition.leaderRole
   if (role === null || role.inSync.proposal !== proposal) return 'done'
-  if (answer.error !== ErrorCode.NONE) {
-    partition.emit('partition.isr-refused', { errorCode: answer.error })
+  if (result.error !== ErrorCode.NONE) {
+    partition.emit('partition.isr-refused', { errorCode: result.error })
   }
-  switch (answer.error) {
+  switch (result.error) {
     case ErrorCode.NONE:
-      partition.applyIsrUpdate(role, answer)
+      partition.applyIsrUpdate(role, result)
       return 'done'
     case ErrorCode.INELIGIBLE_REPLICA:
     case ErrorCode.OPERATION_NOT_ATTEMPTED:

@@ -7,8 +7,8 @@ import type {
   AlterPartitionResponse,
 } from '../../src/wire/messages/56-alter-partition.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { IsrProposal, IsrAnswer } from './in-sync-set.ts'
-import { onIsrAnswer } from './isr-changes.ts'
+import type { IsrProposal, AlterPartitionResult } from './in-sync-set.ts'
+import { onAlterPartitionResult } from './isr-changes.ts'
 import type { Partition } from './partition.ts'
 import type { StepRunner } from './step-runner.ts'
 
@@ -81,13 +81,15 @@ export class IsrUpdates {
     error: Error | null,
     response: AlterPartitionResponse | null,
   ): void {
-    const isAnswered = error === null && response?.errorCode === ErrorCode.NONE
+    const isSuccess = error === null && response?.errorCode === ErrorCode.NONE
     for (const update of updates) {
-      const answer = isAnswered ? answerFor(response, update.partition) : null
+      const result = isSuccess ? findResult(response, update.partition) : null
       const outcome =
-        answer === null ? 'retry' : onIsrAnswer(update.partition, update.proposal, answer)
-      const isOvertaken = this.#waiting.has(update.partition.key)
-      if (outcome === 'retry' && !isOvertaken) this.#retry(update)
+        result === null
+          ? 'retry'
+          : onAlterPartitionResult(update.partition, update.proposal, result)
+      const isSuperseded = this.#waiting.has(update.partition.key)
+      if (outcome === 'retry' && !isSuperseded) this.#retry(update)
     }
   }
 
@@ -126,7 +128,10 @@ function isStillProposed(update: Update): boolean {
   return update.partition.leaderRole?.inSync.proposal === update.proposal
 }
 
-function answerFor(response: AlterPartitionResponse, partition: Partition): IsrAnswer | null {
+function findResult(
+  response: AlterPartitionResponse,
+  partition: Partition,
+): AlterPartitionResult | null {
   const topic = response.topics.find(
     ({ topicId }) => topicId === partition.topicId && topicId !== ZERO_UUID,
   )

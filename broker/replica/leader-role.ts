@@ -1,7 +1,7 @@
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { PartitionState } from '../metadata/image.ts'
 import { FollowerState } from './follower-state.ts'
-import { InSyncSet, type IsrProposal } from './in-sync-set.ts'
+import { IsrState, type IsrProposal } from './in-sync-set.ts'
 
 export interface FollowerEligibility {
   /** The broker is unfenced, not shutting down, and fetches with its current epoch (KIP-903). */
@@ -27,7 +27,7 @@ export interface LeaderRoleOptions {
 export class LeaderRole {
   readonly leaderEpoch: LeaderEpoch
   readonly epochStartOffset: Offset
-  readonly inSync: InSyncSet
+  readonly inSync: IsrState
   readonly #options: LeaderRoleOptions
   readonly #followers = new Map<BrokerId, FollowerState>()
 
@@ -36,7 +36,7 @@ export class LeaderRole {
     this.#options = options
     this.leaderEpoch = state.leaderEpoch
     this.epochStartOffset = epochStartOffset
-    this.inSync = new InSyncSet(state.isr)
+    this.inSync = new IsrState(state.isr)
     if (previous !== null) {
       for (const follower of previous.followers.values()) {
         follower.onReelection(state.isr.includes(follower.brokerId), epochStartOffset, nowMs)

@@ -12,7 +12,7 @@ import type { PartitionLog } from '../log/partition-log.ts'
 import type { VerificationGuard, VerificationRequest } from '../log/verification-states.ts'
 import { assignedDirectory, isOnlineDirectory } from '../metadata/directory-id.ts'
 import type { BrokerRegistration, PartitionState } from '../metadata/image.ts'
-import type { IsrProposal, IsrAnswer } from './in-sync-set.ts'
+import type { IsrProposal, AlterPartitionResult } from './in-sync-set.ts'
 import { LeaderRole, type FollowerEligibility } from './leader-role.ts'
 import type { StepRunner } from './step-runner.ts'
 import type { TopicConfig } from './topic-config.ts'
@@ -48,7 +48,7 @@ export interface RoleChange {
 
 type Assignment = Pick<PartitionState, 'replicas' | 'directories'>
 
-const NOWHERE: Assignment = { replicas: [], directories: [] }
+const NO_ASSIGNMENT: Assignment = { replicas: [], directories: [] }
 const IGNORED: RoleChange = { isApplied: false, isNewEpoch: false }
 
 /**
@@ -73,7 +73,7 @@ export class Partition {
   #leaderId: BrokerId = -1
   #leaderEpoch: LeaderEpoch = -1
   #partitionEpoch = -1
-  #assignment: Assignment = NOWHERE
+  #assignment: Assignment = NO_ASSIGNMENT
 
   constructor(options: PartitionOptions) {
     this.topic = options.topic
@@ -141,7 +141,10 @@ export class Partition {
   /** Switches to an identical log in another log directory. */
   replaceLog(log: PartitionLog): void {
     const { logEndOffset, highWatermark } = this.#log
-    assert(log.logEndOffset === logEndOffset, `${this.key} ends where it did before its move`)
+    assert(
+      log.logEndOffset === logEndOffset,
+      `${this.key} must keep its log end offset when it moves`,
+    )
     log.updateHighWatermark(highWatermark)
     this.#log = log
     this.markChanged()
@@ -149,7 +152,7 @@ export class Partition {
 
   /** Becomes the leader, or applies a new ISR or assignment within the current epoch. */
   makeLeader(state: PartitionState): RoleChange {
-    if (!this.#isNews(state)) return IGNORED
+    if (!this.#isCurrent(state)) return IGNORED
     assert(state.leader === this.context.brokerId, `${this.key} is led by ${state.leader}`)
     const isNewEpoch = state.leaderEpoch > this.#leaderEpoch
     if (isNewEpoch || this.#role === null) this.#beginLeading(state)
@@ -162,7 +165,7 @@ export class Partition {
 
   /** Becomes a follower. Truncation waits until the leader reports a diverging epoch. */
   makeFollower(state: PartitionState): RoleChange {
-    if (!this.#isNews(state)) return IGNORED
+    if (!this.#isCurrent(state)) return IGNORED
     assert(state.leader !== this.context.brokerId, `${this.key} is led by this broker`)
     const isNewEpoch = state.leaderEpoch > this.#leaderEpoch
     const wasLeader = this.#role !== null
@@ -183,7 +186,7 @@ export class Partition {
   retire(): void {
     this.#role = null
     this.#leaderId = -1
-    this.#assignment = NOWHERE
+    this.#assignment = NO_ASSIGNMENT
     this.markChanged()
   }
 
@@ -278,7 +281,7 @@ export class Partition {
   }
 
   /** Whether a request carries an older broker epoch than the current registration (KIP-903). */
-  isFromPastLife(brokerId: BrokerId, brokerEpoch: number): boolean {
+  isStaleBrokerEpoch(brokerId: BrokerId, brokerEpoch: number): boolean {
     const broker = this.context.broker(brokerId)
     return brokerEpoch !== -1 && broker !== undefined && brokerEpoch < broker.epoch
   }
@@ -288,12 +291,12 @@ export class Partition {
     if (this.advanceHighWatermark()) this.markChanged()
   }
 
-  applyIsrUpdate(role: LeaderRole, answer: IsrAnswer): void {
+  applyIsrUpdate(role: LeaderRole, result: AlterPartitionResult): void {
     const isStale =
-      answer.leaderEpoch !== this.#leaderEpoch || answer.partitionEpoch < this.#partitionEpoch
+      result.leaderEpoch !== this.#leaderEpoch || result.partitionEpoch < this.#partitionEpoch
     if (isStale) return
-    this.#partitionEpoch = answer.partitionEpoch
-    this.#adoptIsr(role, answer.isr)
+    this.#partitionEpoch = result.partitionEpoch
+    this.#adoptIsr(role, result.isr)
     this.advanceHighWatermark()
     this.markChanged()
   }
@@ -337,7 +340,7 @@ export class Partition {
    * with this broker's registration, so a later epoch in the log means disk corruption: the batch
    * CRC does not cover the leader epoch.
    */
-  #isNews(state: PartitionState): boolean {
+  #isCurrent(state: PartitionState): boolean {
     if (state.leaderEpoch < this.#leaderEpoch) return false
     if (state.leaderEpoch === this.#leaderEpoch && state.partitionEpoch < this.#partitionEpoch) {
       return false
@@ -345,7 +348,7 @@ export class Partition {
     const { latestEpoch } = this.log
     if (state.leaderEpoch >= latestEpoch) return true
     throw new CorruptionError(
-      `the log of ${this.key} has records of leader epoch ${latestEpoch}, and the partition is in ${state.leaderEpoch}`,
+      `the log of ${this.key} has records of leader epoch ${latestEpoch}, but the current leader epoch is ${state.leaderEpoch}`,
     )
   }
 

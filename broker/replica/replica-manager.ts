@@ -212,8 +212,8 @@ export class ReplicaManager {
     })
   }
 
-  verifyTransaction(...question: Parameters<TransactionalAppends['verifyOne']>): void {
-    this.#steps.run(() => this.#transactions.verifyOne(...question))
+  verifyTransaction(...args: Parameters<TransactionalAppends['verifyOne']>): void {
+    this.#steps.run(() => this.#transactions.verifyOne(...args))
   }
 
   /**

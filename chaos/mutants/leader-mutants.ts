@@ -69,8 +69,8 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     invariants: ['R9', 'R10', 'R8', 'R7', 'D1'],
     profile: 'data',
     file: 'broker/replica/isr-updates.ts',
-    find: `if (outcome === 'retry' && !isOvertaken) this.#retry(update)`,
-    replace: `if (outcome === 'retry' && !isOvertaken && isStillProposed(update)) {
+    find: `if (outcome === 'retry' && !isSuperseded) this.#retry(update)`,
+    replace: `if (outcome === 'retry' && !isSuperseded && isStillProposed(update)) {
         update.partition.leaderRole?.inSync.rollBack()
       }`,
     maxSeeds: 1000,
@@ -81,7 +81,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     invariants: ['R15', 'R10', 'R8', 'R7', 'D1', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
-    find: 'return partition.isFromPastLife(reader.brokerId, reader.brokerEpoch)\n    ? ErrorCode.NOT_LEADER_OR_FOLLOWER\n    : ErrorCode.NONE',
+    find: 'return partition.isStaleBrokerEpoch(reader.brokerId, reader.brokerEpoch)\n    ? ErrorCode.NOT_LEADER_OR_FOLLOWER\n    : ErrorCode.NONE',
     replace: 'return ErrorCode.NONE',
     maxSeeds: 1000,
   },

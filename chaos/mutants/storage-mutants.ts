@@ -9,7 +9,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     profile: 'data',
     file: 'broker/log/append-checks.ts',
     find: `    if (!isBatchCrcValid(records, at)) {
-      return refused(ErrorCode.CORRUPT_MESSAGE, \`Wrong CRC in the batch of \${header.baseOffset}\`)
+      return rejected(ErrorCode.CORRUPT_MESSAGE, \`Wrong CRC at offset \${header.baseOffset}\`)
     }
     if (header.partitionLeaderEpoch > leaderEpoch) {
 `,

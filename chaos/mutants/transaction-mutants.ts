@@ -120,8 +120,8 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     invariants: ['L6', 'T4', 'T6', 'L3'],
     profile: 'transactions',
     file: 'broker/replica/produce/transactional-appends.ts',
-    find: 'if (error !== undefined) verdicts.errors.set(index, error)',
-    replace: 'if (error === ErrorCode.NOT_COORDINATOR) verdicts.errors.set(index, error)',
+    find: 'if (error !== undefined) results.errors.set(index, error)',
+    replace: 'if (error === ErrorCode.NOT_COORDINATOR) results.errors.set(index, error)',
     maxSeeds: 1000,
   },
   {

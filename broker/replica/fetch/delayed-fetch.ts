@@ -17,7 +17,7 @@ export interface DelayedFetchOptions {
   readonly finish: () => void
 }
 
-interface Waiting {
+interface FetchStatus {
   readonly entry: FetchEntry
   readonly leaderEpoch: LeaderEpoch
   readonly wasLeader: boolean
@@ -34,10 +34,10 @@ interface Waiting {
  */
 export class DelayedFetch implements DelayedOperation {
   readonly #options: DelayedFetchOptions
-  readonly #waiting = new Map<string, Waiting>()
+  readonly #waiting = new Map<string, FetchStatus>()
   #totalBytes = 0
   #isAtSegmentEnd = false
-  #isStartNews = false
+  #hasNewLogStart = false
 
   constructor(options: DelayedFetchOptions) {
     this.#options = options
@@ -46,7 +46,7 @@ export class DelayedFetch implements DelayedOperation {
       const bytes = options.firstResults[index]?.records.length ?? 0
       const end = partition === null ? 0 : visibleEnd(partition, options.reader)
       this.#totalBytes += bytes
-      this.#isStartNews ||= partition !== null && this.#isNewStart(partition, entry)
+      this.#hasNewLogStart ||= partition !== null && this.#isLogStartAhead(partition, entry)
       if (partition !== null && bytes > 0) this.#noteSegmentEnd(partition, entry, end)
       this.#waiting.set(present(options.keys[index], 'key of an entry'), {
         entry,
@@ -68,14 +68,14 @@ export class DelayedFetch implements DelayedOperation {
     this.#options.finish()
   }
 
-  #isEntryReady(waiting: Waiting): boolean {
+  #isEntryReady(waiting: FetchStatus): boolean {
     const { entry } = waiting
     const partition = this.#options.find(entry)
     if (partition === null || partition.leaderEpoch !== waiting.leaderEpoch) return true
     if (partition.isLeader !== waiting.wasLeader) return true
     if (partition.log.logEndOffset < entry.fetchOffset) return true
     if (partition.log.logStartOffset > entry.fetchOffset) return true
-    if (this.#isNewStart(partition, entry)) return true
+    if (this.#isLogStartAhead(partition, entry)) return true
     const end = visibleEnd(partition, this.#options.reader)
     if (end <= waiting.countedTo) return false
     if (this.#options.minBytes <= 1) return true
@@ -85,17 +85,17 @@ export class DelayedFetch implements DelayedOperation {
   }
 
   /** DeleteRecords waits for followers to learn a new log start offset, so send it promptly. */
-  #isNewStart(partition: Partition, { logStartOffset }: FetchEntry): boolean {
+  #isLogStartAhead(partition: Partition, { logStartOffset }: FetchEntry): boolean {
     const isKnown = this.#options.reader.kind === 'follower' && logStartOffset >= 0
     return isKnown && partition.log.logStartOffset > logStartOffset
   }
 
   #hasEnough(): boolean {
     const isEnough = this.#totalBytes >= this.#options.minBytes
-    return isEnough || this.#isAtSegmentEnd || this.#isStartNews
+    return isEnough || this.#isAtSegmentEnd || this.#hasNewLogStart
   }
 
-  #count(waiting: Waiting, partition: Partition, endOffset: Offset): void {
+  #count(waiting: FetchStatus, partition: Partition, endOffset: Offset): void {
     const room = waiting.entry.maxBytes - waiting.bytes
     if (room > 0) {
       const offset = waiting.countedTo

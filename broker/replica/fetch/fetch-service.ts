@@ -48,7 +48,7 @@ export class FetchService {
     const minBytes = Math.min(input.minBytes, maxBytes)
     const reader = readerOf(input, this.#options.selector)
     const firstResults = this.#read(input, reader, maxBytes, true)
-    if (isAnswer(firstResults, minBytes, input.maxWaitMs)) return respond(firstResults)
+    if (canRespondNow(firstResults, minBytes, input.maxWaitMs)) return respond(firstResults)
     const keys = input.entries.map(keyOf)
     const operation = new DelayedFetch({
       reader,
@@ -76,7 +76,7 @@ export class FetchService {
       if (partition === null) return fetchFailure(entry, error)
       const limit = Math.min(entry.maxBytes, bytesLeft)
       if (limit < 0) return fetchFailure(entry, ErrorCode.UNKNOWN_SERVER_ERROR)
-      const result = this.#guarded(partition, {
+      const result = this.#readOrFail(partition, {
         reader,
         entry,
         maxBytes: limit,
@@ -93,7 +93,7 @@ export class FetchService {
     return this.#options.hosted.find(topic, partition, topicId)
   }
 
-  #guarded(partition: Partition, read: PartitionRead): FetchPartitionResult {
+  #readOrFail(partition: Partition, read: PartitionRead): FetchPartitionResult {
     try {
       return readPartition(partition, read)
     } catch (error) {
@@ -120,7 +120,7 @@ function readerOf(input: FetchInput, selector: ReplicaSelector | null): Partitio
   }
 }
 
-function isAnswer(
+function canRespondNow(
   results: readonly FetchPartitionResult[],
   minBytes: number,
   maxWaitMs: number,

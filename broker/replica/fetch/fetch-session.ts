@@ -74,13 +74,13 @@ export class FetchSession {
    * Returns the results that an incremental response must include: those with records, an error, a
    * diverging epoch, a preferred replica or changed offsets.
    */
-  takeNews(
-    asked: readonly SessionPartition[],
+  filterChanged(
+    requested: readonly SessionPartition[],
     results: readonly FetchPartitionResult[],
   ): readonly FetchPartitionResult[] {
     return results.filter((result, index) => {
-      const partition = asked[index]
-      if (partition === undefined || !noteResult(partition, result)) return false
+      const partition = requested[index]
+      if (partition === undefined || !updateCachedOffsets(partition, result)) return false
       if (result.records.length > 0) this.#rotate(partition)
       return true
     })
@@ -102,20 +102,23 @@ export function newSessionPartition(entry: FetchEntry): SessionPartition {
 }
 
 /** Caches the offsets of a result and returns whether the response must include it. */
-export function noteResult(partition: SessionPartition, result: FetchPartitionResult): boolean {
-  const isGood = result.error === ErrorCode.NONE
-  const highWatermark = isGood ? result.highWatermark : UNKNOWN_OFFSET
-  const logStartOffset = isGood ? result.logStartOffset : UNKNOWN_OFFSET
-  const isNews =
+export function updateCachedOffsets(
+  partition: SessionPartition,
+  result: FetchPartitionResult,
+): boolean {
+  const isSuccess = result.error === ErrorCode.NONE
+  const highWatermark = isSuccess ? result.highWatermark : UNKNOWN_OFFSET
+  const logStartOffset = isSuccess ? result.logStartOffset : UNKNOWN_OFFSET
+  const mustRespond =
     result.records.length > 0 ||
     partition.highWatermark !== highWatermark ||
     partition.logStartOffset !== logStartOffset ||
     result.preferredReadReplica !== -1 ||
     result.divergingEpoch !== null ||
-    !isGood
+    !isSuccess
   partition.highWatermark = result.divergingEpoch === null ? highWatermark : UNKNOWN_OFFSET
   partition.logStartOffset = logStartOffset
-  return isNews
+  return mustRespond
 }
 
 function sessionKey({ topic, topicId, partition }: PartitionRef): string {

@@ -6,7 +6,7 @@ import {
   FetchSession,
   newSessionPartition,
   nextSessionEpoch,
-  noteResult,
+  updateCachedOffsets,
   type PartitionRef,
   type SessionPartition,
 } from './fetch-session.ts'
@@ -39,7 +39,7 @@ export interface FetchContext {
   readonly partitions: readonly SessionPartition[]
   /** Call once. `results` is parallel to the first argument: `partitions` in any order. */
   answer(
-    asked: readonly SessionPartition[],
+    requested: readonly SessionPartition[],
     results: readonly FetchPartitionResult[],
   ): FetchSessionAnswer
 }
@@ -95,13 +95,13 @@ export class FetchSessions {
     session.epoch = epoch
     return {
       partitions: session.partitions,
-      answer: (asked, results) =>
+      answer: (requested, results) =>
         // If a newer request has arrived, this response must not change the cached offsets.
         session.epoch === epoch
           ? {
               error: ErrorCode.NONE,
               sessionId: session.id,
-              results: session.takeNews(asked, results),
+              results: session.filterChanged(requested, results),
             }
           : {
               error: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
@@ -114,12 +114,12 @@ export class FetchSessions {
   #fullContext({ wanted, isFollower, usesTopicIds }: FetchSessionRequest): FetchContext {
     return {
       partitions: partitionsOf(wanted),
-      answer: (asked, results) => {
-        const sessionId = this.#create(asked, isFollower, usesTopicIds)
+      answer: (requested, results) => {
+        const sessionId = this.#create(requested, isFollower, usesTopicIds)
         if (sessionId !== NO_SESSION) {
           results.forEach((result, index) => {
-            const partition = asked[index]
-            if (partition !== undefined) noteResult(partition, result)
+            const partition = requested[index]
+            if (partition !== undefined) updateCachedOffsets(partition, result)
           })
         }
         return { error: ErrorCode.NONE, sessionId, results }
@@ -148,12 +148,13 @@ export class FetchSessions {
     }
     let least: FetchSession | null = null
     for (const session of this.#sessions.values()) {
-      const isOpenToAll = session.lastUsedMs - session.createdAtMs > SESSION_EVICTION_MS
-      const isEvictable = isOpenToAll || (isPrivileged && !session.isPrivileged)
-      if (isEvictable && (least === null || compareValue(session, least) < 0)) least = session
+      const isOldEnough = session.lastUsedMs - session.createdAtMs > SESSION_EVICTION_MS
+      const isEvictable = isOldEnough || (isPrivileged && !session.isPrivileged)
+      if (isEvictable && (least === null || compareEvictionKeys(session, least) < 0))
+        least = session
     }
     if (least === null) return false
-    const isWorthMore = compareValue({ isPrivileged, size, id: NO_SESSION }, least) > 0
+    const isWorthMore = compareEvictionKeys({ isPrivileged, size, id: NO_SESSION }, least) > 0
     return isWorthMore && this.#sessions.delete(least.id)
   }
 
@@ -170,9 +171,9 @@ export class FetchSessions {
   }
 }
 
-type Value = Pick<FetchSession, 'isPrivileged' | 'size' | 'id'>
+type EvictionKey = Pick<FetchSession, 'isPrivileged' | 'size' | 'id'>
 
-function compareValue(a: Value, b: Value): number {
+function compareEvictionKeys(a: EvictionKey, b: EvictionKey): number {
   if (a.isPrivileged !== b.isPrivileged) return a.isPrivileged ? 1 : -1
   return a.size === b.size ? a.id - b.id : a.size - b.size
 }

@@ -1,6 +1,6 @@
 import type { BrokerId, Offset } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { offsetAfter, wholeBatches } from '../batches.ts'
+import { offsetAfter, completeBatches } from '../batches.ts'
 import { onFollowerFetch } from '../isr-changes.ts'
 import type { Partition } from '../partition.ts'
 import {
@@ -60,17 +60,18 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
     })
   }
   const preferred = reader.kind === 'consumer' ? reader.preferred?.(partition, fetchOffset) : null
-  if (typeof preferred === 'number') return answer(partition, { preferredReadReplica: preferred })
+  if (typeof preferred === 'number')
+    return readResult(partition, { preferredReadReplica: preferred })
   const diverging = entry.lastFetchedEpoch === -1 ? null : divergence(partition, entry)
   const isOutside =
     fetchOffset < log.logStartOffset || (diverging === null && fetchOffset > log.logEndOffset)
   if (isOutside || diverging === 'unknown') {
     partition.emit('partition.fetch-out-of-range', { reader: reader.kind, fetchOffset })
-    return answer(partition, { error: ErrorCode.OFFSET_OUT_OF_RANGE })
+    return readResult(partition, { error: ErrorCode.OFFSET_OUT_OF_RANGE })
   }
   if (diverging !== null) {
     partition.emit('partition.fetch-diverging', { reader: reader.kind, fetchOffset, ...diverging })
-    return answer(partition, { divergingEpoch: diverging })
+    return readResult(partition, { divergingEpoch: diverging })
   }
   const records = readRecords(partition, read)
   if (reader.kind === 'follower' && read.updatesFollower && entry.currentLeaderEpoch !== -1) {
@@ -84,7 +85,7 @@ export function readPartition(partition: Partition, read: PartitionRead): FetchP
   }
   const needsAborted = reader.kind === 'consumer' && reader.isCommittedOnly
   const abortedTransactions = needsAborted ? abortedIn(partition, fetchOffset, records) : null
-  return answer(partition, { records, abortedTransactions })
+  return readResult(partition, { records, abortedTransactions })
 }
 
 function accessError(partition: Partition, read: PartitionRead): ErrorCode {
@@ -99,7 +100,7 @@ function accessError(partition: Partition, read: PartitionRead): ErrorCode {
       ? ErrorCode.NOT_LEADER_OR_FOLLOWER
       : ErrorCode.UNKNOWN_LEADER_EPOCH
   }
-  return partition.isFromPastLife(reader.brokerId, reader.brokerEpoch)
+  return partition.isStaleBrokerEpoch(reader.brokerId, reader.brokerEpoch)
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER
     : ErrorCode.NONE
 }
@@ -137,23 +138,26 @@ function abortedIn(
   records: Buffer,
 ): NonNullable<FetchPartitionResult['abortedTransactions']> {
   if (records.length === 0) return []
-  return partition.log.abortedTransactions(from, offsetAfter(wholeBatches(records)))
+  return partition.log.abortedTransactions(from, offsetAfter(completeBatches(records)))
 }
 
-function answer(partition: Partition, given: Partial<FetchPartitionResult>): FetchPartitionResult {
+function readResult(
+  partition: Partition,
+  overrides: Partial<FetchPartitionResult>,
+): FetchPartitionResult {
   const { log } = partition
   return {
     topic: partition.topic,
     topicId: partition.topicId,
     partition: partition.partition,
-    error: given.error ?? ErrorCode.NONE,
-    highWatermark: given.highWatermark ?? log.highWatermark,
-    lastStableOffset: given.lastStableOffset ?? log.lastStableOffset,
-    logStartOffset: given.logStartOffset ?? log.logStartOffset,
-    abortedTransactions: given.abortedTransactions ?? null,
-    records: given.records ?? NO_RECORDS,
-    divergingEpoch: given.divergingEpoch ?? null,
-    currentLeader: given.currentLeader ?? partition.currentLeader,
-    preferredReadReplica: given.preferredReadReplica ?? -1,
+    error: overrides.error ?? ErrorCode.NONE,
+    highWatermark: overrides.highWatermark ?? log.highWatermark,
+    lastStableOffset: overrides.lastStableOffset ?? log.lastStableOffset,
+    logStartOffset: overrides.logStartOffset ?? log.logStartOffset,
+    abortedTransactions: overrides.abortedTransactions ?? null,
+    records: overrides.records ?? NO_RECORDS,
+    divergingEpoch: overrides.divergingEpoch ?? null,
+    currentLeader: overrides.currentLeader ?? partition.currentLeader,
+    preferredReadReplica: overrides.preferredReadReplica ?? -1,
   }
 }

@@ -16,8 +16,9 @@ export interface FetchedData {
  * `StorageFailure`.
  */
 export function appendAsFollower(partition: Partition, data: FetchedData): ErrorCode {
-  if (partition.isLeader)
-    assert(false, `${partition.key} is led here and takes nothing from others`)
+  if (partition.isLeader) {
+    assert(false, `${partition.key} is the leader and cannot append as a follower`)
+  }
   if (data.leaderEpoch !== partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
   const { log } = partition
   const endBefore = log.logEndOffset

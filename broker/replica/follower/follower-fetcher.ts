@@ -11,7 +11,7 @@ import {
   type FetchResponse,
 } from '../../../src/wire/messages/01-fetch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
-import { wholeBatches } from '../batches.ts'
+import { completeBatches } from '../batches.ts'
 import type { Partition } from '../partition.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { isStorageFailure, type StorageFailure } from '../storage-failure.ts'
@@ -53,7 +53,7 @@ export interface FetcherSettings {
 }
 
 /** Fetch state of a partition. It is replaced for each leader epoch. */
-interface Fetched {
+interface PartitionFetchState {
   readonly partition: Partition
   readonly leaderEpoch: LeaderEpoch
   /** Monotonic time before which the partition is not fetched. */
@@ -65,14 +65,14 @@ interface Fetched {
   leaderLogStartOffset: Offset
 }
 
-type PartitionAnswer = Pick<
+type PartitionResponse = Pick<
   FetchResponse['responses'][number]['partitions'][number],
   'errorCode' | 'divergingEpoch' | 'records' | 'highWatermark' | 'logStartOffset'
 >
 
-type AskedByTopic = ReadonlyMap<Uuid, ReadonlyMap<number, Fetched>>
+type FetchStatesByTopic = ReadonlyMap<Uuid, ReadonlyMap<number, PartitionFetchState>>
 
-const NOTHING_ASKED: AskedByTopic = new Map()
+const NO_FETCH_STATES: FetchStatesByTopic = new Map()
 
 const UNCHANGED = {
   errorCode: ErrorCode.NONE,
@@ -88,11 +88,11 @@ const UNCHANGED = {
  */
 export class FollowerFetcher {
   readonly #options: FollowerFetcherOptions
-  readonly #partitions = new Map<string, Fetched>()
+  readonly #partitions = new Map<string, PartitionFetchState>()
   readonly #session = new FetchSessionClient()
   #connection: ClientConnection | null = null
   /** The partitions and fetch offsets of the request in flight. */
-  #inFlight: ReadonlyMap<Fetched, Offset> | null = null
+  #inFlight: ReadonlyMap<PartitionFetchState, Offset> | null = null
   #sentAtMs = 0
   #retryAtMs = 0
   #timer: Timer | null = null
@@ -155,33 +155,33 @@ export class FollowerFetcher {
     else this.#pumpAt(this.#nextRetryMs(), nowMs)
   }
 
-  #send(due: readonly Fetched[], nowMs: number): void {
+  #send(due: readonly PartitionFetchState[], nowMs: number): void {
     const connection = this.#connect()
     if (connection === null) {
       this.#retryAtMs = nowMs + this.#options.settings.backoffMs
       return this.#pumpAt(this.#retryAtMs, nowMs)
     }
     this.#cancelTimer()
-    const asked = new Map<Fetched, Offset>()
-    for (const fetched of due) asked.set(fetched, fetched.partition.log.logEndOffset)
-    this.#inFlight = asked
+    const requested = new Map<PartitionFetchState, Offset>()
+    for (const fetched of due) requested.set(fetched, fetched.partition.log.logEndOffset)
+    this.#inFlight = requested
     this.#sentAtMs = nowMs
     const { requestTimeoutMs } = this.#options.settings
     connection.request(
       fetchApi,
       FETCH_VERSION,
-      this.#request(asked),
+      this.#request(requested),
       requestTimeoutMs,
       (error, response) => {
-        if (this.#inFlight !== asked || this.#isClosed) return
+        if (this.#inFlight !== requested || this.#isClosed) return
         this.#inFlight = null
-        this.#options.steps.run(() => this.#onResponse(asked, error, response))
+        this.#options.steps.run(() => this.#onResponse(requested, error, response))
       },
     )
   }
 
   #onResponse(
-    asked: ReadonlyMap<Fetched, Offset>,
+    requested: ReadonlyMap<PartitionFetchState, Offset>,
     error: Error | null,
     response: FetchResponse | null,
   ): void {
@@ -193,18 +193,18 @@ export class FollowerFetcher {
     }
     const { responses } = response
     // Skip building the index for the empty responses of an idle leader.
-    const fetchedByTopic = responses.length === 0 ? NOTHING_ASKED : byTopic(asked.keys())
-    const told = new Set<Fetched>()
+    const fetchedByTopic = responses.length === 0 ? NO_FETCH_STATES : byTopic(requested.keys())
+    const returned = new Set<PartitionFetchState>()
     for (const topic of responses) {
       const fetchedByIndex = fetchedByTopic.get(topic.topicId)
       for (const data of topic.partitions) {
         const fetched = fetchedByIndex?.get(data.partitionIndex)
         if (fetched === undefined) continue
-        told.add(fetched)
-        this.#takeIn(fetched, asked.get(fetched) ?? -1, data)
+        returned.add(fetched)
+        this.#processPartition(fetched, requested.get(fetched) ?? -1, data)
       }
     }
-    if (isIncremental) this.#noteUnchanged(asked, told)
+    if (isIncremental) this.#processOmitted(requested, returned)
     this.pump()
   }
 
@@ -219,25 +219,32 @@ export class FollowerFetcher {
    * A partition omitted from an incremental response is unchanged. If its last response was
    * ignored, for example after an epoch change, the session restarts to get the offsets again.
    */
-  #noteUnchanged(asked: ReadonlyMap<Fetched, Offset>, told: ReadonlySet<Fetched>): void {
-    for (const [fetched, offset] of asked) {
-      if (told.has(fetched)) continue
+  #processOmitted(
+    requested: ReadonlyMap<PartitionFetchState, Offset>,
+    returned: ReadonlySet<PartitionFetchState>,
+  ): void {
+    for (const [fetched, offset] of requested) {
+      if (returned.has(fetched)) continue
       const { leaderHighWatermark: highWatermark, leaderLogStartOffset: logStartOffset } = fetched
       if (highWatermark === UNKNOWN_OFFSET) this.#session.restart()
-      else this.#takeIn(fetched, offset, { ...UNCHANGED, highWatermark, logStartOffset })
+      else this.#processPartition(fetched, offset, { ...UNCHANGED, highWatermark, logStartOffset })
     }
   }
 
-  #takeIn(fetched: Fetched, askedOffset: Offset, data: PartitionAnswer): void {
+  #processPartition(
+    fetched: PartitionFetchState,
+    fetchOffset: Offset,
+    data: PartitionResponse,
+  ): void {
     try {
-      this.#onData(fetched, askedOffset, data)
+      this.#onData(fetched, fetchOffset, data)
     } catch (error) {
       if (!isStorageFailure(error)) throw error
       this.#options.onStorageFailure(fetched.partition, error)
     }
   }
 
-  #onData(fetched: Fetched, askedOffset: Offset, data: PartitionAnswer): void {
+  #onData(fetched: PartitionFetchState, fetchOffset: Offset, data: PartitionResponse): void {
     const { partition } = fetched
     const current = this.#partitions.get(partition.key)
     // The leader will not repeat these offsets, so mark them unknown until they are applied.
@@ -245,7 +252,7 @@ export class FollowerFetcher {
     const isCurrent =
       current === fetched &&
       partition.leaderEpoch === fetched.leaderEpoch &&
-      partition.log.logEndOffset === askedOffset
+      partition.log.logEndOffset === fetchOffset
     if (!isCurrent) return
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return this.#reset(fetched)
     if (data.errorCode !== ErrorCode.NONE) return this.#delay(fetched)
@@ -256,7 +263,7 @@ export class FollowerFetcher {
     }
     const error = appendAsFollower(partition, {
       leaderEpoch: fetched.leaderEpoch,
-      records: data.records === null ? null : wholeBatches(data.records),
+      records: data.records === null ? null : completeBatches(data.records),
       highWatermark: data.highWatermark,
       logStartOffset: data.logStartOffset,
     })
@@ -270,7 +277,7 @@ export class FollowerFetcher {
   }
 
   /** Handles OFFSET_OUT_OF_RANGE by querying the leader's offsets and truncating. */
-  #reset(fetched: Fetched): void {
+  #reset(fetched: PartitionFetchState): void {
     const connection = this.#connect()
     if (connection === null) return this.#delay(fetched)
     fetched.isResetting = true
@@ -294,20 +301,20 @@ export class FollowerFetcher {
     })
   }
 
-  #pauseAfterTruncation(fetched: Fetched): void {
+  #pauseAfterTruncation(fetched: PartitionFetchState): void {
     fetched.isResetting = true
     this.#options.afterTruncation(fetched.partition, (isDurable) => {
       if (!this.#isClosed) this.#resume(fetched, isDurable)
     })
   }
 
-  #resume(fetched: Fetched, isGood: boolean): void {
+  #resume(fetched: PartitionFetchState, isSuccess: boolean): void {
     fetched.isResetting = false
-    if (!isGood) this.#delay(fetched)
+    if (!isSuccess) this.#delay(fetched)
     this.pump()
   }
 
-  #delay(fetched: Fetched): void {
+  #delay(fetched: PartitionFetchState): void {
     fetched.retryAtMs = this.#options.clock.monoMs() + this.#options.settings.backoffMs
   }
 
@@ -316,19 +323,19 @@ export class FollowerFetcher {
    * partition, and acks=all requests for it, would wait up to replica.fetch.wait.max.ms.
    */
   #interruptLater(nowMs: number): void {
-    const asked = this.#inFlight
+    const requested = this.#inFlight
     let dueMs = Infinity
     // This loop runs very often and usually finds nothing, so it builds no array.
     for (const fetched of this.#partitions.values()) {
-      const isLeft = asked?.has(fetched) !== true && !fetched.isResetting
-      if (isLeft) dueMs = Math.min(dueMs, fetched.retryAtMs)
+      const isExcluded = requested?.has(fetched) !== true && !fetched.isResetting
+      if (isExcluded) dueMs = Math.min(dueMs, fetched.retryAtMs)
     }
     this.#cancelTimer()
     if (dueMs === Infinity) return
     const delayMs = Math.max(0, Math.max(dueMs, this.#sentAtMs + LONG_POLL_AFTER_MS) - nowMs)
     this.#timer = this.#options.clock.after(delayMs, 'follower-fetcher.interrupt', () => {
       this.#timer = null
-      if (this.#inFlight === asked) this.#disconnect()
+      if (this.#inFlight === requested) this.#disconnect()
       this.pump()
     })
   }
@@ -377,9 +384,9 @@ export class FollowerFetcher {
     connection?.close()
   }
 
-  #request(asked: ReadonlyMap<Fetched, Offset>): Input<FetchRequest> {
+  #request(requested: ReadonlyMap<PartitionFetchState, Offset>): Input<FetchRequest> {
     const { settings } = this.#options
-    const targets = [...asked].map(([{ partition, leaderEpoch }, fetchOffset]) => ({
+    const targets = [...requested].map(([{ partition, leaderEpoch }, fetchOffset]) => ({
       topic: partition.topic,
       topicId: partition.topicId,
       partition: partition.partition,
@@ -405,13 +412,13 @@ export class FollowerFetcher {
 }
 
 /** Indexes partitions by topic ID and partition index, as a response identifies them. */
-function byTopic(asked: Iterable<Fetched>): AskedByTopic {
-  const topics = new Map<Uuid, Map<number, Fetched>>()
-  for (const fetched of asked) {
+function byTopic(requested: Iterable<PartitionFetchState>): FetchStatesByTopic {
+  const topics = new Map<Uuid, Map<number, PartitionFetchState>>()
+  for (const fetched of requested) {
     const { topicId, partition } = fetched.partition
-    const ofTopic = topics.get(topicId)
-    if (ofTopic === undefined) topics.set(topicId, new Map([[partition, fetched]]))
-    else ofTopic.set(partition, fetched)
+    const byIndex = topics.get(topicId)
+    if (byIndex === undefined) topics.set(topicId, new Map([[partition, fetched]]))
+    else byIndex.set(partition, fetched)
   }
   return topics
 }

@@ -31,12 +31,12 @@ export interface ResetOptions {
  */
 export function resetFromLeader(options: ResetOptions): void {
   const { partition } = options
-  askOffset(options, LATEST, (leaderEnd) => {
+  queryOffset(options, LATEST, (leaderEnd) => {
     if (leaderEnd < partition.log.logEndOffset) {
       truncateReplica(partition, leaderEnd, 'leader-log-end')
       return options.done(true)
     }
-    askOffset(options, EARLIEST, (leaderStart) => {
+    queryOffset(options, EARLIEST, (leaderStart) => {
       if (leaderStart > partition.log.logEndOffset) {
         restartReplicaAt(partition, leaderStart, 'leader-log-start')
       }
@@ -45,7 +45,7 @@ export function resetFromLeader(options: ResetOptions): void {
   })
 }
 
-function askOffset(
+function queryOffset(
   options: ResetOptions,
   timestamp: number,
   onOffset: (offset: Offset) => void,
@@ -75,11 +75,12 @@ function askOffset(
     (error, response) => {
       if (!options.isCurrent()) return
       options.steps.run(() => {
-        const answer = response?.topics[0]?.partitions[0]
-        const isGood = error === null && answer?.errorCode === ErrorCode.NONE && answer.offset >= 0
-        if (!isGood) return options.done(false)
+        const result = response?.topics[0]?.partitions[0]
+        const isSuccess =
+          error === null && result?.errorCode === ErrorCode.NONE && result.offset >= 0
+        if (!isSuccess) return options.done(false)
         try {
-          onOffset(answer.offset)
+          onOffset(result.offset)
         } catch (failure) {
           if (!isStorageFailure(failure)) throw failure
           options.onStorageFailure(failure)

@@ -26,7 +26,7 @@ export function truncationFor(
 }
 
 export function truncateReplica(partition: Partition, offset: Offset, reason: string): void {
-  assert(!partition.isLeader, `${partition.key} is led here and never cut`)
+  assert(!partition.isLeader, `${partition.key} is the leader and cannot be truncated`)
   const from = partition.log.logEndOffset
   const fromEpoch = partition.log.latestEpoch
   partition.log.truncateTo(offset)
@@ -35,7 +35,7 @@ export function truncateReplica(partition: Partition, offset: Offset, reason: st
 
 /** Discards the follower's log and restarts it at the leader's log start offset. */
 export function restartReplicaAt(partition: Partition, offset: Offset, reason: string): void {
-  assert(!partition.isLeader, `${partition.key} is led here and never cut`)
+  assert(!partition.isLeader, `${partition.key} is the leader and cannot be truncated`)
   const from = partition.log.logEndOffset
   const fromEpoch = partition.log.latestEpoch
   partition.log.truncateFullyAndStartAt(offset)

@@ -1,7 +1,7 @@
 import { DiskError } from '../../../src/base/errors.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { ErrorCode, errorName } from '../../../src/wire/error-codes.ts'
 import { PartitionLog } from '../../log/partition-log.ts'
 import type { Partition } from '../partition.ts'
 import { storageFailureOf, readVerified } from '../storage-failure.ts'
@@ -66,7 +66,7 @@ export class FutureLog {
     if (records === null || records.length === 0) return 0
     const { error } = this.log.appendAsFollower(Buffer.from(records), this.#clock.wallMs())
     if (error !== ErrorCode.NONE) {
-      throw new DiskError('EIO', `${this.folder} does not take what is copied: ${error}`)
+      throw new DiskError('EIO', `${this.folder} rejected the copied batches: ${errorName(error)}`)
     }
     this.#follow()
     return records.length
@@ -86,7 +86,7 @@ export class FutureLog {
   }
 
   /** Mirrors a truncation immediately, before new records can reuse the offsets. */
-  truncated(): void {
+  onSourceChanged(): void {
     if (this.lag < 0) this.#follow()
   }
 

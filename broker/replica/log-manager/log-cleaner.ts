@@ -31,7 +31,7 @@ export interface CompactionSummary {
   readonly bytesAfter: number
 }
 
-interface Call {
+interface CompactionRequest {
   readonly left: Partition[]
   summary: CompactionSummary
   readonly done: (summary: CompactionSummary) => void
@@ -39,7 +39,7 @@ interface Call {
 
 interface Job {
   readonly partition: Partition
-  readonly call: Call | null
+  readonly call: CompactionRequest | null
 }
 
 /**
@@ -52,7 +52,7 @@ export class LogCleaner {
   readonly #options: LogCleanerOptions
   /** Corrupt logs, which are skipped until the broker restarts. */
   readonly #uncleanable = new Set<Partition>()
-  readonly #calls: Call[] = []
+  readonly #requests: CompactionRequest[] = []
   #job: Job | null = null
   #timer: Timer | null = null
   #isClosed = false
@@ -62,7 +62,7 @@ export class LogCleaner {
   }
 
   start(): void {
-    if (this.#options.config.boolean('log.cleaner.enable')) this.#rest()
+    if (this.#options.config.boolean('log.cleaner.enable')) this.#backOff()
   }
 
   /**
@@ -75,17 +75,17 @@ export class LogCleaner {
     for (const partition of left) {
       this.#guard(partition, () => partition.log.rollActive(clock.wallMs()))
     }
-    this.#calls.push({ left, summary: { partitions: 0, bytesBefore: 0, bytesAfter: 0 }, done })
+    this.#requests.push({ left, summary: { partitions: 0, bytesBefore: 0, bytesAfter: 0 }, done })
     if (this.#job === null) this.#next()
   }
 
   close(): void {
     this.#isClosed = true
     if (this.#timer !== null) this.#options.clock.cancel(this.#timer)
-    for (const call of this.#calls.splice(0)) call.done(call.summary)
+    for (const call of this.#requests.splice(0)) call.done(call.summary)
   }
 
-  #rest(): void {
+  #backOff(): void {
     const { config } = this.#options
     if (this.#isClosed || !config.boolean('log.cleaner.enable')) return
     this.#after(config.long('log.cleaner.backoff.ms'), () => this.#next())
@@ -109,21 +109,21 @@ export class LogCleaner {
 
   #next(): void {
     if (this.#isClosed) return
-    this.#job = this.#ofCall() ?? this.#filthiest()
-    if (this.#job === null) this.#rest()
+    this.#job = this.#nextRequestedJob() ?? this.#filthiest()
+    if (this.#job === null) this.#backOff()
     else this.#flush(this.#job)
   }
 
-  #ofCall(): Job | null {
+  #nextRequestedJob(): Job | null {
     for (;;) {
-      const [call] = this.#calls
+      const [call] = this.#requests
       if (call === undefined) return null
       for (;;) {
         const partition = call.left.shift()
         if (partition === undefined) break
         if (this.#isHosted(partition) && isCompacted(partition)) return { partition, call }
       }
-      this.#calls.shift()
+      this.#requests.shift()
       call.done(call.summary)
     }
   }
@@ -158,7 +158,7 @@ export class LogCleaner {
   }
 
   #prepare(job: Job): void {
-    if (!this.#goesOn(job)) return
+    if (!this.#canContinue(job)) return
     const { checkpoints, store, clock } = this.#options
     const { log } = job.partition
     const range = log.compactor.cleanable(clock.wallMs())
@@ -167,10 +167,10 @@ export class LogCleaner {
     checkpoints.writeRecoveryPoint(job.partition)
     store.sync((error) => {
       this.#options.steps.run(() => {
-        if (!this.#goesOn(job)) return
+        if (!this.#canContinue(job)) return
         // A truncation during the sync invalidates the checkpointed range.
-        const isCut = log.compactedTo < range.firstUncleanableOffset
-        if (error !== null || isCut) this.#afterFailure()
+        const isTruncated = log.compactedTo < range.firstUncleanableOffset
+        if (error !== null || isTruncated) this.#afterFailure()
         else this.#begin(job, range)
       })
     })
@@ -190,7 +190,7 @@ export class LogCleaner {
   }
 
   #run(job: Job, compaction: LogCompaction): void {
-    if (!this.#goesOn(job)) return
+    if (!this.#canContinue(job)) return
     const readBefore = compaction.bytesRead
     const go = (): void => this.#run(job, compaction)
     const isRun = this.#guard(job.partition, () => {
@@ -224,7 +224,7 @@ export class LogCleaner {
   }
 
   /** Abandons the job and returns false if its partition was removed or its log failed. */
-  #goesOn(job: Job): boolean {
+  #canContinue(job: Job): boolean {
     if (this.#isClosed || this.#job !== job) return false
     if (this.#isHosted(job.partition) && !job.partition.log.hasFailed) return true
     this.#afterFailure()
@@ -234,8 +234,8 @@ export class LogCleaner {
   /** Continues asynchronously, because the same failure may occur again. */
   #afterFailure(): void {
     this.#job = null
-    if (this.#calls.length > 0) this.#after(0, () => this.#next())
-    else this.#rest()
+    if (this.#requests.length > 0) this.#after(0, () => this.#next())
+    else this.#backOff()
   }
 
   #isHosted(partition: Partition): boolean {
@@ -249,13 +249,13 @@ export class LogCleaner {
       return true
     } catch (error) {
       if (!isStorageFailure(error)) throw error
-      if (error instanceof CorruptionError) this.#giveUp(partition, error)
+      if (error instanceof CorruptionError) this.#markUncleanable(partition, error)
       else if (error instanceof DiskError) this.#options.onStorageFailure(partition, error)
       return false
     }
   }
 
-  #giveUp(partition: Partition, error: CorruptionError): void {
+  #markUncleanable(partition: Partition, error: CorruptionError): void {
     this.#uncleanable.add(partition)
     const { topic, partition: index } = partition
     this.#options.events.emit('log.uncleanable', {

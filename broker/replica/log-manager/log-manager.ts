@@ -150,7 +150,8 @@ export class LogManager {
     if (remaining === 0) return finish()
     for (const { log, key } of unflushed) {
       log.flush((code) => {
-        if (code !== null) firstError ??= new DiskError(code, `the log of ${key} was not flushed`)
+        if (code !== null)
+          firstError ??= new DiskError(code, `the log of ${key} could not be flushed`)
         remaining -= 1
         if (remaining === 0) finish()
       })
@@ -193,7 +194,11 @@ export class LogManager {
         if (!logStarts.write(this.hosted.in(directory))) continue
         waiting += 1
         logStarts.sync((code) => {
-          end(code === null ? null : new DiskError(code, 'the log starts were not synced'))
+          end(
+            code === null
+              ? null
+              : new DiskError(code, 'the log start offset checkpoint could not be synced'),
+          )
         })
       } catch (error) {
         if (!isStorageFailure(error)) throw error

@@ -113,7 +113,7 @@ export class LogMoves {
 
   onChanged(key: string): void {
     const move = this.#moves.get(key)
-    if (move !== undefined) this.#guard(move.future.target, () => move.future.truncated())
+    if (move !== undefined) this.#guard(move.future.target, () => move.future.onSourceChanged())
   }
 
   cancel(key: string): void {
@@ -169,13 +169,13 @@ export class LogMoves {
           return null
         }
       })
-      if (!this.#isUnderWay(move)) return
+      if (!this.#isActive(move)) return
       if (!future.isCaughtUp) {
         // The rate limit is shared by all moves.
         const pauseMs = (copied * this.#moves.size * 1000) / rate
         this.#after(move, copied === 0 ? WAIT_MS : pauseMs)
       } else if (!future.isAsDurable) this.#flush(move)
-      else if (!this.#isSettled(partition)) this.#after(move, WAIT_MS)
+      else if (!this.#isAssignmentCurrent(partition)) this.#after(move, WAIT_MS)
       else this.#swap(move)
     })
   }
@@ -187,9 +187,9 @@ export class LogMoves {
     future.log.flush((code) => {
       this.#options.steps.run(() => {
         move.isFlushing = false
-        if (!this.#isUnderWay(move)) return
+        if (!this.#isActive(move)) return
         if (code === null) return this.#advance(move)
-        const error = new DiskError(code, `${future.folder} was not flushed`)
+        const error = new DiskError(code, `${future.folder} could not be flushed`)
         this.#options.onDirectoryFailure(future.target, error)
       })
     })
@@ -228,18 +228,23 @@ export class LogMoves {
       // The stored location is authoritative, so the replica is offline in the target.
       hosted.place(partition, target)
       onDirectoryFailure(target, targetFailure)
-    } else this.#tellSwapped(partition, source, target)
+    } else this.#emitMoved(partition, source, target)
     if (sourceFailure !== null) onDirectoryFailure(source, sourceFailure)
-    if (targetFailure === null) this.#settle(partition, source, target, aside)
+    if (targetFailure === null) this.#finishSwap(partition, source, target, aside)
   }
 
-  #tellSwapped({ topic, partition }: Partition, source: LogDirectory, target: LogDirectory): void {
+  #emitMoved({ topic, partition }: Partition, source: LogDirectory, target: LogDirectory): void {
     const fields = { topic, partition, from: source.path, to: target.path }
     this.#options.events.emit('replica.moved', fields)
   }
 
   /** Removes the old log once the renames and the new location are durable. */
-  #settle(partition: Partition, source: LogDirectory, target: LogDirectory, aside: string): void {
+  #finishSwap(
+    partition: Partition,
+    source: LogDirectory,
+    target: LogDirectory,
+    aside: string,
+  ): void {
     const { store, onMoved, image, removals, steps } = this.#options
     let left = 3
     let isDurable = true
@@ -260,13 +265,13 @@ export class LogMoves {
   }
 
   /** A swap must wait until the metadata shows the replica's current directory. */
-  #isSettled({ key, topic, partition }: Partition): boolean {
+  #isAssignmentCurrent({ key, topic, partition }: Partition): boolean {
     const { image, brokerId, hosted } = this.#options
     const state = image().partition(topic, partition)
     return state !== null && assignedDirectory(state, brokerId) === hosted.actualDirectory(key)
   }
 
-  #isUnderWay(move: Move): boolean {
+  #isActive(move: Move): boolean {
     const { partition } = move.future
     const { hosted } = this.#options
     return (

@@ -18,10 +18,10 @@ export interface LogPlacementOptions {
   readonly countIn: (directory: LogDirectory) => number
 }
 
-export interface Place {
+export interface LogLocation {
   readonly directory: LogDirectory
   /** The log already exists in the directory. */
-  readonly isThere: boolean
+  readonly exists: boolean
 }
 
 /** Bounds the preferences kept for partitions that may never be assigned. */
@@ -50,23 +50,23 @@ export class LogPlacement {
    * newly assigned replica, which has no log yet. Throws `CorruptionError` if two directories hold
    * the log and neither is the assigned one. Call `setStrayAside` first.
    */
-  placeOf(state: PartitionState, mayBeHere: boolean): Place | null {
+  placeOf(state: PartitionState, mayBeHere: boolean): LogLocation | null {
     const { directories, brokerId } = this.#options
     const key = topicPartitionKey(state.topic, state.partition)
     const assigned = assignedDirectory(state, brokerId)
     const moved = this.#movedTo(key, state.topicId)
-    if (moved !== undefined) return moved === null ? null : { directory: moved, isThere: true }
+    if (moved !== undefined) return moved === null ? null : { directory: moved, exists: true }
     const found = directories.online.filter(({ disk }) => disk.exists(key))
     if (found.length > 0) return this.#amongFound(key, found, assigned)
     const isUnknown = isPseudoDirectory(assigned)
     const isElsewhere = !isUnknown && directories.byId(assigned) === null
     if (directories.hasOffline && (isElsewhere || (mayBeHere && isUnknown))) return null
     const adopted = this.#adopt(key, state.topicId)
-    if (adopted !== null) return { directory: adopted, isThere: true }
+    if (adopted !== null) return { directory: adopted, exists: true }
     const directory =
       this.#usable(this.#preferred.get(key)) ?? directories.byId(assigned) ?? this.#emptiest()
     this.#preferred.delete(key)
-    return { directory, isThere: false }
+    return { directory, exists: false }
   }
 
   /**
@@ -129,10 +129,10 @@ export class LogPlacement {
   }
 
   /** A log outside its assigned directory is treated as stale while that directory is offline. */
-  #amongFound(key: string, found: readonly LogDirectory[], assigned: Uuid): Place | null {
+  #amongFound(key: string, found: readonly LogDirectory[], assigned: Uuid): LogLocation | null {
     const { directories } = this.#options
     const right = found.find(({ id }) => id === assigned)
-    if (right !== undefined) return { directory: right, isThere: true }
+    if (right !== undefined) return { directory: right, exists: true }
     const [only, another] = found
     if (another !== undefined) {
       throw new CorruptionError(
@@ -141,7 +141,7 @@ export class LogPlacement {
     }
     const isElsewhere = !isPseudoDirectory(assigned) && directories.byId(assigned) === null
     if (only === undefined || (directories.hasOffline && isElsewhere)) return null
-    return { directory: only, isThere: true }
+    return { directory: only, exists: true }
   }
 
   #usable(directory: LogDirectory | undefined): LogDirectory | null {

@@ -103,7 +103,8 @@ function readOffsetCheckpoint(
   try {
     for (const line of readCheckpoint(disk, path) ?? []) {
       const [, topic, partition, offset] = ENTRY.exec(line) ?? []
-      if (topic === undefined) throw new CorruptionError(`${path}: "${line}" is no entry`)
+      if (topic === undefined)
+        throw new CorruptionError(`${path}: expected "topic partition offset", found "${line}"`)
       offsets.set(topicPartitionKey(topic, Number(partition)), Number(offset))
     }
     return offsets

@@ -47,7 +47,7 @@ export interface TransactionVerifierOptions {
   readonly steps: StepRunner
 }
 
-interface Question {
+interface PendingVerification {
   readonly transaction: VerifiedTransaction
   readonly done: (errors: VerificationErrors) => void
 }
@@ -56,7 +56,7 @@ interface Question {
 interface Peer {
   readonly connection: MovingConnection
   /** Keyed by transactional ID. */
-  waiting: Map<string, Question>
+  waiting: Map<string, PendingVerification>
   isBusy: boolean
 }
 
@@ -77,7 +77,7 @@ export class TransactionVerifier {
    * Calls `done` once, possibly synchronously. A second verification for the same producer epoch
    * means that the client reconnected, so the first fails with NETWORK_EXCEPTION if still queued.
    */
-  verify(transaction: VerifiedTransaction, done: Question['done']): void {
+  verify(transaction: VerifiedTransaction, done: PendingVerification['done']): void {
     const coordinator = this.#coordinatorOf(transaction.transactionalId)
     if (coordinator === null || this.#isClosed) {
       return done(errorsOf(transaction, ErrorCode.COORDINATOR_NOT_AVAILABLE))
@@ -142,24 +142,24 @@ export class TransactionVerifier {
 
   #pump(id: BrokerId, peer: Peer): void {
     if (peer.isBusy || peer.waiting.size === 0 || this.#isClosed) return
-    const questions = [...peer.waiting.values()]
+    const pending = [...peer.waiting.values()]
     peer.waiting = new Map()
     const address = this.#addressOf(id)
     const connection = address === null ? null : peer.connection.to(address)
     if (connection === null) {
-      for (const { transaction, done } of questions) {
+      for (const { transaction, done } of pending) {
         done(errorsOf(transaction, ErrorCode.COORDINATOR_NOT_AVAILABLE))
       }
       return
     }
     peer.isBusy = true
-    const body = { transactions: questions.map(({ transaction }) => requestOf(transaction)) }
+    const body = { transactions: pending.map(({ transaction }) => requestOf(transaction)) }
     const { requestTimeoutMs, steps } = this.#options
     const api = addPartitionsToTxnApi
     connection.request(api, VERSION, body, requestTimeoutMs, (_error, response) => {
       steps.run(() => {
         peer.isBusy = false
-        for (const { transaction, done } of questions) done(outcomeOf(transaction, response))
+        for (const { transaction, done } of pending) done(outcomeOf(transaction, response))
         this.#pump(id, peer)
       })
     })
@@ -210,8 +210,8 @@ function outcomeOf(
 /** Producers expect INVALID_PRODUCER_EPOCH here, and old ones lack TRANSACTION_ABORTABLE. */
 function producerError(error: ErrorCode, support: TransactionSupport): ErrorCode {
   if (error === ErrorCode.PRODUCER_FENCED) return ErrorCode.INVALID_PRODUCER_EPOCH
-  const isUnknown = error === ErrorCode.TRANSACTION_ABORTABLE && support === 'old'
-  return isUnknown ? ErrorCode.INVALID_TXN_STATE : error
+  const isUnsupported = error === ErrorCode.TRANSACTION_ABORTABLE && support === 'old'
+  return isUnsupported ? ErrorCode.INVALID_TXN_STATE : error
 }
 
 function errorsOf(transaction: VerifiedTransaction, error: ErrorCode): VerificationErrors {

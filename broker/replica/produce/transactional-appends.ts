@@ -31,7 +31,7 @@ export interface TransactionalAppendsOptions extends Omit<
 }
 
 /** Verification results, by the index of the entry in the request. */
-interface Verdicts {
+interface VerificationResults {
   readonly errors: Map<number, ErrorCode>
   readonly guards: Map<number, VerificationGuard>
 }
@@ -43,7 +43,7 @@ interface TransactionalEntry {
 }
 
 const NO_SEQUENCE = -1
-const ON_THE_WAY: ReadonlySet<ErrorCode> = new Set([
+const RETRIABLE_COORDINATOR_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -76,8 +76,8 @@ export class TransactionalAppends {
         input.entries.map((each) => each.rejection ?? rejectedAppend(each, error)),
       )
     }
-    this.#verify(entries, transaction, (verdicts) => {
-      this.#appendVerified(input, verdicts, transaction.support)
+    this.#verify(entries, transaction, (results) => {
+      this.#appendVerified(input, results, transaction.support)
     })
   }
 
@@ -107,34 +107,36 @@ export class TransactionalAppends {
   #verify(
     entries: readonly TransactionalEntry[],
     transaction: ProduceTransaction,
-    done: (verdicts: Verdicts) => void,
+    done: (results: VerificationResults) => void,
   ): void {
     const { clock, config, steps } = this.#options
     const backoffMs = config.int('add.partitions.to.txn.retry.backoff.ms')
     const backoffMaxMs = config.int('add.partitions.to.txn.retry.backoff.max.ms')
     const retryMaxMs = Math.min(backoffMaxMs, config.int('request.timeout.ms'))
     const startMs = clock.monoMs()
-    const ask = (): void => {
-      this.#verifyOnce(entries, transaction, (verdicts) => {
-        const isEnding = [...verdicts.errors.values()].includes(ErrorCode.CONCURRENT_TRANSACTIONS)
+    const attempt = (): void => {
+      this.#verifyOnce(entries, transaction, (results) => {
+        const isCompleting = [...results.errors.values()].includes(
+          ErrorCode.CONCURRENT_TRANSACTIONS,
+        )
         const mayWait = clock.monoMs() - startMs < retryMaxMs
-        if (transaction.support !== 'implicit' || !isEnding || !mayWait) return done(verdicts)
-        clock.after(backoffMs, 'produce.verify-again', () => steps.run(ask))
+        if (transaction.support !== 'implicit' || !isCompleting || !mayWait) return done(results)
+        clock.after(backoffMs, 'produce.verify-again', () => steps.run(attempt))
       })
     }
-    ask()
+    attempt()
   }
 
   #verifyOnce(
     entries: readonly TransactionalEntry[],
     transaction: ProduceTransaction,
-    done: (verdicts: Verdicts) => void,
+    done: (results: VerificationResults) => void,
   ): void {
-    const verdicts: Verdicts = { errors: new Map(), guards: new Map() }
+    const results: VerificationResults = { errors: new Map(), guards: new Map() }
     const supportsEpochBump = transaction.support === 'implicit'
     const isVerifying = this.#options.config.boolean('transaction.partition.verification.enable')
-    if (!supportsEpochBump && !isVerifying) return done(verdicts)
-    const asked: TransactionalEntry[] = []
+    if (!supportsEpochBump && !isVerifying) return done(results)
+    const unverified: TransactionalEntry[] = []
     for (const each of entries) {
       const { index, entry, header } = each
       const found = this.#options.hosted.find(entry.topic, entry.partition)
@@ -143,31 +145,31 @@ export class TransactionalAppends {
       const isLeader = found.partition?.isLeader === true
       if (found.partition === null || !isLeader) {
         const error = found.error === ErrorCode.NONE ? NOT_LEADER : found.error
-        verdicts.errors.set(index, error)
+        results.errors.set(index, error)
         continue
       }
       const guard = found.partition.beginVerification(request)
       if (guard === null) continue
-      verdicts.guards.set(index, guard)
-      asked.push(each)
+      results.guards.set(index, guard)
+      unverified.push(each)
     }
-    const [first] = asked
-    if (first === undefined) return done(verdicts)
+    const [first] = unverified
+    if (first === undefined) return done(results)
     const { producerId, producerEpoch } = first.header
-    const partitions = asked.map(({ entry: { topic, partition } }) => ({ topic, partition }))
-    const question = { ...transaction, producerId, producerEpoch, partitions }
-    this.#verifier.verify(question, (errors) => {
-      for (const { index, entry } of asked) {
+    const partitions = unverified.map(({ entry: { topic, partition } }) => ({ topic, partition }))
+    const verification = { ...transaction, producerId, producerEpoch, partitions }
+    this.#verifier.verify(verification, (errors) => {
+      for (const { index, entry } of unverified) {
         const error = errors.get(topicPartitionKey(entry.topic, entry.partition))
-        if (error !== undefined) verdicts.errors.set(index, error)
+        if (error !== undefined) results.errors.set(index, error)
       }
-      done(verdicts)
+      done(results)
     })
   }
 
   #appendVerified(
     input: AppendInput,
-    { errors, guards }: Verdicts,
+    { errors, guards }: VerificationResults,
     support: TransactionSupport,
   ): void {
     const entries = input.entries.map((entry, index) => {
@@ -185,8 +187,8 @@ export class TransactionalAppends {
   #reject(entry: AppendEntry, error: ErrorCode, support: TransactionSupport): AppendResult {
     const { partition } = this.#options.hosted.find(entry.topic, entry.partition)
     partition?.emit('partition.transaction-refused', { errorCode: error })
-    const isEnding = error === ErrorCode.CONCURRENT_TRANSACTIONS && support !== 'implicit'
-    if (isEnding || ON_THE_WAY.has(error)) {
+    const isCompleting = error === ErrorCode.CONCURRENT_TRANSACTIONS && support !== 'implicit'
+    if (isCompleting || RETRIABLE_COORDINATOR_ERRORS.has(error)) {
       const message = `Unable to verify the partition has been added to the transaction. Underlying error: ${errorName(error)}`
       return rejectedAppend(entry, ErrorCode.NOT_ENOUGH_REPLICAS, { message })
     }

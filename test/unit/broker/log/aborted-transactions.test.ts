@@ -108,7 +108,7 @@ describe('aborted transactions', () => {
     expect(plain.list(DIRECTORY).filter((name) => name.endsWith('.txnindex'))).toEqual([])
   })
 
-  it('are open again when their marker is cut off', () => {
+  it('are open again when their marker is truncated', () => {
     const { log } = filled()
     log.updateHighWatermark(13)
     log.truncateTo(12)

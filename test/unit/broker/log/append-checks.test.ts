@@ -15,7 +15,6 @@ import type { LogConfig } from '../../../../broker/log/log-config.ts'
 import type { AppendResult } from '../../../../broker/log/append-result.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker/log-world.ts'
-import type { RecordError } from '../../../../broker/log/record-checks.ts'
 
 const HOUR_MS = 3_600_000
 
@@ -117,7 +116,7 @@ describe('what a client sends', () => {
     expect(isBatchCrcValid(readBytes(log), 0)).toBe(true)
   })
 
-  it('is refused with INVALID_RECORD when it is no batch or not a whole one', () => {
+  it('is rejected with INVALID_RECORD when it is no batch or an incomplete one', () => {
     const whole = batch()
     for (let length = 0; length < whole.length; length += 1) {
       const { error } = send(whole.subarray(0, length))
@@ -125,7 +124,7 @@ describe('what a client sends', () => {
     }
   })
 
-  it('is refused when it holds more than one batch; a rest that is no batch is left out', () => {
+  it('is rejected when it holds more than one batch; a rest that is no batch is left out', () => {
     const one = batch()
     expect(send(Buffer.concat([one, one])).error).toBe(ErrorCode.INVALID_RECORD)
     const log = openLog(new MemoryDisk())
@@ -133,7 +132,7 @@ describe('what a client sends', () => {
     expect(log.sizeBytes).toBe(one.length)
   })
 
-  it('is refused in the formats before magic 2, and corrupt in those after', () => {
+  it('is rejected in the formats before magic 2, and corrupt in those after', () => {
     const magic = (value: number): Buffer => {
       const bytes = batch()
       bytes.writeInt8(value, 16)
@@ -224,7 +223,7 @@ describe('records on a compacted topic', () => {
     timestampMs: NOW_MS,
   })
 
-  it('need a key; the answer names those without', () => {
+  it('need a key; the response names those without', () => {
     const result = send(Buffer.from(keyless), { cleanupPolicy: ['compact'] })
     expect(result.error).toBe(ErrorCode.INVALID_RECORD)
     expect(result.recordErrors.map((error) => error.batchIndex)).toEqual([1, 2])
@@ -243,7 +242,7 @@ describe('timestamps', () => {
     })
   }
 
-  it('may lie an hour ahead and any time back by default', () => {
+  it('may be an hour ahead and any time back by default', () => {
     expect(send(timed(NOW_MS + HOUR_MS, 0)).error).toBe(ErrorCode.NONE)
     const result = send(timed(NOW_MS, NOW_MS + HOUR_MS + 1, 5))
     expect(result.error).toBe(ErrorCode.INVALID_TIMESTAMP)
@@ -255,7 +254,7 @@ describe('timestamps', () => {
     ])
   })
 
-  it('may not lie further back than message.timestamp.before.max.ms', () => {
+  it('may not be further back than message.timestamp.before.max.ms', () => {
     const config = { messageTimestampBeforeMaxMs: 1000 }
     expect(send(timed(NOW_MS - 1000, NOW_MS), config).error).toBe(ErrorCode.NONE)
     const result = send(timed(NOW_MS, NOW_MS - 1001), config)
@@ -335,8 +334,8 @@ describe('compression.type', () => {
   })
 })
 
-describe('after a refusal', () => {
-  it('the log goes on as if nothing had been sent', () => {
+describe('after a rejection', () => {
+  it('the log continues as if nothing had been sent', () => {
     const log = openLog(new MemoryDisk())
     append(log, batch({ text: 'a' }))
     const broken = batch({ text: 'b' })

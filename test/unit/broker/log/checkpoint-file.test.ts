@@ -28,7 +28,7 @@ describe('a checkpoint', () => {
     expect(readCheckpoint(disk, 'd/c')).toBeNull()
   })
 
-  it('is corrupt in another version, with a wrong count or cut short', () => {
+  it('is corrupt in another version, with a wrong count or truncated', () => {
     const disk = new MemoryDisk()
     for (const text of ['1\n0\n', '0\n1\n', '0\n1\na\nb\n', '0\n1\na', '0', '\n', 'x\ny\n']) {
       overwrite(disk, 'd/c', Buffer.from(text))

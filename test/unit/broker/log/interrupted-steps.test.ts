@@ -146,7 +146,7 @@ function killAtEach(
 const all = Array.from({ length: 10 }, (_, index) => `${index}-0`)
 
 describe('a kill in the middle of', () => {
-  it('appends and rolls loses nothing that was answered, and repeats nothing', () => {
+  it('appends and rolls loses nothing that was acknowledged, and repeats nothing', () => {
     let answered = 0
     const kills = killAtEach(
       (log) => {
@@ -163,7 +163,7 @@ describe('a kill in the middle of', () => {
     expect(kills).toBeGreaterThan(10)
   })
 
-  it('a truncation leaves the log as it was, cut, or cut at a border of segments', () => {
+  it('a truncation leaves the log as it was, truncated, or truncated at a border of segments', () => {
     for (const offset of [9, 7, 6, 4, 3, 1, 0]) {
       killAtEach(
         (log) => log.truncateTo(offset),

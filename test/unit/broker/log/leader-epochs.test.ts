@@ -95,7 +95,7 @@ describe('leader epochs', () => {
     expect(pairs(made)).toEqual([[5, 90]])
   })
 
-  it('answer for the end of an epoch by the rules of KIP-101 and KIP-279', () => {
+  it('return the end of an epoch by the rules of KIP-101 and KIP-279', () => {
     const made = epochs([2, 5], [4, 10], [7, 30])
     const end = (epoch: number): readonly [number, number] => {
       const answer = made.endOffsetFor(epoch, 50)
@@ -111,7 +111,7 @@ describe('leader epochs', () => {
     expect(epochs().endOffsetFor(3, 50)).toEqual({ epoch: -1, endOffset: -1 })
   })
 
-  it('tell the epoch of an offset', () => {
+  it('report the epoch of an offset', () => {
     const made = epochs([2, 5], [4, 10])
     expect([4, 5, 9, 10, 99].map((offset) => made.epochAt(offset))).toEqual([-1, 2, 2, 4, 4])
   })
@@ -130,7 +130,7 @@ describe('the epochs of a log', () => {
     expect(() => log.startEpoch(5, 9)).toThrow(/the log ends at 4/)
   })
 
-  it('end with the log when it is cut, also an epoch that wrote nothing', () => {
+  it('end with the log when it is truncated, also an epoch that wrote nothing', () => {
     const log = openLog(new MemoryDisk())
     for (const leaderEpoch of [1, 2, 3]) appendOk(log, batch({ count: 2 }), { leaderEpoch })
     log.startEpoch(6, 6)

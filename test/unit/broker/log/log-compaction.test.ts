@@ -171,7 +171,7 @@ describe('compaction', () => {
     expect(log.compactor.cleanable(NOW_MS + 10_001).cleanableBytes).toBeGreaterThan(0)
   })
 
-  it('drops the data of aborted transactions at once and their markers later', async () => {
+  it('drops the data of aborted transactions immediately and their markers later', async () => {
     const log = openLog(new MemoryDisk(), { config: CONFIG })
     const txn = { producerId: 9, producerEpoch: 0, isTransactional: true }
     put(log, 'a=1')
@@ -195,7 +195,7 @@ describe('compaction', () => {
     expect(data()).toEqual(['0:a=1', '3:b=kept'])
   })
 
-  it('goes on where the map of keys was full, and comes to the same end', async () => {
+  it('continues where the map of keys was full, and comes to the same end', async () => {
     const config = { ...CONFIG, segmentBytes: 200 }
     const fill = (): PartitionLog => {
       const log = openLog(new MemoryDisk(), { config })
@@ -228,7 +228,7 @@ describe('compaction', () => {
     expect(log.findOffsetByTimestamp(NOW_MS + 11, 31)).toMatchObject({ offset: 20 })
   })
 
-  it('ends when the log is cut meanwhile, and leaves no file behind', async () => {
+  it('ends when the log is truncated meanwhile, and leaves no file behind', async () => {
     const disk = new MemoryDisk()
     const log = openLog(disk, { config: CONFIG })
     for (let round = 0; round < 20; round += 1) put(log, `a=${round}`)

@@ -231,7 +231,7 @@ function compare(log: PartitionLog, model: Model): void {
 }
 
 describe('a log and an array of batches', () => {
-  it('cannot be told apart by any commands, with a kill or a clean stop in between', () => {
+  it('are indistinguishable by any commands, with a kill or a clean stop in between', () => {
     fc.assert(
       fc.property(fc.array(command, { minLength: 5, maxLength: 60 }), (commands) => {
         const pair = new Pair(new MemoryDisk())
@@ -273,7 +273,7 @@ describe('a log and an array of batches', () => {
   })
 })
 
-describe('a power cut', () => {
+describe('a power loss', () => {
   it('leaves a prefix of what was appended that holds everything below the recovery point', () => {
     for (let seed = 1; seed <= 150; seed += 1) {
       const world = new SimWorld({ seed })

@@ -43,7 +43,7 @@ describe('a new log', () => {
     expect(appendOk(log, batch())).toBe(70)
   })
 
-  it('refuses the directory of another topic id', () => {
+  it('rejects the directory of another topic id', () => {
     const disk = new MemoryDisk()
     openLog(disk).close()
     expect(() => openLog(disk, { topicId: 'AAAAAAAAAAAAAAAAAAAAAg' })).toThrow(CorruptionError)
@@ -98,7 +98,7 @@ describe('append as leader', () => {
     expect(headersOf(read).every((header) => header.partitionLeaderEpoch === 1)).toBe(true)
   })
 
-  it('refuses bytes of the node itself that are no batches, or are too large', () => {
+  it('rejects bytes of the node itself that are no batches, or are too large', () => {
     const log = openLog(new MemoryDisk(), { config: { maxMessageBytes: 200 } })
     const options = { leaderEpoch: 0, nowMs: NOW_MS }
     const cut = batch().subarray(0, 70)
@@ -153,7 +153,7 @@ describe('append as follower', () => {
     )
   })
 
-  it('leaves out a batch that is cut at the end', () => {
+  it('leaves out a batch that is truncated at the end', () => {
     const { records } = replicate(3)
     const log = openLog(new MemoryDisk())
     expect(log.appendAsFollower(records.subarray(0, -1), NOW_MS).logEndOffset).toBe(4)
@@ -178,13 +178,13 @@ describe('append as follower', () => {
     const third = records.subarray(headersOf(records)[2]!.position)
     expect(log.appendAsFollower(third, NOW_MS, 1)).toMatchObject({
       error: ErrorCode.CORRUPT_MESSAGE,
-      message: 'The batch of 4 is of epoch 2, after epoch 1',
+      message: 'The batch at offset 4 has epoch 2, expected at most 1',
     })
     expect([log.logEndOffset, log.latestEpoch]).toEqual([4, 1])
     expect(log.appendAsFollower(third, NOW_MS, 2).logEndOffset).toBe(6)
   })
 
-  it('refuses batches that do not continue at the log end', () => {
+  it('rejects batches that do not continue at the log end', () => {
     const { records } = replicate(3)
     const second = records.subarray(headersOf(records)[1]!.position)
     const log = openLog(new MemoryDisk())
@@ -214,13 +214,13 @@ describe('read', () => {
     return log
   }
 
-  it('returns whole batches from the one that holds the offset', () => {
+  it('returns complete batches from the one that holds the offset', () => {
     const read = filled().read({ offset: 7, ...WHOLE })
     expect(read).toMatchObject({ error: ErrorCode.NONE, firstOffset: 5 })
     expect(headersOf(read.records).map((header) => header.baseOffset)).toEqual([5, 10, 15])
   })
 
-  it('leaves out batches that do not fit, but for the first when one is asked for', () => {
+  it('leaves out batches that do not fit, but for the first when one is requested', () => {
     const log = filled()
     const size = log.sizeBytes / 4
     const bases = (maxBytes: number, minOneBatch: boolean): number[] =>
@@ -263,7 +263,7 @@ describe('read', () => {
     expect(log.read({ offset: 6, ...WHOLE }).firstOffset).toBe(5)
   })
 
-  it('sees at once what was appended, also where an earlier read ended', () => {
+  it('sees immediately what was appended, also where an earlier read ended', () => {
     const log = openLog(new MemoryDisk())
     for (let index = 0; index < 20; index += 1) {
       appendOk(log, batch({ text: `${index}-` }))
@@ -273,7 +273,7 @@ describe('read', () => {
     }
   })
 
-  it('answers KAFKA_STORAGE_ERROR when the disk cannot read', () => {
+  it('returns KAFKA_STORAGE_ERROR when the disk cannot read', () => {
     const node = new SimWorld({ seed: 1 }).node('n')
     const log = openLog(node.ports.disk)
     appendOk(log, batch())
@@ -321,7 +321,7 @@ describe('segments', () => {
     expect(log.segmentBaseOffsets).toEqual([0, 4, 8])
   })
 
-  it('keep the offsets of a batch larger than index entries can tell', () => {
+  it('keep the offsets of a batch larger than index entries can represent', () => {
     const log = openLog(new MemoryDisk())
     const options = { leaderEpoch: 0, nowMs: NOW_MS, origin: 'raft' } as const
     const huge = batch()
@@ -333,7 +333,7 @@ describe('segments', () => {
 })
 
 describe('close and open', () => {
-  it('goes on where it was after a clean stop', async () => {
+  it('continues where it was after a clean stop', async () => {
     const disk = new MemoryDisk()
     const log = openLog(disk, { config: SMALL })
     for (let index = 0; index < 25; index += 1) appendOk(log, batch({ text: `${index}-` }))
@@ -367,7 +367,7 @@ describe('close and open', () => {
 })
 
 describe('flush', () => {
-  it('moves the recovery point to where the log ended when it was asked for', async () => {
+  it('moves the recovery point to where the log ended when it was requested', async () => {
     const log = openLog(new MemoryDisk())
     appendOk(log, batch({ count: 3 }))
     const first = flushed(log)
@@ -393,7 +393,7 @@ describe('flush', () => {
     expect(openLog(disk, { recoveryPoint: 1 }).logEndOffset).toBe(1)
   })
 
-  it('says nothing about what replaces a tail that was cut meanwhile', async () => {
+  it('says nothing about what replaces a tail that was truncated meanwhile', async () => {
     const log = openLog(new MemoryDisk())
     for (let index = 0; index < 5; index += 1) appendOk(log, batch())
     const running = flushed(log)
@@ -436,7 +436,7 @@ describe('flush', () => {
 })
 
 describe('a full disk', () => {
-  it('refuses the append, changes nothing, and goes on when there is room again', () => {
+  it('rejects the append, changes nothing, and continues when there is room again', () => {
     const disk = new MemoryDisk()
     const seen: NodeEvent[] = []
     const log = openLog(disk, { config: SMALL, seen })

@@ -60,7 +60,7 @@ describe('a producer snapshot', () => {
     )
   })
 
-  it('is as good as none when it is torn, damaged or of another version', () => {
+  it('is as good as none when it is torn, corrupt or of another version', () => {
     const bytes = encodeSnapshot([ENTRY, ENTRY])
     for (let length = 0; length < bytes.length; length += 1) {
       expect(decodeSnapshot(bytes.subarray(0, length))).toBeNull()
@@ -74,7 +74,7 @@ describe('a producer snapshot', () => {
 })
 
 describe('the snapshots of a partition', () => {
-  it('give the newest that can be read at or below an offset, and lose the damaged', () => {
+  it('give the newest that can be read at or below an offset, and remove corrupt ones', () => {
     const disk = new MemoryDisk()
     const snapshots = new ProducerSnapshots(disk, DIRECTORY)
     for (const offset of [10, 20, 30]) {

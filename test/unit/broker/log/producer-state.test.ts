@@ -62,7 +62,7 @@ describe('sequences', () => {
     expect(send(log, 1, 1, 1).error).toBe(ErrorCode.NONE)
   })
 
-  it('of an older epoch are refused', () => {
+  it('of an older epoch are rejected', () => {
     const log = fresh()
     send(log, 0, 1, 5)
     expect(send(log, 1, 1, 4).error).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -94,7 +94,7 @@ describe('sequences', () => {
 })
 
 describe('a retry', () => {
-  it('of any of the last five batches is answered with the first offsets and appends nothing', () => {
+  it('of any of the last five batches returns the first offsets and appends nothing', () => {
     const log = fresh()
     for (let sequence = 0; sequence < 12; sequence += 2) send(log, sequence, 2)
     const size = log.sizeBytes
@@ -129,7 +129,7 @@ describe('a retry', () => {
     expect(send(follower, 0)).toMatchObject({ isDuplicate: true, baseOffset: 0 })
   })
 
-  it('of a batch that was cut off is appended anew', () => {
+  it('of a batch that was truncated is appended again', () => {
     const log = fresh()
     for (let sequence = 0; sequence < 4; sequence += 1) send(log, sequence)
     log.truncateTo(2)
@@ -189,7 +189,7 @@ describe('markers', () => {
     expect(send(log, 2, 1, 0, true).baseOffset).toBe(3)
   })
 
-  it('a plain batch inside of a transaction is refused', () => {
+  it('a plain batch inside of a transaction is rejected', () => {
     const log = fresh()
     send(log, 0, 1, 0, true)
     expect(send(log, 1).error).toBe(ErrorCode.INVALID_TXN_STATE)

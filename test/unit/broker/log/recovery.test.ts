@@ -78,7 +78,7 @@ describe('after a kill', () => {
     expect(derived(openLog(disk, { config: CONFIG }))).toEqual(before)
   })
 
-  it('a removed segment that a power cut has brought back does not follow the newer records before it', () => {
+  it('a removed segment that a power loss has brought back does not follow the newer records before it', () => {
     const filesOfEpochs = (epochOf: (index: number) => number): Map<string, Buffer> => {
       const disk = new MemoryDisk()
       const log = openLog(disk, { config: CONFIG })
@@ -107,7 +107,7 @@ describe('after a kill', () => {
     expect(derived(openLog(disk, { config: CONFIG }))).toEqual(derived(log))
   })
 
-  it('a tail cut at any byte leaves all whole batches before it', () => {
+  it('a tail truncated at any byte leaves all complete batches before it', () => {
     const { disk, log } = filledDisk(12)
     const files = filesOf(disk)
     const last = segmentNames(files).at(-1)!
@@ -126,7 +126,7 @@ describe('after a kill', () => {
     }
   })
 
-  it('a flipped bit anywhere cuts the log before its batch, or lies outside of the checksum', () => {
+  it('a flipped bit anywhere truncates the log before its batch, or is outside of the checksum', () => {
     const { disk } = filledDisk(6)
     const files = filesOf(disk)
     const name = segmentNames(files).at(-1)!
@@ -146,7 +146,7 @@ describe('after a kill', () => {
     }
   })
 
-  it('zeros and garbage after the last batch are cut off', () => {
+  it('zeros and garbage after the last batch are truncated', () => {
     const { disk, log } = filledDisk(10)
     const files = filesOf(disk)
     const name = segmentNames(files).at(-1)!
@@ -191,7 +191,7 @@ describe('after a kill', () => {
     },
   )
 
-  it('a truncation that a power cut undid, wholly or in part, is made again', () => {
+  it('a truncation that a power loss undid, wholly or in part, is made again', () => {
     const disk = new MemoryDisk()
     const log = openLog(disk, { config: CONFIG })
     for (let index = 0; index < 6; index += 1) appendOk(log, batch({ text: `old ${index} ` }))
@@ -240,7 +240,7 @@ describe('after a kill', () => {
 })
 
 describe('below the recovery point', () => {
-  it('a torn or damaged batch is an error, not a cut', async () => {
+  it('a torn or corrupt batch is an error, not a truncation', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const files = filesOf(disk)
@@ -262,7 +262,7 @@ describe('below the recovery point', () => {
     )
   })
 
-  it('a damaged batch that was found once is found again at the next start', async () => {
+  it('a corrupt batch that was found once is found again at the next start', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const { recoveryPoint } = log
@@ -325,7 +325,7 @@ describe('below the recovery point', () => {
     expect(opened.logEndOffset).toBe(logEndOffset)
   })
 
-  it('a log that ends earlier at a whole batch is told of: a truncation may have been the last deed', () => {
+  it('a log that ends earlier at a complete batch is reported: a truncation may have been the last deed', () => {
     const { disk, log } = filledDisk(10)
     const seen: NodeEvent[] = []
     const opened = openLog(disk, { config: CONFIG, recoveryPoint: 1000, seen })
@@ -426,7 +426,7 @@ describe('indexes', () => {
     }
   }, 60_000)
 
-  it('that are cut short, or hold garbage, are made again', async () => {
+  it('that are truncated, or hold garbage, are made again', async () => {
     const { files, before, end } = await closed()
     for (const [name, bytes] of files) {
       if (!isIndex(name)) continue
@@ -486,7 +486,7 @@ describe('what is beside the segments', () => {
     }
   })
 
-  it('epochs that were cut for a log start which was not raised are made again', async () => {
+  it('epochs that were truncated for a log start which was not raised are made again', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const before = log.epochEntries
@@ -509,7 +509,7 @@ describe('what is beside the segments', () => {
     expect(openLog(diskWith(stale), { config: CONFIG }).epochEntries).toEqual(log.epochEntries)
   })
 
-  it('producer snapshots that are missing or damaged cost a longer replay, nothing else', async () => {
+  it('producer snapshots that are missing or corrupt cost a longer replay, nothing else', async () => {
     const { disk, log } = filledDisk()
     await flushed(log)
     const before = derived(log)

@@ -152,7 +152,7 @@ describe('the log start', () => {
     expect(log.highWatermark).toBe(6)
   })
 
-  it('goes down with the log when that is cut below it', () => {
+  it('goes down with the log when that is truncated below it', () => {
     const log = filled({})
     log.incrementLogStartOffset(8)
     log.truncateTo(6)

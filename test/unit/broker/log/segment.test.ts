@@ -84,7 +84,7 @@ describe('the indexes of a segment', () => {
     expect(files.get(`${NAME}.timeindex`)?.length).toBe(0)
   })
 
-  it('go on by the same rule after the log was opened again', () => {
+  it('continue by the same rule after the log was opened again', () => {
     const config = { indexIntervalBytes: 200 }
     const once = new MemoryDisk()
     const twice = new MemoryDisk()
@@ -113,8 +113,8 @@ describe('the indexes of a segment', () => {
   })
 })
 
-describe('a cut', () => {
-  it('at a batch that never reached the disk keeps all that lies before it', () => {
+describe('a truncation', () => {
+  it('at a batch that never reached the disk keeps everything before it', () => {
     const node = new SimWorld({ seed: 1 }).node('n')
     const log = openLog(node.ports.disk)
     appendOk(log, batch())

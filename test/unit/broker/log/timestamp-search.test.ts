@@ -87,7 +87,7 @@ describe('search by timestamp', () => {
     expect(isRight).toBe(true)
   }
 
-  it('of the newest record leaves out what lies below the log start', () => {
+  it('of the newest record leaves out what is below the log start', () => {
     const log = openLog(new MemoryDisk(), { config: CONFIG })
     for (const timestampMs of [90, 20, 70, 70, 30]) appendOk(log, timed([timestampMs, 1]))
     log.updateHighWatermark(10)
@@ -98,7 +98,7 @@ describe('search by timestamp', () => {
     expect(log.maxTimestamp()).toMatchObject({ offset: 8, timestampMs: 30 })
   })
 
-  it('tells the epoch of the batch that it found', () => {
+  it('reports the epoch of the batch that it found', () => {
     const log = openLog(new MemoryDisk())
     appendOk(log, timed([10, 11]), { leaderEpoch: 2 })
     appendOk(log, timed([12, 30]), { leaderEpoch: 5 })
@@ -128,7 +128,7 @@ describe('search by timestamp', () => {
     expect(log.maxTimestamp()).toMatchObject({ offset: 0, timestampMs: 7 })
   })
 
-  it('answers with the batch when its records cannot be read', () => {
+  it('responds with the batch when its records cannot be read', () => {
     const log = openLog(new MemoryDisk())
     appendOk(log, timed([5]))
     const garbage = batch({ count: 2, valueBytes: 50, timestampMs: 70 })

@@ -49,7 +49,7 @@ function end(log: PartitionLog, epoch: number, transactionVersion: number, coord
 }
 
 describe('the first batch of a transaction', () => {
-  it('is refused without a guard, or with that of another verification', () => {
+  it('is rejected without a guard, or with that of another verification', () => {
     const log = fresh()
     expect(send(log).error).toBe(ErrorCode.INVALID_TXN_STATE)
     begin(log)
@@ -64,7 +64,7 @@ describe('the first batch of a transaction', () => {
     expect(send(log, { sequence: 1 }).error).toBe(ErrorCode.NONE)
   })
 
-  it('shares the guard with batches that came while the coordinator was asked', () => {
+  it('shares the guard with batches that came while the transaction was being verified', () => {
     const log = fresh()
     expect(begin(log, 3)).toBe(begin(log, 0))
   })
@@ -92,7 +92,7 @@ describe('the first batch of a transaction', () => {
 })
 
 describe('a guard', () => {
-  it('is worth nothing after a marker, which may be of the very transaction that was asked about', () => {
+  it('is worth nothing after a marker, which may be of the very transaction that was verified', () => {
     const log = fresh()
     const guard = begin(log)
     expect(end(log, 0, 0)).toBe(ErrorCode.NONE)
@@ -139,7 +139,7 @@ describe('an end marker', () => {
     expect(end(log, 0, 1)).toBe(ErrorCode.NONE)
   })
 
-  it('of an older coordinator is refused', () => {
+  it('of an older coordinator is rejected', () => {
     const log = fresh()
     send(log, { guard: begin(log) })
     expect(end(log, 1, 2, 5)).toBe(ErrorCode.NONE)

@@ -51,7 +51,7 @@ function fileOf(made: ReplicaCluster, id: number): string | null {
 }
 
 describe('DeleteRecords', () => {
-  it('answers when all replicas begin at the offset', () => {
+  it('responds when all replicas begin at the offset', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
     expect(starts(made)).toEqual([3, 0, 0])
@@ -100,7 +100,7 @@ describe('DeleteRecords', () => {
     expect(starts(made)).toEqual([0, 0, 0])
   })
 
-  it('refuses a topic that is only compacted', () => {
+  it('rejects a topic that is only compacted', () => {
     const compacted = cluster({ 'cleanup.policy': 'compact' })
     expect(deleteBefore(compacted, 0).result?.error).toBe(ErrorCode.POLICY_VIOLATION)
     const both = cluster({ 'cleanup.policy': 'compact,delete' })
@@ -109,7 +109,7 @@ describe('DeleteRecords', () => {
     expect(deletion.result?.error).toBe(ErrorCode.NONE)
   })
 
-  it('gives up at the time-out while a follower that counts as alive is silent', () => {
+  it('gives up at the timeout while a follower that counts as alive is silent', () => {
     const made = cluster()
     made.crash(3, 60_000)
     const deletion = deleteBefore(made, 3, { timeoutMs: 1000 })
@@ -142,7 +142,7 @@ describe('DeleteRecords', () => {
 })
 
 describe('the log start after DeleteRecords', () => {
-  it('is in the file that Kafka has for it, and survives a power cut of every broker', () => {
+  it('is in the file that Kafka has for it, and survives a power loss of every broker', () => {
     const made = cluster()
     const deletion = deleteBefore(made, 3)
     made.until(() => deletion.result !== null, 'the answer')
@@ -166,7 +166,7 @@ describe('the log start after DeleteRecords', () => {
     expect(made.partition(1, T).log.logStartOffset).toBe(3)
   })
 
-  it('is not taken from a damaged file', () => {
+  it('is not taken from a corrupt file', () => {
     const made = cluster()
     const kinds: string[] = []
     made.world.onEvent(({ kind }) => kinds.push(kind))

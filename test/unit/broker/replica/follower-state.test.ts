@@ -23,7 +23,7 @@ describe('FollowerState', () => {
     expect(outOfSync.isCaughtUp(0, 1000, LAG_MS)).toBe(false)
   })
 
-  it('is caught up at the moment it asks for the leader end', () => {
+  it('is caught up at the moment it requests the leader end', () => {
     const state = new FollowerState(2, false, 0)
     fetched(state, 5, 5, 300)
     expect(state.lastCaughtUpMs).toBe(300)
@@ -32,7 +32,7 @@ describe('FollowerState', () => {
     expect(state.brokerEpoch).toBe(7)
   })
 
-  it('was caught up at its previous fetch when it asks for what was the end then', () => {
+  it('was caught up at its previous fetch when it requests what was the end then', () => {
     const state = new FollowerState(2, false, 0)
     fetched(state, 0, 10, 100)
     fetched(state, 10, 20, 200)
@@ -49,7 +49,7 @@ describe('FollowerState', () => {
     expect(state.isCaughtUp(5, 1_000_000, LAG_MS)).toBe(true)
   })
 
-  it('keeps its offset over a re-election of the same leader and has its lag counted anew', () => {
+  it('keeps its offset over a re-election of the same leader and has its lag reset', () => {
     const state = new FollowerState(2, true, 0)
     fetched(state, 5, 9, 10)
     state.onReelection(true, 9, 500)

@@ -117,7 +117,7 @@ describe('HostedPartitions', () => {
     expect(after.disk.list('')).toEqual(['t-0', `t-0.${ID}-stray`])
   })
 
-  it('sets a directory aside that a power cut has left without a topic id, before its first sync', () => {
+  it('sets a directory aside that a power loss has left without a topic id, before its first sync', () => {
     const before = setUp()
     const old = before.hosted.open(before.state)!
     old.makeLeader(before.state)
@@ -163,7 +163,7 @@ describe('HostedPartitions', () => {
     expect(kinds.filter((kind) => kind === 'partition.offline')).toHaveLength(1)
   })
 
-  it('tells of a log that cannot be opened, for the broker ends by it as by one that fails later', () => {
+  it('reports a log that cannot be opened, for the broker ends by it as by one that fails later', () => {
     const { hosted, state, disk, failures } = setUp()
     disk.open('t-0/partition.metadata').append([Buffer.from('version: 7\ntopic_id: x')])
     hosted.open(state)

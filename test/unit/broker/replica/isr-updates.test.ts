@@ -55,7 +55,7 @@ function answer(
 }
 
 describe('IsrUpdates', () => {
-  it('asks with the broker epochs of all members and takes the answer over', () => {
+  it('sends the broker epochs of all members and applies the response', () => {
     const { bench, sent } = setUp()
     expect(sent[0]!.request).toEqual({
       brokerId: 1,
@@ -104,14 +104,14 @@ describe('IsrUpdates', () => {
     expect(sent[1]!.request).toEqual(sent[0]!.request)
   })
 
-  it('asks again when the answer says that another controller is active', () => {
+  it('retries when the response says that another controller is active', () => {
     const { bench, sent } = setUp()
     sent[0]!.done(null, answer(bench, { errorCode: ErrorCode.NOT_CONTROLLER }))
     bench.world.runFor(60)
     expect(sent).toHaveLength(2)
   })
 
-  it('does not ask again for what metadata has settled meanwhile', () => {
+  it('does not retry what metadata has settled meanwhile', () => {
     const { bench, sent } = setUp()
     sent[0]!.done(new Error('lost'), null)
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })

@@ -38,7 +38,7 @@ function look(
 }
 
 describe('lookUpOffset', () => {
-  it('answers latest with the end of what the asker may see', () => {
+  it('responds to latest with the end of what the requester may see', () => {
     const bench = leaderOfThree()
     const latest = { error: 0, offset: 2, timestamp: -1, leaderEpoch: 4 }
     expect(look(bench, -1)).toMatchObject(latest)
@@ -47,7 +47,7 @@ describe('lookUpOffset', () => {
     expect(look(bench, -1, { replicaId: -2 })).toMatchObject({ offset: 3 })
   })
 
-  it('answers earliest with the log start', () => {
+  it('responds to earliest with the log start', () => {
     const bench = leaderOfThree()
     expect(look(bench, -2)).toMatchObject({ error: 0, offset: 0, timestamp: -1, leaderEpoch: 4 })
     bench.partition.log.incrementLogStartOffset(1)
@@ -124,7 +124,7 @@ describe('lookUpOffset', () => {
 })
 
 describe('lookUpEpoch', () => {
-  it('answers with the largest epoch not above the one asked about and its end', () => {
+  it('responds with the largest epoch not above the requested one and its end', () => {
     const bench = leaderOfThree()
     bench.lead({ leaderEpoch: 7, isr: [1, 2], partitionEpoch: 2 })
     bench.append('d')
@@ -139,7 +139,7 @@ describe('lookUpEpoch', () => {
     expect(ask(4, 8).error).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
   })
 
-  it('is answered by the leader only', () => {
+  it('is served by the leader only', () => {
     const bench = new PartitionBench()
     bench.follow()
     const entry = { topic: TOPIC, partition: 0, currentLeaderEpoch: -1, leaderEpoch: 1 }

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { batchOf } from '../../../support/broker/replica-cluster.ts'
 import { PartitionBench } from '../../../support/broker/replica-partition.ts'
 import { appendAsFollower } from '../../../../broker/replica/follower/follower-append.ts'
-import { onIsrAnswer, shrinkIsr } from '../../../../broker/replica/isr-changes.ts'
+import { onAlterPartitionResult, shrinkIsr } from '../../../../broker/replica/isr-changes.ts'
 import { truncateReplica } from '../../../../broker/replica/follower/follower-truncation.ts'
 
 /** A record as a leader of this epoch sends it to its followers. */
@@ -15,7 +15,7 @@ function fromLeader(value: string, offset: number, epoch: number): Buffer {
 }
 
 describe('Partition as leader', () => {
-  it('begins its epoch at the log end and tells so', () => {
+  it('begins its epoch at the log end and emits an event', () => {
     const bench = new PartitionBench()
     bench.lead({ leaderEpoch: 3 })
     expect(bench.partition.isLeader).toBe(true)
@@ -26,7 +26,7 @@ describe('Partition as leader', () => {
     ])
   })
 
-  it('commits what the whole in-sync set has, and nothing before every member was heard', () => {
+  it('commits what the entire ISR has, and nothing before every member was heard', () => {
     const bench = new PartitionBench()
     bench.lead()
     bench.append('a')
@@ -68,7 +68,7 @@ describe('Partition as leader', () => {
     expect(bench.highWatermark).toBe(1)
   })
 
-  it('refuses acks=all with too few in sync, appending nothing, but not acks=1 (19)', () => {
+  it('rejects acks=all with too few in sync, appending nothing, but not acks=1 (19)', () => {
     const bench = new PartitionBench({ minIsr: 2 })
     bench.lead({ isr: [1] })
     expect(bench.append('a', -1).error).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
@@ -93,7 +93,7 @@ describe('Partition as leader', () => {
     expect(bench.partition.commitOutcome(1)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   })
 
-  it('begins to commit when the topic asks for fewer in-sync replicas', () => {
+  it('begins to commit when the topic requires fewer in-sync replicas', () => {
     const bench = new PartitionBench({ minIsr: 2 })
     bench.lead({ isr: [1] })
     bench.append('a')
@@ -113,7 +113,7 @@ describe('Partition as leader', () => {
     expect(bench.partition.isLeader).toBe(true)
   })
 
-  it('takes a log that is ahead of its epoch for damaged, as leader and as follower', () => {
+  it('takes a log that is ahead of its epoch for corrupt, as leader and as follower', () => {
     const bench = new PartitionBench()
     bench.partition.log.startEpoch(4, 0)
     const damaged = /records of leader epoch 4, and the partition is in 3/
@@ -135,13 +135,13 @@ describe('Partition as leader', () => {
     expect(bench.partition.leaderRole?.followers.get(2)?.logEndOffset).toBe(-1)
   })
 
-  it('does not lose a proposal to metadata that it knew from the answer before', () => {
+  it('does not lose a proposal to metadata that it knew from the response before', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     const first = bench.lastProposal
     const accepted = { error: ErrorCode.NONE, leaderEpoch: 1, isr: [1, 2], partitionEpoch: 2 }
-    onIsrAnswer(bench.partition, first, accepted)
+    onAlterPartitionResult(bench.partition, first, accepted)
     bench.fetched(3, 0)
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2, 3])
@@ -149,8 +149,8 @@ describe('Partition as leader', () => {
   })
 })
 
-describe('Partition and its in-sync set', () => {
-  it('asks to admit a follower that has all below the high watermark and its epoch start', () => {
+describe('Partition and its ISR', () => {
+  it('proposes adding a follower that has all below the high watermark and its epoch start', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.append('a')
@@ -193,7 +193,7 @@ describe('Partition and its in-sync set', () => {
     expect(bench.proposals).toEqual([])
   })
 
-  it('never counts a fetch of a follower that has been registered anew since it was sent (KIP-903)', () => {
+  it('never counts a fetch of a follower that has been registered again since it was sent (KIP-903)', () => {
     const bench = new PartitionBench()
     bench.register(2, 90)
     bench.lead({ isr: [1] })
@@ -201,10 +201,10 @@ describe('Partition and its in-sync set', () => {
     bench.fetched(2, 0, 90)
     bench.register(2, 102)
     expect(bench.proposals).toEqual([])
-    expect(() => bench.fetched(2, 1, 90)).toThrow(/a fetch of 2 in a past life counts/)
+    expect(() => bench.fetched(2, 1, 90)).toThrow(/broker 2 fetched with a stale broker epoch/)
   })
 
-  it('waits with the high watermark for a follower it asked to admit', () => {
+  it('waits with the high watermark for a follower it proposed adding', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
@@ -225,7 +225,7 @@ describe('Partition and its in-sync set', () => {
     expect(bench.highWatermark).toBe(0)
   })
 
-  it('waits for a caught-up follower that may join even before it asks', () => {
+  it('waits for a caught-up follower that may join even before proposing it', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
@@ -253,7 +253,7 @@ describe('Partition and its in-sync set', () => {
     expect(bench.highWatermark).toBe(0)
     shrinkIsr(bench.partition)
     expect(bench.proposals).toHaveLength(1)
-    onIsrAnswer(bench.partition, bench.lastProposal, {
+    onAlterPartitionResult(bench.partition, bench.lastProposal, {
       error: ErrorCode.NONE,
       leaderEpoch: 1,
       isr: [1, 2],
@@ -273,7 +273,7 @@ describe('Partition and its in-sync set', () => {
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(onIsrAnswer(bench.partition, bench.lastProposal, refused)).toBe('done')
+    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, refused)).toBe('done')
     expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
     bench.fetched(2, 0)
     expect(bench.proposals).toHaveLength(2)
@@ -289,7 +289,7 @@ describe('Partition and its in-sync set', () => {
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     const refused = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-    expect(onIsrAnswer(bench.partition, bench.lastProposal, refused)).toBe('done')
+    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, refused)).toBe('done')
     expect([...bench.partition.leaderRole!.inSync.maximal]).toEqual([1, 2])
     bench.lead({ isr: [1, 2], partitionEpoch: 2 })
     expect(bench.partition.leaderRole!.inSync.proposal).toBeNull()
@@ -303,17 +303,17 @@ describe('Partition and its in-sync set', () => {
       bench.lead({ isr: [1] })
       bench.fetched(2, 0)
       const failed = { error, leaderEpoch: -1, isr: [], partitionEpoch: -1 }
-      expect(onIsrAnswer(bench.partition, bench.lastProposal, failed)).toBe('retry')
+      expect(onAlterPartitionResult(bench.partition, bench.lastProposal, failed)).toBe('retry')
     },
   )
 
-  it('ignores an answer to a proposal that metadata has overtaken', () => {
+  it('ignores a response to a proposal that metadata has overtaken', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.fetched(2, 0)
     bench.lead({ isr: [1], partitionEpoch: 5 })
     const late = { error: ErrorCode.NONE, leaderEpoch: 1, isr: [1, 2], partitionEpoch: 2 }
-    expect(onIsrAnswer(bench.partition, bench.lastProposal, late)).toBe('done')
+    expect(onAlterPartitionResult(bench.partition, bench.lastProposal, late)).toBe('done')
     expect([...bench.partition.leaderRole!.inSync.committed]).toEqual([1])
     expect(bench.partition.partitionEpoch).toBe(5)
   })
@@ -356,7 +356,7 @@ describe('Partition as follower', () => {
     expect([bench.partition.log.logEndOffset, bench.partition.log.latestEpoch]).toEqual([0, -1])
   })
 
-  it('takes nothing that was asked for in another epoch', () => {
+  it('takes nothing that was requested in another epoch', () => {
     const bench = new PartitionBench()
     bench.follow({ leaderEpoch: 3 })
     const records = fromLeader('a', 0, 2)
@@ -383,7 +383,7 @@ describe('Partition as follower', () => {
     expect(bench.eventsOf('replica.caught-up')).toMatchObject([{ leader: 2, leaderEpoch: 2 }])
   })
 
-  it('tells when it truncates', () => {
+  it('reports when it truncates', () => {
     const bench = new PartitionBench()
     bench.lead({ isr: [1] })
     bench.append('a')
@@ -396,7 +396,7 @@ describe('Partition as follower', () => {
     ])
   })
 
-  it('answers for nothing once it is retired', () => {
+  it('serves nothing once it is retired', () => {
     const bench = new PartitionBench()
     bench.lead()
     bench.partition.retire()

@@ -26,7 +26,7 @@ function setUp(limit = 100): { world: SimWorld; purgatory: Purgatory } {
 }
 
 describe('Purgatory', () => {
-  it('completes at once what is ready at once', () => {
+  it('completes immediately what is ready immediately', () => {
     const { purgatory } = setUp()
     const probe = new Probe()
     probe.ready = true
@@ -71,7 +71,7 @@ describe('Purgatory', () => {
     expect(purgatory.size).toBe(1)
   })
 
-  it('refuses to hold more than its limit', () => {
+  it('expires operations beyond its limit', () => {
     const { purgatory } = setUp(1)
     const first = new Probe()
     const second = new Probe()
@@ -82,7 +82,7 @@ describe('Purgatory', () => {
     expect(purgatory.size).toBe(1)
   })
 
-  it('ends all when it closes, and all that come later at once', () => {
+  it('ends all when it closes, and all that come later immediately', () => {
     const { purgatory } = setUp()
     const first = new Probe()
     const second = new Probe()

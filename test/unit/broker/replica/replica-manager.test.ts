@@ -30,7 +30,7 @@ function values(from: ReplicaCluster, id: number): readonly string[] {
 }
 
 describe('ReplicaManager, produce and replication', () => {
-  it('answers acks=all only after both followers have the record', () => {
+  it('responds to acks=all only after both followers have the record', () => {
     const made = cluster()
     const send = made.produce(T, 'a')
     let endsAtAnswer: readonly number[] = []
@@ -44,14 +44,14 @@ describe('ReplicaManager, produce and replication', () => {
     for (const id of [2, 3]) expect(values(made, id)).toEqual(['a'])
   })
 
-  it('answers acks 0 and 1 before anyone else has the record', () => {
+  it('responds to acks 0 and 1 before anyone else has the record', () => {
     const made = cluster()
     expect(made.produce(T, 'a', { acks: 1 }).result).toMatchObject({ error: 0, baseOffset: 0 })
     expect(made.produce(T, 'b', { acks: 0 }).result).toMatchObject({ error: 0, baseOffset: 1 })
     expect(made.partition(2, T).log.logEndOffset).toBe(0)
   })
 
-  it('answers a waiting consumer when a record is committed, not before', () => {
+  it('responds to a waiting consumer when a record is committed, not before', () => {
     const made = cluster()
     const holder = made.consume(1, { topic: T, fetchOffset: 0 }, { maxWaitMs: 5000 })
     made.produce(T, 'a', { acks: 1 })
@@ -94,7 +94,7 @@ describe('ReplicaManager, produce and replication', () => {
   })
 })
 
-describe('ReplicaManager, the in-sync set', () => {
+describe('ReplicaManager, the ISR', () => {
   it('shrinks it when a follower is silent, and acknowledges without it', () => {
     const made = cluster()
     made.crash(3, 1_000_000)
@@ -117,7 +117,7 @@ describe('ReplicaManager, the in-sync set', () => {
     expect(values(made, 3)).toEqual(['a'])
   })
 
-  it('survives lost AlterPartition requests and answers', () => {
+  it('survives lost AlterPartition requests and responses', () => {
     const made = cluster({ alterPartitionLossPermille: 700 })
     made.crash(3, 1_000_000)
     made.produce(T, 'a', { acks: 1 })
@@ -126,7 +126,7 @@ describe('ReplicaManager, the in-sync set', () => {
     made.until(() => made.isQuiet(), 'the expansion')
   })
 
-  it('refuses acks=all below min.insync.replicas (19), and says so when it comes too late (20)', () => {
+  it('rejects acks=all below min.insync.replicas (19), and says so when it comes too late (20)', () => {
     const made = cluster()
     made.crash(2)
     made.crash(3)
@@ -142,7 +142,7 @@ describe('ReplicaManager, the in-sync set', () => {
     expect(made.consume(1, { topic: T, fetchOffset: 0 }).result?.records.length).toBe(0)
   })
 
-  it('times an acks=all out while the in-sync set is too small to commit', () => {
+  it('times an acks=all out while the ISR is too small to commit', () => {
     const made = cluster()
     made.crash(2, 100)
     made.crash(3, 100)
@@ -205,7 +205,7 @@ describe('ReplicaManager, leader changes', () => {
     expect(consumer.result?.error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  it('refuses requests of older and newer epochs', () => {
+  it('rejects requests of older and newer epochs', () => {
     const made = cluster()
     made.controller.moveLeader(T, 0, 2)
     made.world.runFor(50)
@@ -243,7 +243,7 @@ describe('ReplicaManager, leader changes', () => {
     expect(checks.violations).toEqual([])
   })
 
-  it('does not answer latest with less than it did before (KIP-207)', () => {
+  it('does not respond to latest with less than it did before (KIP-207)', () => {
     const made = cluster()
     const send = made.produce(T, 'a')
     made.until(() => send.result !== null, 'the answer')
@@ -260,7 +260,7 @@ describe('ReplicaManager, leader changes', () => {
     expect(lookUpOffset(partition, entry, input)).toMatchObject({ error: 0, offset: 1 })
   })
 
-  it('tells listeners of roles, once for each epoch', () => {
+  it('notifies listeners of roles, once for each epoch', () => {
     const heard: string[] = []
     const made = new ReplicaCluster({ seed: 3 })
     made.onManager = ({ id, manager }) => {
@@ -326,7 +326,7 @@ describe('ReplicaManager, start and stop', () => {
     made.until(() => made.isQuiet(), 'quiet again')
   })
 
-  it('answers what waits when it closes', () => {
+  it('completes delayed requests when it closes', () => {
     const made = cluster()
     made.world.network.cut('broker-1', 'broker-2')
     const send = made.produce(T, 'a')
@@ -360,7 +360,7 @@ describe('ReplicaManager, start and stop', () => {
     expect(names.filter((name) => name.endsWith('-stray'))).toHaveLength(1)
   })
 
-  it('refuses another topic of the same name by its id', () => {
+  it('rejects another topic of the same name by its id', () => {
     const made = cluster()
     const entry = fetchEntryOf({ topic: T, topicId: 'AnotherTopicOfTheNameA', fetchOffset: 0 })
     let error = -1
@@ -370,7 +370,7 @@ describe('ReplicaManager, start and stop', () => {
     expect(error).toBe(ErrorCode.INCONSISTENT_TOPIC_ID)
   })
 
-  it('refuses a partition that is listed twice in ListOffsets', () => {
+  it('rejects a partition that is listed twice in ListOffsets', () => {
     const made = cluster()
     const entry = { topic: T, partition: 0, currentLeaderEpoch: -1, timestamp: -2 }
     const results = made.broker(1).manager.listOffsets({
@@ -404,7 +404,7 @@ describe('partitionLogAccess', () => {
     expect(log.maxBatchBytes).toBe(1_048_588)
   })
 
-  it('refuses other epochs and partitions that are led elsewhere', () => {
+  it('rejects other epochs and partitions that are led elsewhere', () => {
     const made = cluster()
     const log = partitionLogAccess(made.broker(1).manager, T, 4096)
     expect(log.append(0, batchOf('a'), 7).error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
@@ -416,7 +416,7 @@ describe('partitionLogAccess', () => {
     expect(outcomes).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER])
   })
 
-  it('gives a coordinator nothing that is damaged, and takes the partition offline', () => {
+  it('gives a coordinator nothing that is corrupt, and takes the partition offline', () => {
     const made = cluster()
     const { manager, node } = made.broker(1)
     const log = partitionLogAccess(manager, T, 4096)

@@ -77,7 +77,7 @@ function bytesOf(answer: Answer): readonly number[] {
 }
 
 describe('FetchService', () => {
-  it('answers at once when there is enough', () => {
+  it('responds immediately when there is enough', () => {
     const { fetch, commit } = setUp()
     commit()
     expect(bytesOf(fetch(0))).toEqual([BATCH_BYTES])
@@ -94,7 +94,7 @@ describe('FetchService', () => {
     expect(purgatory.size).toBe(0)
   })
 
-  it('answers with what there is when the wait is over', () => {
+  it('responds with what there is when the wait is over', () => {
     const { bench, fetch, commit } = setUp()
     commit()
     const answer = fetch(0, { minBytes: 10_000 })
@@ -156,7 +156,7 @@ describe('FetchService', () => {
     ])
   })
 
-  it('wakes when leadership is lost, the epoch changes, or the position is cut away', () => {
+  it('wakes when leadership is lost, the epoch changes, or the position is truncated', () => {
     const { bench, fetch, purgatory, commit } = setUp()
     commit()
     const waiting = fetch(1)
@@ -186,7 +186,7 @@ describe('FetchService', () => {
     expect(consumer.count).toBe(1)
   })
 
-  it('answers at once when logs part', () => {
+  it('responds immediately when logs diverge', () => {
     const { bench, service, commit } = setUp()
     commit()
     bench.lead({ isr: [1], leaderEpoch: 2, partitionEpoch: 2 })
@@ -222,7 +222,7 @@ describe('FetchService', () => {
     },
   )
 
-  it('answers all that waits when it closes', () => {
+  it('completes delayed fetches when it closes', () => {
     const { fetch, purgatory } = setUp()
     const answer = fetch(0)
     purgatory.close()

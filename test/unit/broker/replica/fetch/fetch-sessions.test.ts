@@ -81,7 +81,7 @@ function topicsOf({ results }: FetchSessionAnswer): readonly string[] {
 const RECORDS = { records: Buffer.from('x') }
 
 describe('FetchSessions', () => {
-  it('answers a session only with what is news', () => {
+  it('returns only changed partitions in a session', () => {
     const bench = new Bench()
     const { sessionId, results } = bench.ask({ wanted: [want('a'), want('b'), want('c')] })
     expect(results).toHaveLength(3)
@@ -98,7 +98,7 @@ describe('FetchSessions', () => {
     expect(step(7, still)).toEqual([])
   })
 
-  it('tells an error each time, and the partition once it is gone', () => {
+  it('reports an error each time, and the partition once it is gone', () => {
     const bench = new Bench()
     const { sessionId } = bench.ask({ wanted: [want('a')] })
     const error = { a: { error: ErrorCode.NOT_LEADER_OR_FOLLOWER, highWatermark: -1 } }
@@ -147,7 +147,7 @@ describe('FetchSessions', () => {
     expect(context.partitions.map(({ entry }) => entry.topicId)).toEqual([anew])
   })
 
-  it('refuses what it does not know, an unexpected epoch, and ids in a session of names', () => {
+  it('rejects what it does not know, an unexpected epoch, and ids in a session of names', () => {
     const bench = new Bench()
     expect(bench.open({ sessionId: 9, sessionEpoch: 1 })).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     expect(bench.open({ sessionId: 0, sessionEpoch: 1 })).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
@@ -159,7 +159,7 @@ describe('FetchSessions', () => {
     expect(bench.ask({ sessionId, sessionEpoch: 1 }).error).toBe(ErrorCode.NONE)
   })
 
-  it('does not answer for a request that another of its session has overtaken', () => {
+  it('rejects a request superseded by a newer one in its session', () => {
     const bench = new Bench()
     const sessionId = bench.create(1)
     const slow = bench.open({ sessionId, sessionEpoch: 1 })
@@ -181,7 +181,7 @@ describe('FetchSessions', () => {
     expect([last.sessionId, last.results.length, bench.sessions.size]).toEqual([0, 1, 0])
   })
 
-  it('goes on with 1 after epoch 2147483647', () => {
+  it('wraps to 1 after epoch 2147483647', () => {
     expect([2_147_483_646, 2_147_483_647].map(nextSessionEpoch)).toEqual([2_147_483_647, 1])
   })
 })
@@ -227,7 +227,7 @@ describe('a full session cache', () => {
     expect(other.create(100)).toBe(0)
   })
 
-  it('makes place for a follower at once, at the cost of the smallest other', () => {
+  it('makes place for a follower immediately, at the cost of the smallest other', () => {
     const bench = new Bench()
     const ids = [bench.create(4), bench.create(2), bench.create(1, true)]
     expect(bench.create(1, true)).toBeGreaterThan(0)

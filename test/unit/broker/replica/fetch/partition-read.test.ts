@@ -47,7 +47,7 @@ describe('readPartition', () => {
     expect(replicated.records.length).toBe(3 * BATCH_BYTES)
   })
 
-  it('answers read_committed with a list of aborted transactions, empty when there are none', () => {
+  it('responds to read_committed with a list of aborted transactions, empty when there are none', () => {
     const bench = leaderOfThree()
     const reader: PartitionReader = {
       kind: 'consumer',
@@ -68,7 +68,7 @@ describe('readPartition', () => {
     }
   })
 
-  it('refuses an offset beyond the log, with what it knows of the log', () => {
+  it('rejects an offset beyond the log, with what it knows of the log', () => {
     const bench = leaderOfThree()
     const known = { error: ErrorCode.OFFSET_OUT_OF_RANGE, highWatermark: 2, logStartOffset: 0 }
     expect(bench.read({ offset: 4 })).toMatchObject(known)
@@ -92,7 +92,7 @@ describe('readPartition', () => {
     expect(read(BATCH_BYTES * 2 - 1, false)).toBe(BATCH_BYTES * 2 - 1)
   })
 
-  it('refuses older and newer leader epochs, and takes none', () => {
+  it('rejects older and newer leader epochs, and takes none', () => {
     const bench = leaderOfThree()
     const errorOf = (currentLeaderEpoch: number): number =>
       bench.read({ offset: 0 }, { currentLeaderEpoch }).error
@@ -124,7 +124,7 @@ describe('readPartition', () => {
     expect(bench.read({ offset: 0, reader }).error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  it('refuses a fetch from an earlier life of a follower (KIP-903)', () => {
+  it('rejects a fetch from an earlier broker epoch of a follower (KIP-903)', () => {
     const bench = leaderOfThree()
     bench.register(2, 500)
     const late = bench.read({ offset: 3, reader: follower(2, 102) }, { currentLeaderEpoch: 2 })
@@ -132,7 +132,7 @@ describe('readPartition', () => {
     expect(bench.highWatermark).toBe(2)
   })
 
-  it('learns where a follower is, and tells it the high watermark that follows from it', () => {
+  it('learns where a follower is, and returns the high watermark that follows from it', () => {
     const bench = leaderOfThree()
     const result = bench.read({ offset: 3, reader: follower(2) }, { currentLeaderEpoch: 2 })
     expect(bench.highWatermark).toBe(3)
@@ -148,7 +148,7 @@ describe('readPartition', () => {
     expect(bench.highWatermark).toBe(2)
   })
 
-  it('tells a follower where its log parts from this one, and does not count it', () => {
+  it('returns to a follower where its log diverges from this one, and does not count it', () => {
     const bench = leaderOfThree()
     const read = (offset: number, lastFetchedEpoch: number) =>
       bench.read({ offset, reader: follower(2) }, { currentLeaderEpoch: 2, lastFetchedEpoch })
@@ -161,13 +161,13 @@ describe('readPartition', () => {
     expect(read(9, 2).divergingEpoch).toEqual({ epoch: 2, endOffset: 3 })
   })
 
-  it('refuses a last epoch it cannot place', () => {
+  it('rejects a last epoch it cannot place', () => {
     const bench = leaderOfThree()
     const result = bench.read({ offset: 1 }, { lastFetchedEpoch: 7 })
     expect(result.error).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
   })
 
-  it('refuses an offset before the log start even where the logs part', () => {
+  it('rejects an offset before the log start even where the logs diverge', () => {
     const bench = leaderOfThree()
     bench.partition.log.incrementLogStartOffset(2)
     const result = bench.read({ offset: 0 }, { lastFetchedEpoch: 1 })

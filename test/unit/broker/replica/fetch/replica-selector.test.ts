@@ -49,7 +49,7 @@ describe('RackAwareReplicaSelector', () => {
     expect(ask('b')).toBeNull()
   })
 
-  it('is asked on the leader only', () => {
+  it('runs on the leader only', () => {
     const { bench, ask } = setUp()
     bench.follow({ leaderEpoch: 2 })
     expect(ask('b')).toBeNull()

@@ -110,7 +110,7 @@ function batchAt(offset: number, epoch: number): Buffer {
 const SESSION = 77
 
 describe('FollowerFetcher in a session', () => {
-  it('tells only what has changed, and takes silence for the same again', () => {
+  it('sends only changes and treats omitted partitions as unchanged', () => {
     const { bench, leader } = setUp()
     leader.answer({ records: batchAt(0, 3), highWatermark: 1 }, ErrorCode.NONE, SESSION)
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 1 })
@@ -128,7 +128,7 @@ describe('FollowerFetcher in a session', () => {
     expect(bench.eventsOf('replica.caught-up')).toHaveLength(0)
   })
 
-  it('asks for all at once when the leader has lost the session', () => {
+  it('requests all immediately when the leader has lost the session', () => {
     const { leader } = setUp()
     leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     leader.reply({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND })
@@ -137,7 +137,7 @@ describe('FollowerFetcher in a session', () => {
     expect(leader.connections).toBe(1)
   })
 
-  it('begins anew when an answer is lost', () => {
+  it('starts a new session when a response is lost', () => {
     const { bench, leader } = setUp()
     leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     leader.hangUp()
@@ -145,7 +145,7 @@ describe('FollowerFetcher in a session', () => {
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 0 })
   })
 
-  it('asks for all again when it did not heed what is not told twice', () => {
+  it('restarts the session after ignoring a response', () => {
     const { bench, leader, fetcher } = setUp()
     leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
@@ -156,7 +156,7 @@ describe('FollowerFetcher in a session', () => {
     expect(leader.last).toMatchObject({ sessionId: SESSION, sessionEpoch: 0 })
   })
 
-  it('lets the leader forget a partition that it does not ask for', () => {
+  it('lets the leader forget a partition that it does not request', () => {
     const { bench, leader } = setUp()
     leader.answer({ highWatermark: 0 }, ErrorCode.NONE, SESSION)
     leader.answer({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, ErrorCode.NONE, SESSION)
@@ -166,7 +166,7 @@ describe('FollowerFetcher in a session', () => {
 })
 
 describe('FollowerFetcher', () => {
-  it('asks as a follower of one leader epoch', () => {
+  it('fetches as a follower of one leader epoch', () => {
     const { bench, leader } = setUp()
     expect(leader.requests).toHaveLength(1)
     expect(leader.last).toMatchObject({
@@ -194,7 +194,7 @@ describe('FollowerFetcher', () => {
     ])
   })
 
-  it('appends what it gets and asks for what follows at once', () => {
+  it('appends what it gets and requests what follows immediately', () => {
     const { bench, leader } = setUp()
     const records = Buffer.concat([batchAt(0, 2), batchAt(1, 3)])
     leader.answer({ records, highWatermark: 1 })
@@ -206,14 +206,14 @@ describe('FollowerFetcher', () => {
     })
   })
 
-  it('leaves out a batch that is cut at the end of an answer', () => {
+  it('leaves out a batch that is truncated at the end of a response', () => {
     const { bench, leader } = setUp()
     const records = Buffer.concat([batchAt(0, 3), batchAt(1, 3).subarray(0, 40)])
     leader.answer({ records, highWatermark: 1 })
     expect(bench.partition.log.logEndOffset).toBe(1)
   })
 
-  it('truncates where the logs part, then goes on', () => {
+  it('truncates where the logs diverge, then continues', () => {
     const { bench, leader, truncated } = setUp()
     leader.answer({ records: Buffer.concat([batchAt(0, 2), batchAt(1, 3)]) })
     leader.answer({ divergingEpoch: { epoch: 2, endOffset: 1 } })
@@ -240,7 +240,7 @@ describe('FollowerFetcher', () => {
     expect(leader.requests).toHaveLength(2)
   })
 
-  it('asks at once in a new leader epoch, whatever it waited for', () => {
+  it('fetches immediately in a new leader epoch, whatever it waited for', () => {
     const { bench, leader, fetcher } = setUp()
     leader.answer({ errorCode: ErrorCode.FENCED_LEADER_EPOCH })
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
@@ -250,7 +250,7 @@ describe('FollowerFetcher', () => {
     expect(leader.last.topics[0]!.partitions[0]!.currentLeaderEpoch).toBe(4)
   })
 
-  it('takes nothing from an answer that was asked for in an older epoch', () => {
+  it('takes nothing from a response that was requested in an older epoch', () => {
     const { bench, leader } = setUp()
     bench.follow({ leaderEpoch: 4, partitionEpoch: 4 })
     leader.answer({ records: batchAt(0, 3), highWatermark: 1 })
@@ -268,7 +268,7 @@ describe('FollowerFetcher', () => {
     expect(leader.requests).toHaveLength(2)
   })
 
-  it('connects anew after a while when the connection ends', () => {
+  it('reconnects after a while when the connection ends', () => {
     const { bench, leader } = setUp()
     leader.hangUp()
     bench.world.runFor(BACKOFF_MS - 10)
@@ -278,7 +278,7 @@ describe('FollowerFetcher', () => {
     expect(leader.connections).toBe(2)
   })
 
-  it('backs off after an error of the whole answer', () => {
+  it('backs off after an top-level error', () => {
     const { bench, leader } = setUp()
     leader.answer({}, ErrorCode.UNKNOWN_SERVER_ERROR)
     expect(leader.requests).toHaveLength(1)
@@ -286,7 +286,7 @@ describe('FollowerFetcher', () => {
     expect(leader.requests).toHaveLength(2)
   })
 
-  it('waits for an address, and looks at once when the brokers change', () => {
+  it('waits for an address, and looks immediately when the brokers change', () => {
     let address: typeof ADDRESS | null = null
     const { bench, leader, fetcher } = setUp(() => address)
     expect(leader.requests).toHaveLength(0)
@@ -308,7 +308,7 @@ describe('FollowerFetcher', () => {
     expect(leader.last.topics[0]!.partitions[0]!.currentLeaderEpoch).toBe(4)
   })
 
-  it('asks for nothing more once a partition is removed or it is closed', () => {
+  it('requests nothing more once a partition is removed or it is closed', () => {
     const { bench, leader, fetcher } = setUp()
     fetcher.remove(bench.partition.key)
     leader.answer({ records: batchAt(0, 3), highWatermark: 1 })

@@ -46,7 +46,7 @@ function divergence(
 }
 
 describe('truncationFor', () => {
-  it('cuts a tail that the leader never had', () => {
+  it('truncates a tail that the leader never had', () => {
     expect(truncationFor(new EpochLog([0, 0, 1, 1]), 0, 2)).toBe(2)
     expect(truncationFor(new EpochLog([0, 0, 0, 0]), 0, 2)).toBe(2)
   })
@@ -64,7 +64,7 @@ describe('truncationFor', () => {
     expect(truncationFor(new EpochLog([4, 4]), 2, 7)).toBe(0)
   })
 
-  it('ends, by steps that each cut, at the longest common beginning of the logs (KIP-279)', () => {
+  it('ends, by steps that each truncate, at the longest common beginning of the logs (KIP-279)', () => {
     const tail = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 6 })
     fc.assert(
       fc.property(tail, tail, tail, (common, ofLeader, ofFollower) => {

@@ -32,7 +32,7 @@ describe('Checkpoints', () => {
     expect(store.keys('hw/')).toEqual([`hw/${key}`])
   })
 
-  it('lowers the recovery point of a log that was cut', () => {
+  it('lowers the recovery point of a log that was truncated', () => {
     const { bench, checkpoints, key } = setUp()
     bench.partition.log.flush(() => {})
     bench.world.runFor(100)

@@ -21,8 +21,8 @@ function fill(bench: TwoDirectories, from: number, count: number): string[] {
   return values
 }
 
-describe('a replica that is asked to be in another log directory', () => {
-  it('is refused by one that is cordoned', () => {
+describe('a replica that is moved to another log directory', () => {
+  it('is rejected by one that is cordoned', () => {
     const bench = new TwoDirectories()
     const { directories } = bench.manager
     expect([directories.cordon(['b']), directories.cordon(['b'])]).toEqual([true, false])
@@ -31,7 +31,7 @@ describe('a replica that is asked to be in another log directory', () => {
     expect(bench.move('b')).toBe(ErrorCode.NONE)
   })
 
-  it('is copied there while it is written to, then lies there, and the old log goes', () => {
+  it('is copied there while it is written to, then moves there, and the old log goes', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     const values = fill(bench, 0, 20)
     expect(bench.move('b')).toBe(ErrorCode.NONE)
@@ -78,7 +78,7 @@ describe('a replica that is asked to be in another log directory', () => {
     expect(bench.values()).toEqual(values.slice(12))
   })
 
-  it('goes nowhere when that is taken back, and elsewhere when it is asked for', () => {
+  it('goes nowhere when that is taken back, and elsewhere when it is requested', () => {
     const bench = new TwoDirectories({ properties: SMALL_STEPS })
     limit(bench)
     fill(bench, 0, 20)
@@ -209,10 +209,13 @@ function stopInMove(stopAt: number, isPowerCut: boolean): boolean {
   return true
 }
 
-describe.each([false, true])('an end in the middle of a move, as a power cut: %s', (isPowerCut) => {
-  it('leaves one good log, whenever it comes', () => {
-    let stopAt = 1
-    while (stopInMove(stopAt, isPowerCut)) stopAt += 1
-    expect(stopAt).toBeGreaterThan(30)
-  })
-})
+describe.each([false, true])(
+  'an end in the middle of a move, as a power loss: %s',
+  (isPowerCut) => {
+    it('leaves one good log, whenever it comes', () => {
+      let stopAt = 1
+      while (stopInMove(stopAt, isPowerCut)) stopAt += 1
+      expect(stopAt).toBeGreaterThan(30)
+    })
+  },
+)

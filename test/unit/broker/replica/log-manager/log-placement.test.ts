@@ -57,7 +57,7 @@ function setUp(counts: readonly number[] = [0, 0, 0], offline: readonly string[]
   const names = (id: string): readonly string[] => disks.get(id)!.list('')
   const placeOf = (directory: string, mayBeHere = true): string | null => {
     const place = placement.placeOf(stateOf(directory), mayBeHere)
-    return place === null ? null : `${place.directory.id} ${place.isThere}`
+    return place === null ? null : `${place.directory.id} ${place.exists}`
   }
   return { placement, directories, put, placeOf, names }
 }
@@ -69,7 +69,7 @@ describe('LogPlacement', () => {
     expect(setUp().placeOf(DirectoryId.MIGRATING)).toBe(`${A} false`)
   })
 
-  it('puts it where the metadata has it, or where it was asked for, which counts more', () => {
+  it('puts it where the metadata has it, or where it was requested, which counts more', () => {
     const { placement, directories, placeOf } = setUp()
     expect(placeOf(C)).toBe(`${C} false`)
     placement.prefer('t-0', directories.byPath(B)!)
@@ -84,7 +84,7 @@ describe('LogPlacement', () => {
     expect(placeOf(C)).toBe(`${B} true`)
   })
 
-  it('goes by the metadata when there are two, and refuses two others', () => {
+  it('goes by the metadata when there are two, and rejects two others', () => {
     const { put, placeOf } = setUp()
     put(A)
     put(B)
@@ -110,7 +110,7 @@ describe('LogPlacement', () => {
     expect(other.placeOf(A)).toBe(`${A} false`)
   })
 
-  it('makes no new log of one that may lie in an offline directory', () => {
+  it('makes no new log of one that may be in an offline directory', () => {
     const { placeOf, put } = setUp([0, 0, 0], [C])
     expect(placeOf(C)).toBeNull()
     expect(placeOf(DirectoryId.UNASSIGNED)).toBeNull()

@@ -41,7 +41,7 @@ function setUp(properties: Readonly<Record<string, string>> = {}) {
 }
 
 describe('LogRemovals', () => {
-  it('frees the name at once and removes the log after the delay', () => {
+  it('frees the name immediately and removes the log after the delay', () => {
     const { world, create, names } = setUp({ 'log.segment.delete.delay.ms': '5000' })
     const { removals, directory } = create()
     directory.disk.makeDirectory('t-0')
@@ -55,7 +55,7 @@ describe('LogRemovals', () => {
     expect(names()).toEqual(['t-0'])
   })
 
-  it('renames the files of segments that a log removes, and removes all others at once', () => {
+  it('renames the files of segments that a log removes, and removes all others immediately', () => {
     const { world, create, node } = setUp()
     const { removals, directory } = create()
     const disk = removals.diskFor(directory, () => 5000)

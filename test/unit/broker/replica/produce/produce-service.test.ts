@@ -58,7 +58,7 @@ function setUp(minIsr = 1): SetUp {
 }
 
 describe('ProduceService', () => {
-  it('answers acks 0 and 1 after the local append', () => {
+  it('responds to acks 0 and 1 after the local append', () => {
     const { bench, send } = setUp()
     bench.lead()
     expect(send(1).results).toMatchObject([
@@ -67,7 +67,7 @@ describe('ProduceService', () => {
     expect(send(0).results).toMatchObject([{ error: 0, baseOffset: 1 }])
   })
 
-  it('answers acks=all when the high watermark has passed the records', () => {
+  it('responds to acks=all when the high watermark has passed the records', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1)
@@ -82,7 +82,7 @@ describe('ProduceService', () => {
     expect(purgatory.size).toBe(0)
   })
 
-  it('answers with a time-out and leaves the record where it is', () => {
+  it('responds with a timeout and leaves the record where it is', () => {
     const { bench, send } = setUp()
     bench.lead()
     const answer = send(-1)
@@ -93,7 +93,7 @@ describe('ProduceService', () => {
     expect(bench.partition.log.logEndOffset).toBe(1)
   })
 
-  it('answers that it leads no longer as soon as it does not', () => {
+  it('responds with NOT_LEADER_OR_FOLLOWER on losing leadership', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1)
@@ -107,7 +107,7 @@ describe('ProduceService', () => {
     ])
   })
 
-  it('refuses with 19 and appends nothing, or answers 20, when too few are in sync', () => {
+  it('rejects with 19 and appends nothing, or returns 20, when too few are in sync', () => {
     const { bench, purgatory, send } = setUp(2)
     bench.lead({ isr: [1, 2] })
     const answer = send(-1)
@@ -121,7 +121,7 @@ describe('ProduceService', () => {
     expect(bench.partition.log.logEndOffset).toBe(1)
   })
 
-  it('waits for the good partitions of a request and tells the errors of the others', () => {
+  it('waits for the good partitions of a request and reports the errors of the others', () => {
     const { bench, purgatory, send } = setUp()
     bench.lead()
     const answer = send(-1, ['nothing', TOPIC])
@@ -162,7 +162,7 @@ describe('ProduceService', () => {
 })
 
 describe('ProduceService for coordinators', () => {
-  it('tells when an offset is committed in the epoch it was written in', () => {
+  it('reports when an offset is committed in the epoch it was written in', () => {
     const { bench, service, purgatory } = setUp()
     bench.lead()
     const errors: number[] = []
@@ -176,7 +176,7 @@ describe('ProduceService for coordinators', () => {
     expect(errors).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  it('tells when the epoch has ended, or the time', () => {
+  it('reports when the epoch has ended, or the time', () => {
     const { bench, service, purgatory } = setUp()
     bench.lead()
     const errors: number[] = []
@@ -191,7 +191,7 @@ describe('ProduceService for coordinators', () => {
     expect(errors).toHaveLength(3)
   })
 
-  it('refuses a batch while too few are in sync', () => {
+  it('rejects a batch while too few are in sync', () => {
     const { bench, service } = setUp(2)
     bench.lead({ isr: [1] })
     expect(service.appendAsCoordinator(bench.partition, batchOf('v'))).toMatchObject({

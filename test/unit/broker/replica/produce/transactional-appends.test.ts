@@ -137,7 +137,7 @@ class World {
 }
 
 describe('a transactional Produce', () => {
-  it('asks once in a transaction, and again in the next', () => {
+  it('verifies once in a transaction, and again in the next', () => {
     const world = new World().coordinate()
     expect(world.outcome()).toEqual([ErrorCode.NONE, null])
     expect(world.outcome({ sequence: 1 })).toEqual([ErrorCode.NONE, null])
@@ -164,7 +164,7 @@ describe('a transactional Produce', () => {
     expect(world.asked[0]!.transactions[0]!.verifyOnly).toBe(false)
   })
 
-  it('is refused in the words of its client', () => {
+  it('is rejected with an error that its client supports', () => {
     const world = new World().coordinate()
     world.answer = () => ErrorCode.TRANSACTION_ABORTABLE
     const unknown = 'Partition was not added to the transaction'
@@ -201,7 +201,7 @@ describe('a transactional Produce', () => {
     expect(world.asked).toHaveLength(3)
   })
 
-  it('is told of a transaction that goes on ending in a way its client knows', () => {
+  it('reports a transaction that is still completing, with an error its client supports', () => {
     const world = new World().coordinate()
     world.answer = () => ErrorCode.CONCURRENT_TRANSACTIONS
     expect(world.outcome()[0]).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
@@ -219,7 +219,7 @@ describe('a transactional Produce', () => {
     expect(world.asked).toHaveLength(1)
   })
 
-  it('is not appended when the marker came while the coordinator was asked', () => {
+  it('is not appended when the marker came while the transaction was being verified', () => {
     const world = new World().coordinate()
     const held = world.produce()
     expect(world.end(false)).toBe(ErrorCode.NONE)
@@ -228,7 +228,7 @@ describe('a transactional Produce', () => {
     expect(world.cluster.partition(1, 'orders').log.logEndOffset).toBe(1)
   })
 
-  it('is answered NETWORK_EXCEPTION in its words when another connection asks for the same', () => {
+  it('gets NETWORK_EXCEPTION when another connection repeats the verification', () => {
     const world = new World().coordinate()
     const first = world.produce()
     const second = world.produce()
