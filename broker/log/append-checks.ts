@@ -143,8 +143,8 @@ function recompressed(
   return { kind: 'accepted', records: written, headers: [readBatchHeader(written, 0)] }
 }
 
-function rejectedRecords({ errors, hasInvalidTimestamp: isUntimely }: RecordSummary): Rejection {
-  if (isUntimely) {
+function rejectedRecords({ errors, hasInvalidTimestamp }: RecordSummary): Rejection {
+  if (hasInvalidTimestamp) {
     const message = 'One or more records have been rejected due to invalid timestamp'
     return rejected(ErrorCode.INVALID_TIMESTAMP, message, errors)
   }

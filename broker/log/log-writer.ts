@@ -60,11 +60,11 @@ export class LogWriter {
     this.#throwIfFailed()
     const checked = this.#checkLeaderAppend(records, options)
     if (checked.kind === 'rejected') {
-      const { error, message, recordErrors, isMalformed: isRequestFault } = checked
+      const { error, message, recordErrors, isMalformed } = checked
       return rejectedAppend(log, error, {
         message,
         recordErrors,
-        logStartOffset: isRequestFault ? -1 : logStartOffset,
+        logStartOffset: isMalformed ? -1 : logStartOffset,
       })
     }
     const markers = endMarkers(checked)

@@ -229,14 +229,14 @@ export class HostedPartitions {
   #openLog(
     key: string,
     state: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
-    { directory, exists: isThere }: LogLocation,
+    { directory, exists }: LogLocation,
     isCleanShutdown: boolean,
   ): PartitionLog {
     const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
     // A new log starts at 0, even if the file has an entry for an older topic of the same name.
-    const checkpointed = isThere ? logStarts.offset(key) : 0
-    const cleanedTo = checkpoints.cleanedTo(key) ?? (isThere ? cleanerOffsets.offset(key) : 0)
+    const checkpointed = exists ? logStarts.offset(key) : 0
+    const cleanedTo = checkpoints.cleanedTo(key) ?? (exists ? cleanerOffsets.offset(key) : 0)
     const log = PartitionLog.open({
       disk: removals.diskFor(directory, () => this.#configOf(state.topic).fileDeleteDelayMs),
       directory: key,

@@ -35,6 +35,6 @@ describe('IsrState', () => {
     const set = new IsrState([1])
     expect(() => set.rollBack()).toThrow('only a proposal')
     set.propose(proposal('expand', [1, 2]))
-    expect(() => set.propose(proposal('expand', [1, 3]))).toThrow('one change')
+    expect(() => set.propose(proposal('expand', [1, 3]))).toThrow('only one ISR change')
   })
 })

@@ -116,7 +116,7 @@ describe('Partition as leader', () => {
   it('takes a log that is ahead of its epoch for corrupt, as leader and as follower', () => {
     const bench = new PartitionBench()
     bench.partition.log.startEpoch(4, 0)
-    const damaged = /records of leader epoch 4, and the partition is in 3/
+    const damaged = /records of leader epoch 4, but the current leader epoch is 3/
     expect(() => bench.partition.makeLeader(bench.state({ leaderEpoch: 3 }))).toThrow(damaged)
     expect(bench.partition.isLeader).toBe(false)
     expect(() => bench.partition.makeFollower(bench.state({ leader: 2, leaderEpoch: 3 }))).toThrow(
