@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../base/topic-partition.ts'
 
-/** Partitions as requests carry them: grouped by topic, topics and partitions in the order given. */
+/** Groups partitions by topic, preserving their order. */
 export function byTopic<T extends TopicPartition>(
   partitions: readonly T[],
 ): readonly { readonly topic: string; readonly items: readonly T[] }[] {

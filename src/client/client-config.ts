@@ -97,7 +97,7 @@ const SHARE_CONSUMER: readonly Row[] = [
 
 export type ClientKind = 'producer' | 'consumer' | 'shareConsumer' | 'admin'
 
-/** The settings of each kind of client, with the names, defaults and rules of Kafka's own clients. */
+/** The configs of each client type, with the names, defaults and validators of the Java clients. */
 export const clientConfigDefs: Readonly<Record<ClientKind, ConfigDef>> = {
   producer: defOf([...COMMON, ...PRODUCER]),
   consumer: defOf([...COMMON, ...CONSUMER]),
@@ -107,13 +107,12 @@ export const clientConfigDefs: Readonly<Record<ClientKind, ConfigDef>> = {
 
 export type Properties = Readonly<Record<string, string>>
 
-/** Parsed settings, and the names among them that no client of this kind knows. */
 export interface ClientConfig {
   readonly config: Config
   readonly unknownNames: readonly UnknownName[]
 }
 
-/** Parses settings given as Kafka clients take them. Throws `ConfigError` on a value that cannot be used. */
+/** Throws `ConfigError` if a value is invalid. */
 export function parseClientConfig(kind: ClientKind, properties: Properties): ClientConfig {
   const def = clientConfigDefs[kind]
   const config = def.parse(properties)
@@ -122,7 +121,6 @@ export function parseClientConfig(kind: ClientKind, properties: Properties): Cli
   return { config, unknownNames: def.unknownNames(properties) }
 }
 
-/** `acks` as the protocol's number. */
 export function requiredAcks(config: Config): -1 | 0 | 1 {
   const acks = config.string('acks')
   if (acks === '0') return 0
@@ -130,14 +128,14 @@ export function requiredAcks(config: Config): -1 | 0 | 1 {
 }
 
 /**
- * Idempotence is on unless it was not asked for and another setting that was given rules it out
- * (ProducerConfig.postProcessAndValidateIdempotenceConfigs).
+ * Idempotence is enabled by default, but a conflicting config silently disables it unless it was
+ * enabled explicitly (ProducerConfig.postProcessAndValidateIdempotenceConfigs).
  */
 export function isIdempotent(config: Config): boolean {
   return config.boolean('enable.idempotence') && idempotenceProblem(config) === null
 }
 
-/** `delivery.timeout.ms`; when it was not given, at least `linger.ms` and `request.timeout.ms` together. */
+/** If `delivery.timeout.ms` is unset, it is at least `linger.ms` + `request.timeout.ms`. */
 export function deliveryTimeoutMs(config: Config): number {
   const leastMs = config.long('linger.ms') + config.int('request.timeout.ms')
   const deliveryMs = config.int('delivery.timeout.ms')
@@ -176,7 +174,7 @@ function checkProducer(config: Config): void {
   }
 }
 
-/** What only one of the two group protocols has (ConsumerConfig.checkUnsupportedConfigsPostProcess). */
+/** Configs specific to one group protocol (ConsumerConfig.checkUnsupportedConfigsPostProcess). */
 const OF_CLASSIC_GROUPS = [
   'heartbeat.interval.ms',
   'session.timeout.ms',

@@ -4,22 +4,21 @@ import type { EventSink } from '../ports/events.ts'
 import type { Address, Network } from '../ports/network.ts'
 import type { Random } from '../ports/random.ts'
 
-/** What a client uses of the world outside. */
 export interface ClientPorts {
   readonly clock: Clock
   readonly network: Network
   readonly random: Random
-  /** Tells connections, metadata, group membership, retries; silent when left out. */
+  /** Receives connection, metadata, group membership and retry events. */
   readonly events?: EventSink
 }
 
-/** With the clock that clients live by, wherever their owner lives in another time: see `Clock.steady`. */
+/** Replaces the clock with `Clock.steady`, which is the clock that clients must use. */
 export function steadyPorts(ports: ClientPorts): ClientPorts {
   const { steady } = ports.clock
   return steady === ports.clock ? ports : { ...ports, clock: steady }
 }
 
-/** Reads `host:port` entries, IPv6 hosts in brackets. Throws `ConfigError` naming the wrong one. */
+/** Parses `host:port` entries, with IPv6 hosts in brackets. Throws `ConfigError` if invalid. */
 export function parseAddresses(servers: readonly string[]): readonly Address[] {
   return servers.map((server) => {
     const parts = /^(?:[A-Za-z_]+:\/\/)?(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(server.trim())

@@ -110,22 +110,22 @@ export interface ClientOptions {
   /** Default: `kafkette`. */
   readonly clientId?: string
   readonly ports: ClientPorts
-  /** Settings for all producers, consumers and admins of this client, under Kafka's names. */
+  /** Kafka configs shared by every producer, consumer and admin that this client creates. */
   readonly properties?: Properties
 }
 
-/** Makes producers, consumers and admins with shared settings. Each has connections of its own. */
+/** Creates producers, consumers and admins with shared configs and separate connections. */
 export interface Client {
-  /** Settings given here come before those of the client. Throws `ConfigError`. */
+  /** `properties` override the shared configs. Throws `ConfigError` if a config is invalid. */
   producer(properties?: Properties): Producer
   consumer(properties?: Properties): Consumer
   shareConsumer(properties?: Properties): ShareConsumer
   admin(properties?: Properties): Admin
-  /** Closes everything that was made. Safe to call twice. */
+  /** Closes everything that this client created. Safe to call twice. */
   close(): Promise<void>
 }
 
-/** A client of any Kafka cluster. Opens no connection by itself. */
+/** Creates a client for any Kafka cluster. Connections are opened on first use. */
 export function createClient(options: ClientOptions): Client {
   const { ports } = options
   const made = new Set<{ close(): Promise<void> }>()
@@ -151,7 +151,7 @@ export function createClient(options: ClientOptions): Client {
   }
 }
 
-/** Shared settings that are for another kind of client are not unknown, only not for this one. */
+/** Drops shared configs meant for other client types, so that they are not reported as unknown. */
 function merge(kind: ClientKind, shared: Properties, own: Properties): Properties {
   const others = Object.keys(clientConfigDefs).filter((each) => each !== kind) as ClientKind[]
   const isForeign = (name: string): boolean =>

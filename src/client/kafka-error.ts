@@ -1,7 +1,7 @@
 import { ConnectionError, KafketteError, TimeoutError } from '../base/errors.ts'
 import { ErrorCode, errorMessage, errorName, isRetriable } from '../wire/error-codes.ts'
 
-/** After these a topic's leaders are looked up again (Java's InvalidMetadataException). */
+/** Errors that require a metadata refresh (Java's InvalidMetadataException). */
 const NEEDS_METADATA: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.LEADER_NOT_AVAILABLE,
@@ -15,14 +15,15 @@ const NEEDS_METADATA: ReadonlySet<number> = new Set([
   ErrorCode.INCONSISTENT_TOPIC_ID,
 ])
 
-/** After these a group's coordinator is looked up again. */
+/** Errors that require a new FindCoordinator request. */
 const NEEDS_COORDINATOR: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
 ])
 
 /**
- * An error code that a broker answered. `code` is its name (`NOT_LEADER_OR_FOLLOWER`), `errorCode` its number.
+ * A Kafka protocol error. `code` is its name, such as `NOT_LEADER_OR_FOLLOWER`, and `errorCode` is
+ * its number.
  */
 export class KafkaError extends KafketteError {
   readonly errorCode: number
@@ -38,20 +39,20 @@ export class KafkaError extends KafketteError {
   }
 }
 
-/** Asked of a broker that does not serve it in any version that we speak, or not in the one that is needed. */
+/** The broker supports no version of the API that the client can use for this request. */
 export class UnsupportedVersionError extends KafkaError {
   constructor(message: string) {
     super(ErrorCode.UNSUPPORTED_VERSION, message)
   }
 }
 
-/** True for what may go well on another try: retriable codes, lost connections, missing answers. */
+/** True for retriable error codes, connection errors and timeouts. */
 export function isRetriableError(error: Error): boolean {
   if (error instanceof KafkaError) return error.isRetriable
   return error instanceof ConnectionError || error instanceof TimeoutError
 }
 
-/** The same for a request of a group's member: its epoch may have moved on, and the next heartbeat tells the new one. */
+/** Also retries STALE_MEMBER_EPOCH, because the next heartbeat returns the current epoch. */
 export function isRetriableForMember(error: Error): boolean {
   const isStale = error instanceof KafkaError && error.errorCode === ErrorCode.STALE_MEMBER_EPOCH
   return isStale || isRetriableError(error)
@@ -65,7 +66,7 @@ export function needsCoordinator(errorCode: number): boolean {
   return NEEDS_COORDINATOR.has(errorCode)
 }
 
-/** The first error among results, one that a retry does not help before the others. */
+/** Returns the first non-retriable error among the results, or else the first error. */
 export function firstProblem(
   results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[],
 ): KafkaError | null {

@@ -12,7 +12,7 @@ export interface BackoffOptions {
   readonly maxMs: number
 }
 
-/** Delay before the next try after `failures` (at least 1): doubles up to `maxMs`, give or take 20 % (KIP-580). */
+/** Exponential backoff up to `maxMs`, with 20% jitter (KIP-580). `failures` is at least 1. */
 export function backoffMs(failures: number, options: BackoffOptions, random: Random): number {
   const term = options.baseMs * 2 ** Math.min(failures - 1, 30)
   const jitter = 1 - JITTER + (2 * JITTER * random.below(JITTER_STEPS)) / JITTER_STEPS
@@ -20,12 +20,12 @@ export function backoffMs(failures: number, options: BackoffOptions, random: Ran
 }
 
 export interface RetryOptions<T> {
-  /** What is tried, for messages: `find coordinator of group "a"`. */
+  /** Names the operation in error messages, for example `fetch committed offsets`. */
   readonly what: string
   readonly clock: Clock
   readonly random: Random
   readonly backoff: BackoffOptions
-  /** All tries together, `Infinity` for no limit; the last error is the cause of the `TimeoutError`. */
+  /** The timeout for all attempts together, or `Infinity`. */
   readonly timeoutMs: number
   /** Default: `isRetriableError`. */
   readonly isRetriable?: (error: Error) => boolean
@@ -36,15 +36,14 @@ export interface RetryOptions<T> {
   readonly done: (error: Error | null, value: T | null) => void
 }
 
-/** An operation that can be given up. */
 export interface Cancellable {
-  /** Ends it with `error` unless it has ended. */
+  /** Fails the operation with `error`, unless it has already finished. */
   cancel(error?: Error): void
-  /** Ends it without a word. */
+  /** Stops the operation without calling `done`. */
   abandon(): void
 }
 
-/** Tries until it works, fails for good, or the time is over. `done` is called once. */
+/** Retries until success, a non-retriable error or the timeout. Calls `done` once. */
 export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   const { clock } = options
   const deadlineMs = clock.monoMs() + options.timeoutMs
@@ -97,7 +96,6 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   }
 }
 
-/** The `TimeoutError` of an operation, with the last thing that went wrong as its cause. */
 export function timedOut(what: string, timeoutMs: number, last: Error | null): TimeoutError {
   const why = last === null ? '' : `; the last try failed: ${last.message}`
   const error = new TimeoutError(`${what}: not done within ${Math.round(timeoutMs)} ms${why}`)
@@ -105,7 +103,7 @@ export function timedOut(what: string, timeoutMs: number, last: Error | null): T
   return error
 }
 
-/** A callback as a promise, for the outer edge. A success without a value is an assertion. */
+/** Converts a callback operation to a promise. A successful operation must supply a value. */
 export function asPromise<T>(
   start: (done: (error: Error | null, value: T | null) => void) => void,
 ): Promise<T> {

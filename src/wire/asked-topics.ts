@@ -15,7 +15,7 @@ const NOTHING: Collect = () => undefined
 
 const compiled = new WeakMap<object, Collect>()
 
-/** The topics that a decoded request, or a struct within it, names. */
+/** Returns the topics named by a decoded request or by a struct within it. */
 export function askedTopics(schema: Pick<Field, 'fields'>, request: unknown): AskedTopic[] {
   let collect = compiled.get(schema)
   if (collect === undefined) {

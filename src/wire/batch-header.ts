@@ -4,9 +4,8 @@ import { crc32c } from './crc32c.ts'
 import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
 
-/** Bytes before the first record. */
 export const BATCH_HEADER_BYTES = 61
-/** Base offset and length: what `batchLength` does not count. */
+/** The size of the base offset and length fields, which `batchLength` excludes. */
 export const LOG_OVERHEAD_BYTES = 12
 export const BATCH_MAGIC = 2
 
@@ -23,18 +22,18 @@ export const CODEC_MASK = 0b111
 export const LOG_APPEND_TIME_BIT = 1 << 3
 export const TRANSACTIONAL_BIT = 1 << 4
 export const CONTROL_BIT = 1 << 5
-/** Only the cleaner of a compacted log sets it: the base timestamp is a delete horizon (KIP-534). */
+/** Set by the log cleaner when the base timestamp is the delete horizon (KIP-534). */
 export const DELETE_HORIZON_BIT = 1 << 6
 
-/** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd; other values can stand in a batch but not be read. */
+/** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. A batch with any other value cannot be decoded. */
 export type CodecId = 0 | 1 | 2 | 3 | 4
 
-/** The fixed part of a v2 batch. */
+/** The header of a v2 record batch. */
 export interface BatchHeader {
   readonly baseOffset: number
-  /** As on the wire: the bytes after this field. */
+  /** The wire value: the number of bytes after this field. */
   readonly batchLength: number
-  /** The whole batch. */
+  /** The total size, including the header. */
   readonly sizeBytes: number
   readonly partitionLeaderEpoch: number
   readonly magic: number
@@ -47,10 +46,10 @@ export interface BatchHeader {
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
-  /** -1 without a base sequence; wraps from 2^31 - 1 to 0. */
+  /** -1 if there is no base sequence. Wraps from 2^31 - 1 to 0. */
   readonly lastSequence: number
   readonly recordCount: number
-  /** 0 to 4 are known codecs. */
+  /** A `CodecId`, unless the batch is invalid. */
   readonly codec: number
   /** 0 CreateTime, 1 LogAppendTime. */
   readonly timestampType: 0 | 1
@@ -59,8 +58,8 @@ export interface BatchHeader {
 }
 
 /**
- * Reads the header at `position`; the records need not be there. Throws `WireError` when fewer than
- * 61 bytes remain, the magic is not 2 or a field is illegal. The CRC is not checked.
+ * Reads only the header at `position`, without checking the CRC. Throws `WireError` if fewer than
+ * 61 bytes remain, the magic is not 2 or a field is invalid.
  */
 export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
   const reader = new Reader(buffer, position)
@@ -110,17 +109,17 @@ export function batchBaseOffset(buffer: Buffer, position: number): number {
   return checkBaseOffset(new Reader(buffer, position).int64())
 }
 
-/** Size of the whole batch as its first 12 bytes tell. */
+/** Returns the total size of a batch from its first 12 bytes. */
 export function batchSizeBytes(buffer: Buffer, position: number): number {
   return LOG_OVERHEAD_BYTES + buffer.readInt32BE(position + 8)
 }
 
-/** Stands at the same place in batches and in the messages of magic 0 and 1. */
+/** The magic byte is at the same position in all message formats. */
 export function batchMagic(buffer: Buffer, position: number): number {
   return buffer.readInt8(position + MAGIC_AT)
 }
 
-/** Codec, timestamp type and flags of a batch of magic 2, of which 61 bytes are there. */
+/** Requires a complete v2 header. */
 export function batchAttributes(buffer: Buffer, position: number): number {
   return buffer.readInt16BE(position + ATTRIBUTES_AT)
 }
@@ -146,7 +145,7 @@ export function exactMaxTimestamp(buffer: Buffer, position: number): ExactInt64 
   return new Reader(buffer, position + MAX_TIMESTAMP_AT).exactInt64()
 }
 
-/** Gives a batch its place in the log. Both fields lie outside of the CRC. */
+/** Sets the base offset and leader epoch. The CRC covers neither field. */
 export function patchBatch(
   buffer: Buffer,
   position: number,
@@ -157,7 +156,7 @@ export function patchBatch(
   buffer.writeInt32BE(leaderEpoch, position + LEADER_EPOCH_AT)
 }
 
-/** Makes `timestampMs` the time of every record of the batch (LogAppendTime) and renews the CRC. */
+/** Sets the timestamp type to LogAppendTime and the max timestamp, and recomputes the CRC. */
 export function setLogAppendTime(buffer: Buffer, position: number, timestampMs: number): void {
   const attributes = buffer.readInt16BE(position + ATTRIBUTES_AT) | LOG_APPEND_TIME_BIT
   buffer.writeInt16BE(attributes, position + ATTRIBUTES_AT)
@@ -165,7 +164,7 @@ export function setLogAppendTime(buffer: Buffer, position: number, timestampMs: 
   buffer.writeUInt32BE(batchCrc(buffer, position), position + CRC_AT)
 }
 
-/** Gives every record of the batch its own time (CreateTime), the largest of which is `maxTimestamp`; renews the CRC. */
+/** Sets the timestamp type to CreateTime and the max timestamp, and recomputes the CRC. */
 export function setCreateTime(buffer: Buffer, position: number, maxTimestamp: ExactInt64): void {
   const attributes = buffer.readInt16BE(position + ATTRIBUTES_AT) & ~LOG_APPEND_TIME_BIT
   buffer.writeInt16BE(attributes, position + ATTRIBUTES_AT)
@@ -173,7 +172,7 @@ export function setCreateTime(buffer: Buffer, position: number, maxTimestamp: Ex
   buffer.writeUInt32BE(batchCrc(buffer, position), position + CRC_AT)
 }
 
-/** False also when the batch is not whole. */
+/** Also returns false for a truncated batch. */
 export function isBatchCrcValid(buffer: Buffer, position: number): boolean {
   if (buffer.length - position < BATCH_HEADER_BYTES) return false
   const sizeBytes = batchSizeBytes(buffer, position)
@@ -182,8 +181,8 @@ export function isBatchCrcValid(buffer: Buffer, position: number): boolean {
 }
 
 /**
- * Visits the batches of `buffer` in order. Stops before a batch that is cut at the end, as Fetch
- * answers may have; throws `WireError` for a header that is illegal.
+ * Visits the batches in order and ignores a truncated last batch, which Fetch responses may
+ * contain. Throws `WireError` for an invalid header.
  */
 export function forEachBatch(
   buffer: Buffer,
@@ -199,14 +198,14 @@ export function forEachBatch(
 }
 
 /**
- * When the tombstones of the batch, or the marker that it is, may go from a compacted log; null while that is not
- * decided. Timestamps of records count from it as from any base timestamp.
+ * Returns when compaction may remove the batch's tombstones or transaction marker, or null if that
+ * is not set. Record timestamp deltas are relative to this value.
  */
 export function deleteHorizonMsOf(header: BatchHeader): number | null {
   return (header.attributes & DELETE_HORIZON_BIT) === 0 ? null : header.baseTimestamp
 }
 
-/** Everything of a header that a new batch decides; the rest follows. */
+/** The header fields that cannot be derived from other fields or from the records. */
 export type BatchHeaderInput = Pick<
   BatchHeader,
   | 'baseOffset'
@@ -219,7 +218,7 @@ export type BatchHeaderInput = Pick<
   | 'recordCount'
 > & { readonly baseTimestamp: ExactInt64; readonly maxTimestamp: ExactInt64 }
 
-/** One buffer with header, CRC and the encoded records. */
+/** Builds a batch, including its CRC, from a header and encoded records. */
 export function assembleBatch(header: BatchHeaderInput, records: readonly Buffer[]): Buffer {
   const recordBytes = records.reduce((sum, chunk) => sum + chunk.length, 0)
   const writer = new Writer(BATCH_HEADER_BYTES + recordBytes)

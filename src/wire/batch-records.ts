@@ -17,7 +17,7 @@ import { Reader } from './reader.ts'
 import { varintBytes, varlongBytes } from './varint.ts'
 import { Writer } from './writer.ts'
 
-/** A record without key, value and headers takes this much. */
+/** The size of a record with no key, value or headers. */
 const RECORD_BYTES_MIN = 7
 const HEADER_BYTES_MIN = 2
 const ATTRIBUTES_BYTES = 1
@@ -31,29 +31,27 @@ export interface RecordInput {
   readonly key: Buffer | null
   readonly value: Buffer | null
   readonly headers?: readonly RecordHeader[]
-  /** The batch's timestamp when left out. */
+  /** Default: the batch's `timestampMs`. */
   readonly timestampMs?: number
   /** Overrides `timestampMs`, for values beyond 2^53. */
   readonly exactTimestamp?: bigint
 }
 
 export interface BatchInput {
-  /** At least one. */
+  /** Must not be empty. */
   readonly records: readonly RecordInput[]
   readonly timestampMs: number
-  /** 0. */
+  /** Default: 0. */
   readonly baseOffset?: number
-  /** -1. */
+  /** Default: -1. */
   readonly partitionLeaderEpoch?: number
-  /** None. */
+  /** Default: no compression. */
   readonly codec?: CodecId
-  /** The codec's default. */
+  /** Default: the codec's default level. */
   readonly compressionLevel?: number
-  /** -1. */
+  /** Default: -1, as for `producerEpoch` and `baseSequence`. */
   readonly producerId?: number
-  /** -1. */
   readonly producerEpoch?: number
-  /** -1. */
   readonly baseSequence?: number
   readonly isTransactional?: boolean
   readonly isControl?: boolean
@@ -61,7 +59,7 @@ export interface BatchInput {
 
 export interface DecodedRecord {
   readonly offset: number
-  /** The batch's maximum when its timestamp type is LogAppendTime. */
+  /** With LogAppendTime, this is the batch's max timestamp. */
   readonly timestampMs: number
   /** Present only beyond 2^53, where `timestampMs` is rounded. */
   readonly exactTimestamp?: bigint
@@ -74,7 +72,7 @@ export function exactTimestampOf(record: DecodedRecord): ExactInt64 {
   return record.exactTimestamp ?? record.timestampMs
 }
 
-/** A v2 batch of consecutive offsets. */
+/** Encodes a v2 batch with consecutive offsets. */
 export function writeBatch(input: BatchInput): Buffer {
   const { records, codec = 0 } = input
   assert(records.length > 0, 'a batch needs at least one record')
@@ -104,9 +102,9 @@ export function writeBatch(input: BatchInput): Buffer {
 }
 
 /**
- * The batch of `header` with only some of its records, as compaction leaves it: offsets, sequences, epochs and codec
- * stay, so that a producer's last sequence can still be told from it. A `deleteHorizonMs` becomes the base
- * timestamp (KIP-534). Without records nothing is left but a header, which is never compressed.
+ * Rewrites a batch with the records that compaction retains. Offsets, sequences, epochs and the
+ * codec are preserved, so producer state can still be rebuilt. `deleteHorizonMs` becomes the base
+ * timestamp (KIP-534). An empty batch is only a header and is never compressed.
  */
 export function rewriteBatch(
   header: BatchHeader,
@@ -143,8 +141,8 @@ export function rewriteBatch(
 }
 
 /**
- * The records of the batch at `position`, decompressed. Keys and values share memory with the batch
- * or with what was decompressed. Throws `WireError` for anything illegal; does not check the CRC.
+ * Decodes the records of the batch at `position`. Keys and values share memory with the batch or
+ * its decompressed copy. Throws `WireError` for invalid data, but does not check the CRC.
  */
 export function readRecords(buffer: Buffer, position: number): DecodedRecord[] {
   const header = readBatchHeader(buffer, position)

@@ -3,7 +3,7 @@ import { WireError } from '../base/errors.ts'
 import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
 
-/** What a record of a control batch says. Others exist in newer logs and must be ignored. */
+/** The known control record types. Readers must ignore unknown types. */
 export const ControlType = {
   ABORT: 0,
   COMMIT: 1,
@@ -19,7 +19,7 @@ export type ControlType = (typeof ControlType)[keyof typeof ControlType]
 const KEY_VERSION = 0
 const END_TXN_VERSION = 0
 
-/** A record for a batch with `isControl`; its key is int16 version 0 and int16 type. */
+/** Builds a record for a control batch. The key is an int16 version (0) and an int16 type. */
 export function controlRecord(type: ControlType, value: Buffer): RecordInput {
   const writer = new Writer(4)
   writer.int16(KEY_VERSION)
@@ -27,7 +27,7 @@ export function controlRecord(type: ControlType, value: Buffer): RecordInput {
   return { key: writer.toBuffer(), value }
 }
 
-/** The marker that ends a transaction; its batch is transactional and carries the producer's id. */
+/** Builds a transaction marker. Its batch must be transactional and carry the producer ID. */
 export function endTxnMarkerRecord(isCommit: boolean, coordinatorEpoch: number): RecordInput {
   const writer = new Writer(6)
   writer.int16(END_TXN_VERSION)
@@ -35,7 +35,7 @@ export function endTxnMarkerRecord(isCommit: boolean, coordinatorEpoch: number):
   return controlRecord(isCommit ? ControlType.COMMIT : ControlType.ABORT, writer.toBuffer())
 }
 
-/** The type in a control record's key; compare with `ControlType`, it may be none of them. */
+/** Returns the type in a control record's key, which may not be a known `ControlType`. */
 export function controlTypeOf(record: Pick<DecodedRecord, 'key'>): number {
   if (record.key === null) throw new WireError('a control record without a key')
   const reader = new Reader(record.key)
@@ -43,7 +43,6 @@ export function controlTypeOf(record: Pick<DecodedRecord, 'key'>): number {
   return reader.int16()
 }
 
-/** The coordinator epoch in the value of an ABORT or COMMIT marker. */
 export function endTxnCoordinatorEpoch(record: Pick<DecodedRecord, 'value'>): number {
   if (record.value === null) throw new WireError('an end transaction marker without a value')
   const reader = new Reader(record.value)

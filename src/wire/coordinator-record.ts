@@ -6,7 +6,7 @@ import { Writer } from './writer.ts'
 
 const KEY_VERSION = 0
 
-/** Key of a record in `__consumer_offsets` and its like: the record type as int16, then the body. */
+/** Encodes a key for a topic such as `__consumer_offsets`: an int16 record type, then the body. */
 export function encodeCoordinatorKey<T>(
   schema: MessageSchema<T>,
   value: NoInfer<Input<T>>,
@@ -14,7 +14,7 @@ export function encodeCoordinatorKey<T>(
   return encodePrefixed(schema, schema.apiKey, KEY_VERSION, value)
 }
 
-/** Value of such a record: its version as int16, then the body. */
+/** Encodes a value: an int16 version, then the body. */
 export function encodeCoordinatorValue<T>(
   schema: MessageSchema<T>,
   version: number,
@@ -23,12 +23,11 @@ export function encodeCoordinatorValue<T>(
   return encodePrefixed(schema, version, version, value)
 }
 
-/** The record type that a key begins with. */
 export function coordinatorKeyType(key: Buffer): number {
   return new Reader(key).int16()
 }
 
-/** Throws `WireError`, also when the key is of another record type. */
+/** Throws `WireError` if the key is malformed or has a different record type. */
 export function decodeCoordinatorKey<T>(schema: MessageSchema<T>, key: Buffer): T {
   const reader = new Reader(key)
   const type = reader.int16()
@@ -36,7 +35,7 @@ export function decodeCoordinatorKey<T>(schema: MessageSchema<T>, key: Buffer): 
   return decodeMessage(schema, KEY_VERSION, reader)
 }
 
-/** Throws `WireError`, also for a version that the table does not have. */
+/** Throws `WireError` if the value is malformed or has an unknown version. */
 export function decodeCoordinatorValue<T>(schema: MessageSchema<T>, value: Buffer): T {
   const reader = new Reader(value)
   return decodeMessage(schema, reader.int16(), reader)

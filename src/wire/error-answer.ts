@@ -3,20 +3,21 @@ import type { Api, Field, Input, MessageSchema } from './schema.ts'
 import type { Struct } from './topic-layout.ts'
 
 export const ERROR_CODE = /^(partition|acknowledge)?errorCode$/i
-/** What an element of a request and that of its answer are about; other fields may have the same name by chance. */
+/** Matches the fields that identify an element. Other fields may share a name by coincidence. */
 const KEY = /(id|name|index|type|key)$/i
-/** Names that a request and its answer use for the same thing. */
+/** Field names that requests and responses use interchangeably. */
 const SYNONYMS = [
   ['name', 'topic', 'topicName'],
   ['partition', 'partitionIndex', 'index', 'partitionId'],
 ]
-/** The code at the top of these answers is that of the session or of the whole answer; partitions have their own. */
+/** APIs that report errors per topic or partition, and only session errors at the top level. */
 const CODES_WITHIN = new Set(['Fetch', 'ShareFetch', 'ShareAcknowledge', 'Metadata'])
 const SESSION_ERRORS = /SESSION/
 
 /**
- * The answer that refuses all of a decoded request with one error, found by the tables: the code stands wherever the
- * answer has one, for each group, topic and partition that the request names; everything else has its default.
+ * Builds a response that fails an entire request, like Java's `getErrorResponse`. Every error code
+ * field is set, for each group, topic and partition in the request. Other fields keep their
+ * defaults.
  */
 export function errorAnswer<Req, Res>(
   api: Api<Req, Res>,
@@ -44,7 +45,7 @@ class AnswerMaker {
     this.#code = code
   }
 
-  /** One level of the answer, beside the level of the request that it answers. */
+  /** Builds one level of the response from the corresponding level of the request. */
   struct(fields: readonly Field[], asked: readonly Field[], value: Struct): Struct {
     const answer: Record<string, unknown> = {}
     for (const field of fields) {
@@ -74,7 +75,7 @@ class AnswerMaker {
   }
 }
 
-/** What says which group, topic or partition an element is about. */
+/** Copies the fields that identify the group, topic or partition. */
 function keysOf(fields: readonly Field[], asked: Struct, version: number): Struct {
   const keys: Record<string, unknown> = {}
   for (const field of fields) {
@@ -84,7 +85,7 @@ function keysOf(fields: readonly Field[], asked: Struct, version: number): Struc
       (KEY.test(field.name) ? [field.name] : [])
     const name = synonyms.find((each) => asked[each] !== undefined)
     if (name === undefined) continue
-    // A topic that is asked for by its id has no name, and not every version can say so.
+    // A topic requested by ID has a null name, which not every response version allows.
     if (asked[name] !== null || isInVersions(field.nullable, version)) {
       keys[field.name] = asked[name]
     }
@@ -92,7 +93,7 @@ function keysOf(fields: readonly Field[], asked: Struct, version: number): Struc
   return keys
 }
 
-/** The request names it by a bare number or text: the first field of that type has it. */
+/** If the request element is a plain number or string, it goes in the first field of that type. */
 function keyOf(fields: readonly Field[], element: unknown): Struct {
   const type = typeof element === 'number' ? 'int32' : 'string'
   const field = fields.find((each) => each.type === type && !/message$/i.test(each.name))
@@ -113,7 +114,7 @@ const NO_CODES: readonly number[] = []
 
 const compiled = new WeakMap<MessageSchema<unknown>, Find>()
 
-/** The different error codes in an answer, without 0, in the order in which they stand there. */
+/** Returns the distinct non-zero error codes of a response, in order of appearance. */
 export function errorCodesIn(schema: MessageSchema<unknown>, answer: unknown): readonly number[] {
   let find = compiled.get(schema)
   if (find === undefined) {

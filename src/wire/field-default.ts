@@ -3,7 +3,7 @@ import { ZERO_UUID } from '../base/uuid.ts'
 
 export const EMPTY_BYTES = Buffer.alloc(0)
 
-/** Is `version` inside a range of Kafka's tables (`3+`, `0-12`, `2`)? */
+/** Tests a version against a range in Kafka's schema syntax, such as `3+`, `0-12` or `2`. */
 export function isInVersions(range: string | undefined, version: number): boolean {
   if (range === undefined || range === 'none') return false
   const [low, high] = range.split('-')
@@ -20,7 +20,7 @@ export function isBytes(field: Field): boolean {
   return field.type === 'bytes' || field.type === 'records'
 }
 
-/** The default of a field that is neither array, bytes nor struct. */
+/** Returns the default of a field that is not an array, bytes or a struct. */
 export function scalarDefault(field: Field): number | bigint | string | boolean | null {
   if (field.default !== undefined) return field.default
   if (field.type === 'string') return ''
@@ -30,7 +30,7 @@ export function scalarDefault(field: Field): number | bigint | string | boolean 
   return 0
 }
 
-/** A fresh default value of a field. */
+/** Returns a new instance of the field's default value. */
 export function defaultOf(field: Field): unknown {
   if (field.default === null) return null
   if (isArray(field)) return []
@@ -39,14 +39,13 @@ export function defaultOf(field: Field): unknown {
   return scalarDefault(field)
 }
 
-/** A fresh object with every field at its default. */
 export function defaultStruct(fields: readonly Field[]): Record<string, unknown> {
   const struct: Record<string, unknown> = {}
   for (const field of fields) struct[field.name] = defaultOf(field)
   return struct
 }
 
-/** Does `value` (undefined for left out) say the same as the default of the field? */
+/** Whether `value` is undefined or equals the field's default. */
 export function isDefault(field: Field, value: unknown): boolean {
   if (value === undefined) return true
   if (field.default === null || value === null) return field.default === null && value === null

@@ -2,7 +2,7 @@ import { WireError } from '../base/errors.ts'
 
 const SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
-/** Up to this size the room for a whole frame is made at once; beyond it as its bytes arrive. */
+/** Frames up to this size are allocated in full. Larger buffers grow as the data arrives. */
 const TRUSTED_BYTES = 1024 * 1024
 /** The record type and major version that start a TLS record. */
 const TLS_HANDSHAKE = 0x1603
@@ -10,17 +10,17 @@ const TLS_ALERT = 0x1503
 const HTTP_METHOD = /^(GET |HEAD|POST|PUT |DELE|CONN|OPTI|TRAC|PATC|PRI )$/
 
 /**
- * Cuts a stream of bytes into frames: an int32 size, then that many bytes. Frames are given without
- * the size and in order, one call each. A frame that lies inside one chunk shares memory with it; a
- * frame of several chunks is gathered in a buffer of its own, which grows by doubling.
+ * Splits a byte stream into frames with an int32 size prefix, and passes each to `onFrame` without
+ * the prefix. A frame within one chunk shares that chunk's memory. A frame that spans chunks is
+ * copied into a buffer that grows by doubling.
  */
 export class FrameCutter {
   private readonly maxFrameBytes: number
   private readonly onFrame: (frame: Buffer) => void
-  /** The first bytes, size included, of a frame that did not end in the chunks so far. */
+  /** The bytes received so far of an incomplete frame, including the size prefix. */
   private partial = NOTHING
   private partialBytes = 0
-  /** Size and frame together; only the size's own bytes while it is not known. */
+  /** The frame size including the prefix, or only the prefix size until that has been read. */
   private neededBytes = SIZE_BYTES
 
   constructor(maxFrameBytes: number, onFrame: (frame: Buffer) => void) {
@@ -28,24 +28,24 @@ export class FrameCutter {
     this.onFrame = onFrame
   }
 
-  /** What has come of the unfinished frame. */
+  /** The number of bytes received of the incomplete frame. */
   get heldBytes(): number {
     return this.partialBytes
   }
 
-  /** What the unfinished frame will be in the end, as far as that is known. */
+  /** The expected total size of the incomplete frame, as far as it is known. */
   get frameBytes(): number {
     return this.neededBytes
   }
 
-  /** Lets go of the unfinished frame. */
+  /** Drops the incomplete frame. */
   discard(): void {
     this.partial = NOTHING
     this.partialBytes = 0
     this.neededBytes = SIZE_BYTES
   }
 
-  /** Throws `WireError` on a size below 0 or above the limit; the stream is then of no more use. */
+  /** Throws `WireError` if a size is negative or above the limit. The stream is then unusable. */
   push(chunk: Buffer): void {
     let position = 0
     while (position < chunk.length) {
@@ -54,7 +54,7 @@ export class FrameCutter {
     }
   }
 
-  /** Takes a whole frame, or all that is left, from the chunk; returns how many bytes it took. */
+  /** Consumes one frame or the rest of the chunk, and returns the number of bytes consumed. */
   private cutFrom(chunk: Buffer, position: number): number {
     const available = chunk.length - position
     if (available >= SIZE_BYTES) {

@@ -7,7 +7,7 @@ import { Reader } from './reader.ts'
 const CODEC_MASK = 0b111
 const LOG_APPEND_TIME_BIT = 1 << 3
 const NO_TIMESTAMP = -1
-/** A compressed message holds plain ones only. */
+/** Compressed messages cannot be nested. */
 const DEPTH_MAX = 1
 
 interface LegacyMessage {
@@ -20,8 +20,8 @@ interface LegacyMessage {
 }
 
 /**
- * The records of a set of messages of magic 0 and 1, which old brokers left on disk; compressed ones
- * are opened. A message cut at the end is left out. Throws `WireError`, also for a wrong CRC.
+ * Decodes and decompresses a message set with magic 0 or 1, ignoring a truncated last message.
+ * Throws `WireError` for invalid data or a CRC mismatch.
  */
 export function readLegacyMessageSet(buffer: Buffer): DecodedRecord[] {
   return readMessages(buffer, 0).map(({ offset, timestampMs, key, value }) => ({
@@ -61,7 +61,7 @@ function readMessage(offset: number, bytes: Buffer): LegacyMessage {
   return { offset, magic, attributes, timestampMs, key, value }
 }
 
-/** With magic 1 inner offsets are relative and the wrapper has the absolute offset of the last. */
+/** With magic 1, inner offsets are relative and the wrapper has the last one's absolute offset. */
 function readWrapped(wrapper: LegacyMessage, depth: number): LegacyMessage[] {
   if (depth >= DEPTH_MAX) throw new WireError('a compressed message inside a compressed message')
   if (wrapper.value === null) throw new WireError('a compressed message without a value')

@@ -6,7 +6,7 @@ import { metadataRecordSchemas } from './records/metadata.ts'
 import { decodeFromBuffer, decodeMessage, encodeMessage, encodeToBuffer } from './schema.ts'
 import { Writer } from './writer.ts'
 
-/** The only layout of values in the metadata log: frame version, record type, record version, body. */
+/** A metadata record value consists of the frame version, record type, record version and body. */
 const FRAME_VERSION = 1
 
 const typeByKey = new Map<number, MetadataRecordType>(
@@ -16,7 +16,7 @@ const typeByKey = new Map<number, MetadataRecordType>(
   ]),
 )
 
-/** A record with every field that `data` leaves out at its default; `version` is by default the newest. */
+/** Creates a record, by default in the latest version, with defaults for the omitted fields. */
 export function metadataRecord<Type extends MetadataRecordType>(
   type: Type,
   data: Input<MetadataRecordTypes[Type]>,
@@ -27,7 +27,7 @@ export function metadataRecord<Type extends MetadataRecordType>(
   return recordOf(type, version, filled)
 }
 
-/** The value of a batch record in `__cluster_metadata`; its key is null. */
+/** Encodes the value of a `__cluster_metadata` record. Such records have a null key. */
 export function encodeMetadataRecord(record: MetadataRecord): Buffer {
   const schema = schemaOf(record.type)
   const writer = new Writer()
@@ -38,7 +38,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
   return writer.toBuffer()
 }
 
-/** Throws `WireError` for an unknown frame, type or version and for bytes that are left over. */
+/** Throws `WireError` for an unknown frame version, type or version, or for trailing bytes. */
 export function decodeMetadataRecord(value: Buffer): MetadataRecord {
   const reader = new Reader(value)
   const frameVersion = reader.unsignedVarint()
@@ -58,7 +58,7 @@ function schemaOf(type: MetadataRecordType): MessageSchema<unknown> {
   return metadataRecordSchemas[type]
 }
 
-/** The schema was chosen by `type`, so the data is of its object type. */
+/** The cast is safe because `data` was decoded with the schema for `type`. */
 function recordOf(type: MetadataRecordType, version: number, data: unknown): MetadataRecord {
   return { type, version, data } as MetadataRecord
 }

@@ -23,7 +23,7 @@ export function murmur2(bytes: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** The partition that Java's default partitioner gives a record with this key. */
+/** Returns the partition that Java's default partitioner chooses for this key. */
 export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & POSITIVE_MASK) % partitionCount
 }

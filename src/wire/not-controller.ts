@@ -1,8 +1,8 @@
 import { ErrorCode } from './error-codes.ts'
 
 /**
- * Whether a response says NOT_CONTROLLER anywhere, also in the answer about a single topic (Kafka's
- * `errorCounts`): then the node that sent it was no longer the active controller, and another has to be asked.
+ * Whether a response contains NOT_CONTROLLER at any level, as found by Kafka's `errorCounts`. If
+ * so, the request must be retried on the new active controller.
  */
 export function saysNotController(response: unknown): boolean {
   if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return false

@@ -1,5 +1,5 @@
-// Fails some topics or partitions of a request and leaves the others alone, for any API whose
-// response has an error code per topic or partition. Driven by the message tables.
+// Fails selected topics or partitions of a request, for any API whose response has an error code
+// per topic or partition. The message schemas determine where the codes go.
 import { askedTopics } from './asked-topics.ts'
 import { ERROR_CODE, hasErrorCode } from './error-answer.ts'
 import { isArray, isInVersions } from './field-default.ts'
@@ -15,7 +15,7 @@ import {
   type Struct,
 } from './topic-layout.ts'
 
-/** The error code for a partition, or with null for a whole topic; undefined to leave it alone. */
+/** Returns the error code for a partition (null: the entire topic), or undefined for no error. */
 export type ErrorFor = (topic: AskedTopic, partition: number | null) => number | undefined
 
 type Schema = Pick<Field, 'fields'>
@@ -72,7 +72,7 @@ export class ErrorMerger {
     this.#errorFor = errorFor
   }
 
-  /** `request` is the whole request, whose order the topics and partitions then follow. */
+  /** `request` is the original request, which determines the order of topics and partitions. */
   merge(schema: { request: Schema; response: Schema }, request: Struct, response: Struct): Struct {
     const merged = { ...response }
     for (const field of this.#fieldsOf(schema.response).filter(isArray)) {
@@ -111,7 +111,7 @@ export class ErrorMerger {
     return [...merged, ...others]
   }
 
-  /** Null if nothing of the topic fails. */
+  /** Returns null if neither the topic nor any of its partitions fails. */
   #topic(field: Field, topic: AskedTopic, results: readonly Struct[]): Struct | null {
     const layout = layoutOf(field)
     const { partitions, partitionIndex } = layout

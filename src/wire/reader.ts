@@ -5,15 +5,14 @@ import { SHORT_TEXT_MAX, shortText } from './short-text.ts'
 import { readUuid } from './uuid-bytes.ts'
 
 const TWO_32 = 0x1_0000_0000
-/** High halves outside of this range cannot belong to a safe integer. */
+/** A safe integer's high 32 bits are within this range. */
 const SAFE_HIGH_MAX = 0x1f_ffff
 const SAFE_HIGH_MIN = -0x20_0000
 const STRING_BYTES_MAX = 0x7fff
 
 /**
- * Reads Kafka's primitive types from a part of a buffer. Every verb checks what remains and throws
- * `WireError` when the bytes are short or illegal, so no answer is ever made of bytes beyond `end`.
- * `bytes` and `records` share memory with the buffer.
+ * Reads Kafka's primitive types from a range of a buffer. Every method throws `WireError` for
+ * invalid data or a read past `end`. Returned buffers share memory with the source.
  */
 export class Reader {
   readonly buffer: Buffer
@@ -33,7 +32,7 @@ export class Reader {
     return this.end - this.position
   }
 
-  /** Moves over `count` bytes and returns where they begin. */
+  /** Skips `count` bytes and returns their start position. */
   advance(count: number): number {
     const at = this.position
     if (count < 0 || count > this.end - at) throw short(count, this.end - at)
@@ -91,7 +90,7 @@ export class Reader {
     return joinHalves(high, this.int32() >>> 0)
   }
 
-  /** All 64 bits, as a signed integer. */
+  /** Reads an int64 as a bigint. */
   bits64(): bigint {
     return this.buffer.readBigInt64BE(this.advance(8))
   }
@@ -115,13 +114,13 @@ export class Reader {
     throw new WireError('a varint of more than 5 bytes')
   }
 
-  /** Zigzag, 32 bits; only inside records. */
+  /** Reads a zigzag-encoded int32, as used in records. */
   varint(): number {
     const raw = this.unsignedVarint()
     return (raw >>> 1) ^ -(raw & 1)
   }
 
-  /** Zigzag, 64 bits; only inside records. */
+  /** Reads a zigzag-encoded int64, as used in records. */
   varlong(): ExactInt64 {
     let low = 0
     let high = 0
@@ -138,13 +137,12 @@ export class Reader {
     throw new WireError('a varlong of more than 10 bytes')
   }
 
-  /** `count` bytes that share memory with the buffer. */
   bytes(count: number): Buffer {
     const at = this.advance(count)
     return this.buffer.subarray(at, at + count)
   }
 
-  /** `count` bytes as UTF-8. */
+  /** Decodes `count` bytes as UTF-8. */
   text(count: number): string {
     const at = this.advance(count)
     if (count <= SHORT_TEXT_MAX) return shortText(this.buffer, at, count)
@@ -196,7 +194,7 @@ export class Reader {
     return length < 0 ? null : this.bytes(length)
   }
 
-  /** Element count of an array, -1 for null; refused when that many elements cannot follow. */
+  /** Returns -1 for a null array. Throws if the elements cannot fit in the remaining bytes. */
   arrayLength(elementBytesMin: number): number {
     return this.checkCount(this.int32(), elementBytesMin)
   }
@@ -205,7 +203,7 @@ export class Reader {
     return this.checkCount(this.unsignedVarint() - 1, elementBytesMin)
   }
 
-  /** Reads over a tag section of which no tag is known. */
+  /** Skips all tagged fields. */
   skipTags(): void {
     for (let left = this.unsignedVarint(); left > 0; left -= 1) {
       this.unsignedVarint()

@@ -1,4 +1,6 @@
-/** Record batches (magic 2): KIP-98. A batch stays bytes; only its header is looked at on the way. */
+/**
+ * Record batches with magic 2 (KIP-98). Most code handles them as bytes and reads only the header.
+ */
 export type { BatchHeader, CodecId } from './batch-header.ts'
 export type { BatchInput, DecodedRecord, RecordHeader, RecordInput } from './batch-records.ts'
 export {

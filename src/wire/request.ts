@@ -12,7 +12,7 @@ export interface DecodedRequestHeader {
   readonly apiVersion: number
   readonly correlationId: number
   readonly clientId: string | null
-  /** Stands at the first byte of the body. */
+  /** Positioned at the start of the body. */
   readonly reader: Reader
 }
 
@@ -21,7 +21,7 @@ export interface DecodedResponse<Res> {
   readonly body: Res
 }
 
-/** A request with its header and the size before it, ready to be sent. */
+/** Encodes a request, including the size prefix and header. */
 export function encodeRequest<Req, Res>(
   api: Api<Req, Res>,
   version: number,
@@ -38,8 +38,8 @@ export function encodeRequest<Req, Res>(
 }
 
 /**
- * The header of a request. Versions newer than the tables know are taken as flexible, as ApiVersions
- * requires; the header of an unknown api key as not flexible. Throws `WireError`.
+ * Versions newer than the schemas are assumed to be flexible, as ApiVersions requires, and unknown
+ * API keys are assumed not to be. Throws `WireError`.
  */
 export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   const reader = new Reader(frame)
@@ -51,7 +51,7 @@ export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   return { apiKey, apiVersion, correlationId, clientId, reader }
 }
 
-/** A response with its header and the size before it, ready to be sent. */
+/** Encodes a response, including the size prefix and header. */
 export function encodeResponse<Req, Res>(
   api: Api<Req, Res>,
   version: number,
@@ -65,7 +65,7 @@ export function encodeResponse<Req, Res>(
   return writer.toFrame()
 }
 
-/** The response in a frame whose request had this api and version. Throws `WireError`. */
+/** Decodes a response frame for the API and version of its request. Throws `WireError`. */
 export function decodeResponse<Req, Res>(
   api: Api<Req, Res>,
   version: number,
@@ -75,7 +75,7 @@ export function decodeResponse<Req, Res>(
   return { correlationId, body: decodeMessage(api.response, version, reader) }
 }
 
-/** The header of a response; the reader stands at the first byte of the body. */
+/** The returned reader is positioned at the start of the body. */
 export function decodeResponseHeader(
   api: Api<unknown, unknown>,
   version: number,
@@ -87,12 +87,12 @@ export function decodeResponseHeader(
   return { correlationId, reader }
 }
 
-/** The correlation id of a response frame, whatever its api. */
+/** Reads the correlation ID of a response frame of any API. */
 export function correlationIdOf(frame: Buffer): number {
   return new Reader(frame).int32()
 }
 
-/** ApiVersions answers always have the first header: the client does not know the versions yet. */
+/** ApiVersions always uses response header v0, because no version has been negotiated yet. */
 function responseHeaderVersion(api: Api<unknown, unknown>, version: number): 0 | 1 {
   return api.key !== API_VERSIONS_KEY && isFlexible(api.response, version) ? 1 : 0
 }

@@ -11,7 +11,9 @@ import {
   scalarDefault,
 } from './field-default.ts'
 
-/** Wire size of the fixed-size primitives; the name is also the verb of reader and writer. */
+/**
+ * The sizes of the fixed-size types. Except for `bool`, each is also a Reader and Writer method.
+ */
 const FIXED_BYTES: Readonly<Record<string, number>> = {
   bool: 1,
   int8: 1,
@@ -27,9 +29,9 @@ const FIXED_BYTES: Readonly<Record<string, number>> = {
 }
 
 /**
- * Turns a table into the source of an encoder and a decoder for one version and compiles it: no
- * version or type is looked at any more when messages pass. The source is made of nothing but our
- * own tables, never of what came over the wire. Every struct becomes one pair of functions.
+ * Generates and compiles an encoder and a decoder for one version of a schema, so that no version
+ * or type checks remain at run time. Each struct becomes one pair of functions. The source derives
+ * only from our own schemas, never from network input.
  */
 export function compileCodec(
   fields: readonly Field[],
@@ -37,7 +39,7 @@ export function compileCodec(
   isFlexible: boolean,
 ): Codec {
   const { source, referenced } = codecSource(fields, version, isFlexible)
-  // oxlint-disable-next-line typescript/no-implied-eval -- the source is made of our own tables only
+  // oxlint-disable-next-line typescript/no-implied-eval -- generated only from our own schemas
   const make = new Function('runtime', 'fields', `'use strict'\n${source}`) as (
     runtime: typeof RUNTIME,
     fields: readonly Field[],
@@ -45,7 +47,10 @@ export function compileCodec(
   return make(RUNTIME, referenced)
 }
 
-/** The body of a function that makes the codec; `fields` are to be the `referenced` ones. The build puts some into the package. */
+/**
+ * Returns the body of a function that creates the codec from `runtime` and `fields`, which must be
+ * `referenced`. The build uses it to precompile common codecs.
+ */
 export function codecSource(
   fields: readonly Field[],
   version: number,
@@ -58,7 +63,7 @@ return { encode: encode${root}, decode: decode${root} }`
   return { source, referenced: program.referenced }
 }
 
-/** What the source calls. */
+/** The helpers that generated code calls. */
 export const RUNTIME = {
   EMPTY_BYTES,
   isDefault,
@@ -74,8 +79,8 @@ export const RUNTIME = {
 }
 
 /**
- * The functions made so far for one version of one message. A struct that may be null follows a mark:
- * int8 -1 or 1 in a plain field, unsigned varint 0 or 1 in a tagged one, as Java's classes do it.
+ * Collects the generated functions for one message version. As in Java, a nullable struct has a
+ * prefix: int8 -1 or 1 in a regular field, and unsigned varint 0 or 1 in a tagged field.
  */
 class Program {
   readonly functions: string[] = []
@@ -90,7 +95,7 @@ class Program {
     this.isFlexible = isFlexible
   }
 
-  /** The number in the names of the struct's functions, which are made when they do not exist. */
+  /** Generates a struct's functions if necessary, and returns the numeric suffix of their names. */
   struct(fields: readonly Field[]): number {
     const known = this.numbers.get(fields)
     if (known !== undefined) return known
@@ -276,7 +281,7 @@ ${target} = ${isNullable ? `${count} < 0 ? null : []` : '[]'}
 for (let index = 0; index < ${count}; index += 1) ${name}.push(${this.readOne(element, false)})`
   }
 
-  /** The fewest bytes that a value of the field can take; what bounds the count of an array. */
+  /** Returns the minimum encoded size of a field, which is used to validate array lengths. */
   private bytesMin(field: Field): number {
     const fixed = FIXED_BYTES[field.type]
     if (fixed !== undefined) return fixed
@@ -291,7 +296,7 @@ for (let index = 0; index < ${count}; index += 1) ${name}.push(${this.readOne(el
   }
 }
 
-/** The field of one element of an array; elements are never null. */
+/** Describes one element of an array field. Elements are never null. */
 function elementOf(field: Field): Field {
   return { name: field.name, type: field.type.slice(2), fields: field.fields }
 }
@@ -312,7 +317,7 @@ function declareDefault(field: Field): string {
   return `let ${field.name}_ = ${defaultSource(field)}`
 }
 
-/** An expression that makes a fresh default value. */
+/** Returns an expression that creates the field's default value. */
 function defaultSource(field: Field): string {
   if (field.default === null) return 'null'
   if (isArray(field)) return '[]'

@@ -4,64 +4,63 @@ import { compileCodec } from './schema-compiler.ts'
 import { Writer } from './writer.ts'
 
 /**
- * One field of a message table. `versions`, `nullable` and `tagged` are Kafka's version ranges:
- * `3+`, `0-12`, `2`; nothing means never (for `versions`: always).
+ * A field of a message schema. `versions`, `nullable` and `tagged` are version ranges such as `3+`,
+ * `0-12` or `2`. By default, a field is in all versions and is neither nullable nor tagged.
  */
 export interface Field {
   readonly name: string
-  /** A primitive, or the name of a struct whose `fields` follow; `[]` before it makes an array. */
+  /** A primitive type, or the name of a struct with `fields`. The prefix `[]` denotes an array. */
   readonly type: string
   readonly versions?: string
   readonly nullable?: string
   readonly tagged?: string
   readonly tag?: number
   readonly default?: number | string | boolean | null
-  /** A value may be given for a version that lacks the field, and is then left out. */
+  /** Whether a value is silently dropped, rather than rejected, in versions without the field. */
   readonly ignorable?: true
-  /** Keeps the old length prefix in flexible versions too (only the client id of request headers). */
+  /** Keeps the int16 length prefix in flexible versions. Only the header's client ID does this. */
   readonly neverFlexible?: true
   readonly fields?: readonly Field[]
 }
 
-/** The functions of one message in one version. */
+/** The encoder and decoder for one version of a message. */
 export interface Codec {
   encode(writer: Writer, value: unknown): void
   decode(reader: Reader): unknown
 }
 
-/** All versions of one message. `T` is the object type that serves all of them. */
+/** The schema of a message. `T` has the fields of all versions. */
 export interface MessageSchema<T> {
   readonly name: string
-  /** Api key or record type; -1 when the message has none. */
+  /** The API key or record type, or -1 if the message has neither. */
   readonly apiKey: number
   readonly validVersions: readonly [min: number, max: number]
-  /** First version with compact types and tag sections; `Infinity` when there is none. */
+  /** The first version with compact types and tagged fields, or `Infinity` if there is none. */
   readonly flexibleFrom: number
   readonly fields: readonly Field[]
-  /** Compiled on first use, by version. */
+  /** Indexed by version and compiled on first use. */
   readonly codecs: (Codec | undefined)[]
-  /** Never present; carries the type. */
+  /** Never set. It exists only to carry the type parameter. */
   readonly of?: T
 }
 
 export type ListenerKind = 'broker' | 'controller'
 
-/** One api key with its request and response tables. */
 export interface Api<Req, Res> {
   readonly key: number
   readonly name: string
   readonly request: MessageSchema<Req>
   readonly response: MessageSchema<Res>
-  /** The newest version is hidden unless unstable versions are enabled. */
+  /** Whether the latest version is hidden unless unstable versions are enabled. */
   readonly latestVersionUnstable: boolean
   readonly listeners: readonly ListenerKind[]
-  /** Brokers hand it to the active controller. */
+  /** Whether brokers forward the request to the active controller. */
   readonly isForwarded: boolean
-  /** Needs the CLUSTER_ACTION permission. */
+  /** Whether the request requires the CLUSTER_ACTION permission. */
   readonly isClusterAction: boolean
 }
 
-/** What an encoder takes: every field may be left out and then has its default. */
+/** An encoder's input, in which any field may be omitted to get its default. */
 export type Input<T> = T extends Buffer
   ? Buffer
   : T extends readonly (infer Element)[]
@@ -74,7 +73,6 @@ type MessageTable = Omit<MessageSchema<unknown>, 'codecs' | 'apiKey' | 'of'> & {
   readonly apiKey?: number
 }
 
-/** Makes a schema of a table; used by the generated files. */
 export function defineMessage<T>(table: MessageTable): MessageSchema<T> {
   return { apiKey: -1, ...table, codecs: [] }
 }
@@ -88,9 +86,8 @@ export function isValidVersion(schema: MessageSchema<unknown>, version: number):
 }
 
 /**
- * Writes the body of a message. Throws `WireError` for an unknown version, a value that does not
- * fit its type, and a value other than the default in a field that this version lacks (unless the
- * field is ignorable).
+ * Encodes a message body. Throws `WireError` for an unknown version, an out-of-range value, or a
+ * non-default value in a non-ignorable field that the version lacks.
  */
 export function encodeMessage<T>(
   schema: MessageSchema<T>,
@@ -117,8 +114,8 @@ export function encodeToBuffer<T>(
 }
 
 /**
- * Reads the body of a message; fields that this version lacks have their default. Bytes share
- * memory with the reader's buffer. Throws `WireError`. Bytes that follow the body are left unread.
+ * Decodes a message body and leaves any trailing bytes unread. Fields that the version lacks get
+ * their defaults, and byte fields share memory with the reader's buffer. Throws `WireError`.
  */
 export function decodeMessage<T>(schema: MessageSchema<T>, version: number, reader: Reader): T {
   const codec = schema.codecs[version] ?? compile(schema, version)
@@ -129,7 +126,6 @@ export function decodeMessage<T>(schema: MessageSchema<T>, version: number, read
   }
 }
 
-/** Reads a body that fills the buffer from `position` on. */
 export function decodeFromBuffer<T>(
   schema: MessageSchema<T>,
   version: number,

@@ -3,21 +3,23 @@ import { isUuid } from '../base/uuid.ts'
 const SIGNED_INTEGER = /^[+-]?\d{1,10}$/
 const INT_MAX = 0x7fff_ffff
 
-/** What has become of a record in a share group, as share partitions and their coordinator write it (KIP-932). */
+/** The delivery state of a record in a share partition (KIP-932). */
 export const DeliveryState = {
-  /** May be acquired, for the first time or again. */
+  /** The record can be acquired. */
   AVAILABLE: 0,
-  /** A member has it; never persisted. */
+  /** A member holds the record. This state is never persisted. */
   ACQUIRED: 1,
-  /** Processed. */
+  /** The record was processed. */
   ACKNOWLEDGED: 2,
-  /** Given up: rejected, delivered too often, aborted, or gone from the log. */
+  /**
+   * The record was rejected, reached the delivery limit, was aborted or is no longer in the log.
+   */
   ARCHIVED: 4,
 } as const
 
 export type DeliveryState = (typeof DeliveryState)[keyof typeof DeliveryState]
 
-/** Records that share one fate. */
+/** A range of offsets with the same delivery state and count. */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -25,17 +27,16 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
-/** Nothing more will happen to such a record. */
 export function isFinalState(state: number): boolean {
   return state === DeliveryState.ACKNOWLEDGED || state === DeliveryState.ARCHIVED
 }
 
-/** By what the share coordinator of a share partition is found. */
+/** Returns the FindCoordinator key of a share partition. */
 export function sharePartitionKey(groupId: string, topicId: string, partition: number): string {
   return `${groupId}:${topicId}:${partition}`
 }
 
-/** Such a key as a client wrote it, in the form that `sharePartitionKey` gives; null when it is none. */
+/** Normalizes a share partition key from a client. Returns null if it is invalid. */
 export function readSharePartitionKey(text: string): string | null {
   const parts = text.split(':')
   const partition = parts.pop() ?? ''

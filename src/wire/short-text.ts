@@ -1,18 +1,17 @@
-/** Longest text, in bytes, that is looked up. Names of clients and topics are about that long. */
+/** The maximum size in bytes of a cached string. Most client IDs and topic names fit. */
 export const SHORT_TEXT_MAX = 40
 const SLOTS = 512
 
-/** The text that was last read into each slot. Every node reads the same few names all the time. */
+/** A direct-mapped cache. Nodes decode the same few names repeatedly. */
 const recent: string[] = Array.from({ length: SLOTS }, () => '')
 
 /**
- * `count` (at most `SHORT_TEXT_MAX`) bytes as UTF-8. A text that was read before is given again as the same
- * string, whose hash is known; comparing it costs less than a call into native code. What is returned depends
- * on the bytes alone.
+ * Decodes `count` bytes (at most `SHORT_TEXT_MAX`) as UTF-8. A cache hit avoids a native call and
+ * returns a string whose hash V8 has already computed. The cache never affects the result.
  */
 export function shortText(buffer: Buffer, at: number, count: number): string {
   if (count === 0) return ''
-  // Names of brokers and of their clients differ by a digit that may stand anywhere in them.
+  // Hash every byte, because broker and client names can differ by one digit at any position.
   let hash = count
   for (let index = 0; index < count; index += 1) hash = (hash * 31 + (buffer[at + index] ?? 0)) | 0
   const slot = (hash ^ (hash >>> 11)) & (SLOTS - 1)
@@ -23,7 +22,7 @@ export function shortText(buffer: Buffer, at: number, count: number): string {
   return text
 }
 
-/** Only of ASCII can every byte equal a unit of the text. */
+/** Matches only ASCII, where each byte is one UTF-16 code unit. */
 function isText(text: string, buffer: Buffer, at: number, count: number): boolean {
   if (text.length !== count) return false
   for (let index = 0; index < count; index += 1) {

@@ -4,7 +4,7 @@ import type { Field } from './schema.ts'
 
 export type Struct = Readonly<Record<string, unknown>>
 
-/** Where the elements of a list of topics have their name, ID and partitions. */
+/** The fields of a topic entry that hold its name, ID and partitions. */
 export interface TopicLayout {
   readonly name: Field | undefined
   readonly id: Field | undefined
@@ -19,7 +19,7 @@ export interface AskedTopic {
   readonly name: string
   /** Empty if only the name is given. */
   readonly id: string
-  /** Empty if the message is about the whole topic. */
+  /** Empty if the message applies to the entire topic. */
   readonly partitions: readonly number[]
 }
 
@@ -45,7 +45,7 @@ export function isRequestedTopics(field: Field): boolean {
   return isArray(field) && /^(?!forgotten).*topic|^resources$/i.test(field.name)
 }
 
-/** Reads one element of a list of topics; null for a config resource that is no topic. */
+/** Reads a topic entry. Returns null for a config resource that is not a topic. */
 export function readTopic(layout: TopicLayout, element: unknown): AskedTopic | null {
   if (typeof element === 'string') return { name: element, id: '', partitions: [] }
   const topic = element as Struct

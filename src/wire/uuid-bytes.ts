@@ -5,17 +5,17 @@ const NO_DIGIT = 0xff
 const SLOTS = 256
 const WORDS = 4
 
-/** Value of a base64url digit by its code. */
+/** Maps a character code to its base64url value. */
 const VALUES = Uint8Array.from({ length: 128 }, (_, code) => {
   const value = DIGITS.indexOf(String.fromCharCode(code))
   return value < 0 ? NO_DIGIT : value
 })
 
-/** The uuid that was last read into each slot, as its bytes and as text: most are of topics read all the time. */
+/** A direct-mapped cache of decoded UUIDs. Most are topic IDs, which recur constantly. */
 const recentWords = new Int32Array(SLOTS * WORDS)
 const recentTexts: Uuid[] = Array.from({ length: SLOTS }, () => 'AAAAAAAAAAAAAAAAAAAAAA')
 
-/** The uuid in 16 bytes of `buffer`. What is returned depends on the bytes alone. */
+/** Decodes 16 bytes as a UUID. The cache never affects the result. */
 export function readUuid(buffer: Buffer, at: number): Uuid {
   const a = word(buffer, at)
   const b = word(buffer, at + 4)
@@ -39,7 +39,7 @@ export function readUuid(buffer: Buffer, at: number): Uuid {
   return text
 }
 
-/** Writes the 16 bytes of a text of 22 digits; false when one of them is no base64url digit. */
+/** Encodes a 22-character UUID as 16 bytes. Returns false if a character is not base64url. */
 export function writeUuid(buffer: Buffer, at: number, text: Uuid): boolean {
   let position = at
   let seen = 0

@@ -2,7 +2,6 @@ import { toBigInt64, type ExactInt64 } from '../base/int64.ts'
 
 const TWO_31 = 0x8000_0000
 
-/** Bytes that an unsigned varint takes. */
 export function unsignedVarintBytes(value: number): number {
   if (value < 0x80) return 1
   if (value < 0x4000) return 2
@@ -10,12 +9,12 @@ export function unsignedVarintBytes(value: number): number {
   return value < 0x1000_0000 ? 4 : 5
 }
 
-/** Bytes that a zigzag varint takes. */
+/** Returns the size of a zigzag-encoded int32. */
 export function varintBytes(value: number): number {
   return unsignedVarintBytes(((value << 1) ^ (value >> 31)) >>> 0)
 }
 
-/** Bytes that a zigzag varlong takes; also of the two infinities. */
+/** Returns the size of a zigzag-encoded int64. Also accepts `Infinity` and `-Infinity`. */
 export function varlongBytes(value: ExactInt64): number {
   if (typeof value === 'number' && value >= -TWO_31 && value < TWO_31) return varintBytes(value)
   const long = toBigInt64(value)

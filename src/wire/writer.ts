@@ -7,15 +7,17 @@ import { writeUuid } from './uuid-bytes.ts'
 const TWO_32 = 0x1_0000_0000
 const FIRST_CHUNK_BYTES = 256
 const CHUNK_BYTES_MAX = 64 * 1024
-/** From this size on a buffer is kept by reference; copying smaller ones costs less than a chunk. */
+/**
+ * Buffers of at least this size are referenced. Copying a smaller one is cheaper than a new chunk.
+ */
 const REFERENCE_BYTES_MIN = 1024
-/** Up to this length a string is tried as ASCII in a loop, which beats the call into native code. */
+/** Up to this length, an ASCII loop is faster than a native call. */
 const ASCII_LENGTH_MAX = 40
 const STRING_BYTES_MAX = 0x7fff
 const FRAME_SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
 
-/** Where a size will be written. */
+/** The position of a reserved size prefix. */
 export interface SizeMark {
   readonly chunk: number
   readonly position: number
@@ -23,8 +25,8 @@ export interface SizeMark {
 }
 
 /**
- * Writes Kafka's primitive types into growing chunks. Values that do not fit their type throw
- * `WireError`. Big buffers given to `bytes` are kept by reference and must not change afterwards.
+ * Writes Kafka's primitive types into a list of chunks. Out-of-range values throw `WireError`.
+ * Large buffers passed to `bytes` are not copied and must not be modified afterwards.
  */
 export class Writer {
   private readonly chunks: Buffer[] = []
@@ -38,7 +40,7 @@ export class Writer {
     this.nextChunkBytes = sizeHint * 2
   }
 
-  /** Bytes written so far. */
+  /** The number of bytes written. */
   get size(): number {
     return this.chunksBytes + this.position
   }
@@ -122,13 +124,13 @@ export class Writer {
     this.position = at
   }
 
-  /** Zigzag, 32 bits; only inside records. */
+  /** Writes a zigzag-encoded int32, as used in records. */
   varint(value: number): void {
     if ((value | 0) !== value) throw outside('varint', value)
     this.unsignedVarint(((value << 1) ^ (value >> 31)) >>> 0)
   }
 
-  /** Zigzag, 64 bits; only inside records. The same range as `int64`. */
+  /** Writes a zigzag-encoded int64, as used in records. Accepts the same range as `int64`. */
   varlong(value: ExactInt64): void {
     const isSafe = typeof value === 'number' && Number.isSafeInteger(value)
     const high = isSafe ? Math.floor(value / TWO_32) | 0 : Number(toBigInt64(value) >> 32n)
@@ -137,7 +139,7 @@ export class Writer {
     this.unsignedVarlong(((high << 1) | (low >>> 31)) ^ sign, (low << 1) ^ sign)
   }
 
-  /** The bytes themselves, without a length. */
+  /** Writes raw bytes without a length prefix. */
   bytes(value: Buffer): void {
     const { length } = value
     if (length >= REFERENCE_BYTES_MIN) {
@@ -150,7 +152,7 @@ export class Writer {
     value.copy(this.buffer, at)
   }
 
-  /** The UTF-8 bytes of `value`, without a length and of any size. */
+  /** Writes a UTF-8 string of any size without a length prefix. */
   utf8(value: string): void {
     const bytes = Buffer.byteLength(value)
     const at = this.reserve(bytes)
@@ -204,8 +206,8 @@ export class Writer {
   }
 
   /**
-   * Leaves room for the size of what is written from here to `endSized`, as an unsigned varint. Returns what
-   * `endSized` wants. Pairs may be nested. Nearly all sizes take the one byte that is kept.
+   * Reserves an unsigned varint for the size of everything written until the matching `endSized`.
+   * Pairs may be nested. Only one byte is reserved, which is nearly always enough.
    */
   beginSized(): SizeMark {
     const position = this.reserve(1)
@@ -218,31 +220,36 @@ export class Writer {
     else (this.chunks[chunk] ?? this.buffer)[position] = size
   }
 
-  /** Leaves room for the int32 that begins a frame; to be called first, before `toFrame`. */
+  /**
+   * Reserves the int32 size prefix that `toFrame` fills in. Call it before writing anything else.
+   */
   beginFrame(): void {
     this.reserve(FRAME_SIZE_BYTES)
   }
 
-  /** Everything written as one frame, without copying. The writer must not be used afterwards. */
+  /** Returns the frame without copying. The writer must not be used afterwards. */
   toFrame(): Buffer[] {
     const first = this.chunks[0] ?? this.buffer
     first.writeInt32BE(this.size - FRAME_SIZE_BYTES, 0)
     return this.toBuffers()
   }
 
-  /** Everything written, in order, without copying. The writer must not be used afterwards. */
+  /** Returns the chunks without copying. The writer must not be used afterwards. */
   toBuffers(): Buffer[] {
     if (this.position > 0) this.chunks.push(this.buffer.subarray(0, this.position))
     return this.chunks
   }
 
-  /** Everything written as one buffer. The writer must not be used afterwards. */
+  /** Returns one contiguous buffer. The writer must not be used afterwards. */
   toBuffer(): Buffer {
     if (this.chunks.length === 0) return this.buffer.subarray(0, this.position)
     return Buffer.concat(this.toBuffers())
   }
 
-  /** Makes the kept byte into a varint of several: what follows it moves, or is put into a chunk of its own. */
+  /**
+   * Expands the reserved byte to a longer varint by moving the data after it or splitting the
+   * chunk.
+   */
   private insertSize(chunk: number, position: number, size: number): void {
     const bytes: number[] = []
     for (let left = size; left > 0; left >>>= 7)
@@ -250,7 +257,7 @@ export class Writer {
     const kept = this.chunks[chunk]
     if (kept === undefined) {
       const end = this.reserve(bytes.length - 1)
-      // The room may have come with a new chunk; the byte then lies in the one before.
+      // If `reserve` started a new chunk, the reserved byte is in the previous one.
       if (this.chunks.length === chunk) {
         this.buffer.copyWithin(position + bytes.length, position + 1, end)
         this.buffer.set(bytes, position)
@@ -327,7 +334,7 @@ export class Writer {
     else this.put16(bytes)
   }
 
-  /** Makes room for `count` bytes, moves over them and returns where they begin. */
+  /** Reserves `count` bytes and returns their start position. */
   private reserve(count: number): number {
     if (this.position + count > this.buffer.length) this.grow(count)
     const at = this.position

@@ -12,10 +12,10 @@ import { isRetriableError } from '../kafka-error.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
 import { asPromise, withRetries } from '../retry.ts'
 
-/** Before, no topics meant all. */
+/** In Metadata v0, an empty topic list requests all topics. */
 const FIRST_VERSION_WITHOUT_TOPICS = 1
 
-/** A broker by id, any, the one named controller, or the coordinator of a group or a transactional id. */
+/** A broker ID, any broker, the controller, or a group's or transactional ID's coordinator. */
 export type AdminTarget =
   | BrokerId
   | 'any'
@@ -29,20 +29,20 @@ export interface AdminRequest<Req, Res> {
   readonly api: Api<Req, Res>
   readonly body: (version: number) => Input<Req>
   readonly limits?: VersionLimits
-  /** What is wrong with an answer; retriable errors are tried again. Default: nothing. */
+  /** Extracts an error from the response. Retriable errors are retried. Default: no check. */
   readonly check?: (response: Res, coordinator: Coordinator | null) => Error | null
-  /** All tries; `default.api.timeout.ms`. */
+  /** The timeout for all attempts together. Default: `default.api.timeout.ms`. */
   readonly timeoutMs?: number
 }
 
 export interface AdminAnswer<Res> {
   readonly body: Res
   readonly version: number
-  /** Who coordinates, when a coordinator was asked; its address is in the metadata. */
+  /** The ID of the broker that responded, if the target was a coordinator. */
   readonly coordinator: BrokerId | null
 }
 
-/** How admin requests reach their broker and are tried again. */
+/** Routes admin requests to a broker and retries them. */
 export class AdminChannel {
   readonly config: Config
   readonly unknownProperties: readonly UnknownName[]
@@ -51,7 +51,7 @@ export class AdminChannel {
   readonly #ports: ClientPorts
   readonly #isAsked: (broker: BrokerId) => boolean
 
-  /** `isAsked`: whether a broker is worth asking when all are to be. */
+  /** `includeBroker` filters the recipients of requests that go to every broker. */
   constructor(
     properties: Properties,
     ports: ClientPorts,
@@ -120,7 +120,10 @@ export class AdminChannel {
       : new Coordinator(this.cluster, CoordinatorType.TRANSACTION, of.transactionalId)
   }
 
-  /** Asks who is there now, of those that are worth asking. Rejects with `TimeoutError` when no broker answers. */
+  /**
+   * Lists the live brokers that pass `includeBroker`. Rejects with `TimeoutError` if no broker
+   * responds.
+   */
   async findBrokers(): Promise<readonly BrokerId[]> {
     const { body } = await this.request({
       what: 'find the brokers',
@@ -139,7 +142,6 @@ export class AdminChannel {
     return nodes.map(({ id }) => id).filter(this.#isAsked)
   }
 
-  /** Requests to one broker need its address first. */
   async #knowBroker(id: BrokerId): Promise<void> {
     if (!this.cluster.metadata.nodes.has(id)) await this.findBrokers()
   }

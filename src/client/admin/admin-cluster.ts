@@ -16,11 +16,11 @@ export interface EndpointDescription extends ClusterNode {
 export interface EndpointsDescription {
   readonly clusterId: string
   readonly controllerId: BrokerId
-  /** In order of id. */
+  /** Sorted by node ID. */
   readonly endpoints: readonly EndpointDescription[]
 }
 
-/** The nodes of a cluster, and how the quorum's controllers are reached directly (KIP-919). */
+/** Describes and unregisters nodes, and supports connecting directly to controllers (KIP-919). */
 export class AdminCluster {
   readonly #channel: AdminChannel
 
@@ -37,8 +37,8 @@ export class AdminCluster {
   }
 
   /**
-   * For a client whose `bootstrap.servers` are controllers: from now on requests to the controller go to the active
-   * one, those to a broker id to the controller with that id.
+   * Call this when `bootstrap.servers` lists controllers. Afterwards, controller requests go to the
+   * active controller, and a request to a node ID goes to the controller with that ID.
    */
   async useControllers(): Promise<void> {
     const { controllerId, endpoints } = await this.controllers()
@@ -47,7 +47,7 @@ export class AdminCluster {
     metadata.controllerId = controllerId
   }
 
-  /** Removes the registration of a broker that will not come back. */
+  /** Removes the registration of a decommissioned broker. */
   async unregister(broker: BrokerId): Promise<void> {
     await this.#channel.request({
       what: `unregister broker ${broker}`,

@@ -18,7 +18,7 @@ import { firstProblem, KafkaError } from '../kafka-error.ts'
 const FIRST_VERSION_WITH_SYNONYMS = 1
 const FIRST_VERSION_WITH_TYPES = 1
 
-/** Where a value comes from when the ones before it are not set. */
+/** One source of a config's value, such as a topic override or the broker default. */
 export interface ConfigSynonym {
   readonly name: string
   readonly value: string | null
@@ -26,7 +26,7 @@ export interface ConfigSynonym {
 }
 
 export interface DescribedConfig extends ConfigEntry {
-  /** In the order in which they count; empty when they were not asked for. */
+  /** In order of precedence. Empty unless `includeSynonyms` was set. */
   readonly synonyms: readonly ConfigSynonym[]
 }
 
@@ -35,7 +35,10 @@ export interface ResourceAlteration {
   readonly alterations: readonly ConfigAlteration[]
 }
 
-/** Settings of many resources at once, with their synonyms. Errors of a resource end it at once, as for Kafka's tools. */
+/**
+ * Config operations with synonyms and batching. As in Kafka's command-line tools, an error for a
+ * resource is not retried, except NOT_CONTROLLER when altering.
+ */
 export class AdminConfigResources {
   readonly #channel: AdminChannel
 
@@ -66,7 +69,7 @@ export class AdminConfigResources {
     }))
   }
 
-  /** Rejects with the first error; other resources are altered all the same. */
+  /** Rejects with the first error. The other resources are still altered. */
   async alter(resources: readonly ResourceAlteration[]): Promise<void> {
     const problems: KafkaError[] = []
     for (const [target, group] of byTarget(resources)) {
@@ -90,7 +93,10 @@ export class AdminConfigResources {
     if (problems[0] !== undefined) throw problems[0]
   }
 
-  /** Names of the resources of a type that have settings of their own; before version 1 for client metrics only. */
+  /**
+   * Lists the resources of a `ConfigResourceType`. Brokers that only support ListConfigResources v0
+   * can list only client metrics subscriptions.
+   */
   async list(type: number): Promise<readonly string[]> {
     const isOld = type === ConfigResourceType.CLIENT_METRICS
     const { body } = await this.#channel.request({
@@ -107,7 +113,7 @@ export class AdminConfigResources {
   }
 }
 
-/** What belongs to one broker goes to that broker; each of the others in one request to the controller. */
+/** A broker's own configs go to that broker. All others share one request to the controller. */
 function byTarget(
   resources: readonly ResourceAlteration[],
 ): ReadonlyMap<AdminTarget, readonly ResourceAlteration[]> {

@@ -19,17 +19,19 @@ export const ConfigResourceType = {
 
 export interface ConfigResource {
   readonly type: number
-  /** A broker's id as text; '' for the defaults of all brokers. */
+  /** The resource name. For a broker it is the ID, or '' for the cluster-wide defaults. */
   readonly name: string
 }
 
 export interface ConfigEntry {
   readonly name: string
-  /** Null for what is sensitive or not set. */
+  /** Null if the config is sensitive or unset. */
   readonly value: string | null
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
-  /** DescribeConfigs' source: 1 topic, 2 dynamic broker, 4 static broker, 5 default, ... */
+  /**
+   * Kafka's config source, such as 1 (topic), 2 (dynamic broker), 4 (static broker), 5 (default).
+   */
   readonly source: number
 }
 
@@ -41,7 +43,7 @@ export interface ConfigAlteration {
   readonly value: string | null
 }
 
-/** Settings of topics, brokers and other resources. */
+/** Describes and alters the configs of one topic, broker or other resource. */
 export class AdminConfigs {
   readonly #channel: AdminChannel
 
@@ -71,7 +73,7 @@ export class AdminConfigs {
   }
 }
 
-/** What belongs to one broker must be asked of that broker. */
+/** Only a broker itself can describe or alter its own configs and loggers. */
 export function configTargetOf(
   { type, name }: ConfigResource,
   otherwise: AdminTarget,
@@ -80,7 +82,6 @@ export function configTargetOf(
   return isOfBroker && name !== '' ? Number(name) : otherwise
 }
 
-/** All settings of the resource, for DescribeConfigs. */
 export function describeRequestOf({ type, name }: ConfigResource): {
   readonly resourceType: number
   readonly resourceName: string
@@ -89,7 +90,6 @@ export function describeRequestOf({ type, name }: ConfigResource): {
   return { resourceType: type, resourceName: name, configurationKeys: null }
 }
 
-/** For IncrementalAlterConfigs. */
 export function alterRequestOf(
   { type, name }: ConfigResource,
   alterations: readonly ConfigAlteration[],
@@ -105,7 +105,6 @@ export function alterRequestOf(
   }
 }
 
-/** A setting as DescribeConfigs answers it. */
 export function configEntryOf(
   config: DescribeConfigsResponse['results'][number]['configs'][number],
 ): ConfigEntry {

@@ -16,7 +16,7 @@ import { KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 import { OffsetSpec } from '../consumer/offset-lookup.ts'
 
-/** What a member of ConsumerGroupDescribe speaks; -1 when the broker is too old to tell. */
+/** A member's protocol in ConsumerGroupDescribe. Older brokers report -1 (unknown). */
 const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const
 
 export interface ConsumerMemberDescription {
@@ -25,10 +25,10 @@ export interface ConsumerMemberDescription {
   readonly clientId: string
   readonly clientHost: string
   readonly partitions: readonly TopicPartition[]
-  /** What it is to have; null in a classic group, which has no reconciliation. */
+  /** The target assignment. Null in a classic group, which has no reconciliation. */
   readonly targetPartitions: readonly TopicPartition[] | null
   readonly epoch: number | null
-  /** Whether it speaks the protocol of KIP-848; null when that is not known. */
+  /** Whether the member uses the consumer protocol (KIP-848). Null if unknown. */
   readonly isUpgraded: boolean | null
 }
 
@@ -38,16 +38,15 @@ export interface ConsumerGroupDescription {
   readonly assignor: string
   readonly coordinator: ClusterNode
   readonly members: readonly ConsumerMemberDescription[]
-  /** Both null in a classic group. */
+  /** The group epoch. Null in a classic group, as is `assignmentEpoch`. */
   readonly epoch: number | null
   readonly assignmentEpoch: number | null
 }
 
-/** What a group still has to read of a partition. */
 export interface PartitionLag extends TopicPartition {
-  /** Null while nothing is committed. */
+  /** Null if the group has no committed offset. */
   readonly committed: OffsetAndMetadata | null
-  /** Where the log ends for readers; null while the partition has no leader. */
+  /** The high watermark. Null while the partition has no leader. */
   readonly end: Offset | null
   readonly lag: number | null
 }
@@ -55,7 +54,7 @@ export interface PartitionLag extends TopicPartition {
 type WireGroup = ConsumerGroupDescribeResponse['groups'][number]
 type WireAssignment = WireGroup['members'][number]['assignment']
 
-/** Groups of consumers, whichever of the two protocols they speak. */
+/** Describes consumer groups that use either the classic or the consumer protocol. */
 export class AdminConsumerGroups {
   readonly #channel: AdminChannel
 
@@ -64,8 +63,8 @@ export class AdminConsumerGroups {
   }
 
   /**
-   * The lag in every partition with a committed offset, and in `more` (those of members, for example), by
-   * `topic-partition`.
+   * Returns the lag, in offsets and keyed by `topic-partition`, of every partition that has a
+   * committed offset or is listed in `more`.
    */
   async lag(
     groupId: string,
@@ -74,7 +73,7 @@ export class AdminConsumerGroups {
     const committed = await new AdminGroups(this.#channel).offsets(groupId)
     const wanted = new Map<string, TopicPartition>(committed)
     for (const each of more) wanted.set(topicPartitionKey(each.topic, each.partition), each)
-    // The ends are asked for after the offsets: a log does not shrink, so no lag is below 0.
+    // Fetch the end offsets last, so that a concurrent commit cannot make the lag negative.
     const ends = await this.#endsOf([...wanted.values()])
     return new Map(
       [...wanted].map(([key, { topic, partition }]) => {
@@ -86,7 +85,7 @@ export class AdminConsumerGroups {
     )
   }
 
-  /** Of the partitions that have a leader. */
+  /** Omits partitions that have no leader. */
   async #endsOf(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
     if (partitions.length === 0) return new Map()
     const names = [...new Set(partitions.map(({ topic }) => topic))]
@@ -108,7 +107,10 @@ export class AdminConsumerGroups {
     return ends
   }
 
-  /** Asks for a group of KIP-848 first, then for a classic one. Rejects with GROUP_ID_NOT_FOUND for other groups. */
+  /**
+   * Tries ConsumerGroupDescribe (KIP-848), then DescribeGroups. Rejects with GROUP_ID_NOT_FOUND if
+   * the group is not a consumer group.
+   */
   async describe(groupId: string): Promise<ConsumerGroupDescription> {
     try {
       return await this.#describeModern(groupId)
@@ -152,7 +154,7 @@ export class AdminConsumerGroups {
     }
   }
 
-  /** `before` says why it is no group of KIP-848, which is the better reason when there is no group at all. */
+  /** If the group does not exist, ConsumerGroupDescribe's error has the better message. */
   async #describeClassic(groupId: string, before: Error): Promise<ConsumerGroupDescription> {
     const answer = await this.#channel.request({
       what: `describe group "${groupId}"`,

@@ -10,16 +10,16 @@ const UPGRADE_TYPES = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 }
 
 export interface FeatureDescription {
   readonly name: string
-  /** Null when the node does not know the feature. */
+  /** The supported range of levels. Null if the node does not support the feature. */
   readonly supported: readonly [min: number, max: number] | null
-  /** 0: it is off. */
+  /** The finalized level, or 0 if the feature is disabled. */
   readonly level: number
 }
 
 export interface FeaturesDescription {
-  /** -1 when the node has none. */
+  /** The finalized features epoch, or -1 if unknown. */
   readonly epoch: number
-  /** In order of name. */
+  /** Sorted by name. */
   readonly features: readonly FeatureDescription[]
 }
 
@@ -28,7 +28,7 @@ export interface FeatureChange {
   readonly level: number
 }
 
-/** Which features and APIs nodes have, and the levels of features that a cluster has agreed on (KIP-584). */
+/** Describes and updates feature levels (KIP-584), and lists supported API versions. */
 export class AdminFeatures {
   readonly #channel: AdminChannel
 
@@ -36,7 +36,7 @@ export class AdminFeatures {
     this.#channel = channel
   }
 
-  /** As one node knows them. */
+  /** Returns one node's view of the features. Default: any node. */
   async describe(node: BrokerId | 'any' = 'any'): Promise<FeaturesDescription> {
     const response = await this.#versions(node)
     const supported = new Map(
@@ -58,7 +58,7 @@ export class AdminFeatures {
     }
   }
 
-  /** All of them, or none: rejects with why. */
+  /** Applies all changes, or rejects and applies none. */
   async update(
     changes: readonly FeatureChange[],
     type: keyof typeof UPGRADE_TYPES,
@@ -82,7 +82,7 @@ export class AdminFeatures {
     })
   }
 
-  /** The versions that a broker serves, by API key. */
+  /** Returns the version range that a broker supports for each API key. */
   async servedVersions(
     broker: BrokerId,
   ): Promise<ReadonlyMap<number, readonly [min: number, max: number]>> {

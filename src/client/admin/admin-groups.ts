@@ -16,17 +16,17 @@ import { GroupOffsets, type OffsetAndMetadata } from '../consumer/group-offsets.
 import { firstProblem, isRetriableError, KafkaError } from '../kafka-error.ts'
 import { asPromise, withRetries } from '../retry.ts'
 
-/** Version 8 of OffsetFetch asks by group, 10 by topic id. */
+/** OffsetFetch takes a list of groups from v8, and topic IDs from v10. */
 const FIRST_VERSION_WITH_GROUPS = 8
 const LAST_VERSION_WITH_NAMES = 9
-/** Version 3 of LeaveGroup names several members. */
+/** LeaveGroup takes a list of members from v3. */
 const FIRST_VERSION_WITH_MEMBERS = 3
 const LEAVE_EPOCH = -1
 
 export interface GroupListing {
   readonly groupId: string
   readonly protocolType: string
-  /** '' when the broker is too old to tell. */
+  /** Empty if the broker is too old to report it. */
   readonly state: string
   readonly type: string
 }
@@ -36,7 +36,7 @@ export interface GroupMemberDescription {
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** Of a consumer group; empty for others. */
+  /** The assigned partitions. Empty unless the protocol type is `consumer`. */
   readonly partitions: readonly TopicPartition[]
   readonly metadata: Buffer
   readonly assignment: Buffer
@@ -50,7 +50,7 @@ export interface GroupDescription {
   readonly members: readonly GroupMemberDescription[]
 }
 
-/** Groups and their committed offsets. */
+/** Manages groups and their committed offsets. */
 export class AdminGroups {
   readonly #channel: AdminChannel
 
@@ -58,7 +58,7 @@ export class AdminGroups {
     this.#channel = channel
   }
 
-  /** The groups of all brokers. */
+  /** Lists the groups on all brokers, sorted by group ID. */
   async list(): Promise<readonly GroupListing[]> {
     const brokers = await this.#channel.findBrokers()
     const answers = await Promise.all(
@@ -83,7 +83,7 @@ export class AdminGroups {
       .sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
   }
 
-  /** An unknown group is described as `Dead`, as brokers before DescribeGroups v6 do. */
+  /** An unknown group has the state `Dead`, as it did before DescribeGroups v6. */
   async describe(groupId: string): Promise<GroupDescription> {
     const { body } = await this.#channel.request({
       what: `describe group "${groupId}"`,
@@ -129,7 +129,7 @@ export class AdminGroups {
     })
   }
 
-  /** Lets a member leave that cannot say so itself any more. One that is gone already is no error. */
+  /** Removes a member from its group. Succeeds if the member has already left. */
   async removeMember(groupId: string, memberId: string, reason: string): Promise<void> {
     try {
       await this.#channel.request({
@@ -151,7 +151,7 @@ export class AdminGroups {
     }
   }
 
-  /** Members under the protocol of KIP-848 are not known to LeaveGroup. */
+  /** LeaveGroup does not apply to members that use the consumer protocol (KIP-848). */
   async #endMembership(groupId: string, memberId: string): Promise<void> {
     try {
       await this.#channel.request({
@@ -166,7 +166,7 @@ export class AdminGroups {
     }
   }
 
-  /** All committed offsets of a group, by `topic-partition`. */
+  /** Returns all committed offsets of a group, keyed by `topic-partition`. */
   async offsets(groupId: string): Promise<ReadonlyMap<string, OffsetAndMetadata>> {
     const { body, version } = await this.#channel.request({
       what: `fetch offsets of group "${groupId}"`,
@@ -214,7 +214,7 @@ export class AdminGroups {
         random: cluster.ports.random,
         backoff: cluster.retryBackoff,
         timeoutMs: this.#channel.timeoutMs,
-        // Java's admin client does not wait for a partition to appear either.
+        // Java's admin client does not retry an unknown partition either.
         isRetriable: (error) => !isUnknownPartition(error) && isRetriableError(error),
         done,
         attempt: (_remainingMs, tried) =>
@@ -225,13 +225,16 @@ export class AdminGroups {
     )
   }
 
-  /** Forgets committed offsets. Topics that members subscribe to are refused. Rejects with the first error. */
+  /**
+   * Deletes committed offsets and rejects with the first error. The error is
+   * GROUP_SUBSCRIBED_TO_TOPIC if a member subscribes to the topic.
+   */
   async deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     const outcomes = await this.deleteEachOffset(groupId, partitions)
     for (const error of outcomes.values()) if (error !== null) throw error
   }
 
-  /** The same with an outcome for each partition, by `topic-partition`: an error, or null when it went well. */
+  /** Like `deleteOffsets`, but returns an error or null for each `topic-partition`. */
   async deleteEachOffset(
     groupId: string,
     partitions: readonly TopicPartition[],

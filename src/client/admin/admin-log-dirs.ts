@@ -9,26 +9,26 @@ import { KafkaError } from '../kafka-error.ts'
 
 export interface LogDirReplica extends TopicPartition {
   readonly sizeBytes: number
-  /** How far it lags behind the high watermark, or behind the current replica when it is a future one. */
+  /** The lag behind the high watermark or, for a future replica, behind the current replica. */
   readonly offsetLag: number
-  /** A copy in the making by AlterReplicaLogDirs. */
+  /** Whether this is a copy that AlterReplicaLogDirs is still creating. */
   readonly isFuture: boolean
 }
 
 export interface LogDirDescription {
   readonly path: string
-  /** Null when the directory is well. */
+  /** Null if the directory is online. */
   readonly error: KafkaError | null
   readonly replicas: readonly LogDirReplica[]
 }
 
-/** A replica and where it is to lie. */
+/** A replica and its target log directory. */
 export interface ReplicaPlacement extends TopicPartition {
   readonly broker: BrokerId
   readonly path: string
 }
 
-/** What the brokers' log directories hold, and moves between directories of one broker. */
+/** Describes log directories and moves replicas between the directories of one broker. */
 export class AdminLogDirs {
   readonly #channel: AdminChannel
 
@@ -36,7 +36,7 @@ export class AdminLogDirs {
     this.#channel = channel
   }
 
-  /** Of one broker; `partitions` null for all that it has. */
+  /** Describes one broker's log directories. By default, all its partitions are included. */
   async describe(
     broker: BrokerId,
     partitions: readonly TopicPartition[] | null = null,
@@ -55,7 +55,8 @@ export class AdminLogDirs {
               })),
       }),
     })
-    // Before version 3 there was no place for an error: an empty answer was one (KAFKA-10900).
+    // Before v3 there is no top-level error code, and an empty response means that authorization
+    // failed (KAFKA-10900).
     const isRefused = version < 3 && body.results.length === 0
     const code = isRefused ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : body.errorCode
     if (code !== ErrorCode.NONE) throw new KafkaError(code)
@@ -74,7 +75,9 @@ export class AdminLogDirs {
     }))
   }
 
-  /** Asks one broker to move replicas of its own. Gives what became of each, by `topic-partition`. */
+  /**
+   * Starts moving replicas within a broker. Returns an error or null for each `topic-partition`.
+   */
   async alter(
     broker: BrokerId,
     placements: readonly ReplicaPlacement[],

@@ -13,13 +13,13 @@ export interface QuorumReplica {
   readonly id: BrokerId
   readonly directoryId: Uuid
   readonly logEndOffset: Offset
-  /** -1 when it is not known. */
+  /** Milliseconds since the Unix epoch, or -1 if unknown. The same goes for `lastCaughtUpMs`. */
   readonly lastFetchMs: TimestampMs
   readonly lastCaughtUpMs: TimestampMs
 }
 
 export interface QuorumEndpoint {
-  /** Of the listener. */
+  /** The listener name. */
   readonly name: string
   readonly host: string
   readonly port: number
@@ -31,11 +31,11 @@ export interface QuorumDescription {
   readonly highWatermark: Offset
   readonly voters: readonly QuorumReplica[]
   readonly observers: readonly QuorumReplica[]
-  /** Listeners of the voters by id; empty when the broker is too old to tell. */
+  /** The voters' listeners by node ID. Empty if the broker is too old to report them. */
   readonly endpoints: ReadonlyMap<BrokerId, readonly QuorumEndpoint[]>
 }
 
-/** The metadata quorum: who votes, how far everybody is, changes of its voters (KIP-853). */
+/** Describes the metadata quorum, and adds and removes voters (KIP-853). */
 export class AdminQuorum {
   readonly #channel: AdminChannel
 

@@ -10,12 +10,12 @@ const MatchType = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const
 
 export type QuotaEntityType = 'user' | 'client-id' | 'ip'
 
-/** Null as a name: the default of all entities of the type. */
+/** Maps entity types to names. A null name is the default entity of that type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>
 
 export interface QuotaFilter {
   readonly type: QuotaEntityType
-  /** Null for the default entity, undefined for any. */
+  /** Null matches the default entity, and undefined matches any entity. */
   readonly name: string | null | undefined
 }
 
@@ -38,7 +38,7 @@ export interface ScramUpsertion {
   readonly saltedPassword: Buffer
 }
 
-/** Quotas of users, clients and addresses, and users' SCRAM credentials. */
+/** Manages client quotas and SCRAM credentials. */
 export class AdminQuotas {
   readonly #channel: AdminChannel
 
@@ -46,7 +46,7 @@ export class AdminQuotas {
     this.#channel = channel
   }
 
-  /** Of entities that consist of exactly these types. */
+  /** Returns the quotas of matching entities that have exactly the filters' entity types. */
   async describe(filters: readonly QuotaFilter[]): Promise<readonly QuotaDescription[]> {
     const { body } = await this.#channel.request({
       what: 'describe client quotas',
@@ -68,7 +68,7 @@ export class AdminQuotas {
     }))
   }
 
-  /** Sets values of one entity; null removes one. */
+  /** Sets the quotas of one entity. A null value removes that quota. */
   async alter(entity: QuotaEntity, values: ReadonlyMap<string, number | null>): Promise<void> {
     await this.#channel.request({
       what: 'alter client quotas',
@@ -91,7 +91,7 @@ export class AdminQuotas {
     })
   }
 
-  /** Of these users, of all when there are none; those without credentials are left out. */
+  /** Describes `users`, or all users if the list is empty. Omits users without credentials. */
   async describeScram(users: readonly string[]): Promise<readonly ScramDescription[]> {
     const { body } = await this.#channel.request({
       what: 'describe SCRAM credentials',
@@ -109,7 +109,10 @@ export class AdminQuotas {
       }))
   }
 
-  /** Resolves when every broker has this many credentials of each user, a moment after the controller's answer. */
+  /**
+   * Resolves once every broker has at least `credentials` credentials for each user. Brokers apply
+   * a change shortly after the controller responds.
+   */
   async untilBrokersKnowUsers(users: readonly string[], credentials: number): Promise<void> {
     const brokers = await this.#channel.findBrokers()
     await Promise.all(

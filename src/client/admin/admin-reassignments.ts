@@ -11,22 +11,22 @@ import { firstProblem, KafkaError } from '../kafka-error.ts'
 const FIRST_VERSION_THAT_FIXES_THE_FACTOR = 1
 const FIRST_VERSION_WITH_UNCLEAN = 1
 
-/** A partition whose replicas are on the move. */
+/** A partition reassignment in progress. */
 export interface Reassignment extends TopicPartition {
-  /** With those that are added. */
+  /** All current replicas, including those being added or removed. */
   readonly replicas: readonly BrokerId[]
   readonly adding: readonly BrokerId[]
   readonly removing: readonly BrokerId[]
 }
 
 export interface WantedReplicas extends TopicPartition {
-  /** Null ends a reassignment that is under way. */
+  /** The target replicas. Null cancels a reassignment in progress. */
   readonly replicas: readonly BrokerId[] | null
 }
 
 export type ElectionType = 'PREFERRED' | 'UNCLEAN'
 
-/** Moves of replicas between brokers, and elections. */
+/** Manages partition reassignments and leader elections. */
 export class AdminReassignments {
   readonly #channel: AdminChannel
 
@@ -34,7 +34,7 @@ export class AdminReassignments {
     this.#channel = channel
   }
 
-  /** What is under way, of these partitions or (null) of all. */
+  /** Lists the reassignments in progress, by default for all partitions. */
   async list(
     partitions: readonly TopicPartition[] | null = null,
   ): Promise<readonly Reassignment[]> {
@@ -65,7 +65,10 @@ export class AdminReassignments {
     )
   }
 
-  /** Starts, changes or ends reassignments. Gives what became of each, by `topic-partition`. */
+  /**
+   * Starts, changes or cancels reassignments. Returns an error or null for each `topic-partition`.
+   * `allowReplicationFactorChange` defaults to true.
+   */
   async alter(
     wanted: readonly WantedReplicas[],
     options: { readonly allowReplicationFactorChange?: boolean } = {},
@@ -97,8 +100,8 @@ export class AdminReassignments {
   }
 
   /**
-   * Elects leaders of these partitions or (null) of all that need it. Gives what became of each that was tried, by
-   * `topic-partition`; ELECTION_NOT_NEEDED is among the errors.
+   * Elects leaders for `partitions`, or for all eligible partitions if it is null. Returns an error
+   * or null for each `topic-partition`. ELECTION_NOT_NEEDED is reported as an error.
    */
   async elect(
     type: ElectionType,

@@ -10,7 +10,7 @@ import { countRecords, type OffsetRange, type RecordCount } from '../consumer/re
 
 const CONSUMER_REPLICA_ID = -1
 
-/** Timestamps with a meaning of their own that not every broker knows, and the first version that does. */
+/** The first ListOffsets version that supports each special timestamp. */
 const FIRST_VERSIONS: ReadonlyMap<TimestampMs, number> = new Map([
   [-3, 7],
   [-4, 8],
@@ -19,17 +19,20 @@ const FIRST_VERSIONS: ReadonlyMap<TimestampMs, number> = new Map([
 ])
 
 export interface OffsetFound {
-  /** -1: no record at or after the timestamp. */
+  /** -1 if there is no record at or after the timestamp. */
   readonly offset: Offset
   readonly timestampMs: TimestampMs
 }
 
 export interface RecordsToDelete extends TopicPartition {
-  /** The first that stays; -1 for the high watermark. */
+  /** The first offset to keep, or -1 for the high watermark. */
   readonly offset: Offset
 }
 
-/** What leaders say of many partitions, each with its own outcome (a value or an error), by `topic-partition`. */
+/**
+ * Requests to partition leaders. `offsets` and `delete` return a value or an error for each
+ * `topic-partition`, so one failed partition does not fail the call.
+ */
 export class AdminRecords {
   readonly #channel: AdminChannel
 
@@ -73,12 +76,12 @@ export class AdminRecords {
     })
   }
 
-  /** Counts the records that a `read_committed` consumer gets from a range, up to `limit`. */
+  /** Counts the records in a range that a `read_committed` consumer receives, up to `limit`. */
   count(range: OffsetRange, limit = Infinity): Promise<RecordCount> {
     return countRecords(this.#channel, range, limit)
   }
 
-  /** Removes records before an offset. Values are the new first offsets. */
+  /** Deletes the records before each offset and returns the new log start offsets. */
   delete(records: readonly RecordsToDelete[]): Promise<ReadonlyMap<string, Offset | Error>> {
     const timeoutMs = this.#channel.cluster.requestTimeoutMs
     return askLeaders({

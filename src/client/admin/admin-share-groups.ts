@@ -27,15 +27,14 @@ export interface ShareGroupDescription {
   readonly members: readonly ShareMemberDescription[]
 }
 
-/** From where a share group still delivers records of a partition. */
 export interface SharePartitionOffset extends TopicPartition {
-  /** All three null while nothing was delivered, or when the broker is too old to tell. */
+  /** This and the next two fields are null if not yet initialized or not reported by the broker. */
   readonly startOffset: Offset | null
   readonly leaderEpoch: LeaderEpoch | null
   readonly lag: number | null
 }
 
-/** Share groups (KIP-932) and where they are in their partitions. */
+/** Describes share groups (KIP-932) and manages their start offsets. */
 export class AdminShareGroups {
   readonly #channel: AdminChannel
 
@@ -43,7 +42,7 @@ export class AdminShareGroups {
     this.#channel = channel
   }
 
-  /** Rejects with GROUP_ID_NOT_FOUND for other groups. */
+  /** Rejects with GROUP_ID_NOT_FOUND if the group is not a share group. */
   async describe(groupId: string): Promise<ShareGroupDescription> {
     const { body, coordinator } = await this.#channel.request({
       what: `describe share group "${groupId}"`,
@@ -74,7 +73,7 @@ export class AdminShareGroups {
     }
   }
 
-  /** Of all partitions that the group has read. */
+  /** Returns the offsets of all partitions for which the group has state. */
   async offsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
     const { body } = await this.#channel.request({
       what: `describe offsets of share group "${groupId}"`,
@@ -96,7 +95,7 @@ export class AdminShareGroups {
     )
   }
 
-  /** Where the group is to begin. It must have no members. Rejects with the first error. */
+  /** Sets start offsets. The group must have no members. Rejects with the first error. */
   async alterOffsets(
     groupId: string,
     offsets: readonly (TopicPartition & { readonly offset: Offset })[],
@@ -121,7 +120,7 @@ export class AdminShareGroups {
     })
   }
 
-  /** Forgets where the group is in these topics: by topic an error, or null when it went well. */
+  /** Deletes the group's offsets for these topics. Returns an error or null for each topic. */
   async deleteOffsets(
     groupId: string,
     topics: readonly string[],
@@ -138,7 +137,6 @@ export class AdminShareGroups {
   }
 }
 
-/** What the protocol writes as a negative number is unknown. */
 function known(value: number): number | null {
   return value < 0 ? null : value
 }

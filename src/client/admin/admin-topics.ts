@@ -11,18 +11,18 @@ import {
 import type { AdminChannel } from './admin-channel.ts'
 import { firstProblem, KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
 
-/** From this Metadata version on a request can forbid creating what it asks about. */
+/** The first Metadata version that can disable automatic topic creation. */
 const FIRST_VERSION_WITHOUT_CREATION = 4
 const DEFAULT_PARTITION_LIMIT = 2000
 
 export interface PartitionDescription {
   readonly partition: number
-  /** -1 when there is none. */
+  /** -1 if the partition has no leader. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** Eligible leaders outside the ISR (KIP-966); null when the broker is too old to tell. */
+  /** The eligible leader replicas (KIP-966). Null if the broker did not report them. */
   readonly elr: readonly BrokerId[] | null
   readonly lastKnownElr: readonly BrokerId[] | null
 }
@@ -31,22 +31,22 @@ export interface TopicDescription {
   readonly name: string
   readonly id: Uuid
   readonly isInternal: boolean
-  /** In order of partition. */
+  /** Sorted by partition number. */
   readonly partitions: readonly PartitionDescription[]
 }
 
 export interface PartitionIncrease {
   readonly topic: string
-  /** All partitions afterwards. */
+  /** The new total number of partitions. */
   readonly count: number
-  /** Replicas of the new ones; null: the controller chooses. */
+  /** The replicas of each new partition, or null to let the controller choose. */
   readonly assignments: readonly (readonly BrokerId[])[] | null
 }
 
 type WireTopic = DescribeTopicPartitionsResponse['topics'][number]
 type Cursor = DescribeTopicPartitionsResponse['nextCursor']
 
-/** What DescribeTopicPartitions tells of topics, and changes of many topics at once. */
+/** Describes topics in detail and adds partitions to several topics in one request. */
 export class AdminTopics {
   readonly #channel: AdminChannel
 
@@ -55,8 +55,9 @@ export class AdminTopics {
   }
 
   /**
-   * In order of name. At most `partitionLimit` partitions come in one answer (KIP-966). Brokers without
-   * DescribeTopicPartitions are asked by Metadata, as Kafka's own admin client does. Rejects with the first error.
+   * Describes topics, sorted by name, in pages of `partitionLimit` partitions (default 2,000). Like
+   * Java's admin client, it falls back to Metadata if the broker does not support
+   * DescribeTopicPartitions (KIP-966). Rejects with the first error.
    */
   async describe(
     names: readonly string[],
@@ -71,7 +72,9 @@ export class AdminTopics {
     }
   }
 
-  /** The same by Metadata, which does not know the eligible leaders; as `broker` knows it, or any one. */
+  /**
+   * Describes topics with a Metadata request to `broker` (default: any). The ELR fields are null.
+   */
   async describeByMetadata(
     names: readonly string[],
     broker?: BrokerId,
@@ -89,8 +92,9 @@ export class AdminTopics {
   }
 
   /**
-   * Resolves when every broker tells clients of these topics, with a leader for each partition; `id` null: that there is no such
-   * topic. The controller's answer comes a moment before the last broker knows.
+   * Resolves once every broker's metadata has these topics, with a leader for each partition. If
+   * `id` is null, it waits for the topic to be gone instead. Brokers apply a change shortly after
+   * the controller responds.
    */
   async untilBrokersKnow(
     topics: readonly { readonly name: string; readonly id: Uuid | null }[],
@@ -120,7 +124,7 @@ export class AdminTopics {
     )
   }
 
-  /** Rejects with the first error; topics that have none are increased all the same. */
+  /** Rejects with the first error. The other topics still get their partitions. */
   async increasePartitions(increases: readonly PartitionIncrease[]): Promise<void> {
     const { body } = await this.#channel.request({
       what: `create partitions of ${increases.map(({ topic }) => topic).join(', ')}`,
@@ -155,14 +159,13 @@ export class AdminTopics {
         const earlier = found.get(topic.name ?? '')?.partitions ?? []
         found.set(topic.name ?? '', { ...topic, partitions: [...earlier, ...topic.partitions] })
       }
-      // A broker that names the same place again would be asked for ever.
+      // A cursor that does not advance would loop forever.
       assert(page.nextCursor === null || !isSame(page.nextCursor, cursor), 'a cursor that moves on')
       cursor = page.nextCursor
     } while (cursor !== null)
     return [...found.values()].map(describedTopic)
   }
 
-  /** The next partitions from `cursor` on. */
   async #page(
     names: readonly string[],
     responsePartitionLimit: number,
@@ -210,7 +213,7 @@ function describedTopic(topic: Omit<WireTopic, 'topicAuthorizedOperations'>): To
   }
 }
 
-/** What a broker does not know yet of a topic, as errors that are worth another try. */
+/** Returns results with retriable errors if a broker's metadata for the topic is out of date. */
 function lagOf(
   { errorCode, topicId, partitions }: MetadataResponse['topics'][number],
   wanted: Uuid | null,
@@ -220,7 +223,7 @@ function lagOf(
     return isGone ? [] : [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }]
   }
   if (errorCode !== ErrorCode.NONE) return [{ errorCode }]
-  // A broker that is too old to tell ids has none.
+  // Old brokers do not report topic IDs.
   const isOlder = topicId !== wanted && topicId !== ZERO_UUID && wanted !== ZERO_UUID
   return isOlder ? [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] : partitions
 }

@@ -20,11 +20,11 @@ const FIRST_VERSION_WITH_PATTERN = 2
 const LAST_VERSION_WITHOUT_EPOCH_BUMP = 4
 
 export interface TransactionFilter {
-  /** Of these producers; default: of all. */
+  /** Matches only these producers. Default: all. */
   readonly producerIds?: readonly ProducerId[]
-  /** Running longer than this; default or below 0: all. */
+  /** Matches only transactions open for longer than this. Default (or negative): no limit. */
   readonly durationMs?: number
-  /** An RE2 pattern for the whole transactional id. */
+  /** An RE2 pattern that must match the entire transactional ID. */
   readonly pattern?: string | null
 }
 
@@ -38,20 +38,20 @@ export interface TransactionListing {
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number
   readonly timeoutMs: number
-  /** Null when none is open. */
+  /** The start time in milliseconds since the Unix epoch. Null if no transaction is open. */
   readonly startedMs: TimestampMs | null
   readonly partitions: readonly TopicPartition[]
 }
 
-/** What a partition knows of a producer. */
+/** A producer's state in one partition. */
 export interface ProducerDescription {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** Of the last marker; -1 for none. */
+  /** The coordinator epoch of the last transaction marker, or -1 if there is none. */
   readonly coordinatorEpoch: LeaderEpoch
   readonly lastSequence: number
   readonly lastTimestampMs: TimestampMs
-  /** First offset of its open transaction, null when it has none. */
+  /** The first offset of the producer's open transaction, or null if there is none. */
   readonly openSince: Offset | null
 }
 
@@ -63,7 +63,7 @@ export interface TransactionToAbort extends TopicPartition {
 
 type WirePartitions = DescribeProducersResponse['topics'][number]['partitions']
 
-/** Transactions at their coordinators and in the partitions, and how those that hang are ended (KIP-664). */
+/** Describes transactions and producers, and aborts hanging transactions (KIP-664). */
 export class AdminTransactions {
   readonly #channel: AdminChannel
 
@@ -71,7 +71,7 @@ export class AdminTransactions {
     this.#channel = channel
   }
 
-  /** Of all coordinators. */
+  /** Lists the matching transactions on all coordinators. */
   async list(filter: TransactionFilter = {}): Promise<readonly TransactionListing[]> {
     const { producerIds = [], durationMs = -1, pattern = null } = filter
     const min =
@@ -107,7 +107,7 @@ export class AdminTransactions {
     return answers.flat()
   }
 
-  /** Rejects with TRANSACTIONAL_ID_NOT_FOUND. */
+  /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown. */
   async describe(transactionalId: string): Promise<TransactionDescription> {
     const { body, coordinator } = await this.#channel.request({
       what: `describe transactional id "${transactionalId}"`,
@@ -131,7 +131,10 @@ export class AdminTransactions {
     }
   }
 
-  /** The producers that leaders know of, or those that one replica does; each partition with its own outcome. */
+  /**
+   * Returns the active producers or an error for each `topic-partition`. Queries the leaders unless
+   * `broker` selects a replica.
+   */
   async describeProducers(
     partitions: readonly TopicPartition[],
     options: { readonly broker?: BrokerId | null } = {},
@@ -169,7 +172,9 @@ export class AdminTransactions {
     )
   }
 
-  /** Writes an abort marker into one partition, past the coordinator: for a transaction that nobody will end. */
+  /**
+   * Aborts a hanging transaction by writing a marker to one partition, bypassing the coordinator.
+   */
   async abort(transaction: TransactionToAbort): Promise<void> {
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
     const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
@@ -207,7 +212,7 @@ export class AdminTransactions {
     for (const outcome of outcomes.values()) if (outcome instanceof Error) throw outcome
   }
 
-  /** Aborts an open transaction on behalf of its producer, which is not fenced by that. */
+  /** Aborts an open transaction on behalf of its producer, without fencing the producer. */
   async abortAsProducer({
     transactionalId,
     producerId,
@@ -226,7 +231,7 @@ export class AdminTransactions {
     })
   }
 
-  /** Ends what a transactional id has open and fences its producer, by taking its place. */
+  /** Sends InitProducerId, which aborts any open transaction and fences the current producer. */
   async forceTerminate(transactionalId: string): Promise<void> {
     await this.#channel.request({
       what: `end the transaction of "${transactionalId}"`,
@@ -267,7 +272,6 @@ function described(
   }
 }
 
-/** What the protocol writes as a negative number is unknown. */
 function known(value = -1): number | null {
   return value < 0 ? null : value
 }

@@ -38,17 +38,19 @@ import {
 } from '../consumer/offset-lookup.ts'
 import { asPromise } from '../retry.ts'
 
-/** From this Metadata version on a request can forbid creating what it asks about. */
+/** The first Metadata version that can disable automatic topic creation. */
 const FIRST_VERSION_WITHOUT_CREATION = 4
 const FIRST_VERSION_WITH_TOPIC_STATES = 6
 
 export interface NewTopic {
   readonly name: string
-  /** -1 or left out: `num.partitions` of the broker. */
+  /** Default (or -1): the broker's `num.partitions`. */
   readonly partitions?: number
-  /** -1 or left out: `default.replication.factor` of the broker. */
+  /** Default (or -1): the broker's `default.replication.factor`. */
   readonly replicationFactor?: number
-  /** Replicas by partition; rules out the two numbers. */
+  /**
+   * The replicas of each partition. Cannot be combined with `partitions` or `replicationFactor`.
+   */
   readonly assignments?: readonly (readonly BrokerId[])[]
   readonly configs?: Readonly<Record<string, string>>
 }
@@ -56,7 +58,7 @@ export interface NewTopic {
 export interface CreatedTopic {
   readonly name: string
   readonly id: Uuid
-  /** -1 when the broker is too old to tell. */
+  /** -1 if the broker is too old to report it, as is `replicationFactor`. */
   readonly partitions: number
   readonly replicationFactor: number
 }
@@ -79,11 +81,11 @@ export interface RequestOptions {
 }
 
 /**
- * Administration of a cluster. Methods reject with the first `KafkaError` that a broker answered, with
- * `TimeoutError` after `default.api.timeout.ms`; what may go well later is tried again until then.
+ * The admin client. Methods retry retriable errors until `default.api.timeout.ms` (60 s by default)
+ * expires, and then reject with `TimeoutError`. Any other error code rejects with `KafkaError`.
  */
 export class Admin {
-  /** Given properties that no admin client knows. */
+  /** The supplied properties that are not admin client configs. */
   readonly unknownProperties: readonly UnknownName[]
   readonly groups: AdminGroups
   readonly consumerGroups: AdminConsumerGroups
@@ -101,7 +103,10 @@ export class Admin {
   readonly transactions: AdminTransactions
   readonly #channel: AdminChannel
 
-  /** `isAsked`: whether a broker is worth asking when all are to be. Throws `ConfigError` for settings that cannot be used. */
+  /**
+   * `includeBroker` filters the recipients of requests that go to every broker. Throws
+   * `ConfigError` if a config is invalid.
+   */
   constructor(properties: Properties, ports: ClientPorts, isAsked?: (broker: BrokerId) => boolean) {
     this.#channel = new AdminChannel(properties, ports, isAsked)
     this.unknownProperties = this.#channel.unknownProperties
@@ -121,7 +126,10 @@ export class Admin {
     this.transactions = new AdminTransactions(this.#channel)
   }
 
-  /** Any request as it is: the answer is not looked at, only lost connections are tried again. */
+  /**
+   * Sends a raw request, by default to any broker. Connection errors and timeouts are retried, but
+   * error codes in the response are not checked.
+   */
   request<Req, Res>(
     api: Api<Req, Res>,
     body: NoInfer<Input<Req>>,
@@ -176,7 +184,7 @@ export class Admin {
     })
   }
 
-  /** Raises the number of partitions to `count`. */
+  /** Increases the number of partitions to `count`. */
   async createPartitions(topic: string, count: number): Promise<void> {
     await this.#channel.request({
       what: `create partitions of ${topic}`,
@@ -190,7 +198,10 @@ export class Admin {
     })
   }
 
-  /** Removes records before an offset, -1 for all up to the high watermark. Gives the new first offset. */
+  /**
+   * Deletes the records before `offset` (-1 for the high watermark) and returns the new log start
+   * offset.
+   */
   async deleteRecords(partition: TopicPartition, offset: Offset): Promise<Offset> {
     const [topic] = await this.describeTopics([partition.topic])
     const leader = topic?.partitions[partition.partition]?.leader ?? -1
@@ -223,7 +234,7 @@ export class Admin {
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** In the order given. Rejects with UNKNOWN_TOPIC_OR_PARTITION when one is missing. */
+  /** Keeps the order of `names`. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a topic is missing. */
   async describeTopics(names: readonly string[]): Promise<readonly TopicMetadata[]> {
     const metadata = await this.#metadata(names)
     return names.map((name) => {
@@ -235,7 +246,10 @@ export class Admin {
     })
   }
 
-  /** By `topic-partition`. */
+  /**
+   * Returns offsets keyed by `topic-partition`. `isolation` defaults to `read_uncommitted`, and
+   * `timeoutMs` to `default.api.timeout.ms`.
+   */
   listOffsets(
     queries: readonly OffsetQuery[],
     options: { readonly isolation?: IsolationLevel; readonly timeoutMs?: number } = {},
@@ -273,7 +287,7 @@ export class Admin {
     }
   }
 
-  /** Ends the connections; what is pending rejects. Safe to call twice. */
+  /** Closes the connections and rejects pending calls. Safe to call twice. */
   close(): Promise<void> {
     this.#channel.close()
     return Promise.resolve()
@@ -323,7 +337,7 @@ function wireTopic(topic: NewTopic): Input<{
   }
 }
 
-/** Only the answer as a whole; topics have their own errors. */
+/** Checks only the top-level error code, not those of topics. */
 function checkMetadata(response: MetadataResponse): Error | null {
   return response.errorCode === ErrorCode.NONE ? null : new KafkaError(response.errorCode)
 }

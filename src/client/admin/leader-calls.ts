@@ -6,10 +6,8 @@ import type { Call } from '../network/broker-channel.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import { timedOut, withRetries } from '../retry.ts'
 
-/** A partition that is asked about, with the leader epoch that is known. */
 export type Asked<Item extends TopicPartition> = Item & { readonly leaderEpoch: LeaderEpoch }
 
-/** What one leader answered about one partition. */
 export interface LeaderAnswer<Value> extends TopicPartition {
   readonly errorCode: number
   readonly value: Value
@@ -24,8 +22,9 @@ export interface LeaderCalls<Item extends TopicPartition, Req, Res, Value> {
 }
 
 /**
- * Asks the leader of every partition and gives each its own outcome, by `topic-partition`: a value, or the error that
- * no retry helps, or a `TimeoutError` when `default.api.timeout.ms` has passed. One that fails holds up no other.
+ * Sends requests to the partition leaders and returns an outcome for each `topic-partition`: a
+ * value, a non-retriable error, or a `TimeoutError` after `default.api.timeout.ms`. A failed
+ * partition does not affect the others.
  */
 export function askLeaders<Item extends TopicPartition, Req, Res, Value>(
   calls: LeaderCalls<Item, Req, Res, Value>,
@@ -63,13 +62,13 @@ export function askLeaders<Item extends TopicPartition, Req, Res, Value>(
 
 interface Round<Item extends TopicPartition, Value> {
   readonly open: readonly Item[]
-  /** What is final, by `topic-partition`. */
+  /** Final results, keyed by `topic-partition`. */
   readonly outcomes: Map<string, Value | Error>
-  /** Why the others are open still. */
+  /** The last retriable error of each unfinished partition. */
   readonly passing: Map<string, Error>
 }
 
-/** `done` gets why something is still open, null when nothing is. */
+/** `done` receives the error of an unfinished partition, or null if all have finished. */
 function askAll<Item extends TopicPartition, Req, Res, Value>(
   calls: LeaderCalls<Item, Req, Res, Value>,
   round: Round<Item, Value>,
@@ -117,7 +116,7 @@ function settle<Item extends TopicPartition, Value>(
   }
 }
 
-/** A request as a whole that failed: for good, or to be tried again. */
+/** Applies a request-level error to every partition of the request. */
 function fail<Item extends TopicPartition, Value>(
   asked: readonly TopicPartition[],
   error: Error,

@@ -10,18 +10,20 @@ export interface AssignorMember {
 
 export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
 
-/** How a group leader shares partitions out. Every member is in the result, if only with none. */
+/**
+ * A client-side partition assignor. Every member appears in the result, even with no partitions.
+ */
 export interface Assignor {
-  /** As in JoinGroup's list of protocols. */
+  /** The protocol name in JoinGroup. */
   readonly name: string
-  /** Topics that are not in `partitionCounts` are left out. */
+  /** Ignores topics that are missing from `partitionCounts`. */
   assign(
     partitionCounts: ReadonlyMap<string, number>,
     members: readonly AssignorMember[],
   ): Assignment
 }
 
-/** Topic by topic, consecutive partitions to each member in order (RangeAssignor without racks). */
+/** Java's RangeAssignor, without rack awareness. */
 export const rangeAssignor: Assignor = {
   name: 'range',
   assign(partitionCounts, members) {
@@ -42,7 +44,7 @@ export const rangeAssignor: Assignor = {
   },
 }
 
-/** All partitions of all topics in turn to the members that want them (RoundRobinAssignor). */
+/** Java's RoundRobinAssignor. */
 export const roundRobinAssignor: Assignor = {
   name: 'roundrobin',
   assign(partitionCounts, members) {
@@ -72,8 +74,8 @@ const BY_NAME: Readonly<Record<string, Assignor>> = {
 }
 
 /**
- * The assignors of `partition.assignment.strategy`, by Java class name or short name. Those that are not served
- * are left out; `ConfigError` when none is left.
+ * Resolves `partition.assignment.strategy` by Java class name or short name. Skips unsupported
+ * assignors, and throws `ConfigError` if none remains.
  */
 export function assignorsOf(names: readonly string[]): readonly Assignor[] {
   const found = names
@@ -93,7 +95,7 @@ function topicsOf(members: readonly AssignorMember[]): readonly string[] {
   return [...new Set(members.flatMap((member) => member.topics))].sort()
 }
 
-/** Static members first, by instance id, then the others by member id (AbstractPartitionAssignor.MemberInfo). */
+/** Sorts static members first, by instance ID, and the others by member ID, as in Java. */
 function inOrder(members: readonly AssignorMember[]): readonly AssignorMember[] {
   return [...members].sort((a, b) => {
     if (a.groupInstanceId !== null && b.groupInstanceId !== null) {

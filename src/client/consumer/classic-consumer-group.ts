@@ -31,8 +31,8 @@ export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
 type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void
 
 /**
- * A consumer's part in its group, under the eager protocol: before a round everything is given up, after it the new
- * assignment is taken.
+ * Group membership with the classic protocol and eager rebalancing: the consumer revokes all its
+ * partitions before it rejoins.
  */
 export class ClassicConsumerGroup implements ConsumerGroup {
   readonly #member: GroupMember
@@ -43,11 +43,11 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   #needsRejoin = true
   #isJoining = false
   #lostBy: Error | null = null
-  /** Another process has its group.instance.id: every poll says so until the subscription changes. */
+  /** Set if another process took this `group.instance.id`. Polls fail until it resubscribes. */
   #fencedBy: Error | null = null
   #joined: JoinedRound | null = null
   #isLeader = false
-  /** Partition counts that the leader shared out by. */
+  /** The partition counts that this member, as leader, used for the current assignment. */
   #sharedCounts: ReadonlyMap<string, number> = new Map()
 
   constructor(options: ClassicConsumerGroupOptions) {
@@ -173,7 +173,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     this.#member.close()
   }
 
-  /** Asks for a new round at the next step. */
+  /** Requests a rejoin in the next `step`. */
   #rejoin(): void {
     this.#needsRejoin = true
     this.#options.onProgress()

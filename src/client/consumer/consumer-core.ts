@@ -29,7 +29,7 @@ import {
   type SubscriptionMode,
 } from './subscription-state.ts'
 
-/** Far more than hooks that end at once can cause. */
+/** A loop guard, far above the number of iterations that synchronous rebalance hooks can cause. */
 const MAX_ROUNDS = 1000
 
 export type PollDone = (error: Error | null, records: readonly ConsumerRecord[] | null) => void
@@ -41,8 +41,8 @@ interface Poll {
 }
 
 /**
- * A consumer by callbacks. Everything an application can see (assignment, positions, records) changes
- * inside a poll; heartbeats and fetches ahead go on between polls.
+ * The callback-based consumer. The assignment and the positions advance only during a poll, while
+ * heartbeats and prefetching continue between polls.
  */
 export class ConsumerCore {
   readonly config: Config
@@ -78,7 +78,7 @@ export class ConsumerCore {
     })
   }
 
-  /** Joins the group at the next poll. Throws `ConfigError` without `group.id` or after `assign`. */
+  /** Joins the group at the next poll. Throws without `group.id` or after `assign`. */
   subscribe(mode: SubscriptionMode, hooks: RebalanceHooks): void {
     this.#requireOpen()
     if (this.group === null) throw new KafketteError('NO_GROUP', 'subscribe needs group.id')
@@ -99,7 +99,7 @@ export class ConsumerCore {
     this.#step()
   }
 
-  /** Leaves the group, or gives up the assigned partitions. */
+  /** Leaves the group, or clears a manual assignment. */
   unsubscribe(done: (error: Error | null) => void): void {
     const leave = (): void => {
       this.subscription.changeMode({ kind: 'none' })
@@ -113,7 +113,10 @@ export class ConsumerCore {
     else leave()
   }
 
-  /** Gives records as soon as there are some, or none after `maxWaitMs`. One poll at a time. `done` is called later. */
+  /**
+   * Calls `done` asynchronously as soon as there are records, or with none after `maxWaitMs`. Polls
+   * cannot overlap.
+   */
   poll(maxWaitMs: number, done: PollDone): void {
     const problem = this.#pollProblem()
     if (problem !== null) {
@@ -130,13 +133,13 @@ export class ConsumerCore {
     this.#step()
   }
 
-  /** Ends the poll that runs, or the next one, without records. */
+  /** Makes the current poll, or else the next one, return no records. */
   wakeup(): void {
     this.#isWoken = true
     this.#step()
   }
 
-  /** Throws `NOT_ASSIGNED`. */
+  /** Throws NOT_ASSIGNED if the partition is not assigned. */
   seek(partition: TopicPartition, offset: Offset): void {
     const state = this.subscription.require(partition)
     state.position = offset
@@ -145,7 +148,7 @@ export class ConsumerCore {
     this.#afterSeek(state)
   }
 
-  /** Goes to the begin or the end of each partition; found out when the position is needed. */
+  /** Seeks lazily: the offset is looked up when the position is next needed. */
   seekTo(where: Exclude<ResetPolicy, 'none'>, partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) {
       const state = this.subscription.require(partition)
@@ -160,7 +163,7 @@ export class ConsumerCore {
     this.#step()
   }
 
-  /** The next offset to be given; looks it up when it is not known yet. */
+  /** Returns the next offset to consume, looking it up if necessary. */
   position(
     partition: TopicPartition,
     timeoutMs: number,
@@ -185,7 +188,7 @@ export class ConsumerCore {
     })
   }
 
-  /** What was given to the application so far, as offsets to commit. */
+  /** Returns the current positions as offsets to commit. */
   consumed(): readonly OffsetAndMetadata[] {
     return this.subscription.assigned.flatMap(({ topic, partition, position, positionEpoch }) =>
       position === null ? [] : [{ topic, partition, offset: position, leaderEpoch: positionEpoch }],
@@ -202,7 +205,7 @@ export class ConsumerCore {
     lookUpOffsets({ cluster, updater, isolation, queries, timeoutMs, done })
   }
 
-  /** Commits if it commits by itself, gives up the partitions, leaves the group and ends the connections. */
+  /** Auto-commits if enabled, revokes the partitions, leaves the group and disconnects. */
   close(timeoutMs: number, done: () => void): void {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
@@ -233,7 +236,7 @@ export class ConsumerCore {
     this.cluster.close()
   }
 
-  /** Goes on with the poll that runs, as far as possible now. */
+  /** Advances the current poll as far as possible. Reentrant calls become another iteration. */
   #step(): void {
     this.#isStepDue = true
     if (this.#isStepping) return

@@ -4,60 +4,61 @@ import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
 import type { SubscriptionState } from './subscription-state.ts'
 
-/** Told of what a consumer gets and gives up, always from inside a poll; the poll goes on after `done`. */
+/** Rebalance callbacks. The poll or leave operation that invokes one waits for `done`. */
 export interface RebalanceHooks {
   onAssigned(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
   onRevoked(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
   onLost(partitions: readonly TopicPartition[], done: (error: Error | null) => void): void
 }
 
-/** What a consumer's part in its group needs under either protocol. */
 export interface ConsumerGroupOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly subscription: SubscriptionState
   readonly groupId: string
   readonly groupInstanceId: string | null
-  /** `max.poll.interval.ms`, which is the rebalance timeout too. */
+  /** `max.poll.interval.ms`, which is also the rebalance timeout. */
   readonly maxPollIntervalMs: number
   readonly excludesInternalTopics: boolean
-  /** Commits what was given to the application, before partitions are given up; null: it does not. */
+  /** Commits the positions before a revocation. Null if auto-commit is disabled. */
   readonly autoCommit: ((done: (error: Error | null) => void) => void) | null
   readonly onProgress: () => void
   readonly onError: (error: Error) => void
 }
 
 /**
- * A consumer's part in its group, under the protocol that `group.protocol` names. Things change in `step` only, so an
- * application sees no change between two polls.
+ * A consumer's group membership, implemented once per `group.protocol`. Rebalances take effect only
+ * in `step`, so the assignment does not change between polls.
  */
 export interface ConsumerGroup {
   readonly offsets: GroupOffsets
   readonly memberId: string
-  /** The generation of the classic protocol, the member epoch of the other; -1 while it is no member. */
+  /** The generation ID (classic) or member epoch (consumer protocol), or -1 if not a member. */
   readonly generation: number
-  /** It is in its round, and nothing is in the way of a commit. */
+  /** Whether the member has joined and can commit. */
   readonly isSettled: boolean
-  /** True while a rebalance hook runs; a poll does not end meanwhile. */
+  /** Whether a rebalance hook is running. A poll cannot return until the hook finishes. */
   readonly isInHook: boolean
   useHooks(hooks: RebalanceHooks): void
-  /** The subscription has changed. */
+  /** Called when the subscription changes. */
   resubscribe(): void
-  /** Does what is due. True when the assignment is good to read from. */
+  /** Performs any pending rebalance work. Returns true if the assignment is ready to fetch. */
   step(): boolean
-  /** The owner does not poll: leave, so that others can have the partitions. */
+  /** Leaves the group because `max.poll.interval.ms` was exceeded. */
   onPollTimeout(error: Error): void
-  /** Topics came, went or grew. */
+  /** Called after a metadata update, which may have added or removed topics or partitions. */
   onMetadata(): void
-  /** Commits, with retries. Fails with `KafkaError` when this consumer is no member of its round any more. */
+  /** Commits with retries. Fails with `KafkaError` if the consumer has lost its membership. */
   commit(
     offsets: readonly OffsetAndMetadata[],
     timeoutMs: number,
     done: (error: Error | null) => void,
   ): void
   commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void
-  /** Gives everything up and leaves. Errors are not worth waiting for: the session ends anyhow. */
+  /**
+   * Revokes all partitions and leaves. A failed leave is ignored, because the session will expire.
+   */
   leave(done: () => void): void
-  /** Ends all timers without a word. */
+  /** Cancels all timers without notifying the coordinator. */
   close(): void
 }

@@ -12,7 +12,7 @@ export interface ConsumerPositionsOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly subscription: SubscriptionState
-  /** Null without a group: there is nothing committed. */
+  /** Null if the consumer has no group. */
   readonly offsets: GroupOffsets | null
   readonly resetPolicy: ResetPolicy
   readonly isolation: IsolationLevel
@@ -20,19 +20,19 @@ export interface ConsumerPositionsOptions {
   readonly onError: (error: Error) => void
 }
 
-/** Finds out where to begin in assigned partitions: at the committed offset, else where `auto.offset.reset` says. */
+/** Initializes fetch positions from the committed offsets, or else from `auto.offset.reset`. */
 export class ConsumerPositions {
   readonly #options: ConsumerPositionsOptions
   #pending: Cancellable | null = null
   #pendingVersion = -1
-  /** Counts what was begun; an answer of an older round is about an older wish. */
+  /** Incremented on cancellation, so that stale responses can be ignored. */
   #round = 0
 
   constructor(options: ConsumerPositionsOptions) {
     this.#options = options
   }
 
-  /** Works on the partitions that have no position; call it again after `onProgress`. */
+  /** Starts looking up missing positions. Call it again after `onProgress`. */
   ensure(): void {
     const { subscription, offsets } = this.#options
     if (this.#pending !== null) {
@@ -47,7 +47,7 @@ export class ConsumerPositions {
     this.#lookUp(open)
   }
 
-  /** The position is outside of the log: begin again as `auto.offset.reset` says, or report `error`. */
+  /** Resets the position according to `auto.offset.reset`, or reports `error` if that is `none`. */
   onOutOfRange(state: AssignedPartition, error: KafkaError): void {
     const { resetPolicy, cluster } = this.#options
     if (resetPolicy === 'none') return this.#options.onError(error)
@@ -61,7 +61,7 @@ export class ConsumerPositions {
     state.resetTo = resetPolicy
   }
 
-  /** After a seek: what was asked for may be about an older wish. */
+  /** Cancels the pending lookup, which a seek may have made obsolete. */
   restart(): void {
     this.#cancel()
   }

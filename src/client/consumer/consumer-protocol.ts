@@ -9,14 +9,14 @@ import { decodeMessage, encodeToBuffer, type MessageSchema } from '../../wire/sc
 
 const VERSION_BYTES = 2
 
-/** What a member of a consumer group tells the others when it joins. */
+/** A consumer's member metadata in JoinGroup. */
 export interface Subscription {
   readonly topics: readonly string[]
   readonly ownedPartitions: readonly TopicPartition[]
   readonly generation: number
 }
 
-/** With the newest version in front, as the classic consumer protocol wants it. */
+/** Encodes the latest version, prefixed with the version number. */
 export function encodeSubscription(subscription: Subscription): Buffer {
   return withVersion(consumerProtocolSubscription, {
     topics: [...subscription.topics].sort(),
@@ -25,7 +25,7 @@ export function encodeSubscription(subscription: Subscription): Buffer {
   })
 }
 
-/** Reads what it knows of a newer version. Throws `WireError`. */
+/** Decodes the known fields of any version. Throws `WireError`. */
 export function decodeSubscription(bytes: Buffer): Subscription {
   const body = withoutVersion(consumerProtocolSubscription, bytes)
   return {
@@ -39,7 +39,7 @@ export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer 
   return withVersion(consumerProtocolAssignment, { assignedPartitions: grouped(partitions) })
 }
 
-/** An empty buffer, as a member without any partitions may get, is no partitions. */
+/** A member without partitions may receive an empty buffer. */
 export function decodeAssignment(bytes: Buffer): readonly TopicPartition[] {
   if (bytes.length === 0) return []
   return flat(withoutVersion(consumerProtocolAssignment, bytes).assignedPartitions)

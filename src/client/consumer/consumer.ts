@@ -17,38 +17,37 @@ import type { ConsumerGroupMetadata } from '../producer/transaction-requests.ts'
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
 
-/** Called inside `poll`, which waits for a promise that is returned. Errors come out of that poll. */
+/** Callbacks that run inside `poll`, which awaits them and rejects if they throw. */
 export interface RebalanceListener {
-  /** Positions may be looked up or changed here. */
+  /** Called after partitions are assigned. It may read positions or seek. */
   readonly onAssigned?: (partitions: readonly TopicPartition[]) => void | Promise<void>
-  /** The partitions are still this consumer's: the place for a last commit. */
+  /** Called while the consumer still owns the partitions, so it may commit offsets. */
   readonly onRevoked?: (partitions: readonly TopicPartition[]) => void | Promise<void>
-  /** The partitions may be another's by now; without this, `onRevoked` is called. */
+  /** Called when another member may already own the partitions. Default: `onRevoked`. */
   readonly onLost?: (partitions: readonly TopicPartition[]) => void | Promise<void>
 }
 
-/** A pattern in RE2 syntax that the broker applies to the names of topics (KIP-848). */
+/** An RE2 pattern that the broker matches against topic names (KIP-848). */
 export interface SubscriptionPattern {
   readonly pattern: string
 }
 
-/** Topics by name, or all those (not internal ones) whose name matches: as seen from here, or by the broker. */
+/** Topic names, a pattern that the client matches, or a pattern that the broker matches. */
 export type SubscribeTo = readonly string[] | Pick<RegExp, 'test'> | SubscriptionPattern
 
 /**
- * Reads records, alone or sharing partitions with its group, with the settings of Kafka's own consumer.
- * Nothing that an application can see changes between two polls.
+ * A consumer with the configs of Kafka's Java consumer. Rebalances take effect only during `poll`.
  */
 export class Consumer {
   readonly config: Config
-  /** Given properties that no consumer knows. */
+  /** The supplied properties that are not consumer configs. */
   readonly unknownProperties: readonly UnknownName[]
   readonly #core: ConsumerCore
   readonly #ports: ClientPorts
   #closing: Promise<void> | null = null
   #patternError: Error | null = null
 
-  /** Throws `ConfigError` for settings that cannot be used. */
+  /** Throws `ConfigError` if a config is invalid. */
   constructor(properties: Properties, ports: ClientPorts) {
     const { config, unknownNames } = parseClientConfig('consumer', properties)
     this.config = config
@@ -57,7 +56,7 @@ export class Consumer {
     this.#ports = this.#core.cluster.ports
   }
 
-  /** Joins the group of `group.id` at the next poll. Throws without one, or after `assign`. */
+  /** Joins the group at the next poll. Throws without `group.id` or after `assign`. */
   subscribe(to: SubscribeTo, listener: RebalanceListener = {}): void {
     const hooks = hooksOf(listener)
     if ('test' in to) this.#core.subscribe({ kind: 'pattern', pattern: this.#guarded(to) }, hooks)
@@ -65,7 +64,7 @@ export class Consumer {
     else this.#core.subscribe({ kind: 'topics', topics: [...to] }, hooks)
   }
 
-  /** Reads these partitions without sharing them out. Those it reads already keep their position. */
+  /** Assigns partitions manually. Partitions that were already assigned keep their positions. */
   assign(partitions: readonly TopicPartition[]): void {
     this.#core.assign(partitions)
   }
@@ -74,14 +73,13 @@ export class Consumer {
     return asVoid((done) => this.#core.unsubscribe(done))
   }
 
-  /** The partitions it reads now. */
   assignment(): readonly TopicPartition[] {
     return this.#core.subscription.assigned.map(({ topic, partition }) => ({ topic, partition }))
   }
 
   /**
-   * The next records, as soon as there are some, at most `max.poll.records`; none after `maxWaitMs`.
-   * Rejects with what went wrong in the background too; polling on is allowed.
+   * Resolves with up to `max.poll.records` records as soon as there are any, or with none after
+   * `maxWaitMs`. It also rejects with background errors, after which polling may continue.
    */
   poll(maxWaitMs: number): Promise<readonly ConsumerRecord[]> {
     const error = this.#patternError
@@ -90,7 +88,7 @@ export class Consumer {
     return asPromise((done) => this.#core.poll(maxWaitMs, done))
   }
 
-  /** Makes the poll that runs, or else the next one, return early. */
+  /** Makes the current poll, or else the next one, return no records. */
   wakeup(): void {
     this.#core.wakeup()
   }
@@ -121,23 +119,23 @@ export class Consumer {
       .map(({ topic, partition }) => ({ topic, partition }))
   }
 
-  /** The next offset that `poll` gives. */
+  /** Returns the next offset to consume, looking it up if necessary. */
   position(partition: TopicPartition): Promise<Offset> {
     return asPromise((done) => this.#core.position(partition, this.#timeoutMs(), done))
   }
 
-  /** The position as far as it is known now; null otherwise. Without a request. */
+  /** Returns the position without sending a request, or null if it is not known yet. */
   knownPosition(partition: TopicPartition): Offset | null {
     return this.#core.subscription.require(partition).position
   }
 
-  /** High watermark less position, from the last fetch; null when either is not known. */
+  /** Returns the last fetched high watermark minus the position, or null if either is unknown. */
   currentLag(partition: TopicPartition): number | null {
     const { position, highWatermark } = this.#core.subscription.require(partition)
     return position === null || highWatermark < 0 ? null : Math.max(0, highWatermark - position)
   }
 
-  /** Commits the given offsets, or what was polled so far; retries until `default.api.timeout.ms`. */
+  /** Commits `offsets` (default: the current positions). Retries for `default.api.timeout.ms`. */
   commitSync(offsets?: readonly OffsetAndMetadata[]): Promise<void> {
     return asVoid((done) => {
       const { group } = this.#core
@@ -146,7 +144,7 @@ export class Consumer {
     })
   }
 
-  /** One try in the background; the outcome is told to `done`, if at all. */
+  /** Commits in the background without retries, and passes the outcome to `done`. */
   commitAsync(
     offsets?: readonly OffsetAndMetadata[],
     done: (error: Error | null) => void = () => undefined,
@@ -156,7 +154,7 @@ export class Consumer {
     else group.commitOnce(offsets ?? this.#core.consumed(), done)
   }
 
-  /** Committed offsets by `topic-partition`; partitions without one are missing. */
+  /** Returns committed offsets keyed by `topic-partition`, omitting partitions that have none. */
   committed(
     partitions: readonly TopicPartition[],
   ): Promise<ReadonlyMap<string, OffsetAndMetadata>> {
@@ -176,39 +174,42 @@ export class Consumer {
     })
   }
 
-  /** First offsets by `topic-partition`. */
+  /** Returns log start offsets keyed by `topic-partition`. */
   beginningOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
     return this.#offsets(partitions, OffsetSpec.EARLIEST)
   }
 
-  /** Offsets after the last record that this consumer may see, by `topic-partition`. */
+  /** Returns high watermarks (last stable offsets for `read_committed`) by `topic-partition`. */
   endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
     return this.#offsets(partitions, OffsetSpec.LATEST)
   }
 
-  /** The first record at or after a time, by `topic-partition`; offset -1 when there is none. */
+  /** Returns the first offset at or after each timestamp, or -1, keyed by `topic-partition`. */
   offsetsForTimes(
     times: readonly (TopicPartition & { readonly timestampMs: TimestampMs })[],
   ): Promise<ReadonlyMap<string, OffsetAnswer>> {
     return asPromise((done) => this.#core.lookUp(times, this.#timeoutMs(), done))
   }
 
-  /** What is known of a topic; looks it up first when nothing is. */
+  /** Returns a topic's metadata, fetching it if it is not cached. */
   partitionsFor(topic: string): Promise<TopicMetadata> {
     return asPromise((done) => this.#core.updater.whenTopic(topic, 1, this.#timeoutMs(), done))
   }
 
-  /** `client id`-uuid while it is a member, '' otherwise; under the consumer protocol a uuid of its own from the start. */
+  /**
+   * With the classic protocol, the ID from the coordinator, or '' if not a member. With the
+   * consumer protocol, a UUID that the client generates once.
+   */
   memberId(): string {
     return this.#core.group?.memberId ?? ''
   }
 
-  /** The generation, or the member epoch under the consumer protocol; -1 while it is no member. */
+  /** The generation ID (classic) or member epoch (consumer protocol), or -1 if not a member. */
   generation(): number {
     return this.#core.group?.generation ?? -1
   }
 
-  /** What `sendOffsetsToTransaction` of a producer needs. Throws without `group.id`. */
+  /** Returns the argument for `Producer.sendOffsetsToTransaction`. Throws without `group.id`. */
   groupMetadata(): ConsumerGroupMetadata {
     const groupId = this.config.nullableString('group.id')
     if (groupId === null) throw new KafketteError('NO_GROUP', 'groupMetadata needs group.id')
@@ -216,7 +217,10 @@ export class Consumer {
     return { groupId, generation: this.generation(), memberId: this.memberId(), groupInstanceId }
   }
 
-  /** Commits if `enable.auto.commit`, leaves the group, ends the connections. Safe to call twice. */
+  /**
+   * Commits if `enable.auto.commit` is set, leaves the group and disconnects. `timeoutMs` defaults
+   * to 30 s. Safe to call twice.
+   */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     const timeoutMs = options.timeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS
     this.#closing ??= asVoid((done) => this.#core.close(timeoutMs, () => done(null)))

@@ -5,10 +5,9 @@ import { ErrorCode } from '../../wire/error-codes.ts'
 import type { FetchRequest } from '../../wire/messages/01-fetch.ts'
 import type { Input } from '../../wire/schema.ts'
 
-/** A partition as a fetcher wants it now. */
 export interface FetchTarget {
   readonly topic: string
-  /** `ZERO_UUID`: all requests of the session name topics. */
+  /** If any partition has `ZERO_UUID`, the session uses topic names. */
   readonly topicId: Uuid
   readonly partition: number
   readonly currentLeaderEpoch: LeaderEpoch
@@ -18,7 +17,7 @@ export interface FetchTarget {
   readonly partitionMaxBytes: number
 }
 
-/** The fields of a Fetch request that are the session's business. */
+/** The Fetch request fields that the session determines. */
 export type SessionFields = Required<
   Pick<Input<FetchRequest>, 'sessionId' | 'sessionEpoch' | 'topics' | 'forgottenTopicsData'>
 >
@@ -28,23 +27,23 @@ const INITIAL_EPOCH = 0
 const EPOCH_MAX = 2_147_483_647
 
 /**
- * One fetcher's side of an incremental session with one broker (KIP-227): tells only what has changed since the request
- * before, and begins anew, in full, when an answer was lost or did not fit. Every `next` is followed by one
- * `onAnswer` or `onLost`.
+ * The client side of an incremental fetch session with one broker (KIP-227). A request lists only
+ * the changes since the previous one, and any error causes a full fetch. Every `next` must be
+ * followed by one `onResponse` or `onLost`.
  */
 export class FetchSessionClient {
   #sessionId = NO_SESSION
   #epoch = INITIAL_EPOCH
   #usesTopicIds = false
-  /** What the broker knows, in the order of the last request. */
+  /** The partitions in the broker's session, in the order of the last request. */
   #told: readonly FetchTarget[] = []
 
-  /** The next request is a full one. */
+  /** Whether the next request is a full fetch. */
   get isFull(): boolean {
     return this.#epoch === INITIAL_EPOCH
   }
 
-  /** What the next request says, when `wanted` are all the partitions to be read. */
+  /** Builds the next request from the complete list of partitions to fetch. */
   next(wanted: readonly FetchTarget[]): SessionFields {
     const usesTopicIds = wanted.every(({ topicId }) => topicId !== ZERO_UUID)
     if (usesTopicIds !== this.#usesTopicIds) this.restart()
@@ -60,8 +59,9 @@ export class FetchSessionClient {
   }
 
   /**
-   * Takes in the session part of an answer. False for an error: nothing else of the answer counts. A broker that has
-   * lost the session is asked for a new one, any other error ends the one that there is.
+   * Updates the session from a response. Returns false on a top-level error, in which case the
+   * response must be ignored. The next request then closes the session, unless the broker has
+   * already lost it, and opens a new one.
    */
   onAnswer(answer: { readonly errorCode: number; readonly sessionId: number }): boolean {
     if (answer.errorCode !== ErrorCode.NONE) {
@@ -75,18 +75,18 @@ export class FetchSessionClient {
     return true
   }
 
-  /** The answer will not come, so it is not known what it told: the next request ends the session and asks for a new one. */
+  /** After a lost response the broker's state is unknown, so the session must be replaced. */
   onLost(): void {
     this.restart()
   }
 
-  /** Begins anew with the next request. */
+  /** Makes the next request a full fetch. */
   restart(): void {
     this.#epoch = INITIAL_EPOCH
   }
 }
 
-/** The broker does not have the session as it was meant; a full request makes it whole. */
+/** Whether a full fetch recovers from this error. */
 export function isSessionError(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND ||
@@ -132,7 +132,7 @@ function isSamePartition(
   return usesTopicIds ? a.topicId === b.topicId : a.topic === b.topic
 }
 
-/** A topic that was created anew is another one where topics have ids. */
+/** With topic IDs, a re-created topic is a different topic. */
 function targetKey({ topic, topicId, partition }: FetchTarget, usesTopicIds: boolean): string {
   return topicPartitionKey(usesTopicIds ? topicId : topic, partition)
 }

@@ -23,17 +23,17 @@ export interface FetchedDataOptions {
   readonly topic: string
   readonly partition: number
   readonly records: Buffer
-  /** Records before it are in the first batch by accident. */
+  /** The first batch may start before this offset. Such records are skipped. */
   readonly fetchOffset: Offset
-  /** Null when reading uncommitted data: everything but markers is given. */
+  /** Null for `read_uncommitted`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null
   readonly checksCrcs: boolean
 }
 
 /**
- * What one Fetch answer holds of one partition, decoded batch by batch as it is taken. Leaves out control records,
- * and for `read_committed` the data of aborted transactions: those of a listed producer from its first offset
- * up to its abort marker (KIP-98).
+ * The fetched records of one partition, decoded lazily by batch, like Java's CompletedFetch. Skips
+ * control records and, for `read_committed`, a producer's records from the first offset of its
+ * aborted transaction to the abort marker (KIP-98).
  */
 export class FetchedData {
   readonly #options: FetchedDataOptions
@@ -62,19 +62,19 @@ export class FetchedData {
     return this.#options.partition
   }
 
-  /** Where to go on after what was taken; also past records that are never given. */
+  /** The next offset to consume. It also advances past skipped records. */
   get nextOffset(): Offset {
     return this.#nextOffset
   }
 
-  /** Leader epoch of the last batch that was begun; -1 before. */
+  /** The leader epoch of the current batch, or -1 before the first batch. */
   get lastEpoch(): LeaderEpoch {
     return this.#lastEpoch
   }
 
   /**
-   * Up to `limit` records; none means that it is used up. Throws `KafkaError` CORRUPT_MESSAGE and `WireError`,
-   * also for a first batch that is not whole: brokers send at least one whole batch (KIP-74).
+   * Returns up to `limit` records, or none when exhausted. Throws CORRUPT_MESSAGE or `WireError`. A
+   * truncated first batch is an error, because brokers send at least one complete batch (KIP-74).
    */
   take(limit: number): readonly ConsumerRecord[] {
     const taken: ConsumerRecord[] = []
@@ -101,7 +101,7 @@ export class FetchedData {
       const { topic, partition } = this.#options
       throw new WireError(`the first batch of ${topic}-${partition} is cut, ${left} bytes came`)
     }
-    // Before anything of it is read: what a flipped bit makes of a number may be beyond all numbers.
+    // Check the CRC first, so that a corrupt header is reported as CORRUPT_MESSAGE.
     this.#checkCrc()
     const header = readBatchHeader(records, this.#position)
     this.#header = header

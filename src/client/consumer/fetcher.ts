@@ -20,7 +20,7 @@ import type { IsolationLevel } from './offset-lookup.ts'
 import { backoffMs } from '../retry.ts'
 import type { AssignedPartition, SubscriptionState } from './subscription-state.ts'
 
-/** The newest Fetch version that names topics; from 13 on it has their ids. */
+/** Fetch uses topic IDs from v13. */
 const LAST_VERSION_WITH_NAMES = 12
 
 export interface FetcherSettings {
@@ -30,9 +30,9 @@ export interface FetcherSettings {
   readonly maxWaitMs: number
   readonly partitionMaxBytes: number
   readonly checksCrcs: boolean
-  /** client.rack; '' when there is none. */
+  /** `client.rack`, or '' if unset. */
   readonly rackId: string
-  /** For how long a follower is read that the leader named: metadata.max.age.ms. */
+  /** How long a preferred read replica stays valid (`metadata.max.age.ms`). */
   readonly preferredReplicaMs: number
 }
 
@@ -41,9 +41,8 @@ export interface FetcherOptions {
   readonly updater: MetadataUpdater
   readonly subscription: SubscriptionState
   readonly settings: FetcherSettings
-  /** Something arrived, or another try is due: look at `take` and call `send`. */
+  /** Called when a response arrives or a retry is due. The owner then calls `take` and `send`. */
   readonly onProgress: () => void
-  /** The position is before or after the log. */
   readonly onOutOfRange: (state: AssignedPartition, error: KafkaError) => void
   readonly onError: (error: Error) => void
 }
@@ -54,8 +53,9 @@ interface Wanted {
 }
 
 /**
- * Fetches ahead: at most one request to each broker, for the partitions that have a position and nothing buffered, in a
- * session (KIP-227). Reads from the follower that a leader names, as long as it serves (KIP-392).
+ * Prefetches the partitions that have a position and no buffered data, with one fetch session
+ * (KIP-227) and at most one request in flight per broker. Uses the preferred read replica until it
+ * fails or expires (KIP-392).
  */
 export class Fetcher {
   readonly #options: FetcherOptions
@@ -74,7 +74,7 @@ export class Fetcher {
     return this.#buffered.some((data) => this.#stateOf(data)?.isPaused === false)
   }
 
-  /** Up to `limit` records, of one partition after the other; moves the positions past them. Throws. */
+  /** Returns up to `limit` buffered records and advances the positions. Throws on corrupt data. */
   take(limit: number): readonly ConsumerRecord[] {
     const taken: ConsumerRecord[] = []
     for (const data of [...this.#buffered]) {
@@ -86,7 +86,6 @@ export class Fetcher {
     return taken
   }
 
-  /** Asks leaders for what is missing. */
   send(): void {
     if (this.#isClosed) return
     const wanted = new Map<BrokerId, Wanted[]>()
@@ -111,14 +110,13 @@ export class Fetcher {
     if (wakeAtMs < Infinity) this.#wakeAt(wakeAtMs - nowMs)
   }
 
-  /** Forgets what is buffered of a partition, after a seek. */
+  /** Drops a partition's buffered data, for example after a seek. */
   discard(topic: string, partition: number): void {
     this.#buffered = this.#buffered.filter(
       (data) => data.topic !== topic || data.partition !== partition,
     )
   }
 
-  /** Forgets what belongs to partitions that are not assigned any more. */
   discardUnassigned(): void {
     this.#buffered = this.#buffered.filter((data) => this.#stateOf(data) !== null)
   }
@@ -129,7 +127,9 @@ export class Fetcher {
     if (this.#timer !== null) this.#options.cluster.ports.clock.cancel(this.#timer)
   }
 
-  /** False when the data is bad; what was taken of other partitions is then given first. */
+  /**
+   * On corrupt data, returns false if `taken` has records to deliver first, and otherwise throws.
+   */
   #takeFrom(
     data: FetchedData,
     state: AssignedPartition,
@@ -224,7 +224,7 @@ export class Fetcher {
     }
     const isIncremental = !session.isFull
     if (!session.onAnswer(response)) {
-      // A session that is lost, as with a restart of the broker, is nothing more than a reason to ask in full.
+      // A lost session, for example after a broker restart, only requires a full fetch.
       if (isIncremental && isSessionError(response.errorCode)) return
       return this.#onLost(wanted, new KafkaError(response.errorCode))
     }
@@ -237,7 +237,7 @@ export class Fetcher {
       const isCurrent = this.#options.subscription.isCurrent(state) && state.position === offset
       if (!isCurrent) continue
       if (answer === undefined) {
-        // In a session it says that nothing has changed.
+        // An incremental response omits unchanged partitions.
         if (isIncremental) state.fetchFailures = 0
         else this.#delay(state)
       } else if (answer.errorCode === ErrorCode.NONE) this.#onData(state, offset, answer)
@@ -288,7 +288,7 @@ export class Fetcher {
     state.preferredReplica = null
     const name = topicPartitionKey(state.topic, state.partition)
     const error = new KafkaError(code, `fetching ${name} at offset ${state.position}`)
-    // A follower may be behind: only the leader's word on the ends of the log counts.
+    // A follower may be lagging, so only the leader's OFFSET_OUT_OF_RANGE resets the position.
     const isLeader = source === this.#leaderOf(state)
     if (code === ErrorCode.OFFSET_OUT_OF_RANGE && !isLeader) return
     if (code === ErrorCode.OFFSET_OUT_OF_RANGE) return this.#options.onOutOfRange(state, error)
@@ -332,7 +332,7 @@ export class Fetcher {
     this.#buffered = this.#buffered.filter((each) => each !== data)
   }
 
-  /** Who is asked: the follower that the leader named, as long as it may be, or else the leader. */
+  /** Returns the preferred read replica while it is usable, and otherwise the leader. */
   #sourceOf(state: AssignedPartition, nowMs: number): BrokerId {
     const { preferredReplica } = state
     if (preferredReplica === null) return this.#leaderOf(state)

@@ -8,17 +8,17 @@ import { withRetries } from '../retry.ts'
 export interface GroupCommitsOptions {
   readonly cluster: Cluster
   readonly coordinator: Coordinator
-  /** Who commits; generation -1 while it is no member. */
+  /** The generation is -1 if the consumer is not a member. */
   readonly identity: () => CommitIdentity
-  /** Whether reading committed offsets needs an identity too (KIP-848). */
+  /** Whether OffsetFetch also carries the member ID and epoch (KIP-848). */
   readonly readsAsMember: boolean
-  /** Whether only members may commit: false for assigned partitions. */
+  /** Whether a commit requires membership. False with a manual assignment. */
   readonly needsMembership: () => boolean
-  /** The answer may say that the membership is over. */
+  /** Receives commit errors, which may show that the membership was lost. */
   readonly onRefused: (error: Error) => void
 }
 
-/** Commits the offsets of a consumer as the member it is at that moment. */
+/** Commits offsets with the consumer's current member ID and generation. */
 export class GroupCommits {
   readonly offsets: GroupOffsets
   readonly #options: GroupCommitsOptions
@@ -29,7 +29,7 @@ export class GroupCommits {
     this.offsets = new GroupOffsets(cluster, coordinator, readsAsMember ? identity : null)
   }
 
-  /** With retries. Fails with `KafkaError` when this consumer is no member of its round any more. */
+  /** Commits with retries. Fails with `KafkaError` if the consumer has lost its membership. */
   commit(
     offsets: readonly OffsetAndMetadata[],
     timeoutMs: number,

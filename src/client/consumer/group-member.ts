@@ -21,16 +21,16 @@ import type { CommitIdentity } from './group-offsets.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import { backoffMs } from '../retry.ts'
 
-/** Added to the rebalance timeout while waiting for JoinGroup's answer (JOIN_GROUP_TIMEOUT_LAPSE). */
+/** Added to the rebalance timeout to get the request timeout (Java's JOIN_GROUP_TIMEOUT_LAPSE). */
 const JOIN_GRACE_MS = 5000
 const NO_GENERATION = -1
 
-/** After these the next JoinGroup starts without the member id. */
+/** Errors after which the next JoinGroup has no member ID. */
 const FORGETS_MEMBER: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_INSTANCE_ID,
 ])
-/** After these a member joins again at once or after a back-off. */
+/** Errors after which the member rejoins. */
 const REJOINS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.ILLEGAL_GENERATION,
@@ -38,13 +38,13 @@ const REJOINS: ReadonlySet<number> = new Set([
   ErrorCode.MEMBER_ID_REQUIRED,
 ])
 
-/** One protocol that a member can take part in, preferred ones first in a list. */
+/** A protocol that the member supports. Lists are in order of preference. */
 export interface GroupProtocol {
   readonly name: string
   readonly metadata: Buffer
 }
 
-/** What the leader of a round must share out. */
+/** The input from which the group leader computes the assignment. */
 export interface AssignmentRound {
   readonly generation: number
   readonly protocol: string
@@ -52,7 +52,7 @@ export interface AssignmentRound {
   readonly members: JoinGroupResponse['members']
 }
 
-/** A round that ended with membership. */
+/** The result of a successful JoinGroup and SyncGroup. */
 export interface JoinedRound {
   readonly generation: number
   readonly memberId: string
@@ -63,28 +63,28 @@ export interface JoinedRound {
 }
 
 export interface GroupMemberHandler {
-  /** The protocols to offer; asked for before every JoinGroup. */
+  /** Called before every JoinGroup request. */
   protocols(): readonly GroupProtocol[]
-  /** This member leads the round and shares out: bytes by member id. */
+  /** Called on the group leader to compute the serialized assignment for each member ID. */
   assign(
     round: AssignmentRound,
     done: (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void,
   ): void
-  /** A new round began, or membership was lost: call `join` when ready. */
+  /** A rebalance has started or the membership was lost. Call `join` when ready. */
   onRejoinNeeded(): void
   /**
-   * What was assigned may belong to others by now. Comes before `onRejoinNeeded`; with FENCED_INSTANCE_ID alone: who joins
-   * again under that group.instance.id fences the one that has it now.
+   * The assignment may now belong to other members. `onRejoinNeeded` follows, except after
+   * FENCED_INSTANCE_ID, where rejoining would fence the new owner of the `group.instance.id`.
    */
   onLost(error: Error): void
-  /** The coordinator answered a request of this member (null), or could not be reached. Membership goes on either way. */
+  /** Reports a JoinGroup or Heartbeat response (null), or a failure to reach the coordinator. */
   onContact?(error: Error | null): void
 }
 
 export interface GroupMemberOptions {
   readonly cluster: Cluster
   readonly coordinator: Coordinator
-  /** `consumer`, `connect`, ... */
+  /** For example `consumer` or `connect`. */
   readonly protocolType: string
   readonly groupInstanceId: string | null
   readonly sessionTimeoutMs: number
@@ -97,8 +97,8 @@ type JoinDone = (error: Error | null, round: JoinedRound | null) => void
 type State = 'unjoined' | 'joining' | 'stable' | 'closed'
 
 /**
- * A member of a group under the classic protocol: JoinGroup, SyncGroup, heartbeats by the clock, LeaveGroup.
- * It does not know what is shared out; consumers and Connect workers do.
+ * A member of a classic group, like Java's AbstractCoordinator. It sends JoinGroup, SyncGroup,
+ * Heartbeat and LeaveGroup. Assignments are opaque, so consumers and Connect workers both use it.
  */
 export class GroupMember {
   readonly #options: GroupMemberOptions
@@ -106,7 +106,7 @@ export class GroupMember {
   #generation = NO_GENERATION
   #memberId = ''
   #protocol = ''
-  /** Counts attempts; an answer to an older one is stale. */
+  /** Incremented for each request and reset, so that stale responses can be ignored. */
   #attempt = 0
   #failures = 0
   #joinDone: JoinDone | null = null
@@ -127,20 +127,19 @@ export class GroupMember {
     return this.#memberId
   }
 
-  /** -1 while it is no member. */
+  /** -1 if not a member. */
   get generation(): number {
     return this.#generation
   }
 
-  /** For OffsetCommit. */
   get identity(): CommitIdentity {
     const { groupInstanceId } = this.#options
     return { generation: this.#generation, memberId: this.#memberId, groupInstanceId }
   }
 
   /**
-   * Takes part in the next round; goes on until it is a member or an error makes that impossible. Give up what
-   * may not be kept across a round before calling it.
+   * Joins the next generation, retrying until it succeeds or hits a fatal error. The caller must
+   * first revoke anything that it cannot keep during a rebalance.
    */
   join(done: JoinDone): void {
     assert(this.#joinDone === null, 'one join at a time')
@@ -152,7 +151,7 @@ export class GroupMember {
     this.#sendJoin()
   }
 
-  /** Leaves the group at once, for instance when its owner does not poll. A later `join` is a new member. */
+  /** Leaves the group. A static member sends no LeaveGroup. A later `join` gets a new member ID. */
   leave(reason: string, done: (error: Error | null) => void): void {
     const { cluster, coordinator, groupInstanceId } = this.#options
     const memberId = this.#memberId
@@ -178,7 +177,7 @@ export class GroupMember {
     })
   }
 
-  /** Ends all timers without a word to the coordinator; use `leave` first for an orderly end. */
+  /** Cancels all timers without notifying the coordinator. Call `leave` first to exit cleanly. */
   close(): void {
     const endJoin = this.#joinDone
     this.#reset(true)
@@ -186,7 +185,7 @@ export class GroupMember {
     endJoin?.(new ConnectionError('the group member was closed'), null)
   }
 
-  /** An answer to another request (OffsetCommit) said that this member is not in its round any more. */
+  /** Handles an OffsetCommit error that shows a rebalance or a lost membership. */
   onCommitError(error: Error): void {
     if (this.#state !== 'stable' || !(error instanceof KafkaError)) return
     if (REJOINS.has(error.errorCode) || FORGETS_MEMBER.has(error.errorCode)) {

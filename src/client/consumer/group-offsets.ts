@@ -8,35 +8,34 @@ import type { Cluster } from '../network/cluster.ts'
 import type { Coordinator } from '../network/coordinator.ts'
 import { KafkaError } from '../kafka-error.ts'
 
-/** The newest versions of OffsetCommit and OffsetFetch that name topics; later ones have their ids. */
+/** OffsetCommit and OffsetFetch use topic IDs from v10. */
 const LAST_VERSION_WITH_NAMES = 9
 const FIRST_VERSION_WITH_GROUPS = 8
 const FIRST_VERSION_WITH_REQUIRE_STABLE = 7
 const FIRST_VERSION_WITH_MEMBER = 9
 
-/** A position to commit, or one that was committed. */
 export interface OffsetAndMetadata extends TopicPartition {
-  /** The next record to be read. */
+  /** The offset of the next record to consume. */
   readonly offset: Offset
-  /** Of the record before it; -1 unknown. */
+  /** The leader epoch of the last consumed record. Default: -1 (unknown). */
   readonly leaderEpoch?: LeaderEpoch
   readonly metadata?: string | null
 }
 
-/** Who commits. Generation -1 and an empty member id: a consumer without membership. */
+/** A consumer that is not a member uses generation -1 and an empty member ID. */
 export interface CommitIdentity {
   readonly generation: number
   readonly memberId: string
   readonly groupInstanceId: string | null
 }
 
-/** Commits to a group's log and reads back, each one try. */
+/** Sends OffsetCommit and OffsetFetch requests, without retries. */
 export class GroupOffsets {
   readonly #cluster: Cluster
   readonly #coordinator: Coordinator
   readonly #reader: (() => CommitIdentity) | null
 
-  /** `reader`: who reads, if that is checked; a member under the consumer protocol says it. */
+  /** `reader` supplies the member ID and epoch for OffsetFetch under the consumer protocol. */
   constructor(
     cluster: Cluster,
     coordinator: Coordinator,
@@ -47,7 +46,7 @@ export class GroupOffsets {
     this.#reader = reader
   }
 
-  /** Fails with the error of the first partition that was refused. */
+  /** Fails with the first partition error. */
   commit(
     offsets: readonly OffsetAndMetadata[],
     identity: CommitIdentity,
@@ -78,7 +77,7 @@ export class GroupOffsets {
     })
   }
 
-  /** Only partitions with a committed offset are in the answer. */
+  /** The result omits partitions that have no committed offset. */
   fetch(
     partitions: readonly TopicPartition[],
     done: (error: Error | null, offsets: ReadonlyMap<string, OffsetAndMetadata> | null) => void,
@@ -170,7 +169,7 @@ export class GroupOffsets {
     return [...topics.values()]
   }
 
-  /** Topics are sent by id only when all ids are known. */
+  /** Uses topic IDs only if all of them are known. */
   #limits(topics: readonly { readonly topicId: string }[]): { readonly max?: number } {
     const hasIds = topics.every(({ topicId }) => topicId !== ZERO_UUID)
     return hasIds ? {} : { max: LAST_VERSION_WITH_NAMES }

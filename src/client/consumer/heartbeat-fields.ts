@@ -1,6 +1,6 @@
 import type { ConsumerGroupHeartbeatRequest } from '../../wire/messages/68-consumer-group-heartbeat.ts'
 
-/** What a member reads: topics by name, or those that an RE2 pattern finds at the broker. */
+/** Topic names, or an RE2 pattern that the broker matches. */
 export interface MemberSubscription {
   readonly topics: readonly string[]
   readonly regex: string | null
@@ -20,7 +20,7 @@ type Fields = Omit<ConsumerGroupHeartbeatRequest, 'memberId' | 'memberEpoch'>
 
 const NO_REGEX = ''
 
-/** What ConsumerGroupHeartbeat tells of a member: all at first, then only what has changed since. */
+/** Builds ConsumerGroupHeartbeat requests: all fields at first, then only those that changed. */
 export class HeartbeatFields {
   readonly #options: HeartbeatFieldsOptions
   #told: { names: string; regex: string; owned: string } | null = null
@@ -29,7 +29,7 @@ export class HeartbeatFields {
     this.#options = options
   }
 
-  /** The coordinator may not know any more, or not yet, what it was told: the next request has everything. */
+  /** Makes the next request include all fields. */
   forget(): void {
     this.#told = null
   }
@@ -54,7 +54,7 @@ export class HeartbeatFields {
   }
 }
 
-/** An empty text takes an earlier pattern back. */
+/** Null means unchanged, and an empty string clears the previous pattern. */
 function regexToTell(regex: string | null, told: string, isFull: boolean): string | null {
   if (isFull) return regex
   return (regex ?? NO_REGEX) === told ? null : (regex ?? NO_REGEX)

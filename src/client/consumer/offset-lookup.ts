@@ -11,18 +11,18 @@ const CONSUMER_REPLICA_ID = -1
 const FIRST_VERSION_WITH_ISOLATION = 2
 const FIRST_VERSION_WITH_MAX_TIMESTAMP = 7
 
-/** Timestamps with a meaning of their own. */
+/** Special timestamps for ListOffsets. */
 export const OffsetSpec = { LATEST: -1, EARLIEST: -2, MAX_TIMESTAMP: -3 } as const
 
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 
-/** Which offset is wanted: an `OffsetSpec`, or the first record at or after a timestamp. */
+/** `timestampMs` is an `OffsetSpec`, or a time to find the first record at or after. */
 export interface OffsetQuery extends TopicPartition {
   readonly timestampMs: TimestampMs
 }
 
 export interface OffsetAnswer extends TopicPartition {
-  /** -1: no record at or after the timestamp. */
+  /** -1 if there is no record at or after the timestamp. */
   readonly offset: Offset
   readonly timestampMs: TimestampMs
   readonly leaderEpoch: LeaderEpoch
@@ -35,13 +35,16 @@ export interface OffsetLookup {
   readonly isolation: IsolationLevel
   /** `Infinity` for no limit. */
   readonly timeoutMs: number
-  /** Called with the answers of each leader as they come: one that is missing does not hold up the others. */
+  /** Receives each leader's results as they arrive, so a slow leader does not delay the others. */
   readonly onAnswers?: (answers: readonly OffsetAnswer[]) => void
-  /** Answers by `topicPartitionKey`. */
+  /** Receives all results, keyed by `topic-partition`. */
   readonly done: (error: Error | null, answers: ReadonlyMap<string, OffsetAnswer> | null) => void
 }
 
-/** Asks the leaders for offsets until all have answered. The first error that no retry helps ends it. */
+/**
+ * Sends ListOffsets to the leaders until every partition has a result or a non-retriable error
+ * occurs.
+ */
 export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
   const { cluster, updater, queries } = lookup
   const answers = new Map<string, OffsetAnswer>()
@@ -66,7 +69,7 @@ export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
   })
 }
 
-/** The first answer about a new topic is under way: no failure that one would back off from. */
+/** Waits briefly for a new topic's first metadata, to avoid failing an attempt and backing off. */
 function whenTold(
   { cluster, updater }: OffsetLookup,
   open: readonly OffsetQuery[],
@@ -175,7 +178,7 @@ function topicsOf(
   return [...topics].map(([name, partitions]) => ({ name, partitions }))
 }
 
-/** Stores what was answered and returns the worst error among the partitions. */
+/** Stores the results and returns a partition error, preferring a non-retriable one. */
 function readAnswers(
   lookup: OffsetLookup,
   response: ListOffsetsResponse | null,

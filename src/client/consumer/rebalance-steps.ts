@@ -10,7 +10,7 @@ const NO_HOOKS: RebalanceHooks = {
   onLost: (_partitions, done) => done(null),
 }
 
-/** Changes the assignment of a consumer, with the application's hooks around every change, one at a time. */
+/** Applies assignment changes one at a time and invokes the rebalance hooks. */
 export class RebalanceSteps {
   hooks: RebalanceHooks = NO_HOOKS
   readonly #options: ConsumerGroupOptions
@@ -24,7 +24,7 @@ export class RebalanceSteps {
     return this.#isRunning
   }
 
-  /** Runs `step` as part of a poll, whose turn comes again after it. */
+  /** Runs `step` and then resumes the poll. */
   run(step: (done: Done) => void): void {
     this.#isRunning = true
     step((error) => {
@@ -34,7 +34,7 @@ export class RebalanceSteps {
     })
   }
 
-  /** Commits if the consumer does that by itself, tells the application, and then lets go. */
+  /** Auto-commits if enabled, calls `onRevoked` and then removes the partitions. */
   revoke(partitions: readonly TopicPartition[], done: Done): void {
     if (partitions.length === 0) return done(null)
     const { autoCommit } = this.#options
@@ -48,7 +48,7 @@ export class RebalanceSteps {
     else autoCommit(goOn)
   }
 
-  /** They may be another's already, so there is nothing to commit. */
+  /** Does not commit, because another member may already own the partitions. */
   lose(partitions: readonly TopicPartition[], why: Error, done: Done): void {
     const { cluster } = this.#options
     cluster.emit('client.partitions-lost', { count: partitions.length, why: messageOf(why) })
@@ -58,7 +58,7 @@ export class RebalanceSteps {
     })
   }
 
-  /** `all` is what the consumer has from now on, `added` what the application is told of. */
+  /** `all` is the new assignment, and `added` is passed to `onAssigned`. */
   assign(all: readonly TopicPartition[], added: readonly TopicPartition[], done: Done): void {
     const { subscription, updater } = this.#options
     subscription.assign(all)
@@ -72,7 +72,7 @@ export class RebalanceSteps {
   }
 }
 
-/** What is in `all` and not in `some`, as plain partitions. */
+/** Returns the partitions of `all` that are not in `some`, without any extra fields. */
 export function without(
   all: readonly TopicPartition[],
   some: readonly TopicPartition[],

@@ -8,13 +8,13 @@ import { subscribedTopics } from './subscribed-topics.ts'
 
 export interface ReconcilingConsumerGroupOptions extends ConsumerGroupOptions {
   readonly rackId: string | null
-  /** `group.remote.assignor`; null: the broker's first. */
+  /** `group.remote.assignor`, or null for the broker's default. */
   readonly serverAssignor: string | null
 }
 
 /**
- * A consumer's part in its group under the consumer protocol (KIP-848): it reads on while partitions come and go one by
- * one. What is to go is committed and given up before the coordinator is told.
+ * Group membership with the consumer protocol (KIP-848). Rebalances are incremental: the consumer
+ * commits and revokes partitions before it acknowledges the new assignment.
  */
 export class ReconcilingConsumerGroup implements ConsumerGroup {
   readonly #options: ReconcilingConsumerGroupOptions
@@ -83,7 +83,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
   resubscribe(): void {
     const { updater } = this.#options
     const { kind } = this.#options.subscription.mode
-    // Topics that only the broker finds by a pattern are told by their ids: all names are wanted then.
+    // Assignments carry topic IDs, so resolving those of a broker-side pattern needs all topics.
     updater.trackAll(kind === 'pattern' || kind === 'regex')
     this.#topics = this.#wantedTopics()
     updater.track(this.#topics)
@@ -163,7 +163,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
   }
 
-  /** Gives up, then takes over, then tells the coordinator; a target that comes meanwhile is the next step's. */
+  /** Revokes, assigns and acknowledges. A newer target waits for the next `step`. */
   #reconcile(done: (error: Error | null) => void): void {
     const { subscription } = this.#options
     const target = this.#member.target ?? []

@@ -20,13 +20,13 @@ import { backoffMs } from '../retry.ts'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
-/** A static member goes, and means to come back (KIP-345 under KIP-848). */
+/** The epoch with which a static member leaves temporarily (KIP-848). */
 const LEAVE_FOR_A_WHILE_EPOCH = -2
 const NO_EPOCH = -1
-/** A subscription by RE2 pattern is known from here on. */
+/** The first version that supports RE2 subscriptions. */
 const REGEX_VERSION = 1
 
-/** After these the member is out, and may join again under its id. */
+/** Errors that fence the member. It may rejoin with the same member ID. */
 const FENCES: ReadonlySet<number> = new Set([
   ErrorCode.FENCED_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -34,11 +34,11 @@ const FENCES: ReadonlySet<number> = new Set([
 
 export interface ReconcilingMemberHandler {
   subscription(): MemberSubscription
-  /** `target` is something else than what it owns: give up and take over, then `acknowledge`. */
+  /** The target differs from the owned partitions. Reconcile it, then call `acknowledge`. */
   onTarget(): void
-  /** What it owned may belong to others by now: call `join` when that was taken in. */
+  /** The partitions may now belong to other members. Drop them, then call `join`. */
   onLost(error: Error): void
-  /** It cannot be a member; what it owned is lost. */
+  /** A fatal error ended the membership, and the partitions are lost. */
   onFailed(error: Error): void
 }
 
@@ -48,9 +48,9 @@ export interface ReconcilingMemberOptions {
   readonly coordinator: Coordinator
   readonly groupInstanceId: string | null
   readonly rackId: string | null
-  /** How long it may take to give partitions up before it counts as gone. */
+  /** The time allowed for revoking partitions before the coordinator fences the member. */
   readonly rebalanceTimeoutMs: number
-  /** `uniform`, `range`, ...; null: the group's own. */
+  /** For example `uniform` or `range`, or null for the group's default. */
   readonly serverAssignor: string | null
   readonly handler: ReconcilingMemberHandler
 }
@@ -59,25 +59,24 @@ type State = 'unjoined' | 'joining' | 'member' | 'closed'
 type Assignment = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>['topicPartitions']
 
 /**
- * A member of a group under the consumer protocol (KIP-848): it sends ConsumerGroupHeartbeat only, and the coordinator
- * shares out. A target that comes with an answer is taken up by the owner, who acknowledges what it owns now; the
- * coordinator gives a partition to another member only after that. Its epoch moves with the answers.
+ * A group member that uses the consumer protocol (KIP-848). Heartbeat responses carry the member
+ * epoch and the target assignment. The owner reconciles the target and acknowledges it, and only
+ * then does the coordinator give the revoked partitions to other members.
  */
 export class ReconcilingMember {
-  /** For its whole life, through fencing and leaving. */
+  /** Never changes, even when the member is fenced or leaves. */
   readonly memberId: string
   readonly #options: ReconcilingMemberOptions
   readonly #fields: HeartbeatFields
   readonly #stopListening: () => void
   #state: State = 'unjoined'
   #epoch = NO_EPOCH
-  /** By topic id, as the coordinator sent it last. */
+  /** The last assignment from the coordinator, by topic ID. */
   #wanted: Assignment | null = null
   #owned: readonly TopicPartition[] = []
-  /** By name, of all topics it was ever given: metadata may deny a topic for a while that it still owns. */
+  /** The IDs of all topics ever assigned, because stale metadata may omit an owned topic. */
   readonly #topicIds = new Map<string, Uuid>()
   #hasAcknowledged = false
-  /** Counts memberships; what belongs to an older one is stale. */
   #membership = 0
   #failures = 0
   #timer: Timer | null = null
@@ -96,23 +95,22 @@ export class ReconcilingMember {
     return this.#state
   }
 
-  /** -1 while it is no member. */
+  /** -1 if not a member. */
   get epoch(): number {
     return this.#epoch
   }
 
-  /** Another number after every time that it was outside. */
+  /** Incremented whenever the membership ends, so that stale callbacks can be ignored. */
   get membership(): number {
     return this.#membership
   }
 
-  /** For OffsetCommit and OffsetFetch. */
   get identity(): CommitIdentity {
     const { groupInstanceId } = this.#options
     return { generation: this.#epoch, memberId: this.memberId, groupInstanceId }
   }
 
-  /** What it is to own, when that is something else than what it owns. Topics not known yet are left out. */
+  /** The assignment to reconcile, or null if there is none. Omits unresolved topic IDs. */
   get target(): readonly TopicPartition[] | null {
     if (this.#wanted === null) return null
     const wanted = this.#resolve(this.#wanted)
@@ -125,12 +123,12 @@ export class ReconcilingMember {
     this.#beat()
   }
 
-  /** The subscription has changed: the coordinator learns of it at once. */
+  /** Sends a changed subscription to the coordinator immediately. */
   resubscribe(): void {
     if (this.#state === 'member') this.#beat()
   }
 
-  /** It has given up and taken over what `target` said, and owns this now. */
+  /** Reports the partitions that the member owns after reconciling `target`. */
   acknowledge(owned: readonly TopicPartition[]): void {
     if (this.#state !== 'member') return
     this.#owned = owned
@@ -138,7 +136,7 @@ export class ReconcilingMember {
     this.#beat()
   }
 
-  /** Leaves the group; a static member only for a while. A later `join` begins anew. */
+  /** Leaves the group. A static member leaves only temporarily. */
   leave(done: (error: Error | null) => void): void {
     const { cluster, coordinator, groupInstanceId } = this.#options
     const wasOutside = this.#state === 'unjoined' || this.#state === 'closed'
@@ -165,20 +163,20 @@ export class ReconcilingMember {
     })
   }
 
-  /** Ends all timers without a word to the coordinator; use `leave` first for an orderly end. */
+  /** Cancels all timers without notifying the coordinator. Call `leave` first to exit cleanly. */
   close(): void {
     this.#reset()
     this.#state = 'closed'
     this.#stopListening()
   }
 
-  /** An answer to another request said that this member was fenced. */
+  /** Handles an OffsetCommit error that shows that the member was fenced. */
   onCommitError(error: Error): void {
     if (this.#state !== 'member' || !(error instanceof KafkaError)) return
     if (FENCES.has(error.errorCode)) this.#onFenced(error)
   }
 
-  /** Sends a heartbeat now, or as soon as the one under way is answered. */
+  /** Sends a heartbeat now, or as soon as the one in flight completes. */
   #beat(): void {
     this.#cancelTimer()
     this.#isDue = this.#isInFlight
@@ -230,7 +228,7 @@ export class ReconcilingMember {
   #onError(error: Error | null): void {
     const { cluster } = this.#options
     const problem = error ?? new ConnectionError('no answer')
-    // Whether the coordinator has read what was sent is not known, so all is told again.
+    // The coordinator may not have processed the request, so resend all fields.
     this.#fields.forget()
     const code = problem instanceof KafkaError ? problem.errorCode : ErrorCode.NONE
     if (FENCES.has(code)) return this.#onFenced(problem)

@@ -1,7 +1,7 @@
 import type { Metadata } from '../network/metadata.ts'
 import type { SubscriptionMode } from './subscription-state.ts'
 
-/** The topics that a subscription means as the metadata is now, sorted; a pattern of the broker's finds none here. */
+/** Resolves a subscription to sorted topic names. A broker-side pattern resolves to none. */
 export function subscribedTopics(
   mode: SubscriptionMode,
   metadata: Metadata,

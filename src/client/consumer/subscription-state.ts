@@ -3,8 +3,8 @@ import type { BrokerId, LeaderEpoch, Offset } from '../../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 
 /**
- * What a consumer is to read. `manual` partitions are its own, all others are shared out in its group: topics by name,
- * those that the client finds by a pattern, and those that the broker finds by an RE2 one (KIP-848).
+ * `manual` is an assignment without group management. The client matches a `pattern`, and the
+ * broker matches an RE2 `regex` (KIP-848).
  */
 export type SubscriptionMode =
   | { readonly kind: 'none' }
@@ -15,30 +15,31 @@ export type SubscriptionMode =
 
 export type ResetPolicy = 'earliest' | 'latest' | 'none'
 
-/** One assigned partition. Replaced, not reused, when it is assigned again. */
+/**
+ * The state of an assigned partition. Assigning it again after a revocation creates a new object.
+ */
 export interface AssignedPartition extends TopicPartition {
-  /** The next offset to be given to the application; null until it is known. */
+  /** The next offset to return to the application, or null if not yet known. */
   position: Offset | null
-  /** Of the record before the position; -1 unknown. */
+  /** The leader epoch of the record before the position, or -1 if unknown. */
   positionEpoch: LeaderEpoch
-  /** Where to begin when there is no position; null asks for the committed offset first. */
+  /** How to initialize a missing position. If null, the committed offset is tried first. */
   resetTo: Exclude<ResetPolicy, 'none'> | null
   isPaused: boolean
   highWatermark: Offset
   lastStableOffset: Offset
   logStartOffset: Offset
-  /** The follower that the leader wants this partition to be read from (KIP-392), and until when; null: the leader. */
+  /** The preferred read replica (KIP-392) and its expiry time, or null to fetch from the leader. */
   preferredReplica: { readonly id: BrokerId; readonly untilMs: number } | null
-  /** No fetch before this. Monotonic. */
+  /** The end of the retry backoff, in monotonic time. */
   fetchAfterMs: number
   fetchFailures: number
 }
 
-/** The assignment of a consumer and the position in each partition of it. */
 export class SubscriptionState {
   mode: SubscriptionMode = { kind: 'none' }
   #assigned = new Map<string, AssignedPartition>()
-  /** Changes with every assignment. */
+  /** Incremented on every assignment. */
   version = 0
 
   get isGroup(): boolean {
@@ -53,19 +54,19 @@ export class SubscriptionState {
     return this.#assigned.get(key) ?? null
   }
 
-  /** The partition's state, or an error that says it is not assigned. */
+  /** Throws NOT_ASSIGNED if the partition is not assigned. */
   require({ topic, partition }: TopicPartition): AssignedPartition {
     const found = this.#assigned.get(topicPartitionKey(topic, partition))
     if (found !== undefined) return found
     throw new KafketteError('NOT_ASSIGNED', `partition ${partition} of "${topic}" is not assigned`)
   }
 
-  /** True while this very assignment of the partition holds. */
+  /** False once the partition has been revoked, even if it was assigned again. */
   isCurrent(state: AssignedPartition): boolean {
     return this.#assigned.get(topicPartitionKey(state.topic, state.partition)) === state
   }
 
-  /** Partitions that stay keep their position. */
+  /** Partitions that remain assigned keep their positions. */
   assign(partitions: readonly TopicPartition[]): void {
     const old = this.#assigned
     this.#assigned = new Map()

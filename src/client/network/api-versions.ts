@@ -2,17 +2,17 @@ import type { ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts
 import type { Api } from '../../wire/schema.ts'
 import { UnsupportedVersionError } from '../kafka-error.ts'
 
-/** Bounds that a caller sets because it needs, or must not use, what some version added. */
+/** Restricts version negotiation for a caller that needs, or must avoid, a protocol feature. */
 export interface VersionLimits {
   readonly min?: number
   readonly max?: number
 }
 
-/** What one broker says it serves. */
+/** The API versions and finalized features that one broker reported. */
 export class ApiVersions {
   readonly #ranges = new Map<number, readonly [number, number]>()
   readonly #features = new Map<string, number>()
-  /** Grows with every change of a finalized feature; -1: the broker knows of none. */
+  /** The finalized features epoch, or -1 if unknown. */
   readonly featuresEpoch: number
 
   constructor(response: ApiVersionsResponse) {
@@ -25,17 +25,17 @@ export class ApiVersions {
     }
   }
 
-  /** The served range of an API key; null when the broker does not serve it. */
+  /** Returns null if the broker does not support the API. */
   range(apiKey: number): readonly [min: number, max: number] | null {
     return this.#ranges.get(apiKey) ?? null
   }
 
-  /** The finalized level of a feature such as `transaction.version`; 0 when there is none. */
+  /** Returns the finalized level of a feature such as `transaction.version`, or 0. */
   featureLevel(name: string): number {
     return this.#features.get(name) ?? 0
   }
 
-  /** The newest version within both ranges and the limits, or why there is none. */
+  /** Returns the highest version within `limits` that both sides support. */
   choose<Req, Res>(api: Api<Req, Res>, limits?: VersionLimits): number | UnsupportedVersionError {
     const theirs = this.#ranges.get(api.key)
     if (theirs === undefined) {

@@ -11,16 +11,16 @@ import { KafkaError } from '../kafka-error.ts'
 const FIRST_API_VERSIONS_VERSION = 4
 const SOFTWARE = { clientSoftwareName: 'kafkette', clientSoftwareVersion: '0.1.0' } as const
 
-/** One request whose version is chosen when the broker's ranges are known. */
+/** A request whose version is chosen after the ApiVersions exchange. */
 export interface Call<Req, Res> {
   readonly api: Api<Req, Res>
-  /** The body for the version chosen; fields that the version lacks may be left out. */
+  /** Builds the body for the negotiated version. */
   readonly body: (version: number) => Input<Req>
   readonly limits?: VersionLimits
   readonly timeoutMs: number
 }
 
-/** Called once, never from inside the call. `version` is the one used, -1 when there was none. */
+/** Called once, asynchronously. `version` is -1 if no version was negotiated. */
 export type CallDone<Res> = (error: Error | null, response: Res | null, version: number) => void
 
 export interface BrokerChannelOptions {
@@ -29,9 +29,9 @@ export interface BrokerChannelOptions {
   readonly address: Address
   readonly clientId: string | null
   readonly setupTimeoutMs: number
-  /** For the ApiVersions request itself. */
+  /** Applies to the ApiVersions request. */
   readonly requestTimeoutMs: number
-  /** The broker's versions are known; calls flow from now on. */
+  /** Called when the ApiVersions exchange completes. */
   readonly onReady?: () => void
   readonly onClosed?: (error: Error | null) => void
 }
@@ -43,8 +43,9 @@ interface WaitingCall {
 }
 
 /**
- * A connection that speaks versions: it begins with ApiVersions (v4, lower when the broker says so, KIP-511)
- * and then sends each call in the newest version that both sides know. Opened by the first call.
+ * A connection with version negotiation, opened by the first call. It starts with ApiVersions v4,
+ * falls back if the broker requires it (KIP-511), and sends each call in the highest common
+ * version.
  */
 export class BrokerChannel {
   readonly #options: BrokerChannelOptions
@@ -77,7 +78,7 @@ export class BrokerChannel {
     return this.#connection.pendingCount + this.#waiting.length
   }
 
-  /** What the broker serves; null before it has said so. */
+  /** Null until the ApiVersions exchange completes. */
   get versions(): ApiVersions | null {
     return this.#versions
   }
@@ -100,7 +101,7 @@ export class BrokerChannel {
     })
   }
 
-  /** A call without an answer (Produce with acks=0); `done` says whether it was handed to the connection. */
+  /** Sends a request that has no response (Produce with acks=0). Succeeds once it is queued. */
   requestOneWay<Req, Res>(call: Call<Req, Res>, done: (error: Error | null) => void): void {
     this.#whenReady(call.api.name, call.timeoutMs, (error, versions) => {
       if (error !== null || versions === null) return done(error)

@@ -9,27 +9,27 @@ import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.t
 import { Metadata, type ClusterNode } from './metadata.ts'
 import { backoffMs, type BackoffOptions } from '../retry.ts'
 
-/** A broker by id; or whichever can be reached; or the one that Metadata names as controller. */
+/** A broker ID, any reachable broker, or the controller named in the metadata. */
 export type Target = BrokerId | 'any' | 'controller'
 
 /**
- * Requests of one lane to one broker share a connection. A broker answers one request of a connection at
- * a time, so those that wait (JoinGroup, Fetch) must not stand before others.
+ * Each lane has its own connection to a broker. A broker handles one request per connection at a
+ * time, so long polls such as JoinGroup and Fetch would otherwise block other requests.
  */
 export type Lane = 'main' | 'coordinator' | 'fetch'
 
-/** The state of reaching one broker at one address. */
+/** The connection state of one broker at one address. */
 interface Peer {
   readonly node: ClusterNode
   readonly channels: Map<Lane, BrokerChannel>
   failures: number
-  /** No new connection before this. */
+  /** The end of the reconnect backoff. */
   retryAtMs: number
 }
 
 /**
- * The connections of one client: bootstrap servers first, then the brokers that Metadata names. When none of
- * these can be reached it begins again with the bootstrap servers (KIP-899).
+ * A client's connections, first to the bootstrap servers and then to the brokers in the metadata.
+ * The client rebootstraps if no known broker is reachable (KIP-899).
  */
 export class Cluster {
   readonly metadata = new Metadata()
@@ -40,7 +40,7 @@ export class Cluster {
   readonly #reconnect: BackoffOptions
   readonly #peers = new Map<BrokerId, Peer>()
   #isClosed = false
-  /** As the broker with the newest features told them. */
+  /** The ApiVersions response with the highest features epoch. */
   #features: ApiVersions | null = null
 
   constructor(config: Config, ports: ClientPorts) {
@@ -60,12 +60,11 @@ export class Cluster {
     return this.#isClosed
   }
 
-  /** The finalized level of a feature, of the newest that a broker told; 0: there is none. */
+  /** Returns the latest known finalized level of a feature, or 0. */
   featureLevel(name: string): number {
     return this.#features?.featureLevel(name) ?? 0
   }
 
-  /** `retry.backoff.ms` and its maximum. */
   get retryBackoff(): BackoffOptions {
     return {
       baseMs: this.config.long('retry.backoff.ms'),
@@ -77,7 +76,7 @@ export class Cluster {
     return this.config.int('request.timeout.ms')
   }
 
-  /** Fails at once with `ConnectionError` when the broker is unknown or was lost a moment ago. */
+  /** Fails fast with `ConnectionError` if the broker is unknown or in reconnect backoff. */
   request<Req, Res>(to: Target, lane: Lane, call: Call<Req, Res>, done: CallDone<Res>): void {
     const channel = this.#channel(to, lane)
     if (channel instanceof Error) return this.#later(() => done(channel, null, -1))
@@ -95,25 +94,24 @@ export class Cluster {
     channel.requestOneWay(call, done)
   }
 
-  /** True when a request to this broker would not be refused at once. */
+  /** Whether the broker is known and is connected or out of reconnect backoff. */
   canReach(id: BrokerId): boolean {
     const node = this.metadata.nodes.get(id)
     return !this.#isClosed && node !== undefined && this.#isUsable(this.#peer(node))
   }
 
-  /** Makes a broker that FindCoordinator named known. */
+  /** Adds a broker named by a FindCoordinator, Produce or Fetch response. */
   learn(node: ClusterNode): void {
     if (!this.metadata.nodes.has(node.id)) this.metadata.learnNodes([node])
   }
 
-  /** Begins again with the bootstrap servers. */
   rebootstrap(why: string): void {
     this.emit('client.rebootstrapped', { why })
     this.metadata.forgetNodes()
     this.dropUnknownPeers()
   }
 
-  /** Closes idle connections to brokers that are in the metadata no more. */
+  /** Closes idle connections to brokers that are no longer in the metadata. */
   dropUnknownPeers(): void {
     const known = this.metadata.nodes
     for (const [id, peer] of this.#peers) {
@@ -129,7 +127,9 @@ export class Cluster {
     this.ports.events?.emit(kind, { client: this.clientId, ...fields })
   }
 
-  /** Ends all connections; what is pending fails with `ConnectionError`. Safe to call twice. */
+  /**
+   * Closes all connections and fails pending requests with `ConnectionError`. Safe to call twice.
+   */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -174,7 +174,10 @@ export class Cluster {
     )
   }
 
-  /** A connected broker with the fewest requests, else a random one that may be tried now. */
+  /**
+   * Prefers the connected broker with the fewest requests, then a connecting one, then a random
+   * one.
+   */
   #leastLoaded(nodes: readonly ClusterNode[]): Peer | null {
     const usable = nodes.map((node) => this.#peer(node)).filter((peer) => this.#isUsable(peer))
     if (usable.length === 0) return null

@@ -14,13 +14,10 @@ const DEFAULT_MAX_IN_FLIGHT = 100
 const DEFAULT_MAX_QUEUED = 10_000
 const DEFAULT_SETUP_TIMEOUT_MS = 10_000
 
-/**
- * `idle` until the first request, then `connecting`, `open` and `closed`. A closed connection stays closed:
- * its owner makes a new one.
- */
+/** A connection is `idle` until its first request. A closed connection cannot be reopened. */
 export type ConnectionState = 'idle' | 'connecting' | 'open' | 'closed'
 
-/** Called once with either an error or the answer, never from inside `request`. */
+/** Called once, asynchronously, with either an error or the response. */
 export type ResponseCallback<Res> = (error: Error | null, response: Res | null) => void
 
 export interface ClientConnectionOptions {
@@ -28,37 +25,38 @@ export interface ClientConnectionOptions {
   readonly clock: Clock
   readonly address: Address
   readonly clientId: string | null
-  /** Largest answer that is accepted; 100 MiB. */
+  /** The maximum response size. Default: 100 MiB. */
   readonly maxFrameBytes?: number
-  /** Requests that may be written and unanswered; the others wait in line. 100. */
+  /** The maximum number of requests in flight. Further requests are queued. Default: 100. */
   readonly maxInFlight?: number
-  /** Requests that may wait in line; one more is refused. 10,000. */
+  /** The maximum number of queued requests. Further requests fail. Default: 10,000. */
   readonly maxQueued?: number
-  /** How long the connection may take to open; 10 s. */
+  /** The connection setup timeout. Default: 10 s. */
   readonly setupTimeoutMs?: number
-  /** Called once at the end; the error is null after `close` and after an end in order by the other side. */
+  /**
+   * Called once. The error is null after `close`, or if the peer cleanly closed an idle connection.
+   */
   readonly onClosed?: (error: Error | null) => void
 }
 
-/** A request on its way. Kept free of its type: the answer is given to `finish` as decoded. */
 interface Pending {
   readonly correlationId: number
   readonly chunks: readonly Buffer[]
   readonly api: Api<unknown, unknown>
   readonly version: number
-  /** Null for a one-way request, which ends when it is written. */
+  /** Null for a one-way request, which completes when it is written. */
   readonly finish: ((error: Error | null, response: unknown) => void) | null
   readonly timeoutMs: number
-  /** When its time is up, by the monotonic clock. */
+  /** In monotonic time. */
   readonly deadlineMs: number
 }
 
 /**
- * One connection to one broker: frames, correlation ids, pipelining, time-outs, back-pressure.
+ * A connection to one broker, with framing, correlation IDs, pipelining, timeouts and backpressure.
  *
- * Answers come in the order of the requests (a broker handles one request of a connection at a time), so a
- * wrong correlation id, like any answer that cannot be read, ends the connection. So does a request that
- * was written and not answered in time: what is behind it would wait as well (NetworkClient does the same).
+ * Responses arrive in request order, so an unexpected correlation ID or a malformed response closes
+ * the connection. As in Java's NetworkClient, so does the timeout of a request in flight, because
+ * that request blocks all later ones.
  */
 export class ClientConnection {
   readonly address: Address
@@ -71,7 +69,7 @@ export class ClientConnection {
   #connection: Connection | null = null
   #setupTimer: Timer | null = null
   #wakeTimer: Timer | null = null
-  /** The earliest deadline that the timer is set for; Infinity when it is not set. */
+  /** When the timer fires, or `Infinity` if it is not set. */
   #wakeAtMs = Infinity
   #isBlocked = false
   #lastCorrelationId = -1
@@ -95,15 +93,15 @@ export class ClientConnection {
     return this.#state
   }
 
-  /** Requests that have not ended yet, written or waiting. */
+  /** The number of queued and in-flight requests. */
   get pendingCount(): number {
     return this.#inFlight.length + this.#queued.length
   }
 
   /**
-   * Sends a request and gives its answer to `done`, or a `TimeoutError` after `timeoutMs`, or a
-   * `ConnectionError` when the connection ends first, or a `WireError` for a body that cannot be encoded
-   * at this version or an answer that cannot be read. `Infinity` waits for ever.
+   * Sends a request. It fails with `TimeoutError` after `timeoutMs` (which may be `Infinity`), with
+   * `ConnectionError` if the connection closes, or with `WireError` if the request cannot be
+   * encoded or the response cannot be decoded.
    */
   request<Req, Res>(
     api: Api<Req, Res>,
@@ -129,8 +127,8 @@ export class ClientConnection {
   }
 
   /**
-   * Sends a request that has no answer (Produce with acks=0). False when it was not taken because the
-   * connection is closed or its line is full. Throws `WireError` for a body that cannot be encoded.
+   * Sends a request that has no response (Produce with acks=0). Returns false if the connection is
+   * closed or the queue is full. Throws `WireError` if the request cannot be encoded.
    */
   requestOneWay<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): boolean {
     if (this.#refusal(api.name) !== null) return false
@@ -141,7 +139,7 @@ export class ClientConnection {
     return true
   }
 
-  /** Sends what is written, ends the connection and fails all that is pending. Safe to call twice. */
+  /** Flushes written data, closes the connection and fails pending requests. Safe to call twice. */
   close(): void {
     if (this.#state === 'closed') return
     this.#connection?.close()
@@ -228,8 +226,8 @@ export class ClientConnection {
   }
 
   /**
-   * One timer serves all requests of the connection: it stays set when they are answered, and finds nothing to
-   * do then. Nearly every request is answered in time, so a timer for each would be set in vain.
+   * All requests share one timer, which is not cancelled when a response arrives. Timeouts are
+   * rare, so this is cheaper than a timer per request.
    */
   #wakeAt(deadlineMs: number): void {
     if (deadlineMs >= this.#wakeAtMs) return
@@ -258,7 +256,7 @@ export class ClientConnection {
     return firstMs
   }
 
-  /** One that timed out before it may have ended the connection, and all others with it. */
+  /** An earlier timeout may have closed the connection and already failed this request. */
   #isPending(pending: Pending): boolean {
     return this.#inFlight.includes(pending) || this.#queued.includes(pending)
   }
@@ -291,7 +289,6 @@ export class ClientConnection {
     }
   }
 
-  /** Ends the connection because of `problem`. */
   #fail(problem: ConnectionError): void {
     if (this.#state === 'closed') return
     this.#connection?.destroy()
@@ -345,7 +342,7 @@ export class ClientConnection {
   }
 }
 
-/** A broker that lacks the ApiVersions version asked for answers in version 0 with error 35 (KIP-511). */
+/** A broker rejects an unsupported ApiVersions version with a v0 response (KIP-511). */
 function decodeAnswer<Req, Res>(api: Api<Req, Res>, version: number, frame: Buffer): Res {
   const isFallback =
     api.key === API_VERSIONS_KEY &&
@@ -364,7 +361,7 @@ export interface MovingConnectionOptions {
   readonly clientId: string
 }
 
-/** One connection at a time to whoever is in charge now, made when it is asked for. */
+/** Keeps one lazily opened connection to a target that can move, such as the active controller. */
 export class MovingConnection {
   readonly #options: MovingConnectionOptions
   #current: ClientConnection | null = null
@@ -373,7 +370,7 @@ export class MovingConnection {
     this.#options = options
   }
 
-  /** The connection to this address: the one that there is, or a new one in its place. Null without an address. */
+  /** Returns the connection to `address`, replacing one that is closed or has another address. */
   to(address: Address | null): ClientConnection | null {
     const current = this.#current
     const isSame =
@@ -388,7 +385,7 @@ export class MovingConnection {
     return this.#current
   }
 
-  /** Ends the one that there is; the next question makes another. */
+  /** Closes the current connection. The next `to` call creates a new one. */
   close(): void {
     const current = this.#current
     this.#current = null

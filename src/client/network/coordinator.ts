@@ -9,14 +9,13 @@ import type { Call, CallDone } from './broker-channel.ts'
 import type { Cluster } from './cluster.ts'
 import { KafkaError, needsCoordinator } from '../kafka-error.ts'
 
-/** What a coordinator is responsible for. */
 export const CoordinatorType = { GROUP: 0, TRANSACTION: 1 } as const
 
 export type CoordinatorType = (typeof CoordinatorType)[keyof typeof CoordinatorType]
 
 type FindDone = (error: Error | null, nodeId: BrokerId | null) => void
 
-/** Finds the broker that coordinates one group (or transactional id) and sends requests to it. */
+/** Finds the coordinator of a group or transactional ID and sends requests to it. */
 export class Coordinator {
   readonly key: string
   readonly #type: CoordinatorType
@@ -30,14 +29,14 @@ export class Coordinator {
     this.key = key
   }
 
-  /** Null while it is not known. */
+  /** Null while the coordinator is unknown. */
   get nodeId(): BrokerId | null {
     return this.#nodeId
   }
 
   /**
-   * One try: looks the coordinator up if needed, then sends. Errors that say it is elsewhere are for `check`.
-   * A lost connection makes it unknown.
+   * Finds the coordinator if necessary and sends one request, without retries. A connection error
+   * marks the coordinator unknown. Pass the response's error code to `check`.
    */
   request<Req, Res>(call: Call<Req, Res>, done: CallDone<Res>): void {
     this.#find((error, nodeId) => {
@@ -49,7 +48,7 @@ export class Coordinator {
     })
   }
 
-  /** An answer's error code as an error, null for NONE; forgets the coordinator if the code says it moved. */
+  /** Converts an error code to an error or null, and forgets a coordinator that has moved. */
   check(code: number, detail?: string | null): KafkaError | null {
     if (code === ErrorCode.NONE) return null
     if (needsCoordinator(code)) this.forget()

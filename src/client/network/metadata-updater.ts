@@ -9,7 +9,7 @@ import type { TopicMetadata } from './metadata.ts'
 import { backoffMs } from '../retry.ts'
 
 export interface MetadataUpdaterOptions {
-  /** Ask brokers to create topics that are missing, where they are set up for it. */
+  /** Whether brokers with `auto.create.topics.enable` may create missing topics. */
   readonly allowAutoTopicCreation: boolean
 }
 
@@ -21,14 +21,14 @@ interface TopicWaiter {
 }
 
 interface RefreshWaiter {
-  /** Number of requests that were sent before it asked. */
+  /** The number of requests sent before the refresh was requested. */
   readonly after: number
   readonly done: () => void
 }
 
 /**
- * Keeps a cluster's metadata fresh: at once for a new topic, after an error that says it is stale (but not more
- * often than `retry.backoff.ms`), and every `metadata.max.age.ms`.
+ * Refreshes metadata immediately for a new topic, after the retry backoff when an error shows that
+ * it is stale, and otherwise every `metadata.max.age.ms`.
  */
 export class MetadataUpdater {
   readonly #cluster: Cluster
@@ -41,9 +41,9 @@ export class MetadataUpdater {
   #wantsAll = false
   #isInFlight = false
   #isStale = false
-  /** Asked for something new while a request was under way: the next one does not wait. */
+  /** Whether to skip the backoff, because a refresh was requested while a request was in flight. */
   #isUrgent = false
-  /** Answers in a row that left something open, with the failed requests. */
+  /** The number of consecutive failed requests and incomplete responses. */
   #failures = 0
   #failingSinceMs: number | null = null
   #lastError: Error | null = null
@@ -55,13 +55,13 @@ export class MetadataUpdater {
     this.#options = options
   }
 
-  /** Called after every answer. Returns what ends the subscription. */
+  /** Calls `listener` after every update. Returns a function that removes it. */
   onUpdate(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Includes topics in every refresh, and fetches them now when one is new. */
+  /** Adds topics to every refresh, and refreshes immediately if one is not cached. */
   track(topics: Iterable<string>): void {
     let isNew = false
     for (const topic of topics) {
@@ -76,28 +76,28 @@ export class MetadataUpdater {
     for (const topic of topics) this.#tracked.delete(topic)
   }
 
-  /** For subscriptions by pattern: every refresh asks for all topics. */
+  /** Makes every refresh request all topics, for pattern subscriptions. */
   trackAll(isWanted: boolean): void {
     if (this.#wantsAll === isWanted) return
     this.#wantsAll = isWanted
     if (isWanted) this.#refreshNow()
   }
 
-  /** Asks now and calls `done` when an answer to a request sent from now on was taken over. */
+  /** Refreshes now, and calls `done` once a request sent after this call has updated the cache. */
   refresh(done: () => void): void {
     this.#refreshWaiters.push({ after: this.#sentCount, done })
     this.#refreshNow()
   }
 
-  /** Something shows that the metadata is stale: refresh as soon as the back-off allows. */
+  /** Marks the metadata stale and refreshes it after the backoff. */
   requestUpdate(): void {
     this.#isStale = true
     this.#schedule()
   }
 
   /**
-   * The topic when it has at least `partitionCount` partitions, or why it cannot be had: an error for good or a
-   * `TimeoutError`.
+   * Waits until the topic has at least `partitionCount` partitions. Fails with a non-retriable
+   * error or a `TimeoutError`.
    */
   whenTopic(
     topic: string,
@@ -269,7 +269,7 @@ export class MetadataUpdater {
     return topic !== null && topic.partitions.length >= waiter.partitionCount ? topic : null
   }
 
-  /** A tracked topic of which something is missing that may soon be there. */
+  /** Whether a tracked topic has a retriable error or a partition without a leader. */
   #hasLeaderlessTopic(): boolean {
     const { metadata } = this.#cluster
     for (const name of this.#tracked) {
@@ -279,7 +279,7 @@ export class MetadataUpdater {
     return false
   }
 
-  /** In the words of Kafka's producer. */
+  /** The message matches Java's KafkaProducer. */
   #timedOut({ topic, partitionCount }: TopicWaiter, timeoutMs: number): TimeoutError {
     const { metadata } = this.#cluster
     const known = metadata.topic(topic)?.partitions.length

@@ -12,9 +12,9 @@ export interface ClusterNode {
 
 export interface PartitionMetadata {
   readonly partition: number
-  /** -1 when there is none. */
+  /** -1 if the partition has no leader. */
   readonly leader: BrokerId
-  /** -1 when the broker is too old to tell. */
+  /** -1 if the broker is too old to report it. */
   readonly leaderEpoch: LeaderEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
@@ -24,10 +24,10 @@ export interface PartitionMetadata {
 
 export interface TopicMetadata {
   readonly name: string
-  /** `ZERO_UUID` when the broker is too old to tell. */
+  /** The all-zero UUID if the broker is too old to report it. */
   readonly id: Uuid
   readonly isInternal: boolean
-  /** In order of partition. */
+  /** Sorted by partition number. */
   readonly partitions: readonly PartitionMetadata[]
 }
 
@@ -37,8 +37,8 @@ type WireTopic = MetadataResponse['topics'][number]
 type WirePartition = WireTopic['partitions'][number]
 
 /**
- * What a client knows of a cluster. A partition's leader epoch never goes back as long as the topic keeps
- * its id: an answer of a broker that lags does not undo a newer one (Metadata.updateLatestMetadata, KIP-320).
+ * The client's metadata cache. For a given topic ID a leader epoch never decreases, so a stale
+ * response cannot undo a newer one (Metadata.updateLatestMetadata, KIP-320).
  */
 export class Metadata {
   clusterId: string | null = null
@@ -47,10 +47,12 @@ export class Metadata {
   readonly #topics = new Map<string, TopicMetadata>()
   readonly #namesById = new Map<Uuid, string>()
   readonly #errors = new Map<string, number>()
-  /** The newest seen of every topic, also of those that an answer denied since: a broker may lag there too. */
+  /**
+   * The last known state of each topic, kept even if a possibly stale broker reports it missing.
+   */
   readonly #seen = new Map<string, TopicMetadata>()
 
-  /** Empty until the first answer. */
+  /** Empty until the first response. */
   get nodes(): ReadonlyMap<BrokerId, ClusterNode> {
     return this.#nodes
   }
@@ -63,7 +65,7 @@ export class Metadata {
     return this.#topics.get(name) ?? null
   }
 
-  /** Also of a topic that an answer has denied since: what is under way by its id is still about it. */
+  /** Also resolves topics since reported missing, because in-flight requests may use their IDs. */
   topicName(id: Uuid): string | null {
     return this.#namesById.get(id) ?? null
   }
@@ -73,12 +75,12 @@ export class Metadata {
     return found?.partition === partition ? found : null
   }
 
-  /** Error code of the newest answer about a topic. */
+  /** Returns the topic's error code in the latest response. */
   errorOf(topic: string): number {
     return this.#errors.get(topic) ?? ErrorCode.NONE
   }
 
-  /** Takes over an answer. `isFull`: topics that are not in it are gone. */
+  /** Applies a response. If `isFull` is set, topics that it omits are removed. */
   apply(response: MetadataResponse, isFull: boolean): void {
     this.clusterId = response.clusterId
     this.controllerId = response.controllerId
@@ -94,7 +96,9 @@ export class Metadata {
     }
   }
 
-  /** A newer leader told by a Produce or Fetch answer (KIP-951). False when it is not newer. */
+  /**
+   * Applies a leader hint from a Produce or Fetch response (KIP-951). Returns false if it is stale.
+   */
   updateLeader(
     topic: string,
     partition: number,
@@ -115,9 +119,9 @@ export class Metadata {
   }
 
   /**
-   * A leader of this epoch exists, as a committed offset tells: the one that is known, if it is older, is asked
-   * no more, for it may not know that it was replaced (Metadata.updateLastSeenEpochIfNewer, KIP-320). True when
-   * the partition has to be asked for anew.
+   * Records a leader epoch from a committed offset. If it is newer, the cached leader is dropped,
+   * because that broker may not know that it was replaced (Metadata.updateLastSeenEpochIfNewer,
+   * KIP-320). Returns true if a refresh is needed.
    */
   updateLastSeenEpoch(topic: string, partition: number, leaderEpoch: LeaderEpoch): boolean {
     const known = this.#topics.get(topic)
@@ -130,7 +134,7 @@ export class Metadata {
     return true
   }
 
-  /** Adds brokers told outside a Metadata answer. */
+  /** Adds brokers without applying a full Metadata response. */
   learnNodes(nodes: readonly ClusterNode[]): void {
     this.#nodes = new Map([...this.#nodes, ...nodes.map((node) => [node.id, node] as const)])
   }
@@ -141,7 +145,7 @@ export class Metadata {
     this.#errors.delete(name)
   }
 
-  /** Forgets the brokers, so that the next request goes to a bootstrap server. Topics and epochs stay. */
+  /** Forgets the brokers but not the topics, so the next request goes to a bootstrap server. */
   forgetNodes(): void {
     this.#nodes = new Map()
     this.controllerId = -1

@@ -2,17 +2,17 @@ import { apis } from '../../wire/messages/index.ts'
 
 export interface UsableVersion {
   readonly key: number
-  /** Null for an API that this client does not know. */
+  /** Null if this client does not know the API. */
   readonly name: string | null
-  /** Null: the broker does not serve it. */
+  /** Null if the broker does not support the API. */
   readonly served: readonly [min: number, max: number] | null
-  /** The newest version that both know; null when there is none. */
+  /** The highest version that both sides support, or null if there is none. */
   readonly usable: number | null
 }
 
 /**
- * What a broker serves of the APIs that clients ask brokers for, and what it serves besides; in order of key. Apart from
- * the admin client, which need not load the tables of all messages.
+ * Lists all broker APIs, and any others that the broker supports, sorted by key. This is separate
+ * from the admin client because it loads every message schema.
  */
 export function usableVersions(
   served: ReadonlyMap<number, readonly [min: number, max: number]>,

@@ -3,8 +3,8 @@ import type { Random } from '../../ports/random.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 
 /**
- * Partitions of records without a key: all go to one partition until a batch of it is full or sent, then to
- * another random one that has a leader (KIP-480, KIP-794 without the weighing by queue length).
+ * Sends records without a key to one partition until its batch is sent, then picks a random
+ * partition that has a leader (KIP-480). Adaptive partitioning (KIP-794) is not implemented.
  */
 export class StickyPartitioner {
   readonly #random: Random
@@ -20,7 +20,6 @@ export class StickyPartitioner {
     return isUsable ? chosen : this.#choose(topic)
   }
 
-  /** A batch of this partition was closed: time to move on. */
   onBatchClosed(topic: string, partition: number): void {
     if (this.#chosen.get(topic) === partition) this.#chosen.delete(topic)
   }

@@ -5,21 +5,21 @@ import type { PreparedRecord } from './producer-record.ts'
 
 export type Codec = 0 | 1 | 2 | 3 | 4
 
-/** What makes a batch recognisable as a retry (idempotent producer). */
+/** The fields that let a broker detect a duplicate batch from an idempotent producer. */
 export interface BatchStamp {
   readonly producerId: ProducerId
   readonly epoch: number
   readonly baseSequence: number
 }
 
-/** Records of one partition that travel together. Ends once, by `complete` or `fail`. */
+/** A batch of records for one partition. Exactly one of `complete` and `fail` is called. */
 export class ProducerBatch {
   readonly topic: string
   readonly partition: number
-  /** Its place among the batches of its partition. */
+  /** The creation order within the partition. */
   readonly ordinal: number
   readonly createdAtMs: number
-  /** When it fails if nothing else happened (`delivery.timeout.ms`). Monotonic. */
+  /** When `delivery.timeout.ms` expires, in monotonic time. */
   readonly deadlineMs: number
   readonly #codec: Codec
   readonly #isTransactional: boolean
@@ -29,11 +29,10 @@ export class ProducerBatch {
   #isEnded = false
   #stamp: BatchStamp | null = null
   #bytes: Buffer | null = null
-  /** Times it was sent. */
   attempts = 0
-  /** The broker it was sent to last; -1: none yet. */
+  /** The broker of the last attempt, or -1 before the first. */
   sentTo: BrokerId = -1
-  /** Not to be sent again before this. Monotonic. */
+  /** The end of the retry backoff, in monotonic time. */
   retryAtMs = 0
   lastError: Error | null = null
 
@@ -59,12 +58,12 @@ export class ProducerBatch {
     return this.#records.length
   }
 
-  /** Upper bound of the size before compression. */
+  /** An upper bound on the uncompressed size. */
   get sizeBytes(): number {
     return this.#sizeBytes
   }
 
-  /** Bytes to give back to the buffer when the batch has ended. */
+  /** The bytes of `buffer.memory` to release when the batch is done. */
   get bufferedBytes(): number {
     return this.#sizeBytes - BATCH_HEADER_BYTES
   }
@@ -81,7 +80,7 @@ export class ProducerBatch {
     return this.#stamp
   }
 
-  /** Takes the record unless the batch is closed or, not being empty, would outgrow `limitBytes`. */
+  /** Returns false if the batch is closed, or is not empty and would exceed `limitBytes`. */
   tryAppend(record: PreparedRecord, limitBytes: number): boolean {
     if (!this.#isOpen) return false
     if (this.#records.length > 0 && this.#sizeBytes + record.sizeBytes > limitBytes) return false
@@ -90,19 +89,18 @@ export class ProducerBatch {
     return true
   }
 
-  /** No more records from now on. */
   close(): void {
     this.#isOpen = false
   }
 
-  /** Gives it a place in the sequence; a new stamp makes it a new batch to the broker. */
+  /** After the state changes, the broker no longer recognizes the batch as a retry. */
   setStamp(stamp: BatchStamp): void {
     assert(!this.#isOpen, 'a batch is closed before it gets its sequence')
     this.#stamp = stamp
     this.#bytes = null
   }
 
-  /** The batch as it goes on the wire; the same bytes for every retry. */
+  /** Serializes the batch. Retries reuse the bytes unless the producer state changes. */
   encode(): Buffer {
     assert(!this.#isOpen, 'a batch is closed before it is sent')
     this.#bytes ??= writeBatch({
@@ -121,7 +119,7 @@ export class ProducerBatch {
     return this.#bytes
   }
 
-  /** `logAppendTimeMs` is -1 when the records keep their own timestamps. */
+  /** `logAppendTimeMs` is -1 if the topic uses CreateTime. */
   complete(baseOffset: Offset, logAppendTimeMs: TimestampMs): void {
     this.#end()
     const { topic, partition } = this
@@ -132,7 +130,7 @@ export class ProducerBatch {
     }
   }
 
-  /** `errorOf` may give one record an error of its own (KIP-467). */
+  /** `errorOf` can return a different error for each record (KIP-467). */
   fail(errorOf: (index: number) => Error): void {
     this.#end()
     for (const [index, record] of this.#records.entries()) record.done(errorOf(index), null)

@@ -17,22 +17,22 @@ export interface ProducerIdAndEpoch {
   readonly epoch: number
 }
 
-/** Where the batches of a producer get their id and epoch from. */
+/** The source of a producer's ID and epoch. */
 export interface ProducerIds {
-  /** The epoch is the transaction coordinator's to choose, and a failed batch is the end of a transaction. */
+  /** If true, the coordinator chooses the epoch, and a failed batch fails the transaction. */
   readonly isTransactional: boolean
-  /** The present id; null when there is none yet. */
+  /** Returns the current ID and epoch, or null if there is none yet. */
   acquire(): ProducerIdAndEpoch | null
-  /** What follows `old`; null while that is awaited, or is not for the producer to say. */
+  /** Returns the successor of `old`, or null if it is pending or the coordinator must choose it. */
   next(old: ProducerIdAndEpoch): ProducerIdAndEpoch | null
-  /** Why there will never be an id. */
+  /** The error that permanently prevents getting an ID. */
   readonly fatalError: Error | null
   close(): void
 }
 
 /**
- * The producer id of an idempotent producer. A partition whose sequence is broken goes on with a higher epoch,
- * which a producer without transactions may choose by itself (TransactionManager.bumpIdempotentProducerEpoch).
+ * The ID of an idempotent, non-transactional producer. After a sequence gap, such a producer bumps
+ * its epoch locally (TransactionManager.bumpIdempotentProducerEpoch).
  */
 export class ProducerIdentity implements ProducerIds {
   readonly isTransactional = false
@@ -42,24 +42,23 @@ export class ProducerIdentity implements ProducerIds {
   #fatal: Error | null = null
   #pending: Cancellable | null = null
 
-  /** `onReady`: an id was got, or it is clear that there will be none. */
+  /** `onReady` is called when InitProducerId succeeds or fails permanently. */
   constructor(cluster: Cluster, onReady: () => void) {
     this.#cluster = cluster
     this.#onReady = onReady
   }
 
-  /** The present id; asks for one and returns null when there is none yet. */
+  /** Sends InitProducerId and returns null if there is no ID yet. */
   acquire(): ProducerIdAndEpoch | null {
     if (this.#current === null) this.#ask()
     return this.#current
   }
 
-  /** Why there will never be an id. */
   get fatalError(): Error | null {
     return this.#fatal
   }
 
-  /** What follows `old`: the present id and epoch if newer, else one epoch more; null while a new id is awaited. */
+  /** Bumps the epoch unless it is already newer than `old`. An exhausted epoch needs a new ID. */
   next(old: ProducerIdAndEpoch): ProducerIdAndEpoch | null {
     const current = this.acquire()
     if (current === null) return null

@@ -14,17 +14,18 @@ interface Waiting {
 export interface ProducerIntakeOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
-  /** `buffer.memory`: bytes of records in batches; as many again may wait here. */
+  /** `buffer.memory`. It limits the batched records and, separately, the records waiting here. */
   readonly bufferBytes: number
-  /** `max.block.ms`: how long a record may wait here. */
+  /** `max.block.ms`, the longest that a record may wait here. */
   readonly maxBlockMs: number
-  /** Takes a record whose topic is known and for which there is room. */
+  /** Called once a record has topic metadata and buffer space. */
   readonly accept: (record: PreparedRecord, topic: TopicMetadata) => void
 }
 
 /**
- * Where records wait for their topic's metadata and then for room in the buffer: what blocks `send` in the Java
- * producer. Records of one topic pass in order; a later one never overtakes one that waits for room.
+ * Queues records until their topic's metadata and then buffer space are available, which is where
+ * Java's `send` blocks. The records of a topic stay in order, and no record overtakes one that is
+ * waiting for space.
  */
 export class ProducerIntake {
   readonly #options: ProducerIntakeOptions
@@ -38,7 +39,7 @@ export class ProducerIntake {
     this.#options = options
   }
 
-  /** Records wait because the buffer is full, so batches are to be sent at once. */
+  /** Whether records are waiting for buffer space. If so, batches must not linger. */
   get isFull(): boolean {
     return this.#forRoom.length > 0
   }
@@ -69,13 +70,13 @@ export class ProducerIntake {
     this.#awaitTopic(record.topic)
   }
 
-  /** Bytes of batches that have ended. */
+  /** Frees the buffer space of a finished batch. */
   release(bytes: number): void {
     this.#bufferedBytes -= bytes
     this.#fillRoom()
   }
 
-  /** Fails everything that waits. */
+  /** Fails all waiting records. */
   close(error: Error): void {
     if (this.#roomTimer !== null) this.#options.cluster.ports.clock.cancel(this.#roomTimer)
     this.#roomTimer = null

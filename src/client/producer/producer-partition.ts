@@ -6,20 +6,19 @@ import type { ProducerIdAndEpoch, ProducerIds } from './producer-identity.ts'
 import type { PreparedRecord } from './producer-record.ts'
 
 const SEQUENCE_LIMIT = 2 ** 31
-/** As many as a broker remembers per producer and partition. */
+/** A broker retains the last five batches of each producer in a partition. */
 const MAX_IDEMPOTENT_IN_FLIGHT = 5
 
-/** What to do with a batch that was refused. */
 export type Verdict = 'retry' | 'fail'
 
 /**
- * The batches of one partition: open or waiting ones in `#queue`, sent ones in `#inFlight`, refused ones that are
- * tried again in `#retry`, each in order.
+ * The batches of one partition, each list in order: unsent in `#queue`, sent in `#inFlight`, and
+ * waiting for a retry in `#retry`. To preserve order, retries are sent one at a time and before any
+ * new batch.
  *
- * Order is kept by never sending a new batch while one is to be tried again, and those one at a time.
- * With idempotence every batch has a sequence number. A batch that failed for good leaves a gap, and a broker may have
- * lost what it had: those behind are then refused as out of order, which also says that they were not stored, so they
- * may be sent under the next epoch from sequence 0 without a duplicate (KIP-360).
+ * With idempotence, a failed batch or data loss on the broker leaves a sequence gap, and the broker
+ * rejects later batches as out of order. That error proves that they were not written, so they can
+ * be resent from sequence 0 in the next epoch without creating duplicates (KIP-360).
  */
 export class ProducerPartition {
   readonly topic: string
@@ -31,12 +30,12 @@ export class ProducerPartition {
   #id: ProducerIdAndEpoch | null = null
   #nextSequence = 0
   #nextOrdinal = 0
-  /** A stamped batch ended without being known as stored. */
+  /** Whether a batch with a sequence number failed, possibly without being written. */
   #hasGap = false
-  /** The batches in `#retry` need new stamps: the broker misses what was before them. */
+  /** Whether the batches in `#retry` need a new epoch and sequence numbers because of a gap. */
   #needsNewStamps = false
 
-  /** Without an identity there are no sequences. */
+  /** `identity` is null if the producer is not idempotent. */
   constructor(topic: string, partition: number, identity: ProducerIds | null) {
     this.topic = topic
     this.partition = partition
@@ -47,7 +46,7 @@ export class ProducerPartition {
     return this.#queue.length + this.#retry.length + this.#inFlight.length === 0
   }
 
-  /** Puts the record into the open batch; `newBatch` makes one when there is none with room. Returns a new batch. */
+  /** Appends to the open batch and returns null, or else creates and returns a new batch. */
   append(
     record: PreparedRecord,
     limitBytes: number,
@@ -64,7 +63,7 @@ export class ProducerPartition {
     return batch
   }
 
-  /** The batch that may be sent now. `isDue` decides about an open one. */
+  /** Returns the batch that can be sent now. `isDue` decides whether an open batch is ready. */
   sendable(nowMs: number, isDue: (batch: ProducerBatch) => boolean): ProducerBatch | null {
     const retry = this.#retry[0]
     if (retry !== undefined) {
@@ -78,15 +77,15 @@ export class ProducerPartition {
   }
 
   /**
-   * Whether a batch may go to this broker now. A new leader that has never heard of the producer takes any sequence:
-   * were it sent a batch while an older one is still on its way to the leader before, it would refuse that one for
-   * ever.
+   * Batches must not be in flight to two brokers. A new leader without state for the producer
+   * accepts any sequence, so if a later batch reached it first, it would always reject the retry of
+   * the earlier one.
    */
   mayGoTo(broker: BrokerId): boolean {
     return this.#identity === null || this.#inFlight.every(({ sentTo }) => sentTo === broker)
   }
 
-  /** When a batch that is waiting only for time can be sent; `Infinity` when none is. */
+  /** Returns when the linger time or retry backoff ends, or `Infinity` if neither is running. */
   nextDueMs(lingerMs: number): number {
     const retry = this.#retry[0]
     if (retry !== undefined) return this.#inFlight.length === 0 ? retry.retryAtMs : Infinity
@@ -94,7 +93,6 @@ export class ProducerPartition {
     return head === undefined ? Infinity : head.createdAtMs + lingerMs
   }
 
-  /** The earliest deadline of its batches. */
   nextDeadlineMs(): number {
     let earliest = Infinity
     for (const batch of [this.#queue[0], ...this.#retry, ...this.#inFlight]) {
@@ -103,7 +101,9 @@ export class ProducerPartition {
     return earliest
   }
 
-  /** Moves what `sendable` gave into flight. False when it must wait for a producer id. */
+  /**
+   * Marks the batch from `sendable` as in flight. Returns false if it must wait for a producer ID.
+   */
   take(batch: ProducerBatch, broker: BrokerId): boolean {
     if (batch === this.#retry[0]) {
       if (this.#needsNewStamps && !this.#restampRetries()) return false
@@ -121,27 +121,27 @@ export class ProducerPartition {
     return true
   }
 
-  /** It was stored (even if it had been given up meanwhile). */
+  /** Called when a batch was written, even if it has already expired. */
   onStored(batch: ProducerBatch): void {
     this.#land(batch)
   }
 
-  /** It was refused, or its fate is unknown. Ended batches are only taken off. */
+  /** Decides whether to retry a batch that was rejected or got no response. */
   judge(batch: ProducerBatch, errorCode: number, isRetriable: boolean): Verdict {
     if (batch.isEnded || batch.stamp === null) return isRetriable ? 'retry' : 'fail'
     const isFirst = this.#isFirst(batch)
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-    // A transaction cannot go on with a gap, nor in another epoch.
+    // A transaction cannot continue after a gap or switch to another epoch.
     if (isFirst && isOutOfOrder && this.#identity?.isTransactional === true) return 'fail'
     if (isFirst && (isOutOfOrder || errorCode === ErrorCode.UNKNOWN_PRODUCER_ID)) {
-      // Behind a gap, or the broker has lost what was before it: no wait would mend that.
+      // The preceding batch failed or the broker lost it, so the same sequence can never succeed.
       this.#needsNewStamps = true
       return 'retry'
     }
     return isRetriable || isOutOfOrder ? 'retry' : 'fail'
   }
 
-  /** Puts a refused batch back, in front of all that came later. */
+  /** Requeues a batch for retry in its original order. */
   retryAt(batch: ProducerBatch, atMs: number): void {
     this.#land(batch)
     if (batch.isEnded) {
@@ -154,13 +154,13 @@ export class ProducerPartition {
     else this.#retry.splice(later, 0, batch)
   }
 
-  /** It ends for good without being known as stored. */
+  /** Removes a batch that failed permanently. */
   drop(batch: ProducerBatch): void {
     this.#land(batch)
     this.#noteGap(batch)
   }
 
-  /** Takes out what has passed its deadline, oldest first. What is in flight stays until it is answered. */
+  /** Returns the expired batches, oldest first. Those in flight stay tracked until they return. */
   expire(nowMs: number): readonly ProducerBatch[] {
     const isOver = (batch: ProducerBatch): boolean => batch.deadlineMs <= nowMs && !batch.isEnded
     const retries = this.#retry.filter(isOver)
@@ -171,14 +171,13 @@ export class ProducerPartition {
     return expired
   }
 
-  /** Takes out what was never sent. */
   takeUnsent(): readonly ProducerBatch[] {
     const unsent = this.#queue
     this.#queue = []
     return unsent
   }
 
-  /** Takes out everything. */
+  /** Removes all batches and returns the unfinished ones. */
   clear(): readonly ProducerBatch[] {
     const all = [...this.#inFlight, ...this.#retry, ...this.#queue]
     this.#inFlight = []
@@ -196,13 +195,13 @@ export class ProducerPartition {
     if (batch.stamp !== null) this.#hasGap = true
   }
 
-  /** Nothing that comes before it is still open. */
+  /** Whether no earlier batch is in flight or waiting for a retry. */
   #isFirst(batch: ProducerBatch): boolean {
     const others = [...this.#inFlight, ...this.#retry].filter((each) => each !== batch)
     return others.every((each) => batch.ordinal < each.ordinal)
   }
 
-  /** The id for the next new batch; moves to a new epoch when the sequence is broken. */
+  /** Selects the ID for the next new batch, bumping the epoch after a sequence gap. */
   #prepareId(): boolean {
     assert(this.#identity !== null, 'only idempotent producers have an id')
     const isIdle = this.#inFlight.length === 0 && this.#retry.length === 0
@@ -214,7 +213,9 @@ export class ProducerPartition {
     return true
   }
 
-  /** A new epoch comes with a new transaction, when nothing of the last one is left. A gap stays until then. */
+  /**
+   * Adopts the coordinator's new epoch once the partition is idle. Until then a gap blocks sends.
+   */
   #followCoordinator(isIdle: boolean): boolean {
     const current = this.#identity?.acquire() ?? null
     if (current === null) return false

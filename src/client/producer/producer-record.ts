@@ -1,11 +1,11 @@
 import type { Offset, TimestampMs } from '../../base/ids.ts'
 import type { RecordHeader, RecordInput } from '../../wire/record-batch.ts'
 
-/** Upper bound of a record's length, attributes, deltas and counts (DefaultRecord.MAX_RECORD_OVERHEAD). */
+/** Java's DefaultRecord.MAX_RECORD_OVERHEAD. */
 const MAX_RECORD_OVERHEAD = 21
 const MAX_HEADER_OVERHEAD = 10
 
-/** Text is sent as UTF-8. */
+/** Strings are encoded as UTF-8. */
 export type RecordBytes = Buffer | string | null
 
 export interface ProducerHeader {
@@ -15,7 +15,7 @@ export interface ProducerHeader {
 
 export interface ProducerRecord {
   readonly topic: string
-  /** Default: by the key's murmur2 hash, or sticky when there is no key. */
+  /** Default: the murmur2 hash of the key, or the sticky partitioner if there is no key. */
   readonly partition?: number | null
   readonly key?: RecordBytes
   /** Null is a tombstone. */
@@ -23,27 +23,26 @@ export interface ProducerRecord {
   readonly headers?: readonly ProducerHeader[]
   /** Default: the clock's wall time when `send` is called. */
   readonly timestampMs?: TimestampMs
-  /** The record joins no batch that would then exceed this size, even if `batch.size` allows it. */
+  /** Starts a new batch rather than growing one past this size, even if `batch.size` allows it. */
   readonly maxBatchBytes?: number
 }
 
-/** Where a record was stored. */
 export interface RecordMetadata {
   readonly topic: string
   readonly partition: number
-  /** -1 with acks=0, and when the broker knew the batch as a duplicate without saying where it is. */
+  /** -1 with acks=0, or if the broker responded with DUPLICATE_SEQUENCE_NUMBER. */
   readonly offset: Offset
   readonly timestampMs: TimestampMs
 }
 
 export type SendDone = (error: Error | null, metadata: RecordMetadata | null) => void
 
-/** A record with its bytes, on its way into a batch. */
+/** A serialized record that is ready to be batched. */
 export interface PreparedRecord {
   readonly topic: string
   readonly partition: number | null
   readonly input: RecordInput & { readonly timestampMs: TimestampMs }
-  /** Upper bound of its size in a batch. */
+  /** An upper bound on the record's size in a batch. */
   readonly sizeBytes: number
   readonly maxBatchBytes?: number
   readonly done: SendDone

@@ -34,18 +34,18 @@ import type { ConsumerGroupMetadata } from './transaction-requests.ts'
 const CODECS: Readonly<Record<string, Codec>> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 }
 
 interface FlushWaiter {
-  /** Sends of this generation and before must have ended. */
+  /** The flush waits for the sends of this and all earlier generations. */
   readonly generation: number
   readonly done: () => void
 }
 
 /**
- * Sends records to a cluster, with the settings and promises of Kafka's own producer: order per partition,
- * no duplicates while `enable.idempotence` holds, a bounded buffer.
+ * A producer with the configs and guarantees of Kafka's Java producer: ordering per partition, no
+ * duplicates with `enable.idempotence`, and a bounded buffer.
  */
 export class Producer {
   readonly config: Config
-  /** Given properties that no producer knows. */
+  /** The supplied properties that are not producer configs. */
   readonly unknownProperties: readonly UnknownName[]
   readonly #ports: ClientPorts
   readonly #cluster: Cluster
@@ -54,14 +54,17 @@ export class Producer {
   readonly #transactions: TransactionManager | null
   readonly #intake: ProducerIntake
   readonly #sender: Sender
-  /** Sends that have not ended, by the number of flushes before them. */
+  /** The number of incomplete sends in each generation. Every flush starts a new generation. */
   readonly #openByGeneration = new Map<number, number>()
   #generation = 0
   #flushWaiters: FlushWaiter[] = []
   #isClosed = false
   #closing: Promise<void> | null = null
 
-  /** Throws `ConfigError` for settings that cannot be used. `protocol`: the newest that transactions may have. */
+  /**
+   * `protocol` is the highest transaction protocol to use. Throws `ConfigError` if a config is
+   * invalid.
+   */
   constructor(properties: Properties, ports: ClientPorts, protocol: TransactionProtocol = 2) {
     const { config, unknownNames } = parseClientConfig('producer', properties)
     this.config = config
@@ -85,14 +88,15 @@ export class Producer {
   }
 
   /**
-   * Sends one record. Rejects with `KafkaError` (what the broker said), `TimeoutError` (`max.block.ms` or
-   * `delivery.timeout.ms` is over), `BUFFER_EXHAUSTED`, or `ConnectionError` when the producer is closed.
+   * Sends one record. Rejects with `KafkaError`, with `TimeoutError` after `max.block.ms` or
+   * `delivery.timeout.ms`, with BUFFER_EXHAUSTED, or with `ConnectionError` if the producer is
+   * closed.
    */
   send(record: ProducerRecord): Promise<RecordMetadata> {
     return asPromise((done) => this.produce(record, done))
   }
 
-  /** `send` with a callback, which is called once and later. */
+  /** Like `send`, but calls `done` once, asynchronously. */
   produce(record: ProducerRecord, done: SendDone): void {
     const generation = this.#generation
     this.#openByGeneration.set(generation, (this.#openByGeneration.get(generation) ?? 0) + 1)
@@ -107,21 +111,23 @@ export class Producer {
   }
 
   /**
-   * Takes over the transactional id: earlier producers with it are fenced, their open transaction is ended. To be called
-   * once, before all else. Rejects with `PRODUCER_FENCED` and other `KafkaError`s that are final, with `TimeoutError`
-   * after `max.block.ms`: then it may be called again, as may commit and abort.
+   * Fences earlier producers with this transactional ID and ends their open transaction. Call it
+   * once, before anything else. Rejects with a fatal `KafkaError` such as PRODUCER_FENCED, or with
+   * `TimeoutError` after `max.block.ms`. Like commit and abort, it can be retried after a timeout.
    */
   initTransactions(): Promise<void> {
     return this.#transactional((transactions, done) => transactions.init(done))
   }
 
-  /** Every `send` from now on belongs to the transaction. Throws in the wrong state. */
+  /**
+   * Starts a transaction. Throws if one is open, or if the producer is uninitialized or has failed.
+   */
   beginTransaction(): void {
     const problem = this.#transactions === null ? notTransactional() : this.#transactions.begin()
     if (problem !== null) throw problem
   }
 
-  /** Commits offsets of a consumer with the transaction. `group`: from the consumer's `groupMetadata`. */
+  /** Adds consumer offsets to the transaction. `group` comes from `Consumer.groupMetadata`. */
   sendOffsetsToTransaction(
     offsets: readonly OffsetAndMetadata[],
     group: ConsumerGroupMetadata,
@@ -131,29 +137,29 @@ export class Producer {
     )
   }
 
-  /** Waits for all that was sent, then commits. When it rejects and nothing was fenced: abort. */
+  /** Flushes and commits. After an abortable error, call `abortTransaction`. */
   commitTransaction(): Promise<void> {
     return this.#transactional((transactions, done) => transactions.commit(done))
   }
 
-  /** Drops what was not sent yet and ends the transaction; nothing of it is ever seen by readers of committed data. */
+  /** Fails the unsent records and aborts the transaction. */
   abortTransaction(): Promise<void> {
     return this.#transactional((transactions, done) => transactions.abort(done))
   }
 
-  /** For callers without promises; null unless `transactional.id` is set. */
+  /** The callback-based transaction API. Null unless `transactional.id` is set. */
   get transactions(): TransactionManager | null {
     return this.#transactions
   }
 
-  /** Sends all that waits without lingering; resolves when every earlier `send` has ended, well or not. */
+  /** Sends all batches without lingering. Resolves once every earlier `send` succeeds or fails. */
   flush(): Promise<void> {
     return asPromise<true>((done) => this.#whenFlushed(() => done(null, true))).then(
       () => undefined,
     )
   }
 
-  /** What is known of a topic; looks it up first when nothing is. */
+  /** Returns a topic's metadata, waiting up to `max.block.ms` for it to have `minPartitions`. */
   partitionsFor(topic: string, minPartitions = 1): Promise<TopicMetadata> {
     const timeoutMs = this.config.long('max.block.ms')
     return asPromise((done) => this.#updater.whenTopic(topic, minPartitions, timeoutMs, done))
@@ -165,14 +171,17 @@ export class Producer {
     this.#cluster.metadata.forgetTopic(topic)
   }
 
-  /** Flushes for at most `timeoutMs`, aborts an open transaction, fails what is left, and ends the connections. Safe to call twice. */
+  /**
+   * Flushes, aborts any open transaction and disconnects. Records still pending after `timeoutMs`
+   * (default: `delivery.timeout.ms`) fail. Safe to call twice.
+   */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     const timeoutMs = options.timeoutMs ?? deliveryTimeoutMs(this.config)
     this.#closing ??= new Promise((resolve) => this.shutDown(timeoutMs, resolve))
     return this.#closing
   }
 
-  /** `close` with a callback. Call it once. */
+  /** Like `close`, but with a callback. Call it only once. */
   shutDown(timeoutMs: number, done: () => void): void {
     this.#isClosed = true
     const { clock } = this.#ports

@@ -25,9 +25,9 @@ import type { PreparedRecord } from './producer-record.ts'
 import { backoffMs } from '../retry.ts'
 import type { TransactionManager } from './transaction-manager.ts'
 
-/** The newest Produce version that names topics; from 13 on it has their ids. */
+/** Produce uses topic IDs from v13. */
 const LAST_VERSION_WITH_NAMES = 12
-/** Up to here a broker does not add partitions to transactions (KIP-890). */
+/** From v12, Produce implicitly adds partitions to the transaction (KIP-890). */
 const LAST_PROTOCOL_1_VERSION = 11
 
 export interface SenderSettings {
@@ -47,22 +47,22 @@ export interface SenderOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly settings: SenderSettings
-  /** Null for a producer that is not idempotent. */
+  /** Null if the producer is not idempotent. */
   readonly identity: ProducerIds | null
   readonly transactions: TransactionManager | null
-  /** True while batches are to be sent without waiting to be filled. */
+  /** Whether to send batches without waiting for `linger.ms`. */
   readonly isHurried: () => boolean
-  /** A batch has ended and its bytes are free. */
+  /** Releases the buffer space of a finished batch. */
   readonly onFreed: (bytes: number) => void
 }
 
 interface BrokerLoad {
   inFlight: number
-  /** Asked by the broker to wait until then (KIP-219). */
+  /** The end of the throttle time that the broker requested (KIP-219). */
   mutedUntilMs: number
 }
 
-/** Gathers records into batches and sends them to the leaders, again when that may help. */
+/** Accumulates records into batches, sends them to the leaders and retries them. */
 export class Sender {
   readonly #options: SenderOptions
   readonly #sticky: StickyPartitioner
@@ -78,7 +78,6 @@ export class Sender {
     this.#sticky = new StickyPartitioner(options.cluster.ports.random.fork('partitioner'))
   }
 
-  /** Puts a record into a batch of its partition. */
   append(record: PreparedRecord, topic: TopicMetadata): void {
     const { settings } = this.#options
     const partition = this.#partition(topic.name, this.#choose(record, topic))
@@ -101,19 +100,19 @@ export class Sender {
     if (added !== null) this.wake()
   }
 
-  /** Looks for batches to send, after the current step. */
+  /** Schedules a check for ready batches. */
   wake(): void {
     this.#wakeAt(this.#nowMs())
   }
 
-  /** Fails everything that is not stored yet. */
+  /** Fails all incomplete batches. */
   close(error: Error): void {
     this.#isClosed = true
     if (this.#timer !== null) this.#options.cluster.ports.clock.cancel(this.#timer)
     this.failAll(error)
   }
 
-  /** Fails what was never sent; what was is still awaited. */
+  /** Fails the batches that have never been sent. */
   dropUnsent(error: Error): void {
     for (const partition of this.#partitions.values()) {
       for (const batch of partition.takeUnsent()) this.#fail(batch, error)
@@ -178,7 +177,7 @@ export class Sender {
     this.#wakeAt(this.#nextWakeMs(active, nowMs))
   }
 
-  /** Adds at most one batch of the partition. True when its leader is not known or cannot be reached. */
+  /** Adds at most one batch to `plan`. Returns true if the leader is unknown or unreachable. */
   #planFor(
     partition: ProducerPartition,
     nowMs: number,
@@ -207,14 +206,14 @@ export class Sender {
   #isDue(batch: ProducerBatch, nowMs: number): boolean {
     const { settings, isHurried } = this.#options
     return (
-      // As `nextDueMs` counts: the difference may be less than linger.ms by a rounding error, and nobody would look again.
+      // Use the same expression as `nextDueMs`. A rounding difference would cause a missed wakeup.
       nowMs >= batch.createdAtMs + settings.lingerMs ||
       batch.sizeBytes >= settings.batchBytes ||
       isHurried()
     )
   }
 
-  /** Only what time alone brings about; answers and metadata wake the sender by themselves. */
+  /** Covers only timed events, because responses and metadata updates wake the sender directly. */
   #nextWakeMs(active: readonly ProducerPartition[], nowMs: number): number {
     let earliest = Infinity
     for (const partition of active) {
@@ -376,7 +375,7 @@ export class Sender {
     }
     partition.drop(batch)
     if (batch.isEnded) return
-    // First: the end of its last record may be what a commit waits for.
+    // Fail the transaction first. Failing the last record could release a commit that is flushing.
     this.#options.transactions?.onBatchFailed(error)
     if (batch.isEnded) return
     batch.fail(errorOf)

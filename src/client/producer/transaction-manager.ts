@@ -14,9 +14,11 @@ import {
 } from './transaction-requests.ts'
 
 const TRANSACTION_VERSION = 'transaction.version'
-/** From this level on brokers add partitions themselves, and every transaction has an epoch of its own (KIP-890). */
+/**
+ * From this level, brokers add partitions implicitly and bump the epoch per transaction (KIP-890).
+ */
 const IMPLICIT_LEVEL = 2
-/** After these a producer can do nothing any more, whatever request they answer. */
+/** Produce errors that are fatal for the producer. */
 const FATAL_FOR_BATCHES: ReadonlySet<number> = new Set([
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -24,7 +26,7 @@ const FATAL_FOR_BATCHES: ReadonlySet<number> = new Set([
   ErrorCode.UNSUPPORTED_VERSION,
 ])
 
-/** 2 is that of KIP-890: each transaction has an epoch of its own. */
+/** Protocol 2 (KIP-890) bumps the producer epoch after every transaction. */
 export type TransactionProtocol = 1 | 2
 
 export type TransactionState =
@@ -37,7 +39,7 @@ export type TransactionState =
   | 'ABORTABLE_ERROR'
   | 'FATAL_ERROR'
 
-/** Legal steps; any may end in FATAL_ERROR. */
+/** Valid transitions. In addition, any state can move to FATAL_ERROR. */
 const NEXT_STATES: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
   UNINITIALIZED: ['INITIALIZING'],
   INITIALIZING: ['READY', 'ABORTABLE_ERROR'],
@@ -53,13 +55,13 @@ export interface TransactionManagerOptions {
   readonly cluster: Cluster
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** 1: as clients before 4.0, whatever the cluster can do. */
+  /** With 1, the producer behaves like a client before Kafka 4.0, whatever the cluster supports. */
   readonly protocol: TransactionProtocol
-  /** How long a call of the user waits; what it began goes on (max.block.ms). */
+  /** `max.block.ms`. A call fails after this time, but its operation continues. */
   readonly maxBlockMs: number
-  /** Calls `done` when everything that was sent has ended, without lingering. */
+  /** Sends all records without lingering and calls `done` when they have completed. */
   readonly flush: (done: () => void) => void
-  /** Fails what was sent by the user and has not gone to a broker. */
+  /** Fails the records that have not been sent to a broker. */
   readonly dropUnsent: (error: Error) => void
   readonly failAll: (error: Error) => void
   readonly wake: () => void
@@ -67,15 +69,15 @@ export interface TransactionManagerOptions {
 
 export type Done = (error: Error | null) => void
 
-/** What the user called and waits for; the same call made again after its time-out waits for it too. */
+/** An operation in progress. Repeating a call that timed out waits for the same operation. */
 interface Pending {
   readonly name: string
   waiters: Done[]
 }
 
 /**
- * The transactions of one producer: Java's TransactionManager, its states, its two protocols, and which errors end a
- * transaction and which the producer. One call of the user is under way at a time.
+ * The producer's transaction state machine, modelled on Java's TransactionManager. It supports both
+ * transaction protocols and runs one operation at a time.
  */
 export class TransactionManager implements ProducerIds {
   readonly isTransactional = true
@@ -85,12 +87,14 @@ export class TransactionManager implements ProducerIds {
   #error: Error | null = null
   #id: ProducerIdAndEpoch | null = null
   #isProtocol2 = false
-  /** The next transaction must begin with a new epoch: batches of this one may come late. */
+  /**
+   * Whether to bump the epoch before the next transaction, to fence batches that may arrive late.
+   */
   #needsEpochBump = false
-  /** Anything was sent that a marker must end. */
+  /** Whether the coordinator may have started the transaction, so that EndTxn is required. */
   #hasBegun = false
   #pending: Pending | null = null
-  /** Partitions of the open transaction by `topic-partition`; those in `#unadded` are not the coordinator's yet. */
+  /** The transaction's partitions. Those also in `#unadded` still need AddPartitionsToTxn. */
   readonly #partitions = new Map<string, TopicPartition>()
   readonly #unadded = new Map<string, TopicPartition>()
   #isAdding = false
@@ -109,7 +113,6 @@ export class TransactionManager implements ProducerIds {
     return this.#isProtocol2
   }
 
-  /** Why the producer can do nothing any more. */
   get fatalError(): Error | null {
     return this.#state === 'FATAL_ERROR' ? this.#error : null
   }
@@ -118,7 +121,7 @@ export class TransactionManager implements ProducerIds {
     return this.#id
   }
 
-  /** A transactional producer chooses no epochs: its coordinator does. */
+  /** Only the coordinator bumps the epoch of a transactional producer. */
   next(): null {
     return null
   }
@@ -131,19 +134,22 @@ export class TransactionManager implements ProducerIds {
     this.#initialize(null)
   }
 
-  /** Null, or why no transaction can begin. */
+  /** Begins a transaction, or returns the error that prevents it. */
   begin(): Error | null {
     const problem = this.#problem(['READY'], 'beginTransaction')
     if (problem === null) this.#move('IN_TRANSACTION')
     return problem
   }
 
-  /** Why nothing can be sent now, or null. */
+  /** Returns the error that prevents sending, if any. */
   sendProblem(): Error | null {
     return this.#problem(['IN_TRANSACTION'], 'send')
   }
 
-  /** A record is about to go to this partition; it may have waited for metadata until the commit was asked for. */
+  /**
+   * Adds a partition to the transaction. A record that waited for metadata can arrive here after
+   * the commit has started.
+   */
   use(topic: string, partition: number): void {
     if (this.#state !== 'IN_TRANSACTION' && this.#state !== 'COMMITTING_TRANSACTION') return
     const key = topicPartitionKey(topic, partition)
@@ -157,7 +163,7 @@ export class TransactionManager implements ProducerIds {
     this.#addPartitions()
   }
 
-  /** Whether batches may go to this partition: with protocol 1 only when the coordinator knows of it. */
+  /** With protocol 1, a batch must wait until AddPartitionsToTxn succeeds for its partition. */
   maySendTo(topic: string, partition: number): boolean {
     if (this.#state === 'FATAL_ERROR' || this.#id === null) return false
     if (this.#isProtocol2) return true
@@ -165,7 +171,6 @@ export class TransactionManager implements ProducerIds {
     return this.#partitions.has(key) && !this.#unadded.has(key)
   }
 
-  /** A batch ended without being stored, or without being known as stored. */
   onBatchFailed(error: Error): void {
     const isFatal = error instanceof KafkaError && FATAL_FOR_BATCHES.has(error.errorCode)
     if (isFatal) return this.#fail(error, 'fatal')
@@ -201,7 +206,7 @@ export class TransactionManager implements ProducerIds {
     })
   }
 
-  /** Ends with what was sent stored and visible, or fails: then the transaction must be aborted. */
+  /** Flushes and commits. After an abortable error, the caller must abort. */
   commit(done: Done): void {
     if (this.#joins('commitTransaction', done)) return
     const problem = this.#problem(['IN_TRANSACTION'], 'commitTransaction')
@@ -229,7 +234,7 @@ export class TransactionManager implements ProducerIds {
     })
   }
 
-  /** A producer that is closed in order leaves no transaction open. */
+  /** Before closing, waits for the pending operation or else aborts an open transaction. */
   endOpen(done: () => void): void {
     const isOpen = this.#state === 'IN_TRANSACTION' || this.#state === 'ABORTABLE_ERROR'
     if (this.#pending !== null) this.#wait(this.#pending, done)
@@ -237,7 +242,7 @@ export class TransactionManager implements ProducerIds {
     else done()
   }
 
-  /** Nothing of the user is left waiting. */
+  /** Fails the pending operation. */
   close(): void {
     this.#requests.close()
     this.#finish(new ConnectionError('the producer is closed'))
@@ -260,7 +265,7 @@ export class TransactionManager implements ProducerIds {
   }
 
   #end(isCommit: boolean): void {
-    // Nothing is written of a transaction in which nothing was sent; there may not even be an id.
+    // An empty transaction needs no EndTxn, and there may not be a producer ID yet.
     if (!this.#hasBegun) return this.#ended(null)
     const id = present(this.#id, 'the id of an open transaction')
     this.#requests.end(id, isCommit, this.#isProtocol2, (error, next, severity) => {
@@ -287,7 +292,7 @@ export class TransactionManager implements ProducerIds {
     return protocol === 2 && cluster.featureLevel(TRANSACTION_VERSION) >= IMPLICIT_LEVEL
   }
 
-  /** One request at a time; what came meanwhile goes with the next. */
+  /** Keeps one request in flight. Partitions added in the meantime go into the next request. */
   #addPartitions(): void {
     if (this.#isAdding || this.#unadded.size === 0) return
     this.#isAdding = true
@@ -300,7 +305,7 @@ export class TransactionManager implements ProducerIds {
         for (const key of asked.keys()) this.#unadded.delete(key)
         this.#options.wake()
       } else {
-        // It may have been taken all the same, so that a marker is needed.
+        // The coordinator may still have added the partitions, so EndTxn is required.
         this.#hasBegun = true
         const isLate = this.#state === 'ABORTING_TRANSACTION' && severity === 'abortable'
         if (!isLate) this.#fail(error, severity ?? 'fatal')
@@ -324,7 +329,7 @@ export class TransactionManager implements ProducerIds {
     for (const waiter of waiters) waiter()
   }
 
-  /** The outcome of the call under way. */
+  /** Completes the pending operation. */
   #settle(error: Error | null, severity: Severity | null): void {
     if (error === null) return this.#finish(null)
     this.#fail(error, severity ?? 'fatal')
@@ -358,7 +363,7 @@ export class TransactionManager implements ProducerIds {
     this.#state = to
   }
 
-  /** Why `operation`, which is for `states`, cannot be done now. */
+  /** Returns the error that prevents `operation`, which is valid in `states`. */
   #problem(states: readonly TransactionState[], operation: string): Error | null {
     if (this.#state === 'FATAL_ERROR') return this.#error
     const isBlocked = this.#pending !== null && operation !== 'send'
@@ -388,7 +393,7 @@ export class TransactionManager implements ProducerIds {
     this.#wait(this.#pending, done)
   }
 
-  /** Waits no longer than the user wants to; the call itself goes on. */
+  /** Waits up to `max.block.ms`. The operation continues after a timeout. */
   #wait(pending: Pending, done: Done): void {
     const { cluster, maxBlockMs } = this.#options
     const { clock } = cluster.ports

@@ -19,27 +19,27 @@ import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import type { ProducerIdAndEpoch } from './producer-identity.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
 
-/** Clients of protocol 1 leave out what came with 2 (KIP-890), and name partitions of a transaction one by one. */
+/** The last versions of EndTxn, TxnOffsetCommit and AddPartitionsToTxn for protocol 1 (KIP-890). */
 const LAST_END_VERSION_1 = 4
 const LAST_OFFSETS_VERSION_1 = 4
 const LAST_ADD_VERSION = 3
-/** TxnOffsetCommit names topics up to here. */
+/** The last TxnOffsetCommit version with topic names. */
 const LAST_VERSION_WITH_NAMES = 5
-/** From here on it tells member and generation (KIP-447). */
+/** The first TxnOffsetCommit version with a member ID and generation (KIP-447). */
 const MEMBER_VERSION = 3
-/** InitProducerId takes the present id, to go on with its next epoch (KIP-360). */
+/** The first InitProducerId version that can bump the epoch of an existing ID (KIP-360). */
 const BUMP_VERSION = 3
 
-/** A consumer group as one of its members sees it; what `sendOffsetsToTransaction` needs. */
+/** A consumer's group membership, as passed to `sendOffsetsToTransaction`. */
 export interface ConsumerGroupMetadata {
   readonly groupId: string
-  /** -1 with an empty member id: no membership. */
+  /** -1, with an empty member ID, if the consumer is not a member. */
   readonly generation: number
   readonly memberId: string
   readonly groupInstanceId: string | null
 }
 
-/** What an error means for the transaction, as Java's TransactionManager has it. */
+/** The effect of an error on the transaction, as in Java's TransactionManager. */
 export type Severity = 'retry' | 'abortable' | 'fatal'
 
 type Operation = 'init' | 'add-partitions' | 'add-offsets' | 'commit-offsets' | 'end'
@@ -50,14 +50,14 @@ export interface TransactionRequestsOptions {
   readonly timeoutMs: number
 }
 
-/** `error` has the severity that it is told with. */
+/** `severity` is set whenever `error` is. */
 export type TransactionDone<T> = (
   error: Error | null,
   value: T | null,
   severity: Severity | null,
 ) => void
 
-/** The requests of one transactional producer to its coordinators: each is sent until it succeeds or cannot. */
+/** Sends a transactional producer's coordinator requests, and retries them without a time limit. */
 export class TransactionRequests {
   readonly #options: TransactionRequestsOptions
   readonly #coordinator: Coordinator
@@ -70,7 +70,7 @@ export class TransactionRequests {
     this.#coordinator = new Coordinator(cluster, CoordinatorType.TRANSACTION, transactionalId)
   }
 
-  /** `current`: go on with this id in its next epoch. */
+  /** If `current` is set, bumps its epoch. */
   init(current: ProducerIdAndEpoch | null, done: TransactionDone<ProducerIdAndEpoch>): void {
     const { transactionalId, timeoutMs } = this.#options
     this.#send(
@@ -168,7 +168,7 @@ export class TransactionRequests {
     )
   }
 
-  /** Gives the id to go on with; null: the present one. */
+  /** Passes the new producer ID and epoch to `done`, or null if they have not changed. */
   end(
     id: ProducerIdAndEpoch,
     committed: boolean,
@@ -195,7 +195,7 @@ export class TransactionRequests {
     )
   }
 
-  /** Ends all without a word. */
+  /** Abandons all requests without calling their callbacks. */
   close(): void {
     for (const each of this.#open) each.abandon()
     this.#open.clear()
@@ -248,7 +248,7 @@ export class TransactionRequests {
     this.#open.add(running)
   }
 
-  /** The error that decides: one that a retry does not help before the others. */
+  /** Returns the most severe partition error. */
   #addProblem(response: AddPartitionsToTxnResponse): Error | null {
     const errors: KafkaError[] = []
     for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow) {
@@ -264,7 +264,6 @@ export class TransactionRequests {
   }
 }
 
-/** Retriable for ever, the end of this transaction, or the end of this producer. */
 export function severityOf(operation: Operation, error: Error): Severity {
   if (!(error instanceof KafkaError)) return isRetriableError(error) ? 'retry' : 'fatal'
   switch (error.errorCode) {
@@ -297,7 +296,7 @@ export function severityOf(operation: Operation, error: Error): Severity {
   }
 }
 
-/** Both errors say that a newer producer has taken over the id. */
+/** From a coordinator, INVALID_PRODUCER_EPOCH means the same as PRODUCER_FENCED. */
 function fencedAsSuch(error: Error): Error {
   const isOld = error instanceof KafkaError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH
   return isOld ? new KafkaError(ErrorCode.PRODUCER_FENCED, null, { cause: error }) : error

@@ -2,18 +2,17 @@ import type { Offset } from '../../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import type { Uuid } from '../../base/uuid.ts'
 
-/** What became of a record that was given to this consumer. */
 export type AcknowledgeType =
-  /** Done with. */
+  /** The record was processed. */
   | 'accept'
-  /** Somebody may try again. */
+  /** The record may be delivered again. */
   | 'release'
-  /** Nobody is to get it again. */
+  /** The record must not be delivered again. */
   | 'reject'
-  /** Still being worked on: the lock begins anew. */
+  /** The record is still being processed, so its acquisition lock is renewed. */
   | 'renew'
 
-/** The protocol's numbers; a gap is an offset without a record. */
+/** The wire values. A gap is an offset that has no record. */
 const TYPES = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 type WireType = keyof typeof TYPES
@@ -33,14 +32,14 @@ interface Acknowledged {
   readonly ranges: Range[]
 }
 
-/** As both ShareFetch and ShareAcknowledge carry them. */
+/** The wire format shared by ShareFetch and ShareAcknowledge. */
 export interface AcknowledgementBatch {
   firstOffset: Offset
   lastOffset: Offset
   acknowledgeTypes: number[]
 }
 
-/** Acknowledgements that go to one broker together. */
+/** The acknowledgements for one request to one broker. */
 export class ShareAcknowledgements {
   readonly #byPartition = new Map<string, Acknowledged>()
 
@@ -52,7 +51,7 @@ export class ShareAcknowledgements {
     return [...this.#byPartition.values()].map(({ partition }) => partition)
   }
 
-  /** Locks are renewed by requests of their own: a fetch could take longer than they hold. */
+  /** Renewals need their own ShareAcknowledge request, because a fetch could outlast the lock. */
   get hasRenewal(): boolean {
     return [...this.#byPartition.values()].some(({ ranges }) =>
       ranges.some(({ type }) => type === 'renew'),
@@ -72,7 +71,7 @@ export class ShareAcknowledgements {
     else known.ranges.push(range)
   }
 
-  /** Records of one partition that were spoken of, gaps left out. */
+  /** Returns the acknowledged offsets of a partition, excluding gaps. */
   offsetsOf({ topic, partition }: TopicPartition): readonly Offset[] {
     const ranges = this.#byPartition.get(topicPartitionKey(topic, partition))?.ranges ?? []
     return ranges
@@ -82,7 +81,7 @@ export class ShareAcknowledgements {
       )
   }
 
-  /** In order of offsets, as brokers want them, neighbours of one type together. */
+  /** Sorts by offset, as brokers require, and merges adjacent ranges of the same type. */
   batchesOf({ topic, partition }: TopicPartition): AcknowledgementBatch[] {
     const ranges = this.#byPartition.get(topicPartitionKey(topic, partition))?.ranges ?? []
     const batches: AcknowledgementBatch[] = []

@@ -18,10 +18,10 @@ import { sessionIsOver, ShareSession, type AcknowledgementOutcome } from './shar
 
 type PollDone = (error: Error | null, records: readonly ShareRecord[] | null) => void
 
-/** By `topic-partition`: the first error there, null when all is well. */
+/** The first error for each `topic-partition`, or null on success. */
 export type CommitOutcome = ReadonlyMap<string, Error | null>
 
-/** A record that the application has, and has not acknowledged. */
+/** A record that was returned to the application and is not yet acknowledged. */
 interface Held {
   readonly record: ShareRecord
   readonly partition: SharedPartition
@@ -30,7 +30,7 @@ interface Held {
   isRenewed: boolean
 }
 
-/** A broker, and when it may be asked again after something went wrong. */
+/** A leader's share session and retry backoff. */
 interface Leader {
   readonly session: ShareSession
   failures: number
@@ -43,7 +43,10 @@ interface Commit {
   readonly done: (error: Error | null, outcome: CommitOutcome | null) => void
 }
 
-/** A share consumer by callbacks: it asks leaders for records while a poll runs only, as records that wait here are locked. */
+/**
+ * The callback-based share consumer. It fetches only during a poll, because prefetched records
+ * would hold acquisition locks.
+ */
 export class ShareConsumerCore {
   readonly #config: Config
   readonly #ports: ClientPorts
@@ -53,7 +56,7 @@ export class ShareConsumerCore {
   readonly #leaders = new Map<BrokerId, Leader>()
   readonly #isImplicit: boolean
   #held = new Map<string, Held>()
-  /** Records acknowledged without an answer yet. */
+  /** The number of acknowledgements that have no result yet. */
   #openCount = 0
   #isSubscribed = false
   #poll: { readonly done: PollDone; readonly timer: Timer; isOverdue: boolean } | null = null
@@ -62,7 +65,6 @@ export class ShareConsumerCore {
   #error: Error | null = null
   #retryTimer: Timer | null = null
   #isClosed = false
-  /** Told of every answer to acknowledgements. */
   onAcknowledged: (outcome: AcknowledgementOutcome) => void = () => undefined
 
   constructor(config: Config, ports: ClientPorts) {
@@ -104,7 +106,7 @@ export class ShareConsumerCore {
     this.#step()
   }
 
-  /** Takes effect with the next poll or commit. Throws when this consumer does not hold the record. */
+  /** Takes effect at the next poll or commit. Throws if this consumer does not hold the record. */
   acknowledge(record: ShareRecord, type: AcknowledgeType): void {
     if (this.#isImplicit) {
       throw new KafketteError('IMPLICIT', 'share.acknowledgement.mode is not explicit')
@@ -116,7 +118,9 @@ export class ShareConsumerCore {
     this.#acknowledge(held, type)
   }
 
-  /** Sends what was acknowledged and waits for all answers, also to what was sent before. */
+  /**
+   * Sends the pending acknowledgements and waits for all results, including those of earlier ones.
+   */
   commit(timeoutMs: number, done: Commit['done']): void {
     if (this.#isClosed || this.#commit !== null) {
       const why = this.#isClosed ? 'the consumer is closed' : 'another commit is running'
@@ -131,7 +135,7 @@ export class ShareConsumerCore {
     this.#step()
   }
 
-  /** Sends what was acknowledged, lets go of the rest and leaves the group. */
+  /** Sends the pending acknowledgements, releases the other records and leaves the group. */
   close(timeoutMs: number, done: () => void): void {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
@@ -184,7 +188,7 @@ export class ShareConsumerCore {
     return taken
   }
 
-  /** Every leader gets one request at a time: for records while somebody waits for them, else for acknowledgements. */
+  /** Sends at most one request per leader: ShareFetch during a poll, otherwise ShareAcknowledge. */
   #send(): void {
     const wanted = this.#poll === null ? new Map<BrokerId, SharedPartition[]>() : this.#wanted()
     const nowMs = this.#ports.clock.monoMs()
@@ -329,7 +333,7 @@ export class ShareConsumerCore {
     this.#step()
   }
 
-  /** A session's last request gives its records back; then it is the group's turn. */
+  /** Closes each share session, which releases its records, and then leaves the group. */
   #endSessions(): void {
     const open = [...this.#leaders.values()].filter(
       ({ session }) => session.isBusy || !session.isNew,

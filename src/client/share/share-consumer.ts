@@ -10,18 +10,18 @@ import type { AcknowledgementOutcome } from './share-session.ts'
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
 
 /**
- * Reads records together with the other members of a share group (KIP-932), with the settings of Kafka's own share consumer:
- * every record is locked for one of them at a time until it is acknowledged. With `share.acknowledgement.mode=implicit` the
- * next poll or commit accepts all that the last one gave.
+ * A share consumer (KIP-932) with the configs of Java's KafkaShareConsumer. A record is locked to
+ * one member until it is acknowledged or the lock expires. With
+ * `share.acknowledgement.mode=implicit`, a poll or commit accepts all records of the previous poll.
  */
 export class ShareConsumer {
   readonly config: Config
-  /** Given properties that no share consumer knows. */
+  /** The supplied properties that are not share consumer configs. */
   readonly unknownProperties: readonly UnknownName[]
   readonly #core: ShareConsumerCore
   #closing: Promise<void> | null = null
 
-  /** Throws `ConfigError` for settings that cannot be used. */
+  /** Throws `ConfigError` if a config is invalid. */
   constructor(properties: Properties, ports: ClientPorts) {
     const { config, unknownNames } = parseClientConfig('shareConsumer', properties)
     this.config = config
@@ -29,38 +29,44 @@ export class ShareConsumer {
     this.#core = new ShareConsumerCore(config, ports)
   }
 
-  /** Joins the group of `group.id`, or changes what it reads there. */
+  /** Joins the group, or changes the subscription. */
   subscribe(topics: readonly string[]): void {
     this.#core.subscribe(topics)
   }
 
-  /** Told what became of every acknowledgement, those that go with a poll included. */
+  /** Sets the listener for the results of all acknowledgements, including those sent by `poll`. */
   onAcknowledged(listener: (outcome: AcknowledgementOutcome) => void): void {
     this.#core.onAcknowledged = listener
   }
 
-  /** The next records, as soon as there are some, at most `max.poll.records`; none after `maxWaitMs`. */
+  /** Resolves with up to `max.poll.records` records, or with none after `maxWaitMs`. */
   poll(maxWaitMs: number): Promise<readonly ShareRecord[]> {
     return asPromise((done) => this.#core.poll(maxWaitMs, done))
   }
 
-  /** In explicit mode: to be done for every record before the next poll. Throws when it is not held any more. */
+  /**
+   * In explicit mode, every record must be acknowledged before the next poll. Throws in implicit
+   * mode, or if this consumer no longer holds the record.
+   */
   acknowledge(record: ShareRecord, type: AcknowledgeType = 'accept'): void {
     this.#core.acknowledge(record, type)
   }
 
-  /** Sends the acknowledgements and waits for what becomes of them, by `topic-partition`. */
+  /** Sends the acknowledgements and returns an error or null for each `topic-partition`. */
   commitSync(): Promise<CommitOutcome> {
     const timeoutMs = this.config.int('default.api.timeout.ms')
     return asPromise((done) => this.#core.commit(timeoutMs, done))
   }
 
-  /** Its id in the group, from the start. */
+  /** Returns the member ID, which the client generates once. */
   memberId(): string {
     return this.#core.memberId
   }
 
-  /** Sends what was acknowledged, lets others have the rest, leaves the group. Safe to call twice. */
+  /**
+   * Sends the pending acknowledgements, releases the other records and leaves the group.
+   * `timeoutMs` defaults to 30 s. Safe to call twice.
+   */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     const timeoutMs = options.timeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS
     this.#closing ??= new Promise((resolve) => this.#core.close(timeoutMs, resolve))

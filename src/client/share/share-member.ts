@@ -27,26 +27,24 @@ export interface ShareMemberOptions {
   readonly cluster: Cluster
   readonly coordinator: Coordinator
   readonly rackId: string | null
-  /** `assignment` is something else now. */
+  /** Called when `assignment` changes. */
   readonly onAssignment: () => void
-  /** It cannot be a member. */
+  /** Called when a fatal error ends the membership. */
   readonly onFailed: (error: Error) => void
 }
 
 /**
- * A member of a share group (KIP-932). It says what it reads and is told from which partitions; several members may read
- * from one, so nothing is given up or waited for. One that the coordinator does not know any more joins again at once.
+ * A member of a share group (KIP-932). Members can share a partition, so assignments apply without
+ * revocation. A fenced member rejoins immediately.
  */
 export class ShareMember {
-  /** For its whole life. */
   readonly memberId: string
   readonly #options: ShareMemberOptions
   #topics: readonly string[] | null = null
   #assignment: ShareAssignment = []
   #epoch = JOIN_EPOCH
-  /** The coordinator knows what it is subscribed to. */
   #hasTold = false
-  /** Counts what makes answers under way worthless. */
+  /** Incremented on every reset, so that stale responses can be ignored. */
   #life = 0
   #failures = 0
   #timer: Timer | null = null
@@ -63,14 +61,14 @@ export class ShareMember {
     return this.#assignment
   }
 
-  /** Joins the group, or tells it of other topics. */
+  /** Joins the group, or changes the subscription. */
   subscribe(topics: readonly string[]): void {
     this.#topics = [...new Set(topics)].sort()
     this.#hasTold = false
     this.#beat()
   }
 
-  /** Leaves the group; `done` is called in any case. */
+  /** Leaves the group. Always calls `done`. */
   leave(done: (error: Error | null) => void): void {
     const { cluster, coordinator } = this.#options
     const { memberId } = this
@@ -91,7 +89,7 @@ export class ShareMember {
     })
   }
 
-  /** Ends the timers without a word to the coordinator. */
+  /** Cancels the heartbeat without notifying the coordinator. */
   close(): void {
     this.#topics = null
     this.#reset()
@@ -149,7 +147,7 @@ export class ShareMember {
   #onError(error: Error | null): void {
     const { cluster, coordinator } = this.#options
     const problem = error ?? new ConnectionError('no answer')
-    // Whether the coordinator has read what was sent is not known.
+    // The coordinator may not have processed the request, so resend the subscription.
     this.#hasTold = false
     const code = problem instanceof KafkaError ? problem.errorCode : ErrorCode.NONE
     if (FENCES.has(code)) {

@@ -5,23 +5,22 @@ import { KafkaError } from '../kafka-error.ts'
 import type { ShareAcknowledgements, SharedPartition } from './share-acknowledgements.ts'
 import type { PartitionData } from '../../wire/messages/78-share-fetch.ts'
 
-/** A record that this consumer holds until it acknowledges it or the lock runs out. */
+/** A record that this consumer holds until it is acknowledged or its acquisition lock expires. */
 export interface ShareRecord extends ConsumerRecord {
-  /** How often it was given to somebody, this time included. */
+  /** The number of deliveries to any member, including this delivery. */
   readonly deliveryCount: number
 }
 
-/** What an answer gave this consumer, and what is wrong with the rest of it. */
 export interface AcquiredRecords {
   readonly records: readonly ShareRecord[]
-  /** CORRUPT_MESSAGE or what else cannot be read; null when all could. */
+  /** The error that stopped decoding, such as CORRUPT_MESSAGE, or null. */
   readonly problem: Error | null
 }
 
 /**
- * The records of an answer that were acquired for this consumer: a broker sends whole batches, in which others may be those
- * of other members. Offsets without a record are acknowledged as such at once. A batch that cannot be read is rejected, as the
- * Java consumer does: nobody else could read it; what comes after it is released.
+ * Extracts the acquired records from a response, whose batches may also contain records of other
+ * members. Offsets without a record are acknowledged as gaps. As in Java, a corrupt batch is
+ * rejected, since no member could read it, and later records are released.
  */
 export function acquiredRecords(
   partition: SharedPartition,
@@ -55,14 +54,14 @@ export function acquiredRecords(
     }
     if (next <= lastRead) acknowledgements.add(partition, 'gap', next, lastRead)
     const unread = Math.max(firstOffset, readTo)
-    // The leader acquires batch by batch, so a range ends where the batch does, or before.
+    // The leader acquires records by batch, so a range never extends past the corrupt batch.
     const type = unread === readTo ? 'reject' : 'release'
     if (unread <= lastOffset) acknowledgements.add(partition, type, unread, lastOffset)
   }
   return { records: acquired, problem }
 }
 
-/** All up to the first batch that cannot be read. */
+/** Decodes the records before the first corrupt batch. */
 function takeAll(data: FetchedData): {
   readonly taken: readonly ConsumerRecord[]
   readonly problem: Error | null
@@ -70,7 +69,7 @@ function takeAll(data: FetchedData): {
   const taken: ConsumerRecord[] = []
   try {
     for (;;) {
-      // One at a time: what was taken before a broken batch is not to be lost with it.
+      // Take one at a time, so that a corrupt batch does not discard the records before it.
       const [record] = data.take(1)
       if (record === undefined) return { taken, problem: null }
       taken.push(record)

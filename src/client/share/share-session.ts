@@ -32,15 +32,15 @@ export interface ShareFetchSettings {
   readonly maxBytes: number
   readonly maxWaitMs: number
   readonly maxRecords: number
-  /** Exactly `maxRecords`, or whole batches of the log (KIP-1206). */
+  /** Whether `maxRecords` is a hard limit or may be exceeded to complete a batch (KIP-1206). */
   readonly isStrict: boolean
   readonly checksCrcs: boolean
 }
 
-/** What a broker said to acknowledgements. */
+/** The result of the acknowledgements for one partition. */
 export interface AcknowledgementOutcome extends TopicPartition {
   readonly offsets: readonly Offset[]
-  /** Null: they count. Otherwise the records may be given to somebody again. */
+  /** Null on success. After an error, the records may be delivered again. */
   readonly error: Error | null
 }
 
@@ -51,21 +51,20 @@ export interface ShareSessionOptions {
   readonly memberId: string
   readonly settings: ShareFetchSettings
   readonly onAcknowledged: (outcome: AcknowledgementOutcome) => void
-  /** A partition that could not be read. */
   readonly onPartitionError: (partition: SharedPartition, answer: PartitionData) => void
-  /** Records came that cannot be read. */
+  /** Called when fetched records cannot be decoded. */
   readonly onUnreadable: (problem: Error) => void
 }
 
 /**
- * One member's share session with one leader (KIP-932): one request at a time, in order. Records belong to the session: when it
- * breaks, the leader gives them to others, and what was not acknowledged by then cannot be any more.
+ * A share session with one leader (KIP-932), with one request in flight at a time. If the session
+ * is lost, the leader releases its records and they can no longer be acknowledged.
  */
 export class ShareSession {
   readonly #options: ShareSessionOptions
   #epoch = NEW_EPOCH
   #life = 0
-  /** What the broker knows that is to be read, by name. */
+  /** The partitions in the broker's session, keyed by topic ID and partition. */
   #told = new Map<string, SharedPartition>()
   #pending = new ShareAcknowledgements()
   #isBusy = false
@@ -79,12 +78,12 @@ export class ShareSession {
     return this.#isBusy
   }
 
-  /** Nothing is held by it. */
+  /** Whether the session is not yet open, and so holds no records. */
   get isNew(): boolean {
     return this.#epoch === NEW_EPOCH
   }
 
-  /** Another number after every time that it broke: records of before are not held any more. */
+  /** Incremented on every reset. Records from an earlier incarnation are no longer held. */
   get life(): number {
     return this.#life
   }
@@ -93,7 +92,6 @@ export class ShareSession {
     return !this.#pending.isEmpty
   }
 
-  /** They ask for a ShareAcknowledge of their own. */
   get hasRenewal(): boolean {
     return this.#pending.hasRenewal
   }
@@ -106,12 +104,12 @@ export class ShareSession {
     return this.#records.splice(0, limit)
   }
 
-  /** Goes with the next request. */
+  /** Queues an acknowledgement for the next request. */
   add(partition: SharedPartition, type: AcknowledgeType, offset: Offset): void {
     this.#pending.add(partition, type, offset)
   }
 
-  /** Asks for records of all these partitions, and tells the acknowledgements so far. */
+  /** Sends a ShareFetch for these partitions, including the pending acknowledgements. */
   fetch(wanted: readonly SharedPartition[], done: (error: Error | null) => void): void {
     const { cluster, nodeId, groupId, memberId, settings } = this.#options
     const sent = this.#begin()
@@ -151,7 +149,7 @@ export class ShareSession {
     })
   }
 
-  /** Tells the acknowledgements so far, and ends the session if it is the last. */
+  /** Sends the pending acknowledgements. `isLast` also closes the session. */
   acknowledge(isLast: boolean, done: (error: Error | null) => void): void {
     assert(!this.isNew, 'records come from a session')
     const { cluster, nodeId, groupId, memberId } = this.#options
@@ -216,7 +214,7 @@ export class ShareSession {
     this.#records = []
   }
 
-  /** The leader will give all records of this session to others. */
+  /** Fails all acknowledgements, because the leader releases the records of a lost session. */
   #onBroken(sent: ShareAcknowledgements, error: Error | null): void {
     const unsent = this.#pending
     this.#pending = new ShareAcknowledgements()
@@ -283,7 +281,7 @@ export class ShareSession {
   }
 }
 
-/** For acknowledgements that cannot be told any more: the record is somebody else's by now. */
+/** The error for an acknowledgement whose session was lost. */
 export function sessionIsOver(): KafkaError {
   return new KafkaError(ErrorCode.SHARE_SESSION_NOT_FOUND)
 }
