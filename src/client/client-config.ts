@@ -132,17 +132,17 @@ export function requiredAcks(config: Config): -1 | 0 | 1 {
  * enabled explicitly (ProducerConfig.postProcessAndValidateIdempotenceConfigs).
  */
 export function isIdempotent(config: Config): boolean {
-  return config.boolean('enable.idempotence') && idempotenceProblem(config) === null
+  return config.boolean('enable.idempotence') && idempotenceConflict(config) === null
 }
 
 /** If `delivery.timeout.ms` is unset, it is at least `linger.ms` + `request.timeout.ms`. */
 export function deliveryTimeoutMs(config: Config): number {
-  const leastMs = config.long('linger.ms') + config.int('request.timeout.ms')
+  const minMs = config.long('linger.ms') + config.int('request.timeout.ms')
   const deliveryMs = config.int('delivery.timeout.ms')
-  return config.isSet('delivery.timeout.ms') ? deliveryMs : Math.max(deliveryMs, leastMs)
+  return config.isSet('delivery.timeout.ms') ? deliveryMs : Math.max(deliveryMs, minMs)
 }
 
-function idempotenceProblem(config: Config): string | null {
+function idempotenceConflict(config: Config): string | null {
   if (requiredAcks(config) !== -1) return 'acks must be "all"'
   if (config.int('retries') === 0) return 'retries must be above 0'
   if (config.int('max.in.flight.requests.per.connection') > 5) {
@@ -156,35 +156,37 @@ function checkProducer(config: Config): void {
   if (!['all', '-1', '0', '1'].includes(acks)) {
     throw new ConfigError(`acks is "${acks}", expected all, -1, 0 or 1`)
   }
-  const problem = idempotenceProblem(config)
-  const isAsked = config.isSet('enable.idempotence') && config.boolean('enable.idempotence')
-  if (isAsked && problem !== null) {
-    throw new ConfigError(`enable.idempotence is true, so ${problem}`)
+  const conflict = idempotenceConflict(config)
+  const isExplicit = config.isSet('enable.idempotence') && config.boolean('enable.idempotence')
+  if (isExplicit && conflict !== null) {
+    throw new ConfigError(`enable.idempotence is true, so ${conflict}`)
   }
   if (config.nullableString('transactional.id') !== null && !isIdempotent(config)) {
-    const why = problem ?? 'enable.idempotence must be true'
+    const why = conflict ?? 'enable.idempotence must be true'
     throw new ConfigError(`transactional.id is set, so ${why}`)
   }
   const deliveryMs = config.int('delivery.timeout.ms')
-  const leastMs = config.long('linger.ms') + config.int('request.timeout.ms')
-  if (deliveryMs < leastMs && config.isSet('delivery.timeout.ms')) {
+  const minMs = config.long('linger.ms') + config.int('request.timeout.ms')
+  if (deliveryMs < minMs && config.isSet('delivery.timeout.ms')) {
     throw new ConfigError(
-      `delivery.timeout.ms is ${deliveryMs}, expected at least linger.ms + request.timeout.ms = ${leastMs}`,
+      `delivery.timeout.ms is ${deliveryMs}, expected at least linger.ms + request.timeout.ms = ${minMs}`,
     )
   }
 }
 
 /** Configs specific to one group protocol (ConsumerConfig.checkUnsupportedConfigsPostProcess). */
-const OF_CLASSIC_GROUPS = [
+const CLASSIC_PROTOCOL_CONFIGS = [
   'heartbeat.interval.ms',
   'session.timeout.ms',
   'partition.assignment.strategy',
 ]
-const OF_CONSUMER_GROUPS = ['group.remote.assignor']
+const CONSUMER_PROTOCOL_CONFIGS = ['group.remote.assignor']
 
 function checkConsumer(config: Config): void {
   const protocol = config.string('group.protocol').toUpperCase()
-  for (const name of protocol === 'CLASSIC' ? OF_CONSUMER_GROUPS : OF_CLASSIC_GROUPS) {
+  for (const name of protocol === 'CLASSIC'
+    ? CONSUMER_PROTOCOL_CONFIGS
+    : CLASSIC_PROTOCOL_CONFIGS) {
     if (!config.isSet(name)) continue
     throw new ConfigError(`${name} cannot be set when group.protocol=${protocol}`)
   }

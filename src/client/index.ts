@@ -13,7 +13,7 @@ export type {
   RequestOptions,
   TopicListing,
 } from './admin/admin.ts'
-export type { AdminAnswer, AdminTarget } from './admin/admin-channel.ts'
+export type { AdminResponse, AdminTarget } from './admin/admin-channel.ts'
 export type { EndpointDescription, EndpointsDescription } from './admin/admin-cluster.ts'
 export type {
   ConfigSynonym,
@@ -88,7 +88,7 @@ export type { ClusterNode, PartitionMetadata, TopicMetadata } from './network/me
 export {
   OffsetSpec,
   type IsolationLevel,
-  type OffsetAnswer,
+  type ListOffsetsResult,
   type OffsetQuery,
 } from './consumer/offset-lookup.ts'
 export { Producer } from './producer/producer.ts'
@@ -128,35 +128,35 @@ export interface Client {
 /** Creates a client for any Kafka cluster. Connections are opened on first use. */
 export function createClient(options: ClientOptions): Client {
   const { ports } = options
-  const made = new Set<{ close(): Promise<void> }>()
+  const clients = new Set<{ close(): Promise<void> }>()
   const shared: Properties = {
     'client.id': options.clientId ?? 'kafkette',
     ...options.properties,
     'bootstrap.servers': options.bootstrapServers,
   }
-  const keep = <T extends { close(): Promise<void> }>(one: T): T => {
-    made.add(one)
-    return one
+  const track = <T extends { close(): Promise<void> }>(client: T): T => {
+    clients.add(client)
+    return client
   }
   return {
-    producer: (own = {}) => keep(new Producer(merge('producer', shared, own), ports)),
-    consumer: (own = {}) => keep(new Consumer(merge('consumer', shared, own), ports)),
-    shareConsumer: (own = {}) =>
-      keep(new ShareConsumer(merge('shareConsumer', shared, own), ports)),
-    admin: (own = {}) => keep(new Admin(merge('admin', shared, own), ports)),
+    producer: (overrides = {}) => track(new Producer(merge('producer', shared, overrides), ports)),
+    consumer: (overrides = {}) => track(new Consumer(merge('consumer', shared, overrides), ports)),
+    shareConsumer: (overrides = {}) =>
+      track(new ShareConsumer(merge('shareConsumer', shared, overrides), ports)),
+    admin: (overrides = {}) => track(new Admin(merge('admin', shared, overrides), ports)),
     close: async () => {
-      await Promise.all([...made].map((one) => one.close()))
-      made.clear()
+      await Promise.all([...clients].map((client) => client.close()))
+      clients.clear()
     },
   }
 }
 
 /** Drops shared configs meant for other client types, so that they are not reported as unknown. */
-function merge(kind: ClientKind, shared: Properties, own: Properties): Properties {
+function merge(kind: ClientKind, shared: Properties, overrides: Properties): Properties {
   const others = Object.keys(clientConfigDefs).filter((each) => each !== kind) as ClientKind[]
   const isForeign = (name: string): boolean =>
     !clientConfigDefs[kind].keys.has(name) &&
     others.some((other) => clientConfigDefs[other].keys.has(name))
   const kept = Object.entries(shared).filter(([name]) => !isForeign(name))
-  return { ...Object.fromEntries(kept), ...own }
+  return { ...Object.fromEntries(kept), ...overrides }
 }

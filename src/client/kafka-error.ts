@@ -67,7 +67,7 @@ export function needsCoordinator(errorCode: number): boolean {
 }
 
 /** Returns the first non-retriable error among the results, or else the first error. */
-export function firstProblem(
+export function firstError(
   results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[],
 ): KafkaError | null {
   const errors = results

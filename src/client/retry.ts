@@ -48,26 +48,26 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
   const { clock } = options
   const deadlineMs = clock.monoMs() + options.timeoutMs
   let failures = 0
-  let isEnded = false
+  let isDone = false
   let timer: Timer | null = null
   let lastError: Error | null = null
 
   const stop = (): void => {
-    isEnded = true
+    isDone = true
     if (timer !== null) clock.cancel(timer)
     if (deadline !== null) clock.cancel(deadline)
   }
   const end = (error: Error | null, value: T | null): void => {
-    if (isEnded) return
+    if (isDone) return
     stop()
     options.done(error, value)
   }
   const attempt = (): void => {
     timer = null
-    let isAnswered = false
+    let isAttemptDone = false
     options.attempt(Math.max(1, deadlineMs - clock.monoMs()), (error, value) => {
-      if (isEnded || isAnswered) return
-      isAnswered = true
+      if (isDone || isAttemptDone) return
+      isAttemptDone = true
       if (error === null) end(null, value)
       else retry(error)
     })

@@ -11,7 +11,7 @@ const SYNONYMS = [
   ['partition', 'partitionIndex', 'index', 'partitionId'],
 ]
 /** APIs that report errors per topic or partition, and only session errors at the top level. */
-const CODES_WITHIN = new Set(['Fetch', 'ShareFetch', 'ShareAcknowledge', 'Metadata'])
+const NESTED_ERROR_APIS = new Set(['Fetch', 'ShareFetch', 'ShareAcknowledge', 'Metadata'])
 const SESSION_ERRORS = /SESSION/
 
 /**
@@ -26,17 +26,17 @@ export function errorAnswer<Req, Res>(
   error: { readonly code: number; readonly name: string },
 ): Input<Res> {
   const { fields } = api.response
-  const isWithin = CODES_WITHIN.has(api.name) && !SESSION_ERRORS.test(error.name)
-  const maker = new AnswerMaker(version, error.code)
-  const answer = maker.struct(
-    isWithin ? fields.filter(({ name }) => !ERROR_CODE.test(name)) : fields,
+  const isNested = NESTED_ERROR_APIS.has(api.name) && !SESSION_ERRORS.test(error.name)
+  const builder = new ErrorResponseBuilder(version, error.code)
+  const response = builder.struct(
+    isNested ? fields.filter(({ name }) => !ERROR_CODE.test(name)) : fields,
     api.request.fields,
     request as Struct,
   )
-  return answer as Input<Res>
+  return response as Input<Res>
 }
 
-class AnswerMaker {
+class ErrorResponseBuilder {
   readonly #version: number
   readonly #code: number
 
@@ -46,20 +46,20 @@ class AnswerMaker {
   }
 
   /** Builds one level of the response from the corresponding level of the request. */
-  struct(fields: readonly Field[], asked: readonly Field[], value: Struct): Struct {
-    const answer: Record<string, unknown> = {}
+  struct(fields: readonly Field[], requested: readonly Field[], value: Struct): Struct {
+    const response: Record<string, unknown> = {}
     for (const field of fields) {
       if (field.versions !== undefined && !isInVersions(field.versions, this.#version)) continue
-      if (ERROR_CODE.test(field.name)) answer[field.name] = this.#code
+      if (ERROR_CODE.test(field.name)) response[field.name] = this.#code
       else if (isArray(field) && hasErrorCode(field)) {
-        answer[field.name] = this.#elements(field, asked, value)
+        response[field.name] = this.#elements(field, requested, value)
       }
     }
-    return answer
+    return response
   }
 
-  #elements(field: Field, asked: readonly Field[], value: Struct): readonly Struct[] {
-    const lists = asked.filter((each) => isArray(each) && !isEmpty(value[each.name]))
+  #elements(field: Field, requested: readonly Field[], value: Struct): readonly Struct[] {
+    const lists = requested.filter((each) => isArray(each) && !isEmpty(value[each.name]))
     const list = lists.find(({ name }) => name === field.name) ?? lists[0]
     if (list === undefined) return []
     const { fields = [] } = field
@@ -76,18 +76,18 @@ class AnswerMaker {
 }
 
 /** Copies the fields that identify the group, topic or partition. */
-function keysOf(fields: readonly Field[], asked: Struct, version: number): Struct {
+function keysOf(fields: readonly Field[], requested: Struct, version: number): Struct {
   const keys: Record<string, unknown> = {}
   for (const field of fields) {
     if (isArray(field) || field.fields !== undefined) continue
     const synonyms =
       SYNONYMS.find((names) => names.includes(field.name)) ??
       (KEY.test(field.name) ? [field.name] : [])
-    const name = synonyms.find((each) => asked[each] !== undefined)
+    const name = synonyms.find((each) => requested[each] !== undefined)
     if (name === undefined) continue
     // A topic requested by ID has a null name, which not every response version allows.
-    if (asked[name] !== null || isInVersions(field.nullable, version)) {
-      keys[field.name] = asked[name]
+    if (requested[name] !== null || isInVersions(field.nullable, version)) {
+      keys[field.name] = requested[name]
     }
   }
   return keys
@@ -115,14 +115,14 @@ const NO_CODES: readonly number[] = []
 const compiled = new WeakMap<MessageSchema<unknown>, Find>()
 
 /** Returns the distinct non-zero error codes of a response, in order of appearance. */
-export function errorCodesIn(schema: MessageSchema<unknown>, answer: unknown): readonly number[] {
+export function errorCodesIn(schema: MessageSchema<unknown>, response: unknown): readonly number[] {
   let find = compiled.get(schema)
   if (find === undefined) {
     find = finder(schema.fields)
     compiled.set(schema, find)
   }
   const codes: number[] = []
-  find(answer as Struct, codes)
+  find(response as Struct, codes)
   return codes.length === 0 ? NO_CODES : codes
 }
 

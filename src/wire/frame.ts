@@ -3,7 +3,7 @@ import { WireError } from '../base/errors.ts'
 const SIZE_BYTES = 4
 const NOTHING = Buffer.alloc(0)
 /** Frames up to this size are allocated in full. Larger buffers grow as the data arrives. */
-const TRUSTED_BYTES = 1024 * 1024
+const PREALLOCATE_MAX_BYTES = 1024 * 1024
 /** The record type and major version that start a TLS record. */
 const TLS_HANDSHAKE = 0x1603
 const TLS_ALERT = 0x1503
@@ -50,12 +50,12 @@ export class FrameCutter {
     let position = 0
     while (position < chunk.length) {
       if (this.partialBytes > 0) position += this.extendPartial(chunk, position)
-      else position += this.cutFrom(chunk, position)
+      else position += this.decodeFrom(chunk, position)
     }
   }
 
   /** Consumes one frame or the rest of the chunk, and returns the number of bytes consumed. */
-  private cutFrom(chunk: Buffer, position: number): number {
+  private decodeFrom(chunk: Buffer, position: number): number {
     const available = chunk.length - position
     if (available >= SIZE_BYTES) {
       const neededBytes = SIZE_BYTES + this.checkSize(chunk.readInt32BE(position))
@@ -65,14 +65,14 @@ export class FrameCutter {
       }
       this.neededBytes = neededBytes
     }
-    this.keep(chunk, position, available)
+    this.append(chunk, position, available)
     return available
   }
 
   private extendPartial(chunk: Buffer, position: number): number {
     const isSizeKnown = this.partialBytes >= SIZE_BYTES
     const taken = Math.min(this.neededBytes - this.partialBytes, chunk.length - position)
-    this.keep(chunk, position, taken)
+    this.append(chunk, position, taken)
     if (!isSizeKnown && this.partialBytes === SIZE_BYTES) {
       this.neededBytes += this.checkSize(this.partial.readInt32BE(0))
     }
@@ -87,10 +87,10 @@ export class FrameCutter {
     this.onFrame(frame)
   }
 
-  private keep(chunk: Buffer, position: number, count: number): void {
+  private append(chunk: Buffer, position: number, count: number): void {
     const filled = this.partialBytes + count
     if (filled > this.partial.length) {
-      const doubled = Math.max(this.partial.length * 2, TRUSTED_BYTES)
+      const doubled = Math.max(this.partial.length * 2, PREALLOCATE_MAX_BYTES)
       const grown = Buffer.allocUnsafe(Math.max(filled, Math.min(this.neededBytes, doubled)))
       this.partial.copy(grown, 0, 0, this.partialBytes)
       this.partial = grown

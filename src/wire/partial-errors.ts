@@ -93,10 +93,10 @@ export class ErrorMerger {
     return merged
   }
 
-  #topics(field: Field, asked: readonly AskedTopic[], results: readonly Struct[]): Struct[] {
+  #topics(field: Field, requested: readonly AskedTopic[], results: readonly Struct[]): Struct[] {
     const layout = layoutOf(field)
     const others = new Set(results)
-    const byTopic = Map.groupBy(asked, ({ name, id }) => name || id)
+    const byTopic = Map.groupBy(requested, ({ name, id }) => name || id)
     const merged = [...byTopic.values()].flatMap((mentions): Struct[] => {
       const { name = '', id = '' } = mentions[0] ?? {}
       const topic = { name, id, partitions: mentions.flatMap(({ partitions }) => partitions) }

@@ -35,7 +35,7 @@ export class Reader {
   /** Skips `count` bytes and returns their start position. */
   advance(count: number): number {
     const at = this.position
-    if (count < 0 || count > this.end - at) throw short(count, this.end - at)
+    if (count < 0 || count > this.end - at) throw underflowError(count, this.end - at)
     this.position = at + count
     return at
   }
@@ -46,7 +46,7 @@ export class Reader {
 
   uint8(): number {
     const at = this.position
-    if (at >= this.end) throw short(1, 0)
+    if (at >= this.end) throw underflowError(1, 0)
     this.position = at + 1
     return this.buffer[at] as number
   }
@@ -238,8 +238,8 @@ function checkNull(length: number): null {
   return null
 }
 
-function short(wanted: number, remaining: number): WireError {
-  return new WireError(`${wanted} bytes wanted, ${remaining} remain`)
+function underflowError(needed: number, remaining: number): WireError {
+  return new WireError(`${needed} bytes wanted, ${remaining} remain`)
 }
 
 function nullNotAllowed(what: string): WireError {

@@ -40,11 +40,11 @@ export function compileCodec(
 ): Codec {
   const { source, referenced } = codecSource(fields, version, isFlexible)
   // oxlint-disable-next-line typescript/no-implied-eval -- generated only from our own schemas
-  const make = new Function('runtime', 'fields', `'use strict'\n${source}`) as (
+  const create = new Function('runtime', 'fields', `'use strict'\n${source}`) as (
     runtime: typeof RUNTIME,
     fields: readonly Field[],
   ) => Codec
-  return make(RUNTIME, referenced)
+  return create(RUNTIME, referenced)
 }
 
 /**
@@ -188,8 +188,8 @@ writer.endSized(mark)
       return `if (${value} === null) ${writer}.${mark}(${absent})
 else { ${writer}.${mark}(1); ${call} }`
     }
-    if (field.type in FIXED_BYTES) return `${writer}.${verb(field.type)}(${value})`
-    const call = `${writer}.${this.sizedVerb(field, isNullable)}(${value})`
+    if (field.type in FIXED_BYTES) return `${writer}.${methodName(field.type)}(${value})`
+    const call = `${writer}.${this.sizedMethodName(field, isNullable)}(${value})`
     return isNullable ? call : `${refuseNull(field, value)}\n${call}`
   }
 
@@ -209,7 +209,7 @@ ${element}
 }`
   }
 
-  private sizedVerb(field: Field, isNullable: boolean): string {
+  private sizedMethodName(field: Field, isNullable: boolean): string {
     const isCompact = this.isFlexible && field.neverFlexible !== true
     if (isBytes(field)) {
       if (isCompact) return isNullable ? 'compactNullableBytes' : 'compactBytes'
@@ -265,8 +265,8 @@ default: reader.advance(size)
       const isNull = this.isTagged(field) ? 'reader.unsignedVarint() === 0' : 'reader.int8() < 0'
       return `${isNull} ? null : ${call}`
     }
-    if (field.type in FIXED_BYTES) return `reader.${verb(field.type)}()`
-    return `reader.${this.sizedVerb(field, isNullable)}()`
+    if (field.type in FIXED_BYTES) return `reader.${methodName(field.type)}()`
+    return `reader.${this.sizedMethodName(field, isNullable)}()`
   }
 
   private readArray(field: Field, isNullable: boolean, target: string): string {
@@ -305,7 +305,7 @@ function isScalar(field: Field): boolean {
   return !isArray(field) && !isBytes(field) && field.fields === undefined
 }
 
-function verb(type: string): string {
+function methodName(type: string): string {
   return type === 'bool' ? 'boolean' : type
 }
 

@@ -50,34 +50,34 @@ export class Writer {
   }
 
   uint8(value: number): void {
-    if ((value & 0xff) !== value) throw outside('uint8', value)
+    if ((value & 0xff) !== value) throw rangeError('uint8', value)
     const at = this.reserve(1)
     this.buffer[at] = value
   }
 
   int8(value: number): void {
-    if ((value << 24) >> 24 !== value) throw outside('int8', value)
+    if ((value << 24) >> 24 !== value) throw rangeError('int8', value)
     const at = this.reserve(1)
     this.buffer[at] = value
   }
 
   uint16(value: number): void {
-    if ((value & 0xffff) !== value) throw outside('uint16', value)
+    if ((value & 0xffff) !== value) throw rangeError('uint16', value)
     this.put16(value)
   }
 
   int16(value: number): void {
-    if ((value << 16) >> 16 !== value) throw outside('int16', value)
+    if ((value << 16) >> 16 !== value) throw rangeError('int16', value)
     this.put16(value)
   }
 
   int32(value: number): void {
-    if ((value | 0) !== value) throw outside('int32', value)
+    if ((value | 0) !== value) throw rangeError('int32', value)
     this.put32(value)
   }
 
   uint32(value: number): void {
-    if (value >>> 0 !== value) throw outside('uint32', value)
+    if (value >>> 0 !== value) throw rangeError('uint32', value)
     this.put32(value)
   }
 
@@ -113,7 +113,7 @@ export class Writer {
 
   unsignedVarint(value: number): void {
     let left = value >>> 0
-    if (left !== value) throw outside('unsigned varint', value)
+    if (left !== value) throw rangeError('unsigned varint', value)
     let at = this.reserve(5)
     const { buffer } = this
     while (left > 0x7f) {
@@ -126,7 +126,7 @@ export class Writer {
 
   /** Writes a zigzag-encoded int32, as used in records. */
   varint(value: number): void {
-    if ((value | 0) !== value) throw outside('varint', value)
+    if ((value | 0) !== value) throw rangeError('varint', value)
     this.unsignedVarint(((value << 1) ^ (value >> 31)) >>> 0)
   }
 
@@ -143,7 +143,7 @@ export class Writer {
   bytes(value: Buffer): void {
     const { length } = value
     if (length >= REFERENCE_BYTES_MIN) {
-      this.cutChunk()
+      this.sealChunk()
       this.chunks.push(value)
       this.chunksBytes += length
       return
@@ -265,8 +265,12 @@ export class Writer {
       }
       this.position -= bytes.length - 1
     }
-    const whole = this.chunks[chunk] ?? NOTHING
-    const parts = [whole.subarray(0, position), Buffer.from(bytes), whole.subarray(position + 1)]
+    const original = this.chunks[chunk] ?? NOTHING
+    const parts = [
+      original.subarray(0, position),
+      Buffer.from(bytes),
+      original.subarray(position + 1),
+    ]
     this.chunks.splice(chunk, 1, ...parts.filter((part) => part.length > 0))
     this.chunksBytes += bytes.length - 1
   }
@@ -343,12 +347,12 @@ export class Writer {
   }
 
   private grow(count: number): void {
-    this.cutChunk()
+    this.sealChunk()
     this.buffer = Buffer.allocUnsafe(Math.max(this.nextChunkBytes, count))
     this.nextChunkBytes = Math.min(this.nextChunkBytes * 2, CHUNK_BYTES_MAX)
   }
 
-  private cutChunk(): void {
+  private sealChunk(): void {
     if (this.position === 0) return
     this.chunks.push(this.buffer.subarray(0, this.position))
     this.chunksBytes += this.position
@@ -357,6 +361,6 @@ export class Writer {
   }
 }
 
-function outside(type: string, value: unknown): WireError {
+function rangeError(type: string, value: unknown): WireError {
   return new WireError(`${String(value)} is not a value of ${type}`)
 }

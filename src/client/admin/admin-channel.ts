@@ -35,7 +35,7 @@ export interface AdminRequest<Req, Res> {
   readonly timeoutMs?: number
 }
 
-export interface AdminAnswer<Res> {
+export interface AdminResponse<Res> {
   readonly body: Res
   readonly version: number
   /** The ID of the broker that responded, if the target was a coordinator. */
@@ -49,15 +49,15 @@ export class AdminChannel {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly #ports: ClientPorts
-  readonly #isAsked: (broker: BrokerId) => boolean
+  readonly #includeBroker: (broker: BrokerId) => boolean
 
   /** `includeBroker` filters the recipients of requests that go to every broker. */
   constructor(
     properties: Properties,
     ports: ClientPorts,
-    isAsked: (broker: BrokerId) => boolean = () => true,
+    includeBroker: (broker: BrokerId) => boolean = () => true,
   ) {
-    this.#isAsked = isAsked
+    this.#includeBroker = includeBroker
     const { config, unknownNames } = parseClientConfig('admin', properties)
     this.config = config
     this.unknownProperties = unknownNames
@@ -70,8 +70,8 @@ export class AdminChannel {
     return this.config.int('default.api.timeout.ms')
   }
 
-  async request<Req, Res>(request: AdminRequest<Req, Res>): Promise<AdminAnswer<Res>> {
-    if (typeof request.to === 'number') await this.#knowBroker(request.to)
+  async request<Req, Res>(request: AdminRequest<Req, Res>): Promise<AdminResponse<Res>> {
+    if (typeof request.to === 'number') await this.#ensureBrokerKnown(request.to)
     const coordinator = typeof request.to === 'object' ? this.#coordinator(request.to) : null
     const { api, body, limits, what } = request
     const call: Call<Req, Res> = {
@@ -81,7 +81,7 @@ export class AdminChannel {
       ...(limits === undefined ? {} : { limits }),
     }
     return asPromise((done) =>
-      withRetries<AdminAnswer<Res>>({
+      withRetries<AdminResponse<Res>>({
         what,
         clock: this.#ports.clock,
         random: this.#ports.random,
@@ -89,21 +89,21 @@ export class AdminChannel {
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
         isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
         done,
-        attempt: (_remainingMs, tried) => {
+        attempt: (_remainingMs, finishAttempt) => {
           if (typeof request.to === 'number' && !this.cluster.metadata.nodes.has(request.to)) {
             const why = `broker ${request.to} is not in the cluster's metadata`
             this.cluster.emit('client.retrying', { what, why })
             this.updater.requestUpdate()
           }
-          const landed = (error: Error | null, response: Res | null, version: number): void => {
-            if (error !== null || response === null) return tried(error, null)
-            const problem = request.check?.(response, coordinator) ?? null
-            const answer = { body: response, version, coordinator: coordinator?.nodeId ?? null }
-            tried(problem, problem === null ? answer : null)
+          const onResponse = (error: Error | null, response: Res | null, version: number): void => {
+            if (error !== null || response === null) return finishAttempt(error, null)
+            const responseError = request.check?.(response, coordinator) ?? null
+            const result = { body: response, version, coordinator: coordinator?.nodeId ?? null }
+            finishAttempt(responseError, responseError === null ? result : null)
           }
-          if (coordinator !== null) coordinator.request(call, landed)
+          if (coordinator !== null) coordinator.request(call, onResponse)
           else if (typeof request.to !== 'object')
-            this.cluster.request(request.to, 'main', call, landed)
+            this.cluster.request(request.to, 'main', call, onResponse)
         },
       }),
     )
@@ -114,10 +114,10 @@ export class AdminChannel {
     this.cluster.close()
   }
 
-  #coordinator(of: AdminTarget & object): Coordinator {
-    return 'group' in of
-      ? new Coordinator(this.cluster, CoordinatorType.GROUP, of.group)
-      : new Coordinator(this.cluster, CoordinatorType.TRANSACTION, of.transactionalId)
+  #coordinator(target: AdminTarget & object): Coordinator {
+    return 'group' in target
+      ? new Coordinator(this.cluster, CoordinatorType.GROUP, target.group)
+      : new Coordinator(this.cluster, CoordinatorType.TRANSACTION, target.transactionalId)
   }
 
   /**
@@ -139,10 +139,10 @@ export class AdminChannel {
       rack,
     }))
     this.cluster.metadata.learnNodes(nodes)
-    return nodes.map(({ id }) => id).filter(this.#isAsked)
+    return nodes.map(({ id }) => id).filter(this.#includeBroker)
   }
 
-  async #knowBroker(id: BrokerId): Promise<void> {
+  async #ensureBrokerKnown(id: BrokerId): Promise<void> {
     if (!this.cluster.metadata.nodes.has(id)) await this.findBrokers()
   }
 }

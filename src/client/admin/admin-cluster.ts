@@ -2,7 +2,7 @@ import type { BrokerId } from '../../base/ids.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import { unregisterBrokerApi } from '../../wire/messages/64-unregister-broker.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { firstProblem } from '../kafka-error.ts'
+import { firstError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
@@ -54,7 +54,7 @@ export class AdminCluster {
       to: 'controller',
       api: unregisterBrokerApi,
       body: () => ({ brokerId: broker }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
   }
 
@@ -70,7 +70,7 @@ export class AdminCluster {
         ...(isPlain ? {} : { endpointType }),
         ...(includeFenced ? { includeFencedBrokers: true } : {}),
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return {
       clusterId: body.clusterId,

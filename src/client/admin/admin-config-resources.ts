@@ -13,7 +13,7 @@ import {
   type ConfigEntry,
   type ConfigResource,
 } from './admin-configs.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 
 const FIRST_VERSION_WITH_SYNONYMS = 1
 const FIRST_VERSION_WITH_TYPES = 1
@@ -61,8 +61,8 @@ export class AdminConfigResources {
         ...(includeSynonyms ? { includeSynonyms: true } : {}),
       }),
     })
-    const problem = firstProblem(body.results)
-    if (problem !== null) throw problem
+    const error = firstError(body.results)
+    if (error !== null) throw error
     return (body.results[0]?.configs ?? []).map((config) => ({
       ...configEntryOf(config),
       synonyms: config.synonyms.map(({ name, value, source }) => ({ name, value, source })),
@@ -71,7 +71,7 @@ export class AdminConfigResources {
 
   /** Rejects with the first error. The other resources are still altered. */
   async alter(resources: readonly ResourceAlteration[]): Promise<void> {
-    const problems: KafkaError[] = []
+    const errors: KafkaError[] = []
     for (const [target, group] of byTarget(resources)) {
       const { body } = await this.#channel.request({
         what: `alter the configuration of ${group.map((each) => each.resource.name).join(', ')}`,
@@ -87,10 +87,10 @@ export class AdminConfigResources {
             ? new KafkaError(ErrorCode.NOT_CONTROLLER)
             : null,
       })
-      const problem = firstProblem(body.responses)
-      if (problem !== null) problems.push(problem)
+      const error = firstError(body.responses)
+      if (error !== null) errors.push(error)
     }
-    if (problems[0] !== undefined) throw problems[0]
+    if (errors[0] !== undefined) throw errors[0]
   }
 
   /**
@@ -98,14 +98,14 @@ export class AdminConfigResources {
    * can list only client metrics subscriptions.
    */
   async list(type: number): Promise<readonly string[]> {
-    const isOld = type === ConfigResourceType.CLIENT_METRICS
+    const supportsV0 = type === ConfigResourceType.CLIENT_METRICS
     const { body } = await this.#channel.request({
       what: 'list config resources',
       to: 'any',
       api: listConfigResourcesApi,
-      ...(isOld ? {} : { limits: { min: FIRST_VERSION_WITH_TYPES } }),
+      ...(supportsV0 ? {} : { limits: { min: FIRST_VERSION_WITH_TYPES } }),
       body: (version) => (version >= FIRST_VERSION_WITH_TYPES ? { resourceTypes: [type] } : {}),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return body.configResources
       .filter(({ resourceType }) => resourceType === type)

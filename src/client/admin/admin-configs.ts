@@ -7,7 +7,7 @@ import {
   type IncrementalAlterConfigsRequest,
 } from '../../wire/messages/44-incremental-alter-configs.ts'
 import type { AdminChannel, AdminTarget } from './admin-channel.ts'
-import { firstProblem } from '../kafka-error.ts'
+import { firstError } from '../kafka-error.ts'
 
 export const ConfigResourceType = {
   TOPIC: 2,
@@ -57,7 +57,7 @@ export class AdminConfigs {
       to: configTargetOf(resource, 'any'),
       api: describeConfigsApi,
       body: () => ({ resources: [describeRequestOf(resource)] }),
-      check: (response) => firstProblem(response.results),
+      check: (response) => firstError(response.results),
     })
     return (body.results[0]?.configs ?? []).map(configEntryOf)
   }
@@ -68,18 +68,16 @@ export class AdminConfigs {
       to: configTargetOf(resource, 'any'),
       api: incrementalAlterConfigsApi,
       body: () => ({ resources: [alterRequestOf(resource, alterations)] }),
-      check: (response) => firstProblem(response.responses),
+      check: (response) => firstError(response.responses),
     })
   }
 }
 
 /** Only a broker itself can describe or alter its own configs and loggers. */
-export function configTargetOf(
-  { type, name }: ConfigResource,
-  otherwise: AdminTarget,
-): AdminTarget {
-  const isOfBroker = type === ConfigResourceType.BROKER || type === ConfigResourceType.BROKER_LOGGER
-  return isOfBroker && name !== '' ? Number(name) : otherwise
+export function configTargetOf({ type, name }: ConfigResource, fallback: AdminTarget): AdminTarget {
+  const isBrokerResource =
+    type === ConfigResourceType.BROKER || type === ConfigResourceType.BROKER_LOGGER
+  return isBrokerResource && name !== '' ? Number(name) : fallback
 }
 
 export function describeRequestOf({ type, name }: ConfigResource): {

@@ -6,7 +6,7 @@ import {
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse,
 } from '../../wire/messages/69-consumer-group-describe.ts'
-import type { AdminAnswer, AdminChannel } from './admin-channel.ts'
+import type { AdminResponse, AdminChannel } from './admin-channel.ts'
 import { AdminGroups } from './admin-groups.ts'
 import { AdminRecords } from './admin-records.ts'
 import { AdminTopics } from './admin-topics.ts'
@@ -71,12 +71,12 @@ export class AdminConsumerGroups {
     more: readonly TopicPartition[] = [],
   ): Promise<ReadonlyMap<string, PartitionLag>> {
     const committed = await new AdminGroups(this.#channel).offsets(groupId)
-    const wanted = new Map<string, TopicPartition>(committed)
-    for (const each of more) wanted.set(topicPartitionKey(each.topic, each.partition), each)
+    const partitions = new Map<string, TopicPartition>(committed)
+    for (const each of more) partitions.set(topicPartitionKey(each.topic, each.partition), each)
     // Fetch the end offsets last, so that a concurrent commit cannot make the lag negative.
-    const ends = await this.#endsOf([...wanted.values()])
+    const ends = await this.#endOffsets([...partitions.values()])
     return new Map(
-      [...wanted].map(([key, { topic, partition }]) => {
+      [...partitions].map(([key, { topic, partition }]) => {
         const offset = committed.get(key) ?? null
         const end = ends.get(key) ?? null
         const lag = offset === null || end === null ? null : end - offset.offset
@@ -86,23 +86,23 @@ export class AdminConsumerGroups {
   }
 
   /** Omits partitions that have no leader. */
-  async #endsOf(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
+  async #endOffsets(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, Offset>> {
     if (partitions.length === 0) return new Map()
     const names = [...new Set(partitions.map(({ topic }) => topic))]
-    const led = new Set<string>()
+    const withLeader = new Set<string>()
     for (const topic of await new AdminTopics(this.#channel).describeByMetadata(names)) {
       for (const { partition, leader } of topic.partitions) {
-        if (leader >= 0) led.add(topicPartitionKey(topic.name, partition))
+        if (leader >= 0) withLeader.add(topicPartitionKey(topic.name, partition))
       }
     }
     const queries = partitions
-      .filter(({ topic, partition }) => led.has(topicPartitionKey(topic, partition)))
+      .filter(({ topic, partition }) => withLeader.has(topicPartitionKey(topic, partition)))
       .map(({ topic, partition }) => ({ topic, partition, timestampMs: OffsetSpec.LATEST }))
     const ends = new Map<string, Offset>()
     if (queries.length === 0) return ends
-    for (const [key, answer] of await new AdminRecords(this.#channel).offsets(queries)) {
-      if (answer instanceof Error) throw answer
-      ends.set(key, answer.offset)
+    for (const [key, result] of await new AdminRecords(this.#channel).offsets(queries)) {
+      if (result instanceof Error) throw result
+      ends.set(key, result.offset)
     }
     return ends
   }
@@ -113,18 +113,18 @@ export class AdminConsumerGroups {
    */
   async describe(groupId: string): Promise<ConsumerGroupDescription> {
     try {
-      return await this.#describeModern(groupId)
+      return await this.#describeConsumerGroup(groupId)
     } catch (error) {
-      const isElsewhere =
+      const mayBeClassic =
         error instanceof UnsupportedVersionError ||
         (error instanceof KafkaError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
-      if (!isElsewhere) throw error
-      return this.#describeClassic(groupId, error)
+      if (!mayBeClassic) throw error
+      return this.#describeClassicGroup(groupId, error)
     }
   }
 
-  async #describeModern(groupId: string): Promise<ConsumerGroupDescription> {
-    const answer = await this.#channel.request({
+  async #describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription> {
+    const result = await this.#channel.request({
       what: `describe consumer group "${groupId}"`,
       to: { group: groupId },
       api: consumerGroupDescribeApi,
@@ -132,13 +132,13 @@ export class AdminConsumerGroups {
       check: ({ groups: [group] }, coordinator) =>
         coordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
     })
-    const [group] = answer.body.groups
+    const [group] = result.body.groups
     if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     return {
       groupId,
       state: group.groupState,
       assignor: group.assignorName,
-      coordinator: this.#coordinatorOf(answer),
+      coordinator: this.#coordinatorOf(result),
       epoch: group.groupEpoch,
       assignmentEpoch: group.assignmentEpoch,
       members: group.members.map((member) => ({
@@ -155,29 +155,34 @@ export class AdminConsumerGroups {
   }
 
   /** If the group does not exist, ConsumerGroupDescribe's error has the better message. */
-  async #describeClassic(groupId: string, before: Error): Promise<ConsumerGroupDescription> {
-    const answer = await this.#channel.request({
+  async #describeClassicGroup(
+    groupId: string,
+    firstFailure: Error,
+  ): Promise<ConsumerGroupDescription> {
+    const result = await this.#channel.request({
       what: `describe group "${groupId}"`,
       to: { group: groupId },
       api: describeGroupsApi,
       body: () => ({ groups: [groupId] }),
       check: ({ groups: [group] }, coordinator) => {
-        const problem = coordinator?.check(group?.errorCode ?? 0, group?.errorMessage) ?? null
-        const isMissing = problem?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
-        return isMissing && !(before instanceof UnsupportedVersionError) ? before : problem
+        const error = coordinator?.check(group?.errorCode ?? 0, group?.errorMessage) ?? null
+        const isMissing = error?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
+        return isMissing && !(firstFailure instanceof UnsupportedVersionError)
+          ? firstFailure
+          : error
       },
     })
-    const [group] = answer.body.groups
+    const [group] = result.body.groups
     if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
     if (group.protocolType !== '' && group.protocolType !== 'consumer') {
-      const why = `GroupId ${groupId} is not a consumer group (${group.protocolType}).`
-      throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, why)
+      const message = `GroupId ${groupId} is not a consumer group (${group.protocolType}).`
+      throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, message)
     }
     return {
       groupId,
       state: group.groupState,
       assignor: group.protocolData,
-      coordinator: this.#coordinatorOf(answer),
+      coordinator: this.#coordinatorOf(result),
       epoch: null,
       assignmentEpoch: null,
       members: group.members.map((member) => ({
@@ -193,7 +198,7 @@ export class AdminConsumerGroups {
     }
   }
 
-  #coordinatorOf({ coordinator }: AdminAnswer<unknown>): ClusterNode {
+  #coordinatorOf({ coordinator }: AdminResponse<unknown>): ClusterNode {
     const node = this.#channel.cluster.metadata.nodes.get(coordinator ?? -1)
     return node ?? { id: -1, host: '', port: -1, rack: null }
   }

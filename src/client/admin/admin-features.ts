@@ -2,7 +2,7 @@ import type { BrokerId } from '../../base/ids.ts'
 import { apiVersionsApi, type ApiVersionsResponse } from '../../wire/messages/18-api-versions.ts'
 import { updateFeaturesApi } from '../../wire/messages/57-update-features.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { firstProblem } from '../kafka-error.ts'
+import { firstError } from '../kafka-error.ts'
 
 const FIRST_VERSION_WITH_FEATURES = 3
 const FIRST_VERSION_WITH_TYPES = 1
@@ -78,7 +78,7 @@ export class AdminFeatures {
         })),
         validateOnly: options.validateOnly ?? false,
       }),
-      check: (response) => firstProblem([response, ...response.results]),
+      check: (response) => firstError([response, ...response.results]),
     })
   }
 
@@ -99,7 +99,7 @@ export class AdminFeatures {
       api: apiVersionsApi,
       limits: { min: FIRST_VERSION_WITH_FEATURES },
       body: () => ({ clientSoftwareName: 'kafkette', clientSoftwareVersion: '1' }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return body
   }

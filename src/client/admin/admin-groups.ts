@@ -13,7 +13,7 @@ import { byTopic } from '../by-topic.ts'
 import { decodeAssignment } from '../consumer/consumer-protocol.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { GroupOffsets, type OffsetAndMetadata } from '../consumer/group-offsets.ts'
-import { firstProblem, isRetriableError, KafkaError } from '../kafka-error.ts'
+import { firstError, isRetriableError, KafkaError } from '../kafka-error.ts'
 import { asPromise, withRetries } from '../retry.ts'
 
 /** OffsetFetch takes a list of groups from v8, and topic IDs from v10. */
@@ -61,18 +61,18 @@ export class AdminGroups {
   /** Lists the groups on all brokers, sorted by group ID. */
   async list(): Promise<readonly GroupListing[]> {
     const brokers = await this.#channel.findBrokers()
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       brokers.map((broker) =>
         this.#channel.request({
           what: 'list groups',
           to: broker,
           api: listGroupsApi,
           body: () => ({}),
-          check: (response) => firstProblem([response]),
+          check: (response) => firstError([response]),
         }),
       ),
     )
-    return answers
+    return responses
       .flatMap(({ body }) => body.groups)
       .map((group) => ({
         groupId: group.groupId,
@@ -147,12 +147,12 @@ export class AdminGroups {
       })
     } catch (error) {
       if (!isUnknownMember(error)) throw error
-      await this.#endMembership(groupId, memberId)
+      await this.#leaveConsumerGroup(groupId, memberId)
     }
   }
 
   /** LeaveGroup does not apply to members that use the consumer protocol (KIP-848). */
-  async #endMembership(groupId: string, memberId: string): Promise<void> {
+  async #leaveConsumerGroup(groupId: string, memberId: string): Promise<void> {
     try {
       await this.#channel.request({
         what: `end membership of "${memberId}" in group "${groupId}"`,
@@ -217,9 +217,9 @@ export class AdminGroups {
         // Java's admin client does not retry an unknown partition either.
         isRetriable: (error) => !isUnknownPartition(error) && isRetriableError(error),
         done,
-        attempt: (_remainingMs, tried) =>
+        attempt: (_remainingMs, finishAttempt) =>
           new GroupOffsets(cluster, coordinator).commit(offsets, identity, (error) =>
-            tried(error, error === null ? true : null),
+            finishAttempt(error, error === null ? true : null),
           ),
       }),
     )
@@ -253,8 +253,8 @@ export class AdminGroups {
       check: (response, coordinator) => coordinator?.check(response.errorCode) ?? null,
     })
     return new Map(
-      body.topics.flatMap(({ name, partitions: answered }) =>
-        answered.map(({ partitionIndex, errorCode }) => [
+      body.topics.flatMap(({ name, partitions: results }) =>
+        results.map(({ partitionIndex, errorCode }) => [
           topicPartitionKey(name, partitionIndex),
           errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode),
         ]),

@@ -57,14 +57,14 @@ export class AdminLogDirs {
     })
     // Before v3 there is no top-level error code, and an empty response means that authorization
     // failed (KAFKA-10900).
-    const isRefused = version < 3 && body.results.length === 0
-    const code = isRefused ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : body.errorCode
+    const isUnauthorized = version < 3 && body.results.length === 0
+    const code = isUnauthorized ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : body.errorCode
     if (code !== ErrorCode.NONE) throw new KafkaError(code)
     return body.results.map(({ logDir, errorCode, topics }) => ({
       path: logDir,
       error: errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode),
-      replicas: topics.flatMap(({ name, partitions: held }) =>
-        held.map((each) => ({
+      replicas: topics.flatMap(({ name, partitions: replicas }) =>
+        replicas.map((each) => ({
           topic: name,
           partition: each.partitionIndex,
           sizeBytes: each.partitionSize,

@@ -5,7 +5,7 @@ import { describeQuorumApi } from '../../wire/messages/55-describe-quorum.ts'
 import { addRaftVoterApi } from '../../wire/messages/80-add-raft-voter.ts'
 import { removeRaftVoterApi } from '../../wire/messages/81-remove-raft-voter.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { firstProblem } from '../kafka-error.ts'
+import { firstError } from '../kafka-error.ts'
 
 const METADATA_TOPIC = '__cluster_metadata'
 
@@ -52,7 +52,7 @@ export class AdminQuorum {
         topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }],
       }),
       check: (response) =>
-        firstProblem([response, ...response.topics.flatMap(({ partitions }) => partitions)]),
+        firstError([response, ...response.topics.flatMap(({ partitions }) => partitions)]),
     })
     const partition = body.topics[0]?.partitions[0]
     assert(partition !== undefined, 'DescribeQuorum answers the partition that it was asked for')
@@ -60,8 +60,8 @@ export class AdminQuorum {
       leaderId: partition.leaderId,
       leaderEpoch: partition.leaderEpoch,
       highWatermark: partition.highWatermark,
-      voters: partition.currentVoters.map(quorumReplica),
-      observers: partition.observers.map(quorumReplica),
+      voters: partition.currentVoters.map(toQuorumReplica),
+      observers: partition.observers.map(toQuorumReplica),
       endpoints: new Map(body.nodes.map(({ nodeId, listeners }) => [nodeId, listeners])),
     }
   }
@@ -82,7 +82,7 @@ export class AdminQuorum {
         voterDirectoryId: directoryId,
         listeners: endpoints.map(({ name, host, port }) => ({ name, host, port })),
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
   }
 
@@ -92,12 +92,12 @@ export class AdminQuorum {
       to: 'controller',
       api: removeRaftVoterApi,
       body: () => ({ clusterId: null, voterId: id, voterDirectoryId: directoryId }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
   }
 }
 
-function quorumReplica(replica: {
+function toQuorumReplica(replica: {
   readonly replicaId: number
   readonly replicaDirectoryId: string
   readonly logEndOffset: number

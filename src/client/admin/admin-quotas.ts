@@ -4,7 +4,7 @@ import { describeUserScramCredentialsApi } from '../../wire/messages/50-describe
 import { alterUserScramCredentialsApi } from '../../wire/messages/51-alter-user-scram-credentials.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 
 const MatchType = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const
 
@@ -60,7 +60,7 @@ export class AdminQuotas {
         })),
         strict: true,
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return (body.entries ?? []).map(({ entity, values }) => ({
       entity: new Map(entity.map(({ entityType, entityName }) => [entityType, entityName])),
@@ -87,7 +87,7 @@ export class AdminQuotas {
         ],
         validateOnly: false,
       }),
-      check: (response) => firstProblem(response.entries),
+      check: (response) => firstError(response.entries),
     })
   }
 
@@ -98,7 +98,7 @@ export class AdminQuotas {
       to: 'any',
       api: describeUserScramCredentialsApi,
       body: () => ({ users: users.length === 0 ? null : users.map((name) => ({ name })) }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return body.results
       .filter(({ errorCode }) => errorCode !== ErrorCode.RESOURCE_NOT_FOUND)
@@ -144,7 +144,7 @@ export class AdminQuotas {
         deletions: deletions.map((mechanism) => ({ name: user, mechanism })),
         upsertions: upsertions.map((each) => ({ name: user, ...each })),
       }),
-      check: (response) => firstProblem(response.results),
+      check: (response) => firstError(response.results),
     })
   }
 }

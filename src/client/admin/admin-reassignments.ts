@@ -6,9 +6,9 @@ import { alterPartitionReassignmentsApi } from '../../wire/messages/45-alter-par
 import { listPartitionReassignmentsApi } from '../../wire/messages/46-list-partition-reassignments.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 
-const FIRST_VERSION_THAT_FIXES_THE_FACTOR = 1
+const FIRST_VERSION_WITH_FACTOR_CHECK = 1
 const FIRST_VERSION_WITH_UNCLEAN = 1
 
 /** A partition reassignment in progress. */
@@ -52,7 +52,7 @@ export class AdminReassignments {
                 partitionIndexes: items.map(({ partition }) => partition),
               })),
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return body.topics.flatMap(({ name, partitions: moving }) =>
       moving.map((each) => ({
@@ -70,19 +70,19 @@ export class AdminReassignments {
    * `allowReplicationFactorChange` defaults to true.
    */
   async alter(
-    wanted: readonly WantedReplicas[],
+    reassignments: readonly WantedReplicas[],
     options: { readonly allowReplicationFactorChange?: boolean } = {},
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
-    const isFixed = options.allowReplicationFactorChange === false
+    const keepsFactor = options.allowReplicationFactorChange === false
     const { body } = await this.#channel.request({
       what: 'alter reassignments',
       to: 'controller',
       api: alterPartitionReassignmentsApi,
-      ...(isFixed ? { limits: { min: FIRST_VERSION_THAT_FIXES_THE_FACTOR } } : {}),
+      ...(keepsFactor ? { limits: { min: FIRST_VERSION_WITH_FACTOR_CHECK } } : {}),
       body: () => ({
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
-        ...(isFixed ? { allowReplicationFactorChange: false } : {}),
-        topics: byTopic(wanted).map(({ topic, items }) => ({
+        ...(keepsFactor ? { allowReplicationFactorChange: false } : {}),
+        topics: byTopic(reassignments).map(({ topic, items }) => ({
           name: topic,
           partitions: items.map(({ partition, replicas }) => ({
             partitionIndex: partition,
@@ -90,7 +90,7 @@ export class AdminReassignments {
           })),
         })),
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return outcomes(
       body.responses.flatMap(({ name, partitions }) =>
@@ -124,7 +124,7 @@ export class AdminReassignments {
               })),
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return outcomes(
       body.replicaElectionResults.flatMap(({ topic, partitionResult }) =>

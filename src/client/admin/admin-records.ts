@@ -4,7 +4,7 @@ import { listOffsetsApi } from '../../wire/messages/02-list-offsets.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
-import { askLeaders } from './leader-calls.ts'
+import { requestFromLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from '../consumer/offset-lookup.ts'
 import { countRecords, type OffsetRange, type RecordCount } from '../consumer/record-count.ts'
 
@@ -43,7 +43,7 @@ export class AdminRecords {
   offsets(queries: readonly OffsetQuery[]): Promise<ReadonlyMap<string, OffsetFound | Error>> {
     const timeoutMs = this.#channel.cluster.requestTimeoutMs
     const min = Math.max(0, ...queries.map((query) => FIRST_VERSIONS.get(query.timestampMs) ?? 0))
-    return askLeaders({
+    return requestFromLeaders({
       channel: this.#channel,
       what: `look up offsets of ${queries.length} partitions`,
       items: queries,
@@ -54,9 +54,9 @@ export class AdminRecords {
         body: () => ({
           replicaId: CONSUMER_REPLICA_ID,
           timeoutMs,
-          topics: byTopic(items).map(({ topic, items: asked }) => ({
+          topics: byTopic(items).map(({ topic, items: entries }) => ({
             name: topic,
-            partitions: asked.map(({ partition, leaderEpoch, timestampMs }) => ({
+            partitions: entries.map(({ partition, leaderEpoch, timestampMs }) => ({
               partitionIndex: partition,
               currentLeaderEpoch: leaderEpoch,
               timestamp: timestampMs,
@@ -84,7 +84,7 @@ export class AdminRecords {
   /** Deletes the records before each offset and returns the new log start offsets. */
   delete(records: readonly RecordsToDelete[]): Promise<ReadonlyMap<string, Offset | Error>> {
     const timeoutMs = this.#channel.cluster.requestTimeoutMs
-    return askLeaders({
+    return requestFromLeaders({
       channel: this.#channel,
       what: `delete records of ${records.length} partitions`,
       items: records,
@@ -93,9 +93,9 @@ export class AdminRecords {
         timeoutMs,
         body: () => ({
           timeoutMs,
-          topics: byTopic(items).map(({ topic, items: asked }) => ({
+          topics: byTopic(items).map(({ topic, items: entries }) => ({
             name: topic,
-            partitions: asked.map(({ partition, offset }) => ({
+            partitions: entries.map(({ partition, offset }) => ({
               partitionIndex: partition,
               offset,
             })),

@@ -7,7 +7,7 @@ import { alterShareGroupOffsetsApi } from '../../wire/messages/91-alter-share-gr
 import { deleteShareGroupOffsetsApi } from '../../wire/messages/92-delete-share-group-offsets.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 import type { ClusterNode } from '../network/metadata.ts'
 
 export interface ShareMemberDescription {
@@ -49,8 +49,8 @@ export class AdminShareGroups {
       to: { group: groupId },
       api: shareGroupDescribeApi,
       body: () => ({ groupIds: [groupId], includeAuthorizedOperations: false }),
-      check: ({ groups: [group] }, asked) =>
-        asked?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
+      check: ({ groups: [group] }, groupCoordinator) =>
+        groupCoordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ?? null,
     })
     const [group] = body.groups
     if (group === undefined) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
@@ -82,15 +82,15 @@ export class AdminShareGroups {
       body: () => ({ groups: [{ groupId, topics: null }] }),
       check: ({ groups: [group] }, coordinator) =>
         coordinator?.check(group?.errorCode ?? ErrorCode.NONE, group?.errorMessage) ??
-        firstProblem(group?.topics.flatMap(({ partitions }) => partitions) ?? []),
+        firstError(group?.topics.flatMap(({ partitions }) => partitions) ?? []),
     })
     return (body.groups[0]?.topics ?? []).flatMap(({ topicName, partitions }) =>
       partitions.map(({ partitionIndex, startOffset, leaderEpoch, lag }) => ({
         topic: topicName,
         partition: partitionIndex,
-        startOffset: known(startOffset),
-        leaderEpoch: startOffset < 0 ? null : known(leaderEpoch),
-        lag: known(lag),
+        startOffset: nullIfNegative(startOffset),
+        leaderEpoch: startOffset < 0 ? null : nullIfNegative(leaderEpoch),
+        lag: nullIfNegative(lag),
       })),
     )
   }
@@ -116,7 +116,7 @@ export class AdminShareGroups {
       }),
       check: (response, coordinator) =>
         coordinator?.check(response.errorCode, response.errorMessage) ??
-        firstProblem(response.responses.flatMap(({ partitions }) => partitions)),
+        firstError(response.responses.flatMap(({ partitions }) => partitions)),
     })
   }
 
@@ -133,10 +133,10 @@ export class AdminShareGroups {
       check: (response, coordinator) =>
         coordinator?.check(response.errorCode, response.errorMessage) ?? null,
     })
-    return new Map(body.responses.map((response) => [response.topicName, firstProblem([response])]))
+    return new Map(body.responses.map((response) => [response.topicName, firstError([response])]))
   }
 }
 
-function known(value: number): number | null {
+function nullIfNegative(value: number): number | null {
   return value < 0 ? null : value
 }

@@ -9,7 +9,7 @@ import {
   type DescribeTopicPartitionsResponse,
 } from '../../wire/messages/75-describe-topic-partitions.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { firstProblem, KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
+import { firstError, KafkaError, UnsupportedVersionError } from '../kafka-error.ts'
 
 /** The first Metadata version that can disable automatic topic creation. */
 const FIRST_VERSION_WITHOUT_CREATION = 4
@@ -87,7 +87,7 @@ export class AdminTopics {
       body: () => ({ topics: names.map((name) => ({ name })), allowAutoTopicCreation: false }),
     })
     return body.topics.map((topic) =>
-      describedTopic({ ...topic, partitions: topic.partitions.map(withoutElr) }),
+      toTopicDescription({ ...topic, partitions: topic.partitions.map(withoutElr) }),
     )
   }
 
@@ -100,12 +100,12 @@ export class AdminTopics {
     topics: readonly { readonly name: string; readonly id: Uuid | null }[],
   ): Promise<void> {
     if (topics.length === 0) return
-    const wanted = new Map(topics.map(({ name, id }) => [name, id]))
+    const expected = new Map(topics.map(({ name, id }) => [name, id]))
     const brokers = await this.#channel.findBrokers()
     await Promise.all(
       brokers.map((broker) =>
         this.#channel.request({
-          what: `wait for broker ${broker} to know of ${[...wanted.keys()].join(', ')}`,
+          what: `wait for broker ${broker} to know of ${[...expected.keys()].join(', ')}`,
           to: broker,
           api: metadataApi,
           limits: { min: FIRST_VERSION_WITHOUT_CREATION },
@@ -114,9 +114,9 @@ export class AdminTopics {
             allowAutoTopicCreation: false,
           }),
           check: (response) =>
-            firstProblem(
+            firstError(
               response.topics.flatMap((topic) =>
-                lagOf(topic, wanted.get(topic.name ?? '') ?? null),
+                staleMetadataErrors(topic, expected.get(topic.name ?? '') ?? null),
               ),
             ),
         }),
@@ -143,8 +143,8 @@ export class AdminTopics {
           ? new KafkaError(ErrorCode.NOT_CONTROLLER)
           : null,
     })
-    const problem = firstProblem(body.results)
-    if (problem !== null) throw problem
+    const error = firstError(body.results)
+    if (error !== null) throw error
   }
 
   async #describeByPages(
@@ -154,7 +154,11 @@ export class AdminTopics {
     const found = new Map<string, WireTopic>()
     let cursor: Cursor = null
     do {
-      const page: DescribeTopicPartitionsResponse = await this.#page(names, partitionLimit, cursor)
+      const page: DescribeTopicPartitionsResponse = await this.#fetchPage(
+        names,
+        partitionLimit,
+        cursor,
+      )
       for (const topic of page.topics) {
         const earlier = found.get(topic.name ?? '')?.partitions ?? []
         found.set(topic.name ?? '', { ...topic, partitions: [...earlier, ...topic.partitions] })
@@ -163,20 +167,20 @@ export class AdminTopics {
       assert(page.nextCursor === null || !isSame(page.nextCursor, cursor), 'a cursor that moves on')
       cursor = page.nextCursor
     } while (cursor !== null)
-    return [...found.values()].map(describedTopic)
+    return [...found.values()].map(toTopicDescription)
   }
 
-  async #page(
+  async #fetchPage(
     names: readonly string[],
     responsePartitionLimit: number,
     cursor: Cursor,
   ): Promise<DescribeTopicPartitionsResponse> {
-    const open = names.filter((name) => name >= (cursor?.topicName ?? ''))
+    const remaining = names.filter((name) => name >= (cursor?.topicName ?? ''))
     const { body } = await this.#channel.request({
       what: 'describe topics',
       to: 'any',
       api: describeTopicPartitionsApi,
-      body: () => ({ topics: open.map((name) => ({ name })), responsePartitionLimit, cursor }),
+      body: () => ({ topics: remaining.map((name) => ({ name })), responsePartitionLimit, cursor }),
     })
     return body
   }
@@ -192,7 +196,7 @@ function withoutElr<T extends object>(
   return { ...partition, eligibleLeaderReplicas: null, lastKnownElr: null }
 }
 
-function describedTopic(topic: Omit<WireTopic, 'topicAuthorizedOperations'>): TopicDescription {
+function toTopicDescription(topic: Omit<WireTopic, 'topicAuthorizedOperations'>): TopicDescription {
   const name = topic.name ?? ''
   if (topic.errorCode !== ErrorCode.NONE) throw new KafkaError(topic.errorCode)
   return {
@@ -214,16 +218,16 @@ function describedTopic(topic: Omit<WireTopic, 'topicAuthorizedOperations'>): To
 }
 
 /** Returns results with retriable errors if a broker's metadata for the topic is out of date. */
-function lagOf(
+function staleMetadataErrors(
   { errorCode, topicId, partitions }: MetadataResponse['topics'][number],
-  wanted: Uuid | null,
+  expected: Uuid | null,
 ): readonly { readonly errorCode: number }[] {
-  if (wanted === null) {
+  if (expected === null) {
     const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     return isGone ? [] : [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }]
   }
   if (errorCode !== ErrorCode.NONE) return [{ errorCode }]
   // Old brokers do not report topic IDs.
-  const isOlder = topicId !== wanted && topicId !== ZERO_UUID && wanted !== ZERO_UUID
-  return isOlder ? [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] : partitions
+  const isOtherTopic = topicId !== expected && topicId !== ZERO_UUID && expected !== ZERO_UUID
+  return isOtherTopic ? [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] : partitions
 }

@@ -11,8 +11,8 @@ import { describeTransactionsApi } from '../../wire/messages/65-describe-transac
 import { listTransactionsApi } from '../../wire/messages/66-list-transactions.ts'
 import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
-import { askLeaders, type LeaderAnswer } from './leader-calls.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
+import { requestFromLeaders, type PartitionResult } from './leader-calls.ts'
 
 const FIRST_VERSION_WITH_DURATION = 1
 const FIRST_VERSION_WITH_PATTERN = 2
@@ -81,7 +81,7 @@ export class AdminTransactions {
           ? FIRST_VERSION_WITH_DURATION
           : 0
     const brokers = await this.#channel.findBrokers()
-    const answers = await Promise.all(
+    const listings = await Promise.all(
       brokers.map(async (broker) => {
         const { body } = await this.#channel.request({
           what: 'list transactions',
@@ -94,7 +94,7 @@ export class AdminTransactions {
             ...(durationMs >= 0 ? { durationFilter: durationMs } : {}),
             ...(pattern === null ? {} : { transactionalIdPattern: pattern }),
           }),
-          check: (response) => firstProblem([response]),
+          check: (response) => firstError([response]),
         })
         return body.transactionStates.map((each) => ({
           transactionalId: each.transactionalId,
@@ -104,7 +104,7 @@ export class AdminTransactions {
         }))
       }),
     )
-    return answers.flat()
+    return listings.flat()
   }
 
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND if the ID is unknown. */
@@ -124,7 +124,7 @@ export class AdminTransactions {
       producerEpoch: state?.producerEpoch ?? -1,
       state: state?.transactionState ?? '',
       timeoutMs: state?.transactionTimeoutMs ?? -1,
-      startedMs: known(state?.transactionStartTimeMs),
+      startedMs: nullIfNegative(state?.transactionStartTimeMs),
       partitions: (state?.topics ?? []).flatMap(({ topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
       ),
@@ -150,7 +150,7 @@ export class AdminTransactions {
     })
     if (broker === null) {
       const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
-      return askLeaders({
+      return requestFromLeaders({
         channel: this.#channel,
         what: `describe producers of ${partitions.length} partitions`,
         items: partitions,
@@ -158,14 +158,14 @@ export class AdminTransactions {
         read: producersOf,
       })
     }
-    const answer = await this.#channel.request({
+    const response = await this.#channel.request({
       what: `describe producers at broker ${broker}`,
       to: broker,
       api: describeProducersApi,
       body: () => body(partitions),
     })
     return new Map(
-      producersOf(answer.body).map(({ topic, partition, errorCode, value }) => [
+      producersOf(response.body).map(({ topic, partition, errorCode, value }) => [
         topicPartitionKey(topic, partition),
         errorCode === 0 ? value : new KafkaError(errorCode),
       ]),
@@ -178,7 +178,7 @@ export class AdminTransactions {
   async abort(transaction: TransactionToAbort): Promise<void> {
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
     const { requestTimeoutMs: timeoutMs } = this.#channel.cluster
-    const outcomes = await askLeaders({
+    const outcomes = await requestFromLeaders({
       channel: this.#channel,
       what: `abort a transaction of ${topicPartitionKey(topic, partition)}`,
       items: [transaction],
@@ -248,18 +248,18 @@ export class AdminTransactions {
 
 function producersOf({
   topics,
-}: DescribeProducersResponse): readonly LeaderAnswer<readonly ProducerDescription[]>[] {
+}: DescribeProducersResponse): readonly PartitionResult<readonly ProducerDescription[]>[] {
   return topics.flatMap(({ name, partitions }) =>
     partitions.map((each) => ({
       topic: name,
       partition: each.partitionIndex,
       errorCode: each.errorCode,
-      value: each.activeProducers.map(described),
+      value: each.activeProducers.map(toProducerDescription),
     })),
   )
 }
 
-function described(
+function toProducerDescription(
   producer: WirePartitions[number]['activeProducers'][number],
 ): ProducerDescription {
   return {
@@ -268,10 +268,10 @@ function described(
     coordinatorEpoch: producer.coordinatorEpoch,
     lastSequence: producer.lastSequence,
     lastTimestampMs: producer.lastTimestamp,
-    openSince: known(producer.currentTxnStartOffset),
+    openSince: nullIfNegative(producer.currentTxnStartOffset),
   }
 }
 
-function known(value = -1): number | null {
+function nullIfNegative(value = -1): number | null {
   return value < 0 ? null : value
 }

@@ -10,7 +10,7 @@ import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { createPartitionsApi } from '../../wire/messages/37-create-partitions.ts'
 import { describeClusterApi } from '../../wire/messages/60-describe-cluster.ts'
 import type { Api, Input } from '../../wire/schema.ts'
-import { AdminChannel, type AdminAnswer, type AdminTarget } from './admin-channel.ts'
+import { AdminChannel, type AdminResponse, type AdminTarget } from './admin-channel.ts'
 import { AdminCluster } from './admin-cluster.ts'
 import { AdminConfigResources } from './admin-config-resources.ts'
 import { AdminConfigs } from './admin-configs.ts'
@@ -28,12 +28,12 @@ import { AdminTransactions } from './admin-transactions.ts'
 import type { VersionLimits } from '../network/api-versions.ts'
 import type { Properties } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
-import { firstProblem, KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 import { Metadata, type ClusterNode, type TopicMetadata } from '../network/metadata.ts'
 import {
   lookUpOffsets,
   type IsolationLevel,
-  type OffsetAnswer,
+  type ListOffsetsResult,
   type OffsetQuery,
 } from '../consumer/offset-lookup.ts'
 import { asPromise } from '../retry.ts'
@@ -107,8 +107,12 @@ export class Admin {
    * `includeBroker` filters the recipients of requests that go to every broker. Throws
    * `ConfigError` if a config is invalid.
    */
-  constructor(properties: Properties, ports: ClientPorts, isAsked?: (broker: BrokerId) => boolean) {
-    this.#channel = new AdminChannel(properties, ports, isAsked)
+  constructor(
+    properties: Properties,
+    ports: ClientPorts,
+    includeBroker?: (broker: BrokerId) => boolean,
+  ) {
+    this.#channel = new AdminChannel(properties, ports, includeBroker)
     this.unknownProperties = this.#channel.unknownProperties
     this.groups = new AdminGroups(this.#channel)
     this.consumerGroups = new AdminConsumerGroups(this.#channel)
@@ -135,7 +139,7 @@ export class Admin {
     body: NoInfer<Input<Req>>,
     to: AdminTarget = 'any',
     options: RequestOptions = {},
-  ): Promise<AdminAnswer<Res>> {
+  ): Promise<AdminResponse<Res>> {
     return this.#channel.request({ what: api.name, to, api, body: () => body, ...options })
   }
 
@@ -150,11 +154,11 @@ export class Admin {
       to: 'controller',
       api: createTopicsApi,
       body: () => ({
-        topics: topics.map(wireTopic),
+        topics: topics.map(toCreatableTopic),
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
         validateOnly: options.validateOnly ?? false,
       }),
-      check: (response) => firstProblem(withoutError(response.topics, ignored)),
+      check: (response) => firstError(withoutError(response.topics, ignored)),
     })
     return withoutError(body.topics, ignored).map((topic) => ({
       name: topic.name,
@@ -180,7 +184,7 @@ export class Admin {
           : { topicNames: names }),
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
-      check: (response) => firstProblem(withoutError(response.responses, ignored)),
+      check: (response) => firstError(withoutError(response.responses, ignored)),
     })
   }
 
@@ -194,7 +198,7 @@ export class Admin {
         topics: [{ name: topic, count, assignments: null }],
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
-      check: (response) => firstProblem(response.results),
+      check: (response) => firstError(response.results),
     })
   }
 
@@ -219,7 +223,7 @@ export class Admin {
         ],
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
-      check: (response) => firstProblem(response.topics.flatMap((each) => each.partitions)),
+      check: (response) => firstError(response.topics.flatMap((each) => each.partitions)),
     })
     return body.topics[0]?.partitions[0]?.lowWatermark ?? -1
   }
@@ -241,8 +245,8 @@ export class Admin {
       const topic = metadata.topic(name)
       if (topic !== null) return topic
       const code = metadata.errorOf(name)
-      const why = code === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : code
-      throw new KafkaError(why, `topic "${name}"`)
+      const errorCode = code === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : code
+      throw new KafkaError(errorCode, `topic "${name}"`)
     })
   }
 
@@ -253,7 +257,7 @@ export class Admin {
   listOffsets(
     queries: readonly OffsetQuery[],
     options: { readonly isolation?: IsolationLevel; readonly timeoutMs?: number } = {},
-  ): Promise<ReadonlyMap<string, OffsetAnswer>> {
+  ): Promise<ReadonlyMap<string, ListOffsetsResult>> {
     const { cluster, updater } = this.#channel
     return asPromise((done) => {
       lookUpOffsets({
@@ -273,7 +277,7 @@ export class Admin {
       to: 'any',
       api: describeClusterApi,
       body: () => ({}),
-      check: (response) => firstProblem([response]),
+      check: (response) => firstError([response]),
     })
     return {
       clusterId: body.clusterId,
@@ -318,7 +322,7 @@ function withoutError<T extends { readonly errorCode: number }>(
   return results.filter(({ errorCode }) => errorCode !== ignored)
 }
 
-function wireTopic(topic: NewTopic): Input<{
+function toCreatableTopic(topic: NewTopic): Input<{
   name: string
   numPartitions: number
   replicationFactor: number

@@ -30,13 +30,13 @@ export const rangeAssignor: Assignor = {
     const result = emptyAssignment(members)
     for (const topic of topicsOf(members)) {
       const count = partitionCounts.get(topic) ?? 0
-      const takers = inOrder(members.filter((member) => member.topics.includes(topic)))
-      const each = Math.floor(count / takers.length)
-      const extra = count % takers.length
+      const subscribers = sortMembers(members.filter((member) => member.topics.includes(topic)))
+      const each = Math.floor(count / subscribers.length)
+      const extra = count % subscribers.length
       let next = 0
-      for (const [index, taker] of takers.entries()) {
+      for (const [index, subscriber] of subscribers.entries()) {
         const share = each + (index < extra ? 1 : 0)
-        const own = present(result.get(taker.memberId), taker.memberId)
+        const own = present(result.get(subscriber.memberId), subscriber.memberId)
         for (const end = next + share; next < end; next += 1) own.push({ topic, partition: next })
       }
     }
@@ -49,16 +49,16 @@ export const roundRobinAssignor: Assignor = {
   name: 'roundrobin',
   assign(partitionCounts, members) {
     const result = emptyAssignment(members)
-    const circle = inOrder(members)
+    const sorted = sortMembers(members)
     let turn = 0
     for (const topic of topicsOf(members)) {
       for (let partition = 0; partition < (partitionCounts.get(topic) ?? 0); partition += 1) {
-        let taker = present(circle[turn % circle.length], 'a member')
-        while (!taker.topics.includes(topic)) {
+        let subscriber = present(sorted[turn % sorted.length], 'a member')
+        while (!subscriber.topics.includes(topic)) {
           turn += 1
-          taker = present(circle[turn % circle.length], 'a member')
+          subscriber = present(sorted[turn % sorted.length], 'a member')
         }
-        present(result.get(taker.memberId), taker.memberId).push({ topic, partition })
+        present(result.get(subscriber.memberId), subscriber.memberId).push({ topic, partition })
         turn += 1
       }
     }
@@ -96,7 +96,7 @@ function topicsOf(members: readonly AssignorMember[]): readonly string[] {
 }
 
 /** Sorts static members first, by instance ID, and the others by member ID, as in Java. */
-function inOrder(members: readonly AssignorMember[]): readonly AssignorMember[] {
+function sortMembers(members: readonly AssignorMember[]): readonly AssignorMember[] {
   return [...members].sort((a, b) => {
     if (a.groupInstanceId !== null && b.groupInstanceId !== null) {
       return compare(a.groupInstanceId, b.groupInstanceId)

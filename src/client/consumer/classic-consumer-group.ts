@@ -48,7 +48,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   #joined: JoinedRound | null = null
   #isLeader = false
   /** The partition counts that this member, as leader, used for the current assignment. */
-  #sharedCounts: ReadonlyMap<string, number> = new Map()
+  #assignedPartitionCounts: ReadonlyMap<string, number> = new Map()
 
   constructor(options: ClassicConsumerGroupOptions) {
     this.#options = options
@@ -80,7 +80,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
       identity: () => this.#member.identity,
       readsAsMember: false,
       needsMembership: () => subscription.isGroup,
-      onRefused: (error) => this.#member.onCommitError(error),
+      onCommitError: (error) => this.#member.onCommitError(error),
     })
   }
 
@@ -96,7 +96,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     return this.#member.generation
   }
 
-  get isSettled(): boolean {
+  get isStable(): boolean {
     return this.#member.state === 'stable'
   }
 
@@ -111,7 +111,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   resubscribe(): void {
     const { subscription, updater } = this.#options
     updater.trackAll(subscription.mode.kind === 'pattern')
-    this.#topics = this.#wantedTopics()
+    this.#topics = this.#subscribedTopics()
     updater.track(this.#topics)
     this.#fencedBy = null
     this.#rejoin()
@@ -119,33 +119,33 @@ export class ClassicConsumerGroup implements ConsumerGroup {
 
   step(): boolean {
     if (this.#steps.isRunning) return false
-    if (this.#lostBy !== null) return this.#giveUpLost(this.#lostBy)
+    if (this.#lostBy !== null) return this.#dropLostPartitions(this.#lostBy)
     if (this.#isJoining) return false
     if (this.#fencedBy !== null) {
       this.#options.onError(this.#fencedBy)
       return false
     }
     if (this.#needsRejoin) return this.#prepareJoin()
-    if (this.#joined !== null) return this.#takeAssignment(this.#joined)
-    return this.isSettled
+    if (this.#joined !== null) return this.#applyAssignment(this.#joined)
+    return this.isStable
   }
 
   onPollTimeout(error: Error): void {
     if (this.#member.memberId === '') return
-    this.#forget()
+    this.#resetJoinState()
     this.#lostBy = error
     this.#member.leave('poll timeout has expired', () => undefined)
   }
 
   onMetadata(): void {
-    const topics = this.#wantedTopics()
-    const isOther = topics.join() !== this.#topics.join()
-    if (isOther) {
+    const topics = this.#subscribedTopics()
+    const hasChanged = topics.join() !== this.#topics.join()
+    if (hasChanged) {
       this.#topics = topics
       this.#options.updater.track(topics)
     }
-    const hasGrown = this.#isLeader && this.isSettled && this.#hasOtherCounts()
-    if (isOther || hasGrown) this.#rejoin()
+    const hasGrown = this.#isLeader && this.isStable && this.#havePartitionCountsChanged()
+    if (hasChanged || hasGrown) this.#rejoin()
   }
 
   commit(
@@ -162,7 +162,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
 
   leave(done: () => void): void {
     const { subscription, onError } = this.#options
-    this.#forget()
+    this.#resetJoinState()
     this.#steps.revoke(without(subscription.assigned, []), (error) => {
       if (error !== null) onError(error)
       this.#member.leave('the consumer is being closed', () => done())
@@ -179,19 +179,19 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     this.#options.onProgress()
   }
 
-  #forget(): void {
+  #resetJoinState(): void {
     this.#isJoining = false
     this.#joined = null
     this.#lostBy = null
     this.#needsRejoin = true
   }
 
-  #giveUpLost(why: Error): boolean {
+  #dropLostPartitions(cause: Error): boolean {
     this.#lostBy = null
     this.#needsRejoin = true
     const partitions = without(this.#options.subscription.assigned, [])
     if (partitions.length === 0) return this.step()
-    this.#steps.run((done) => this.#steps.lose(partitions, why, done))
+    this.#steps.run((done) => this.#steps.lose(partitions, cause, done))
     return false
   }
 
@@ -218,7 +218,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     return false
   }
 
-  #takeAssignment(round: JoinedRound): boolean {
+  #applyAssignment(round: JoinedRound): boolean {
     this.#joined = null
     this.#isLeader = round.isLeader
     const partitions = decodeAssignment(round.assignment)
@@ -246,8 +246,8 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     const topics = new Set(members.flatMap((member) => member.topics))
     updater.track(topics)
     updater.refresh(() => {
-      this.#sharedCounts = countsOf(cluster, topics)
-      const assignment = assignor.assign(this.#sharedCounts, members)
+      this.#assignedPartitionCounts = countsOf(cluster, topics)
+      const assignment = assignor.assign(this.#assignedPartitionCounts, members)
       const encoded = [...assignment].map(
         ([memberId, partitions]) => [memberId, encodeAssignment(partitions)] as const,
       )
@@ -255,14 +255,14 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     })
   }
 
-  #wantedTopics(): readonly string[] {
+  #subscribedTopics(): readonly string[] {
     const { subscription, cluster, excludesInternalTopics } = this.#options
     return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
   }
 
-  #hasOtherCounts(): boolean {
-    const counts = countsOf(this.#options.cluster, this.#sharedCounts.keys())
-    return [...this.#sharedCounts].some(([topic, count]) => counts.get(topic) !== count)
+  #havePartitionCountsChanged(): boolean {
+    const counts = countsOf(this.#options.cluster, this.#assignedPartitionCounts.keys())
+    return [...this.#assignedPartitionCounts].some(([topic, count]) => counts.get(topic) !== count)
   }
 }
 

@@ -17,7 +17,7 @@ import { MetadataUpdater } from '../network/metadata-updater.ts'
 import {
   lookUpOffsets,
   type IsolationLevel,
-  type OffsetAnswer,
+  type ListOffsetsResult,
   type OffsetQuery,
 } from './offset-lookup.ts'
 import { ReconcilingConsumerGroup } from './reconciling-consumer-group.ts'
@@ -30,7 +30,7 @@ import {
 } from './subscription-state.ts'
 
 /** A loop guard, far above the number of iterations that synchronous rebalance hooks can cause. */
-const MAX_ROUNDS = 1000
+const MAX_STEP_ITERATIONS = 1000
 
 export type PollDone = (error: Error | null, records: readonly ConsumerRecord[] | null) => void
 
@@ -69,9 +69,9 @@ export class ConsumerCore {
     const allowAutoTopicCreation = config.boolean('allow.auto.create.topics')
     this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation })
     this.#autoCommitAtMs = this.#ports.clock.monoMs() + config.int('auto.commit.interval.ms')
-    this.group = this.#makeGroup()
-    this.#positions = this.#makePositions()
-    this.#fetcher = this.#makeFetcher()
+    this.group = this.#createGroup()
+    this.#positions = this.#createPositions()
+    this.#fetcher = this.#createFetcher()
     this.updater.onUpdate(() => {
       if (this.subscription.isGroup) this.group?.onMetadata()
       this.#step()
@@ -118,9 +118,9 @@ export class ConsumerCore {
    * cannot overlap.
    */
   poll(maxWaitMs: number, done: PollDone): void {
-    const problem = this.#pollProblem()
-    if (problem !== null) {
-      this.#later(() => done(problem, null))
+    const error = this.#validatePoll()
+    if (error !== null) {
+      this.#later(() => done(error, null))
       return
     }
     this.#cancelPollInterval()
@@ -177,13 +177,13 @@ export class ConsumerCore {
       backoff: { baseMs: 5, maxMs: this.cluster.retryBackoff.baseMs },
       timeoutMs,
       done,
-      attempt: (_remainingMs, tried) => {
+      attempt: (_remainingMs, finishAttempt) => {
         this.#positions.ensure()
         const error = this.#error
         this.#error = null
-        if (error !== null) tried(error, null)
-        else if (state.position === null) tried(new ConnectionError('not known yet'), null)
-        else tried(null, state.position)
+        if (error !== null) finishAttempt(error, null)
+        else if (state.position === null) finishAttempt(new ConnectionError('not known yet'), null)
+        else finishAttempt(null, state.position)
       },
     })
   }
@@ -198,7 +198,7 @@ export class ConsumerCore {
   lookUp(
     queries: readonly OffsetQuery[],
     timeoutMs: number,
-    done: (error: Error | null, answers: ReadonlyMap<string, OffsetAnswer> | null) => void,
+    done: (error: Error | null, results: ReadonlyMap<string, ListOffsetsResult> | null) => void,
   ): void {
     const { cluster, updater } = this
     const isolation = this.#isolation()
@@ -210,12 +210,12 @@ export class ConsumerCore {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
     this.#cancelPollInterval()
-    let isEnded = false
+    let isDone = false
     const end = (): void => {
-      if (isEnded) return
-      isEnded = true
+      if (isDone) return
+      isDone = true
       this.#ports.clock.cancel(timer)
-      this.#end()
+      this.#releaseResources()
       done()
     }
     const timer = this.#ports.clock.after(timeoutMs, 'client.close.timeout', end)
@@ -223,12 +223,12 @@ export class ConsumerCore {
     poll?.done(new ConnectionError('the consumer was closed'), null)
     const { group } = this
     if (group !== null && this.subscription.isGroup) group.leave(end)
-    else if (group !== null && this.#commitsItself()) {
+    else if (group !== null && this.#isAutoCommitEnabled()) {
       group.commit(this.consumed(), timeoutMs, end)
     } else this.#later(end)
   }
 
-  #end(): void {
+  #releaseResources(): void {
     this.group?.close()
     this.#positions.close()
     this.#fetcher.close()
@@ -242,8 +242,8 @@ export class ConsumerCore {
     if (this.#isStepping) return
     this.#isStepping = true
     try {
-      for (let round = 0; this.#isStepDue && this.#poll !== null; round += 1) {
-        assert(round < MAX_ROUNDS, 'a poll settles after a few rounds')
+      for (let iteration = 0; this.#isStepDue && this.#poll !== null; iteration += 1) {
+        assert(iteration < MAX_STEP_ITERATIONS, 'a poll settles after a few rounds')
         this.#isStepDue = false
         this.#advance(this.#poll)
       }
@@ -300,7 +300,7 @@ export class ConsumerCore {
     return poll
   }
 
-  #pollProblem(): Error | null {
+  #validatePoll(): Error | null {
     if (this.#isClosed) return new ConnectionError('the consumer is closed')
     if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is running')
     if (this.subscription.mode.kind !== 'none') return null
@@ -310,9 +310,9 @@ export class ConsumerCore {
   #autoCommit(): void {
     const { group } = this
     const nowMs = this.#ports.clock.monoMs()
-    if (group === null || !this.#commitsItself() || nowMs < this.#autoCommitAtMs) return
+    if (group === null || !this.#isAutoCommitEnabled() || nowMs < this.#autoCommitAtMs) return
     this.#autoCommitAtMs = nowMs + this.config.int('auto.commit.interval.ms')
-    if (this.subscription.isGroup && !group.isSettled) return
+    if (this.subscription.isGroup && !group.isStable) return
     const offsets = this.consumed()
     if (offsets.length === 0) return
     group.commitOnce(offsets, (error) => {
@@ -320,7 +320,7 @@ export class ConsumerCore {
     })
   }
 
-  #commitsItself(): boolean {
+  #isAutoCommitEnabled(): boolean {
     return this.group !== null && this.config.boolean('enable.auto.commit')
   }
 
@@ -335,7 +335,7 @@ export class ConsumerCore {
     this.#step()
   }
 
-  #makeGroup(): ConsumerGroup | null {
+  #createGroup(): ConsumerGroup | null {
     const { config, cluster, updater, subscription } = this
     const groupId = config.nullableString('group.id')
     if (groupId === null || groupId === '') return null
@@ -369,7 +369,7 @@ export class ConsumerCore {
     return group
   }
 
-  #makePositions(): ConsumerPositions {
+  #createPositions(): ConsumerPositions {
     const { cluster, updater, subscription, config } = this
     return new ConsumerPositions({
       cluster,
@@ -383,7 +383,7 @@ export class ConsumerCore {
     })
   }
 
-  #makeFetcher(): Fetcher {
+  #createFetcher(): Fetcher {
     const { cluster, updater, subscription, config } = this
     return new Fetcher({
       cluster,

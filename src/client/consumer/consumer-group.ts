@@ -36,7 +36,7 @@ export interface ConsumerGroup {
   /** The generation ID (classic) or member epoch (consumer protocol), or -1 if not a member. */
   readonly generation: number
   /** Whether the member has joined and can commit. */
-  readonly isSettled: boolean
+  readonly isStable: boolean
   /** Whether a rebalance hook is running. A poll cannot return until the hook finishes. */
   readonly isInHook: boolean
   useHooks(hooks: RebalanceHooks): void

@@ -26,7 +26,7 @@ export class ConsumerPositions {
   #pending: Cancellable | null = null
   #pendingVersion = -1
   /** Incremented on cancellation, so that stale responses can be ignored. */
-  #round = 0
+  #lookupId = 0
 
   constructor(options: ConsumerPositionsOptions) {
     this.#options = options
@@ -39,12 +39,12 @@ export class ConsumerPositions {
       if (this.#pendingVersion === subscription.version) return
       this.#cancel()
     }
-    const open = subscription.assigned.filter((state) => state.position === null)
-    if (open.length === 0) return
-    const fresh = open.filter((state) => state.resetTo === null)
+    const missing = subscription.assigned.filter((state) => state.position === null)
+    if (missing.length === 0) return
+    const fresh = missing.filter((state) => state.resetTo === null)
     if (fresh.length > 0 && offsets !== null) return this.#fetchCommitted(offsets, fresh)
     for (const state of fresh) if (!this.#reset(state)) return
-    this.#lookUp(open)
+    this.#lookUp(missing)
   }
 
   /** Resets the position according to `auto.offset.reset`, or reports `error` if that is `none`. */
@@ -122,9 +122,9 @@ export class ConsumerPositions {
   #lookUp(states: readonly AssignedPartition[]): void {
     const { cluster, updater, subscription, isolation } = this.#options
     this.#pendingVersion = subscription.version
-    const round = this.#round
-    const isWanted = (state: AssignedPartition): boolean =>
-      round === this.#round && subscription.isCurrent(state) && state.position === null
+    const lookupId = this.#lookupId
+    const isStillNeeded = (state: AssignedPartition): boolean =>
+      lookupId === this.#lookupId && subscription.isCurrent(state) && state.position === null
     const byKey = new Map(
       states.map((state) => [topicPartitionKey(state.topic, state.partition), state]),
     )
@@ -138,12 +138,12 @@ export class ConsumerPositions {
         partition,
         timestampMs: resetTo === 'earliest' ? OffsetSpec.EARLIEST : OffsetSpec.LATEST,
       })),
-      onAnswers: (answers) => {
-        for (const answer of answers) {
-          const state = byKey.get(topicPartitionKey(answer.topic, answer.partition))
-          if (state === undefined || !isWanted(state)) continue
-          state.position = answer.offset
-          state.positionEpoch = answer.leaderEpoch
+      onResults: (results) => {
+        for (const result of results) {
+          const state = byKey.get(topicPartitionKey(result.topic, result.partition))
+          if (state === undefined || !isStillNeeded(state)) continue
+          state.position = result.offset
+          state.positionEpoch = result.leaderEpoch
           state.resetTo = null
         }
         this.#options.onProgress()
@@ -161,7 +161,7 @@ export class ConsumerPositions {
   }
 
   #cancel(): void {
-    this.#round += 1
+    this.#lookupId += 1
     this.#pending?.abandon()
     this.#pending = null
   }

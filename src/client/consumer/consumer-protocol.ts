@@ -18,34 +18,36 @@ export interface Subscription {
 
 /** Encodes the latest version, prefixed with the version number. */
 export function encodeSubscription(subscription: Subscription): Buffer {
-  return withVersion(consumerProtocolSubscription, {
+  return encodeVersioned(consumerProtocolSubscription, {
     topics: [...subscription.topics].sort(),
-    ownedPartitions: grouped(subscription.ownedPartitions),
+    ownedPartitions: groupByTopic(subscription.ownedPartitions),
     generationId: subscription.generation,
   })
 }
 
 /** Decodes the known fields of any version. Throws `WireError`. */
 export function decodeSubscription(bytes: Buffer): Subscription {
-  const body = withoutVersion(consumerProtocolSubscription, bytes)
+  const body = decodeVersioned(consumerProtocolSubscription, bytes)
   return {
     topics: body.topics,
-    ownedPartitions: flat(body.ownedPartitions),
+    ownedPartitions: flatten(body.ownedPartitions),
     generation: body.generationId,
   }
 }
 
 export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
-  return withVersion(consumerProtocolAssignment, { assignedPartitions: grouped(partitions) })
+  return encodeVersioned(consumerProtocolAssignment, {
+    assignedPartitions: groupByTopic(partitions),
+  })
 }
 
 /** A member without partitions may receive an empty buffer. */
 export function decodeAssignment(bytes: Buffer): readonly TopicPartition[] {
   if (bytes.length === 0) return []
-  return flat(withoutVersion(consumerProtocolAssignment, bytes).assignedPartitions)
+  return flatten(decodeVersioned(consumerProtocolAssignment, bytes).assignedPartitions)
 }
 
-function withVersion<T>(
+function encodeVersioned<T>(
   schema: MessageSchema<T>,
   body: Parameters<typeof encodeToBuffer<T>>[2],
 ): Buffer {
@@ -55,14 +57,14 @@ function withVersion<T>(
   return Buffer.concat([prefix, encodeToBuffer(schema, version, body)])
 }
 
-function withoutVersion<T>(schema: MessageSchema<T>, bytes: Buffer): T {
+function decodeVersioned<T>(schema: MessageSchema<T>, bytes: Buffer): T {
   const reader = new Reader(bytes)
   const version = reader.int16()
   if (version < 0) throw new WireError(`${schema.name} of version ${version}`)
   return decodeMessage(schema, Math.min(version, schema.validVersions[1]), reader)
 }
 
-function grouped(
+function groupByTopic(
   partitions: readonly TopicPartition[],
 ): readonly { readonly topic: string; readonly partitions: readonly number[] }[] {
   const topics = new Map<string, number[]>()
@@ -74,7 +76,7 @@ function grouped(
   return [...topics].map(([topic, list]) => ({ topic, partitions: list }))
 }
 
-function flat(
+function flatten(
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
 ): readonly TopicPartition[] {
   return topics.flatMap(({ topic, partitions }) =>

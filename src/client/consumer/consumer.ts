@@ -11,7 +11,7 @@ import type { ConsumerRecord } from './consumer-record.ts'
 import type { OffsetAndMetadata } from './group-offsets.ts'
 import { isRetriableForMember } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
-import { OffsetSpec, type OffsetAnswer } from './offset-lookup.ts'
+import { OffsetSpec, type ListOffsetsResult } from './offset-lookup.ts'
 import { asPromise, withRetries } from '../retry.ts'
 import type { ConsumerGroupMetadata } from '../producer/transaction-requests.ts'
 
@@ -168,7 +168,7 @@ export class Consumer {
         backoff: cluster.retryBackoff,
         timeoutMs: this.#timeoutMs(),
         isRetriable: isRetriableForMember,
-        attempt: (_remainingMs, tried) => group.offsets.fetch(partitions, tried),
+        attempt: (_remainingMs, finishAttempt) => group.offsets.fetch(partitions, finishAttempt),
         done,
       })
     })
@@ -187,7 +187,7 @@ export class Consumer {
   /** Returns the first offset at or after each timestamp, or -1, keyed by `topic-partition`. */
   offsetsForTimes(
     times: readonly (TopicPartition & { readonly timestampMs: TimestampMs })[],
-  ): Promise<ReadonlyMap<string, OffsetAnswer>> {
+  ): Promise<ReadonlyMap<string, ListOffsetsResult>> {
     return asPromise((done) => this.#core.lookUp(times, this.#timeoutMs(), done))
   }
 
@@ -232,11 +232,11 @@ export class Consumer {
     timestampMs: TimestampMs,
   ): Promise<ReadonlyMap<string, Offset>> {
     const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestampMs }))
-    const answers = await asPromise<ReadonlyMap<string, OffsetAnswer>>((done) =>
+    const results = await asPromise<ReadonlyMap<string, ListOffsetsResult>>((done) =>
       this.#core.lookUp(queries, this.#timeoutMs(), done),
     )
     return new Map(
-      [...answers.values()].map((each) => [
+      [...results.values()].map((each) => [
         topicPartitionKey(each.topic, each.partition),
         each.offset,
       ]),
@@ -297,13 +297,13 @@ function run(hook: () => void | Promise<void>, done: Done): void {
 }
 
 async function awaitHook(result: Promise<void>, done: Done): Promise<void> {
-  let problem: Error | null = null
+  let failure: Error | null = null
   try {
     await result
   } catch (error) {
-    problem = asError(error)
+    failure = asError(error)
   }
-  done(problem)
+  done(failure)
 }
 
 function asError(error: unknown): Error {

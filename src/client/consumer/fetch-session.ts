@@ -36,7 +36,7 @@ export class FetchSessionClient {
   #epoch = INITIAL_EPOCH
   #usesTopicIds = false
   /** The partitions in the broker's session, in the order of the last request. */
-  #told: readonly FetchTarget[] = []
+  #sessionPartitions: readonly FetchTarget[] = []
 
   /** Whether the next request is a full fetch. */
   get isFull(): boolean {
@@ -44,12 +44,16 @@ export class FetchSessionClient {
   }
 
   /** Builds the next request from the complete list of partitions to fetch. */
-  next(wanted: readonly FetchTarget[]): SessionFields {
-    const usesTopicIds = wanted.every(({ topicId }) => topicId !== ZERO_UUID)
+  next(targets: readonly FetchTarget[]): SessionFields {
+    const usesTopicIds = targets.every(({ topicId }) => topicId !== ZERO_UUID)
     if (usesTopicIds !== this.#usesTopicIds) this.restart()
     this.#usesTopicIds = usesTopicIds
-    const { changed, forgotten } = changesOf(this.isFull ? [] : this.#told, wanted, usesTopicIds)
-    this.#told = wanted
+    const { changed, forgotten } = changesOf(
+      this.isFull ? [] : this.#sessionPartitions,
+      targets,
+      usesTopicIds,
+    )
+    this.#sessionPartitions = targets
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#epoch,
@@ -63,14 +67,14 @@ export class FetchSessionClient {
    * response must be ignored. The next request then closes the session, unless the broker has
    * already lost it, and opens a new one.
    */
-  onAnswer(answer: { readonly errorCode: number; readonly sessionId: number }): boolean {
-    if (answer.errorCode !== ErrorCode.NONE) {
-      if (answer.errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION
+  onAnswer(response: { readonly errorCode: number; readonly sessionId: number }): boolean {
+    if (response.errorCode !== ErrorCode.NONE) {
+      if (response.errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION
       this.restart()
       return false
     }
-    this.#sessionId = answer.sessionId
-    if (answer.sessionId === NO_SESSION) this.#epoch = INITIAL_EPOCH
+    this.#sessionId = response.sessionId
+    if (response.sessionId === NO_SESSION) this.#epoch = INITIAL_EPOCH
     else this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
     return true
   }
@@ -101,21 +105,21 @@ interface Changes {
 }
 
 function changesOf(
-  told: readonly FetchTarget[],
-  wanted: readonly FetchTarget[],
+  previous: readonly FetchTarget[],
+  targets: readonly FetchTarget[],
   usesTopicIds: boolean,
 ): Changes {
-  if (told.length === 0) return { changed: wanted, forgotten: [] }
+  if (previous.length === 0) return { changed: targets, forgotten: [] }
   const areSame =
-    told.length === wanted.length &&
-    wanted.every((target, index) => isSamePartition(told[index], target, usesTopicIds))
+    previous.length === targets.length &&
+    targets.every((target, index) => isSamePartition(previous[index], target, usesTopicIds))
   if (areSame) {
-    const changed = wanted.filter((target, index) => !isSame(told[index], target))
+    const changed = targets.filter((target, index) => !isSame(previous[index], target))
     return { changed, forgotten: [] }
   }
-  const before = new Map(told.map((target) => [targetKey(target, usesTopicIds), target]))
+  const before = new Map(previous.map((target) => [targetKey(target, usesTopicIds), target]))
   const changed: FetchTarget[] = []
-  for (const target of wanted) {
+  for (const target of targets) {
     const key = targetKey(target, usesTopicIds)
     if (!isSame(before.get(key), target)) changed.push(target)
     before.delete(key)
@@ -170,9 +174,9 @@ function byTopic<T>(
   for (const target of targets) {
     const { topic, topicId } = target
     const key = topicId === ZERO_UUID ? topic : topicId
-    const ofTopic = topics.get(key)
-    if (ofTopic === undefined) topics.set(key, { topic, topicId, partitions: [fieldsOf(target)] })
-    else ofTopic.partitions.push(fieldsOf(target))
+    const entry = topics.get(key)
+    if (entry === undefined) topics.set(key, { topic, topicId, partitions: [fieldsOf(target)] })
+    else entry.partitions.push(fieldsOf(target))
   }
   return [...topics.values()]
 }

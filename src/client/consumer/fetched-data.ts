@@ -37,7 +37,7 @@ export interface FetchedDataOptions {
  */
 export class FetchedData {
   readonly #options: FetchedDataOptions
-  readonly #openAborts: AbortedTransaction[]
+  readonly #pendingAborts: AbortedTransaction[]
   readonly #abortedProducers = new Set<number>()
   #position = 0
   #batch: readonly DecodedRecord[] = []
@@ -49,7 +49,7 @@ export class FetchedData {
   constructor(options: FetchedDataOptions) {
     this.#options = options
     this.#nextOffset = options.fetchOffset
-    this.#openAborts = [...(options.abortedTransactions ?? [])].sort(
+    this.#pendingAborts = [...(options.abortedTransactions ?? [])].sort(
       (a, b) => a.firstOffset - b.firstOffset,
     )
   }
@@ -106,7 +106,7 @@ export class FetchedData {
     const header = readBatchHeader(records, this.#position)
     this.#header = header
     this.#lastEpoch = header.partitionLeaderEpoch
-    this.#batch = this.#isGiven(header) ? readRecords(records, this.#position) : []
+    this.#batch = this.#shouldReturn(header) ? readRecords(records, this.#position) : []
     this.#index = 0
     this.#position += header.sizeBytes
     if (this.#batch.length === 0) {
@@ -124,11 +124,11 @@ export class FetchedData {
     )
   }
 
-  #isGiven(header: BatchHeader): boolean {
+  #shouldReturn(header: BatchHeader): boolean {
     if (this.#options.abortedTransactions === null) return !header.isControl
-    while ((this.#openAborts[0]?.firstOffset ?? Infinity) <= header.lastOffset) {
-      const begun = this.#openAborts.shift()
-      if (begun !== undefined) this.#abortedProducers.add(begun.producerId)
+    while ((this.#pendingAborts[0]?.firstOffset ?? Infinity) <= header.lastOffset) {
+      const aborted = this.#pendingAborts.shift()
+      if (aborted !== undefined) this.#abortedProducers.add(aborted.producerId)
     }
     if (header.isControl) {
       const [marker] = readRecords(this.#options.records, this.#position)

@@ -47,7 +47,7 @@ export interface FetcherOptions {
   readonly onError: (error: Error) => void
 }
 
-interface Wanted {
+interface FetchPosition {
   readonly state: AssignedPartition
   readonly offset: number
 }
@@ -61,7 +61,7 @@ export class Fetcher {
   readonly #options: FetcherOptions
   readonly #busy = new Set<BrokerId>()
   readonly #sessions = new Map<BrokerId, FetchSessionClient>()
-  readonly #mutedUntilMs = new Map<BrokerId, number>()
+  readonly #throttledUntilMs = new Map<BrokerId, number>()
   #buffered: FetchedData[] = []
   #timer: Timer | null = null
   #isClosed = false
@@ -88,21 +88,25 @@ export class Fetcher {
 
   send(): void {
     if (this.#isClosed) return
-    const wanted = new Map<BrokerId, Wanted[]>()
+    const positions = new Map<BrokerId, FetchPosition[]>()
     const nowMs = this.#nowMs()
     let isStale = false
     let wakeAtMs = Infinity
     for (const state of this.#options.subscription.assigned) {
       if (state.isPaused || state.position === null || this.#hasBuffer(state)) continue
-      const leader = this.#sourceOf(state, nowMs)
+      const leader = this.#selectReadReplica(state, nowMs)
       if (leader < 0 || !this.#options.cluster.canReach(leader)) isStale = true
       else if (!this.#busy.has(leader)) {
-        const notBeforeMs = Math.max(state.fetchAfterMs, this.#mutedUntilMs.get(leader) ?? 0)
+        const notBeforeMs = Math.max(state.fetchAfterMs, this.#throttledUntilMs.get(leader) ?? 0)
         if (notBeforeMs > nowMs) wakeAtMs = Math.min(wakeAtMs, notBeforeMs)
-        else wanted.set(leader, [...(wanted.get(leader) ?? []), { state, offset: state.position }])
+        else
+          positions.set(leader, [
+            ...(positions.get(leader) ?? []),
+            { state, offset: state.position },
+          ])
       }
     }
-    for (const [leader, list] of wanted) this.#fetch(leader, list)
+    for (const [leader, list] of positions) this.#fetch(leader, list)
     if (isStale) {
       this.#options.updater.requestUpdate()
       wakeAtMs = Math.min(wakeAtMs, nowMs + this.#options.cluster.retryBackoff.baseMs)
@@ -151,24 +155,24 @@ export class Fetcher {
     return true
   }
 
-  #fetch(leader: BrokerId, wanted: readonly Wanted[]): void {
+  #fetch(leader: BrokerId, positions: readonly FetchPosition[]): void {
     const { cluster, settings } = this.#options
     this.#busy.add(leader)
     const session = this.#sessionOf(leader)
-    const hasIds = wanted.every(({ state }) => this.#topicId(state.topic) !== ZERO_UUID)
+    const hasIds = positions.every(({ state }) => this.#topicId(state.topic) !== ZERO_UUID)
     const call = {
       api: fetchApi,
       timeoutMs: Math.max(cluster.requestTimeoutMs, settings.maxWaitMs + 1000),
       limits: hasIds ? {} : { max: LAST_VERSION_WITH_NAMES },
-      body: () => this.#body(session, wanted),
+      body: () => this.#body(session, positions),
     }
     cluster.request(leader, 'fetch', call, (error, response) => {
       this.#busy.delete(leader)
       if (this.#isClosed) return
       if (error !== null || response === null) {
         session.onLost()
-        this.#onLost(wanted, error)
-      } else this.#onAnswer(leader, session, wanted, response)
+        this.#onRequestFailed(positions, error)
+      } else this.#onResponse(leader, session, positions, response)
       this.#options.onProgress()
     })
   }
@@ -181,9 +185,9 @@ export class Fetcher {
     return session
   }
 
-  #body(session: FetchSessionClient, wanted: readonly Wanted[]): Input<FetchRequest> {
+  #body(session: FetchSessionClient, positions: readonly FetchPosition[]): Input<FetchRequest> {
     const { settings, cluster } = this.#options
-    const targets = wanted.map(({ state: { topic, partition }, offset }) => ({
+    const targets = positions.map(({ state: { topic, partition }, offset }) => ({
       topic,
       topicId: this.#topicId(topic),
       partition,
@@ -203,88 +207,88 @@ export class Fetcher {
     }
   }
 
-  #onLost(wanted: readonly Wanted[], error: Error | null): void {
-    for (const { state } of wanted) {
+  #onRequestFailed(positions: readonly FetchPosition[], error: Error | null): void {
+    for (const { state } of positions) {
       state.preferredReplica = null
-      this.#delay(state)
+      this.#backOff(state)
     }
     this.#options.updater.requestUpdate()
     if (error !== null && !isRetriableError(error)) this.#options.onError(error)
   }
 
-  #onAnswer(
+  #onResponse(
     leader: BrokerId,
     session: FetchSessionClient,
-    wanted: readonly Wanted[],
+    positions: readonly FetchPosition[],
     response: FetchResponse,
   ): void {
     const { cluster } = this.#options
     if (response.throttleTimeMs > 0) {
-      this.#mutedUntilMs.set(leader, this.#nowMs() + response.throttleTimeMs)
+      this.#throttledUntilMs.set(leader, this.#nowMs() + response.throttleTimeMs)
     }
     const isIncremental = !session.isFull
     if (!session.onAnswer(response)) {
       // A lost session, for example after a broker restart, only requires a full fetch.
       if (isIncremental && isSessionError(response.errorCode)) return
-      return this.#onLost(wanted, new KafkaError(response.errorCode))
+      return this.#onRequestFailed(positions, new KafkaError(response.errorCode))
     }
     for (const node of response.nodeEndpoints) {
-      cluster.learn({ id: node.nodeId, host: node.host, port: node.port, rack: node.rack })
+      cluster.addNode({ id: node.nodeId, host: node.host, port: node.port, rack: node.rack })
     }
-    const answers = this.#answersOf(response)
-    for (const { state, offset } of wanted) {
-      const answer = answers.get(topicPartitionKey(state.topic, state.partition))
+    const results = this.#resultsByPartition(response)
+    for (const { state, offset } of positions) {
+      const result = results.get(topicPartitionKey(state.topic, state.partition))
       const isCurrent = this.#options.subscription.isCurrent(state) && state.position === offset
       if (!isCurrent) continue
-      if (answer === undefined) {
+      if (result === undefined) {
         // An incremental response omits unchanged partitions.
         if (isIncremental) state.fetchFailures = 0
-        else this.#delay(state)
-      } else if (answer.errorCode === ErrorCode.NONE) this.#onData(state, offset, answer)
-      else this.#onPartitionError(leader, state, answer)
+        else this.#backOff(state)
+      } else if (result.errorCode === ErrorCode.NONE) this.#onData(state, offset, result)
+      else this.#onPartitionError(leader, state, result)
     }
   }
 
-  #answersOf(response: FetchResponse): ReadonlyMap<string, PartitionData> {
+  #resultsByPartition(response: FetchResponse): ReadonlyMap<string, PartitionData> {
     const { metadata } = this.#options.cluster
-    const answers = new Map<string, PartitionData>()
+    const results = new Map<string, PartitionData>()
     for (const topic of response.responses) {
       const isById = topic.topicId !== ZERO_UUID
       const name = isById ? metadata.topicName(topic.topicId) : topic.topic
       for (const each of topic.partitions) {
-        if (name !== null) answers.set(topicPartitionKey(name, each.partitionIndex), each)
+        if (name !== null) results.set(topicPartitionKey(name, each.partitionIndex), each)
       }
     }
-    return answers
+    return results
   }
 
-  #onData(state: AssignedPartition, offset: number, answer: PartitionData): void {
+  #onData(state: AssignedPartition, offset: number, result: PartitionData): void {
     const { settings } = this.#options
     state.fetchFailures = 0
-    state.highWatermark = answer.highWatermark
-    state.lastStableOffset = answer.lastStableOffset
-    state.logStartOffset = answer.logStartOffset
-    if (answer.preferredReadReplica >= 0) {
+    state.highWatermark = result.highWatermark
+    state.lastStableOffset = result.lastStableOffset
+    state.logStartOffset = result.logStartOffset
+    if (result.preferredReadReplica >= 0) {
       const untilMs = this.#nowMs() + settings.preferredReplicaMs
-      state.preferredReplica = { id: answer.preferredReadReplica, untilMs }
+      state.preferredReplica = { id: result.preferredReadReplica, untilMs }
     }
-    if (answer.records === null || answer.records.length === 0) return
+    if (result.records === null || result.records.length === 0) return
     this.discard(state.topic, state.partition)
     this.#buffered.push(
       new FetchedData({
         topic: state.topic,
         partition: state.partition,
-        records: answer.records,
+        records: result.records,
         fetchOffset: offset,
         abortedTransactions:
-          settings.isolation === 'read_committed' ? (answer.abortedTransactions ?? []) : null,
+          settings.isolation === 'read_committed' ? (result.abortedTransactions ?? []) : null,
         checksCrcs: settings.checksCrcs,
       }),
     )
   }
 
-  #onPartitionError(source: BrokerId, state: AssignedPartition, answer: PartitionData): void {
-    const code = answer.errorCode
+  #onPartitionError(source: BrokerId, state: AssignedPartition, result: PartitionData): void {
+    const code = result.errorCode
     state.preferredReplica = null
     const name = topicPartitionKey(state.topic, state.partition)
     const error = new KafkaError(code, `fetching ${name} at offset ${state.position}`)
@@ -292,17 +296,17 @@ export class Fetcher {
     const isLeader = source === this.#leaderOf(state)
     if (code === ErrorCode.OFFSET_OUT_OF_RANGE && !isLeader) return
     if (code === ErrorCode.OFFSET_OUT_OF_RANGE) return this.#options.onOutOfRange(state, error)
-    const { leaderId, leaderEpoch } = answer.currentLeader
+    const { leaderId, leaderEpoch } = result.currentLeader
     const { metadata } = this.#options.cluster
     if (metadata.updateLeader(state.topic, state.partition, leaderId, leaderEpoch)) return
-    this.#delay(state)
+    this.#backOff(state)
     if (needsMetadata(code) || code === ErrorCode.UNKNOWN_LEADER_EPOCH) {
       this.#options.updater.requestUpdate()
     }
     if (!isRetriable(code)) this.#options.onError(error)
   }
 
-  #delay(state: AssignedPartition): void {
+  #backOff(state: AssignedPartition): void {
     const { cluster } = this.#options
     state.fetchFailures += 1
     const delayMs = backoffMs(state.fetchFailures, cluster.retryBackoff, cluster.ports.random)
@@ -333,7 +337,7 @@ export class Fetcher {
   }
 
   /** Returns the preferred read replica while it is usable, and otherwise the leader. */
-  #sourceOf(state: AssignedPartition, nowMs: number): BrokerId {
+  #selectReadReplica(state: AssignedPartition, nowMs: number): BrokerId {
     const { preferredReplica } = state
     if (preferredReplica === null) return this.#leaderOf(state)
     const { cluster } = this.#options

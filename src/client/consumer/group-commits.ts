@@ -15,7 +15,7 @@ export interface GroupCommitsOptions {
   /** Whether a commit requires membership. False with a manual assignment. */
   readonly needsMembership: () => boolean
   /** Receives commit errors, which may show that the membership was lost. */
-  readonly onRefused: (error: Error) => void
+  readonly onCommitError: (error: Error) => void
 }
 
 /** Commits offsets with the consumer's current member ID and generation. */
@@ -43,8 +43,8 @@ export class GroupCommits {
       backoff: cluster.retryBackoff,
       timeoutMs,
       isRetriable: isRetriableForMember,
-      attempt: (_remainingMs, tried) =>
-        this.commitOnce(offsets, (error) => tried(error, error === null ? true : null)),
+      attempt: (_remainingMs, finishAttempt) =>
+        this.commitOnce(offsets, (error) => finishAttempt(error, error === null ? true : null)),
       done: (error) => done(error),
     })
   }
@@ -57,7 +57,7 @@ export class GroupCommits {
       return
     }
     this.offsets.commit(offsets, identity, (error) => {
-      if (error !== null) this.#options.onRefused(error)
+      if (error !== null) this.#options.onCommitError(error)
       done(error)
     })
   }

@@ -26,12 +26,12 @@ const JOIN_GRACE_MS = 5000
 const NO_GENERATION = -1
 
 /** Errors after which the next JoinGroup has no member ID. */
-const FORGETS_MEMBER: ReadonlySet<number> = new Set([
+const RESET_MEMBER_ID_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_INSTANCE_ID,
 ])
 /** Errors after which the member rejoins. */
-const REJOINS: ReadonlySet<number> = new Set([
+const REJOIN_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.REBALANCE_IN_PROGRESS,
@@ -67,7 +67,7 @@ export interface GroupMemberHandler {
   protocols(): readonly GroupProtocol[]
   /** Called on the group leader to compute the serialized assignment for each member ID. */
   assign(
-    round: AssignmentRound,
+    rebalance: AssignmentRound,
     done: (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void,
   ): void
   /** A rebalance has started or the membership was lost. Call `join` when ready. */
@@ -93,7 +93,7 @@ export interface GroupMemberOptions {
   readonly handler: GroupMemberHandler
 }
 
-type JoinDone = (error: Error | null, round: JoinedRound | null) => void
+type JoinDone = (error: Error | null, rebalance: JoinedRound | null) => void
 type State = 'unjoined' | 'joining' | 'stable' | 'closed'
 
 /**
@@ -113,7 +113,7 @@ export class GroupMember {
   #joinTimer: Timer | null = null
   #heartbeatTimer: Timer | null = null
   #isHeartbeatInFlight = false
-  #isRejoinAsked = false
+  #isRejoinRequested = false
 
   constructor(options: GroupMemberOptions) {
     this.#options = options
@@ -147,7 +147,7 @@ export class GroupMember {
     this.#joinDone = done
     this.#state = 'joining'
     this.#failures = 0
-    this.#isRejoinAsked = false
+    this.#isRejoinRequested = false
     this.#sendJoin()
   }
 
@@ -188,7 +188,7 @@ export class GroupMember {
   /** Handles an OffsetCommit error that shows a rebalance or a lost membership. */
   onCommitError(error: Error): void {
     if (this.#state !== 'stable' || !(error instanceof KafkaError)) return
-    if (REJOINS.has(error.errorCode) || FORGETS_MEMBER.has(error.errorCode)) {
+    if (REJOIN_ERRORS.has(error.errorCode) || RESET_MEMBER_ID_ERRORS.has(error.errorCode)) {
       this.#onMembershipError(error)
     }
   }
@@ -214,8 +214,8 @@ export class GroupMember {
     coordinator.request(call, (error, response) => {
       if (attempt !== this.#attempt) return
       handler.onContact?.(error)
-      const problem = error ?? coordinator.check(response?.errorCode ?? 0)
-      if (problem !== null || response === null) this.#onJoinError(problem, response)
+      const failure = error ?? coordinator.check(response?.errorCode ?? 0)
+      if (failure !== null || response === null) this.#onJoinError(failure, response)
       else this.#onJoined(response)
     })
   }
@@ -228,13 +228,13 @@ export class GroupMember {
     const isLeader = response.leader === response.memberId
     const attempt = this.#attempt
     if (!isLeader || response.skipAssignment) return this.#sendSync(response, [])
-    const round = {
+    const rebalance = {
       generation: response.generationId,
       protocol: this.#protocol,
       leaderId: response.leader,
       members: response.members,
     }
-    this.#options.handler.assign(round, (error, assignments) => {
+    this.#options.handler.assign(rebalance, (error, assignments) => {
       if (attempt !== this.#attempt) return
       if (error !== null) return this.#failJoin(error)
       const list = [...(assignments ?? [])]
@@ -263,8 +263,8 @@ export class GroupMember {
     }
     coordinator.request(call, (error, response) => {
       if (attempt !== this.#attempt) return
-      const problem = error ?? coordinator.check(response?.errorCode ?? 0)
-      if (problem !== null || response === null) this.#onJoinError(problem, null)
+      const failure = error ?? coordinator.check(response?.errorCode ?? 0)
+      if (failure !== null || response === null) this.#onJoinError(failure, null)
       else this.#onSynced(joined, response)
     })
   }
@@ -295,13 +295,13 @@ export class GroupMember {
     const code = error instanceof KafkaError ? error.errorCode : ErrorCode.NONE
     this.#cancelHeartbeat()
     this.#generation = NO_GENERATION
-    if (FORGETS_MEMBER.has(code)) this.#memberId = ''
+    if (RESET_MEMBER_ID_ERRORS.has(code)) this.#memberId = ''
     if (code === ErrorCode.MEMBER_ID_REQUIRED && response !== null) {
       this.#memberId = response.memberId
       return this.#sendJoin()
     }
-    const problem = error ?? new ConnectionError('no answer')
-    if (!REJOINS.has(code) && !isRetriableError(problem)) return this.#failJoin(problem)
+    const failure = error ?? new ConnectionError('no answer')
+    if (!REJOIN_ERRORS.has(code) && !isRetriableError(failure)) return this.#failJoin(failure)
     this.#failures += 1
     const { cluster } = this.#options
     const { clock, random } = cluster.ports
@@ -360,42 +360,42 @@ export class GroupMember {
   #onHeartbeat(error: Error | null): void {
     const { cluster, heartbeatIntervalMs } = this.#options
     const code = error instanceof KafkaError ? error.errorCode : ErrorCode.NONE
-    const isMembership = REJOINS.has(code) || FORGETS_MEMBER.has(code)
-    if (error === null || (isMembership && this.#state !== 'stable')) {
+    const isMembershipError = REJOIN_ERRORS.has(code) || RESET_MEMBER_ID_ERRORS.has(code)
+    if (error === null || (isMembershipError && this.#state !== 'stable')) {
       return this.#scheduleHeartbeat(heartbeatIntervalMs)
     }
-    if (isMembership || !isRetriableError(error)) return this.#onMembershipError(error)
+    if (isMembershipError || !isRetriableError(error)) return this.#onMembershipError(error)
     this.#scheduleHeartbeat(Math.min(cluster.retryBackoff.baseMs, heartbeatIntervalMs))
   }
 
   #onMembershipError(error: Error): void {
     const { handler, coordinator, cluster, heartbeatIntervalMs } = this.#options
     const code = error instanceof KafkaError ? error.errorCode : ErrorCode.NONE
-    const isRoundOnly = code === ErrorCode.REBALANCE_IN_PROGRESS
-    if (isRoundOnly) this.#scheduleHeartbeat(heartbeatIntervalMs)
-    if (isRoundOnly && this.#isRejoinAsked) return
-    this.#isRejoinAsked = true
+    const isRebalance = code === ErrorCode.REBALANCE_IN_PROGRESS
+    if (isRebalance) this.#scheduleHeartbeat(heartbeatIntervalMs)
+    if (isRebalance && this.#isRejoinRequested) return
+    this.#isRejoinRequested = true
     cluster.emit('client.group-rejoin', {
       group: coordinator.key,
       member: this.#memberId,
       why: error instanceof KafketteError ? error.code : error.message,
     })
-    if (!isRoundOnly) {
-      this.#reset(FORGETS_MEMBER.has(code))
+    if (!isRebalance) {
+      this.#reset(RESET_MEMBER_ID_ERRORS.has(code))
       handler.onLost(error)
       if (code === ErrorCode.FENCED_INSTANCE_ID) return
     }
     handler.onRejoinNeeded()
   }
 
-  #reset(forgetsMember: boolean): void {
+  #reset(resetMemberId: boolean): void {
     this.#nextAttempt()
     this.#cancelHeartbeat()
     if (this.#joinTimer !== null) this.#options.cluster.ports.clock.cancel(this.#joinTimer)
     this.#joinTimer = null
     this.#joinDone = null
     this.#generation = NO_GENERATION
-    if (forgetsMember) this.#memberId = ''
+    if (resetMemberId) this.#memberId = ''
     if (this.#state !== 'closed') this.#state = 'unjoined'
   }
 

@@ -73,7 +73,7 @@ export class GroupOffsets {
       }),
     }
     this.#coordinator.request(call, (error, response) => {
-      done(error ?? this.#commitProblem(response))
+      done(error ?? this.#commitError(response))
     })
   }
 
@@ -110,19 +110,19 @@ export class GroupOffsets {
 
   #memberFor(version: number): { readonly memberId?: string; readonly memberEpoch?: number } {
     const reader = this.#reader?.()
-    const isNamed = reader !== undefined && reader.generation >= 0
-    if (version < FIRST_VERSION_WITH_MEMBER || !isNamed) return {}
+    const isMember = reader !== undefined && reader.generation >= 0
+    if (version < FIRST_VERSION_WITH_MEMBER || !isMember) return {}
     return { memberId: reader.memberId, memberEpoch: reader.generation }
   }
 
-  #commitProblem(response: OffsetCommitResponse | null): Error | null {
+  #commitError(response: OffsetCommitResponse | null): Error | null {
     for (const topic of response?.topics ?? []) {
       for (const partition of topic.partitions) {
         const name = this.#nameOf(topic)
         const where = `committing offset of ${topicPartitionKey(name, partition.partitionIndex)}`
         const code = partition.errorCode
-        const problem = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
-        if (problem !== null) return problem
+        const error = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
+        if (error !== null) return error
       }
     }
     return null
@@ -134,14 +134,14 @@ export class GroupOffsets {
   ): ReadonlyMap<string, OffsetAndMetadata> | Error {
     const group = version >= FIRST_VERSION_WITH_GROUPS ? response.groups[0] : response
     if (group === undefined) return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'no group')
-    const problem = this.#coordinator.check(group.errorCode)
-    if (problem !== null) return problem
+    const error = this.#coordinator.check(group.errorCode)
+    if (error !== null) return error
     const offsets = new Map<string, OffsetAndMetadata>()
     for (const topic of group.topics) {
       const name = this.#nameOf(topic)
       for (const each of topic.partitions) {
-        const refused = this.#coordinator.check(each.errorCode)
-        if (refused !== null) return refused
+        const partitionError = this.#coordinator.check(each.errorCode)
+        if (partitionError !== null) return partitionError
         if (each.committedOffset < 0) continue
         offsets.set(topicPartitionKey(name, each.partitionIndex), {
           topic: name,

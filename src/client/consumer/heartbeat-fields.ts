@@ -23,39 +23,39 @@ const NO_REGEX = ''
 /** Builds ConsumerGroupHeartbeat requests: all fields at first, then only those that changed. */
 export class HeartbeatFields {
   readonly #options: HeartbeatFieldsOptions
-  #told: { names: string; regex: string; owned: string } | null = null
+  #lastSent: { names: string; regex: string; owned: string } | null = null
 
   constructor(options: HeartbeatFieldsOptions) {
     this.#options = options
   }
 
   /** Makes the next request include all fields. */
-  forget(): void {
-    this.#told = null
+  reset(): void {
+    this.#lastSent = null
   }
 
   next({ topics, regex }: MemberSubscription, owned: OwnedPartitions, isJoin: boolean): Fields {
     const { groupId, groupInstanceId, rackId, rebalanceTimeoutMs, serverAssignor } = this.#options
     const names = [...topics].sort()
     const now = { names: names.join(), regex: regex ?? NO_REGEX, owned: JSON.stringify(owned) }
-    const told = isJoin ? null : this.#told
-    this.#told = now
-    const isFull = told === null
+    const lastSent = isJoin ? null : this.#lastSent
+    this.#lastSent = now
+    const isFull = lastSent === null
     return {
       groupId,
       instanceId: groupInstanceId,
       rackId: isFull ? rackId : null,
       rebalanceTimeoutMs: isFull ? rebalanceTimeoutMs : -1,
-      subscribedTopicNames: isFull || told.names !== now.names ? names : null,
-      subscribedTopicRegex: regexToTell(regex, told?.regex ?? NO_REGEX, isFull),
+      subscribedTopicNames: isFull || lastSent.names !== now.names ? names : null,
+      subscribedTopicRegex: regexToSend(regex, lastSent?.regex ?? NO_REGEX, isFull),
       serverAssignor: isFull ? serverAssignor : null,
-      topicPartitions: isFull || told.owned !== now.owned ? owned : null,
+      topicPartitions: isFull || lastSent.owned !== now.owned ? owned : null,
     }
   }
 }
 
 /** Null means unchanged, and an empty string clears the previous pattern. */
-function regexToTell(regex: string | null, told: string, isFull: boolean): string | null {
+function regexToSend(regex: string | null, lastSent: string, isFull: boolean): string | null {
   if (isFull) return regex
-  return (regex ?? NO_REGEX) === told ? null : (regex ?? NO_REGEX)
+  return (regex ?? NO_REGEX) === lastSent ? null : (regex ?? NO_REGEX)
 }

@@ -21,7 +21,7 @@ export interface OffsetQuery extends TopicPartition {
   readonly timestampMs: TimestampMs
 }
 
-export interface OffsetAnswer extends TopicPartition {
+export interface ListOffsetsResult extends TopicPartition {
   /** -1 if there is no record at or after the timestamp. */
   readonly offset: Offset
   readonly timestampMs: TimestampMs
@@ -36,9 +36,12 @@ export interface OffsetLookup {
   /** `Infinity` for no limit. */
   readonly timeoutMs: number
   /** Receives each leader's results as they arrive, so a slow leader does not delay the others. */
-  readonly onAnswers?: (answers: readonly OffsetAnswer[]) => void
+  readonly onResults?: (results: readonly ListOffsetsResult[]) => void
   /** Receives all results, keyed by `topic-partition`. */
-  readonly done: (error: Error | null, answers: ReadonlyMap<string, OffsetAnswer> | null) => void
+  readonly done: (
+    error: Error | null,
+    results: ReadonlyMap<string, ListOffsetsResult> | null,
+  ) => void
 }
 
 /**
@@ -47,9 +50,9 @@ export interface OffsetLookup {
  */
 export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
   const { cluster, updater, queries } = lookup
-  const answers = new Map<string, OffsetAnswer>()
+  const results = new Map<string, ListOffsetsResult>()
   updater.track(queries.map((query) => query.topic))
-  return withRetries<ReadonlyMap<string, OffsetAnswer>>({
+  return withRetries<ReadonlyMap<string, ListOffsetsResult>>({
     what: `look up offsets of ${queries.length} partitions`,
     clock: cluster.ports.clock,
     random: cluster.ports.random,
@@ -57,70 +60,71 @@ export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
     timeoutMs: lookup.timeoutMs,
     done: lookup.done,
     attempt: (_remainingMs, done) => {
-      const open = queries.filter((query) => !answers.has(keyOf(query)))
-      const ask = (): void =>
-        askAll(lookup, open, answers, (error) => {
-          const isWhole = queries.every((query) => answers.has(keyOf(query)))
-          const problem = error ?? (isWhole ? null : new KafkaError(ErrorCode.NETWORK_EXCEPTION))
-          done(problem, problem === null ? answers : null)
+      const remaining = queries.filter((query) => !results.has(keyOf(query)))
+      const send = (): void =>
+        sendToLeaders(lookup, remaining, results, (error) => {
+          const isComplete = queries.every((query) => results.has(keyOf(query)))
+          const failure = error ?? (isComplete ? null : new KafkaError(ErrorCode.NETWORK_EXCEPTION))
+          done(failure, failure === null ? results : null)
         })
-      whenTold(lookup, open, ask)
+      awaitMetadata(lookup, remaining, send)
     },
   })
 }
 
 /** Waits briefly for a new topic's first metadata, to avoid failing an attempt and backing off. */
-function whenTold(
+function awaitMetadata(
   { cluster, updater }: OffsetLookup,
-  open: readonly OffsetQuery[],
-  ask: () => void,
+  remaining: readonly OffsetQuery[],
+  send: () => void,
 ): void {
   const { metadata, ports, retryBackoff } = cluster
-  const isTold = (): boolean =>
-    open.every(
+  const hasMetadata = (): boolean =>
+    remaining.every(
       ({ topic }) => metadata.topic(topic) !== null || metadata.errorOf(topic) !== ErrorCode.NONE,
     )
-  if (isTold()) return ask()
+  if (hasMetadata()) return send()
   const end = (): void => {
     stop()
     ports.clock.cancel(timer)
-    ask()
+    send()
   }
   const stop = updater.onUpdate(() => {
-    if (isTold()) end()
+    if (hasMetadata()) end()
   })
   const timer = ports.clock.after(retryBackoff.baseMs, 'client.offsets.first-answer', end)
 }
 
-function askAll(
+function sendToLeaders(
   lookup: OffsetLookup,
-  open: readonly OffsetQuery[],
-  answers: Map<string, OffsetAnswer>,
+  remaining: readonly OffsetQuery[],
+  results: Map<string, ListOffsetsResult>,
   done: (error: Error | null) => void,
 ): void {
   const { metadata } = lookup.cluster
   const byLeader = new Map<BrokerId, OffsetQuery[]>()
-  let problem: Error | null = null
-  for (const query of open) {
+  let failure: Error | null = null
+  for (const query of remaining) {
     const leader = metadata.partition(query.topic, query.partition)?.leader ?? -1
-    if (leader < 0) problem = unknownLeader(lookup, query)
+    if (leader < 0) failure = unknownLeader(lookup, query)
     else byLeader.set(leader, [...(byLeader.get(leader) ?? []), query])
   }
   let pending = byLeader.size
-  const landed = (error: Error | null): void => {
+  const onResponse = (error: Error | null): void => {
     pending -= 1
-    const isWorse = error instanceof KafkaError && !error.isRetriable
-    if (error !== null && (problem === null || isWorse)) problem = error
+    const takesPrecedence = error instanceof KafkaError && !error.isRetriable
+    if (error !== null && (failure === null || takesPrecedence)) failure = error
     if (pending > 0) return
-    if (problem !== null) lookup.updater.requestUpdate()
-    done(problem)
+    if (failure !== null) lookup.updater.requestUpdate()
+    done(failure)
   }
   if (pending === 0) {
-    if (problem !== null) lookup.updater.requestUpdate()
-    lookup.cluster.ports.clock.after(0, 'client.offsets.open', () => done(problem))
+    if (failure !== null) lookup.updater.requestUpdate()
+    lookup.cluster.ports.clock.after(0, 'client.offsets.open', () => done(failure))
     return
   }
-  for (const [leader, queries] of byLeader) askLeader(lookup, leader, queries, answers, landed)
+  for (const [leader, queries] of byLeader)
+    sendToLeader(lookup, leader, queries, results, onResponse)
 }
 
 function unknownLeader(lookup: OffsetLookup, query: OffsetQuery): KafkaError {
@@ -132,11 +136,11 @@ function unknownLeader(lookup: OffsetLookup, query: OffsetQuery): KafkaError {
   return new KafkaError(which, `leader of ${keyOf(query)}`)
 }
 
-function askLeader(
+function sendToLeader(
   lookup: OffsetLookup,
   leader: BrokerId,
   queries: readonly OffsetQuery[],
-  answers: Map<string, OffsetAnswer>,
+  results: Map<string, ListOffsetsResult>,
   done: (error: Error | null) => void,
 ): void {
   const { cluster } = lookup
@@ -157,7 +161,7 @@ function askLeader(
     }),
   }
   cluster.request(leader, 'main', call, (error, response) => {
-    done(error ?? readAnswers(lookup, response, answers))
+    done(error ?? readResults(lookup, response, results))
   })
 }
 
@@ -179,35 +183,35 @@ function topicsOf(
 }
 
 /** Stores the results and returns a partition error, preferring a non-retriable one. */
-function readAnswers(
+function readResults(
   lookup: OffsetLookup,
   response: ListOffsetsResponse | null,
-  answers: Map<string, OffsetAnswer>,
+  results: Map<string, ListOffsetsResult>,
 ): KafkaError | null {
-  let problem: KafkaError | null = null
-  const given: OffsetAnswer[] = []
+  let failure: KafkaError | null = null
+  const received: ListOffsetsResult[] = []
   for (const { name, partitions } of response?.topics ?? []) {
     for (const each of partitions) {
       const key = topicPartitionKey(name, each.partitionIndex)
       if (each.errorCode !== ErrorCode.NONE) {
         const error = new KafkaError(each.errorCode, `offset of ${key}`)
-        const isWorse = problem === null || (problem.isRetriable && !error.isRetriable)
-        if (isWorse) problem = error
+        const takesPrecedence = failure === null || (failure.isRetriable && !error.isRetriable)
+        if (takesPrecedence) failure = error
         continue
       }
-      const answer = {
+      const result = {
         topic: name,
         partition: each.partitionIndex,
         offset: each.offset,
         timestampMs: Number(each.timestamp),
         leaderEpoch: each.leaderEpoch,
       }
-      answers.set(key, answer)
-      given.push(answer)
+      results.set(key, result)
+      received.push(result)
     }
   }
-  if (given.length > 0) lookup.onAnswers?.(given)
-  return problem
+  if (received.length > 0) lookup.onResults?.(received)
+  return failure
 }
 
 function keyOf({ topic, partition }: TopicPartition): string {

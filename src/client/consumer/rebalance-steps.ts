@@ -38,22 +38,22 @@ export class RebalanceSteps {
   revoke(partitions: readonly TopicPartition[], done: Done): void {
     if (partitions.length === 0) return done(null)
     const { autoCommit } = this.#options
-    const goOn = (): void => {
+    const callHook = (): void => {
       this.hooks.onRevoked(partitions, (error) => {
-        this.#keepWithout(partitions)
+        this.#unassign(partitions)
         done(error)
       })
     }
-    if (autoCommit === null) goOn()
-    else autoCommit(goOn)
+    if (autoCommit === null) callHook()
+    else autoCommit(callHook)
   }
 
   /** Does not commit, because another member may already own the partitions. */
-  lose(partitions: readonly TopicPartition[], why: Error, done: Done): void {
+  lose(partitions: readonly TopicPartition[], cause: Error, done: Done): void {
     const { cluster } = this.#options
-    cluster.emit('client.partitions-lost', { count: partitions.length, why: messageOf(why) })
+    cluster.emit('client.partitions-lost', { count: partitions.length, why: messageOf(cause) })
     this.hooks.onLost(partitions, (error) => {
-      this.#keepWithout(partitions)
+      this.#unassign(partitions)
       done(error)
     })
   }
@@ -66,7 +66,7 @@ export class RebalanceSteps {
     this.hooks.onAssigned(added, done)
   }
 
-  #keepWithout(partitions: readonly TopicPartition[]): void {
+  #unassign(partitions: readonly TopicPartition[]): void {
     const { subscription } = this.#options
     subscription.assign(without(subscription.assigned, partitions))
   }

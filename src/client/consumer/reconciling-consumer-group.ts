@@ -52,7 +52,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
       identity: () => this.#member.identity,
       readsAsMember: true,
       needsMembership: () => subscription.isGroup,
-      onRefused: (error) => this.#member.onCommitError(error),
+      onCommitError: (error) => this.#member.onCommitError(error),
     })
   }
 
@@ -68,7 +68,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     return this.#member.epoch
   }
 
-  get isSettled(): boolean {
+  get isStable(): boolean {
     return this.#member.state === 'member'
   }
 
@@ -85,7 +85,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     const { kind } = this.#options.subscription.mode
     // Assignments carry topic IDs, so resolving those of a broker-side pattern needs all topics.
     updater.trackAll(kind === 'pattern' || kind === 'regex')
-    this.#topics = this.#wantedTopics()
+    this.#topics = this.#subscribedTopics()
     updater.track(this.#topics)
     this.#member.resubscribe()
     this.#options.onProgress()
@@ -95,11 +95,11 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     if (this.#steps.isRunning) return false
     const { subscription } = this.#options
     if (this.#lostBy !== null) {
-      const why = this.#lostBy
+      const cause = this.#lostBy
       this.#lostBy = null
       const partitions = without(subscription.assigned, [])
       if (partitions.length > 0) {
-        this.#steps.run((done) => this.#steps.lose(partitions, why, done))
+        this.#steps.run((done) => this.#steps.lose(partitions, cause, done))
         return false
       }
     }
@@ -120,7 +120,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
   }
 
   onMetadata(): void {
-    const topics = this.#wantedTopics()
+    const topics = this.#subscribedTopics()
     if (topics.join() === this.#topics.join()) return
     this.#topics = topics
     this.#options.updater.track(topics)
@@ -158,7 +158,7 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     return mode.kind === 'regex' ? mode.regex : null
   }
 
-  #wantedTopics(): readonly string[] {
+  #subscribedTopics(): readonly string[] {
     const { subscription, cluster, excludesInternalTopics } = this.#options
     return subscribedTopics(subscription.mode, cluster.metadata, excludesInternalTopics)
   }
@@ -169,12 +169,12 @@ export class ReconcilingConsumerGroup implements ConsumerGroup {
     const target = this.#member.target ?? []
     const { membership } = this.#member
     const revoked = without(subscription.assigned, target)
-    this.#steps.revoke(revoked, (refused) => {
-      if (membership !== this.#member.membership) return done(refused)
+    this.#steps.revoke(revoked, (revokeError) => {
+      if (membership !== this.#member.membership) return done(revokeError)
       const added = without(target, subscription.assigned)
       this.#steps.assign(target, added, (error) => {
         if (membership === this.#member.membership) this.#member.acknowledge(target)
-        done(refused ?? error)
+        done(revokeError ?? error)
       })
     })
   }

@@ -21,13 +21,13 @@ import { backoffMs } from '../retry.ts'
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 /** The epoch with which a static member leaves temporarily (KIP-848). */
-const LEAVE_FOR_A_WHILE_EPOCH = -2
+const STATIC_LEAVE_EPOCH = -2
 const NO_EPOCH = -1
 /** The first version that supports RE2 subscriptions. */
 const REGEX_VERSION = 1
 
 /** Errors that fence the member. It may rejoin with the same member ID. */
-const FENCES: ReadonlySet<number> = new Set([
+const FENCING_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.FENCED_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
 ])
@@ -72,7 +72,7 @@ export class ReconcilingMember {
   #state: State = 'unjoined'
   #epoch = NO_EPOCH
   /** The last assignment from the coordinator, by topic ID. */
-  #wanted: Assignment | null = null
+  #assignment: Assignment | null = null
   #owned: readonly TopicPartition[] = []
   /** The IDs of all topics ever assigned, because stale metadata may omit an owned topic. */
   readonly #topicIds = new Map<string, Uuid>()
@@ -88,7 +88,7 @@ export class ReconcilingMember {
     const { cluster, updater, coordinator } = options
     this.memberId = randomUuid((count) => cluster.ports.random.bytes(count))
     this.#fields = new HeartbeatFields({ ...options, groupId: coordinator.key })
-    this.#stopListening = updater.onUpdate(() => this.#tellTarget())
+    this.#stopListening = updater.onUpdate(() => this.#notifyTarget())
   }
 
   get state(): State {
@@ -112,20 +112,20 @@ export class ReconcilingMember {
 
   /** The assignment to reconcile, or null if there is none. Omits unresolved topic IDs. */
   get target(): readonly TopicPartition[] | null {
-    if (this.#wanted === null) return null
-    const wanted = this.#resolve(this.#wanted)
-    return this.#hasAcknowledged && isSame(wanted, this.#owned) ? null : wanted
+    if (this.#assignment === null) return null
+    const resolved = this.#resolve(this.#assignment)
+    return this.#hasAcknowledged && isSame(resolved, this.#owned) ? null : resolved
   }
 
   join(): void {
     assert(this.#state === 'unjoined', 'a member joins once')
     this.#state = 'joining'
-    this.#beat()
+    this.#sendHeartbeat()
   }
 
   /** Sends a changed subscription to the coordinator immediately. */
   resubscribe(): void {
-    if (this.#state === 'member') this.#beat()
+    if (this.#state === 'member') this.#sendHeartbeat()
   }
 
   /** Reports the partitions that the member owns after reconciling `target`. */
@@ -133,19 +133,19 @@ export class ReconcilingMember {
     if (this.#state !== 'member') return
     this.#owned = owned
     this.#hasAcknowledged = true
-    this.#beat()
+    this.#sendHeartbeat()
   }
 
   /** Leaves the group. A static member leaves only temporarily. */
   leave(done: (error: Error | null) => void): void {
     const { cluster, coordinator, groupInstanceId } = this.#options
-    const wasOutside = this.#state === 'unjoined' || this.#state === 'closed'
+    const wasUnjoined = this.#state === 'unjoined' || this.#state === 'closed'
     this.#reset()
-    if (wasOutside) {
+    if (wasUnjoined) {
       cluster.ports.clock.after(0, 'client.group.left', () => done(null))
       return
     }
-    const memberEpoch = groupInstanceId === null ? LEAVE_EPOCH : LEAVE_FOR_A_WHILE_EPOCH
+    const memberEpoch = groupInstanceId === null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH
     const { memberId } = this
     const call = {
       api: consumerGroupHeartbeatApi,
@@ -173,11 +173,11 @@ export class ReconcilingMember {
   /** Handles an OffsetCommit error that shows that the member was fenced. */
   onCommitError(error: Error): void {
     if (this.#state !== 'member' || !(error instanceof KafkaError)) return
-    if (FENCES.has(error.errorCode)) this.#onFenced(error)
+    if (FENCING_ERRORS.has(error.errorCode)) this.#onFenced(error)
   }
 
   /** Sends a heartbeat now, or as soon as the one in flight completes. */
-  #beat(): void {
+  #sendHeartbeat(): void {
     this.#cancelTimer()
     this.#isDue = this.#isInFlight
     if (this.#isInFlight) return
@@ -202,14 +202,14 @@ export class ReconcilingMember {
     coordinator.request(call, (error, response) => {
       if (membership !== this.#membership) return
       this.#isInFlight = false
-      const problem =
+      const failure =
         error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage ?? null)
-      if (problem !== null || response === null) this.#onError(problem)
-      else this.#onAnswer(response)
+      if (failure !== null || response === null) this.#onError(failure)
+      else this.#onResponse(response)
     })
   }
 
-  #onAnswer(response: ConsumerGroupHeartbeatResponse): void {
+  #onResponse(response: ConsumerGroupHeartbeatResponse): void {
     const { cluster, coordinator } = this.#options
     const { memberEpoch, heartbeatIntervalMs, assignment } = response
     if (this.#state === 'joining') {
@@ -219,23 +219,23 @@ export class ReconcilingMember {
     }
     this.#failures = 0
     this.#epoch = memberEpoch
-    if (assignment !== null) this.#wanted = assignment.topicPartitions
-    if (this.#isDue) this.#beat()
+    if (assignment !== null) this.#assignment = assignment.topicPartitions
+    if (this.#isDue) this.#sendHeartbeat()
     else this.#schedule(heartbeatIntervalMs)
-    this.#tellTarget()
+    this.#notifyTarget()
   }
 
   #onError(error: Error | null): void {
     const { cluster } = this.#options
-    const problem = error ?? new ConnectionError('no answer')
+    const failure = error ?? new ConnectionError('no answer')
     // The coordinator may not have processed the request, so resend all fields.
-    this.#fields.forget()
-    const code = problem instanceof KafkaError ? problem.errorCode : ErrorCode.NONE
-    if (FENCES.has(code)) return this.#onFenced(problem)
-    const isPassing = needsCoordinator(code) || code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-    if (!isPassing && !isRetriableError(problem)) {
+    this.#fields.reset()
+    const code = failure instanceof KafkaError ? failure.errorCode : ErrorCode.NONE
+    if (FENCING_ERRORS.has(code)) return this.#onFenced(failure)
+    const isTransient = needsCoordinator(code) || code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+    if (!isTransient && !isRetriableError(failure)) {
       this.#reset()
-      return this.#options.handler.onFailed(problem)
+      return this.#options.handler.onFailed(failure)
     }
     this.#failures += 1
     const delayMs = backoffMs(this.#failures, cluster.retryBackoff, cluster.ports.random)
@@ -250,12 +250,12 @@ export class ReconcilingMember {
     handler.onLost(error)
   }
 
-  #tellTarget(): void {
-    if (this.#state !== 'member' || this.#wanted === null) return
+  #notifyTarget(): void {
+    if (this.#state !== 'member' || this.#assignment === null) return
     const { cluster, updater } = this.#options
     const isMissing = ({ topicId }: Assignment[number]): boolean =>
       cluster.metadata.topicName(topicId) === null
-    if (this.#wanted.some(isMissing)) updater.requestUpdate()
+    if (this.#assignment.some(isMissing)) updater.requestUpdate()
     if (this.target !== null) this.#options.handler.onTarget()
   }
 
@@ -286,16 +286,16 @@ export class ReconcilingMember {
     this.#cancelTimer()
     this.#timer = this.#options.cluster.ports.clock.after(delayMs, 'client.group.heartbeat', () => {
       this.#timer = null
-      this.#beat()
+      this.#sendHeartbeat()
     })
   }
 
   #reset(): void {
     this.#membership += 1
     this.#cancelTimer()
-    this.#fields.forget()
+    this.#fields.reset()
     this.#epoch = NO_EPOCH
-    this.#wanted = null
+    this.#assignment = null
     this.#owned = []
     this.#hasAcknowledged = false
     this.#isInFlight = false

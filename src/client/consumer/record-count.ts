@@ -4,7 +4,7 @@ import type { TopicPartition } from '../../base/topic-partition.ts'
 import { fetchApi, type FetchResponse } from '../../wire/messages/01-fetch.ts'
 import type { AdminChannel } from '../admin/admin-channel.ts'
 import { FetchedData } from './fetched-data.ts'
-import { askLeaders } from '../admin/leader-calls.ts'
+import { requestFromLeaders } from '../admin/leader-calls.ts'
 
 const READ_COMMITTED = 1
 const LAST_VERSION_WITH_NAMES = 12
@@ -61,7 +61,7 @@ async function fetchFrom(
   { topic, partition }: TopicPartition,
   fetchOffset: Offset,
 ): Promise<FetchResponse['responses'][number]['partitions'][number]> {
-  const outcomes = await askLeaders({
+  const outcomes = await requestFromLeaders({
     channel,
     what: 'count records',
     items: [{ topic, partition }],

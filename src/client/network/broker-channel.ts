@@ -106,8 +106,8 @@ export class BrokerChannel {
     this.#whenReady(call.api.name, call.timeoutMs, (error, versions) => {
       if (error !== null || versions === null) return done(error)
       const version = versions.choose(call.api, call.limits)
-      const problem = version instanceof KafkaError ? version : this.#sendOneWay(call, version)
-      this.#options.clock.after(0, 'client.one-way', () => done(problem))
+      const failure = version instanceof KafkaError ? version : this.#sendOneWay(call, version)
+      this.#options.clock.after(0, 'client.one-way', () => done(failure))
     })
   }
 
@@ -116,21 +116,21 @@ export class BrokerChannel {
   }
 
   #sendOneWay<Req, Res>(call: Call<Req, Res>, version: number): Error | null {
-    const isTaken = this.#connection.requestOneWay(call.api, version, call.body(version))
-    return isTaken ? null : new ConnectionError(`${call.api.name} was not sent`)
+    const isQueued = this.#connection.requestOneWay(call.api, version, call.body(version))
+    return isQueued ? null : new ConnectionError(`${call.api.name} was not sent`)
   }
 
   #whenReady(
     name: string,
     timeoutMs: number,
-    go: (error: Error | null, versions: ApiVersions | null, remainingMs: number) => void,
+    proceed: (error: Error | null, versions: ApiVersions | null, remainingMs: number) => void,
   ): void {
-    if (this.#versions !== null) return go(null, this.#versions, timeoutMs)
+    if (this.#versions !== null) return proceed(null, this.#versions, timeoutMs)
     const { clock, address } = this.#options
     const deadlineMs = clock.monoMs() + timeoutMs
     const waiting: WaitingCall = {
-      start: () => go(null, this.#versions, Math.max(1, deadlineMs - clock.monoMs())),
-      fail: (error) => go(error, null, 0),
+      start: () => proceed(null, this.#versions, Math.max(1, deadlineMs - clock.monoMs())),
+      fail: (error) => proceed(error, null, 0),
       timer: clock.after(timeoutMs, `client.${name}.timeout`, () => {
         this.#waiting = this.#waiting.filter((each) => each !== waiting)
         const where = `${address.host}:${address.port}`
@@ -175,8 +175,8 @@ export class BrokerChannel {
   }
 
   #failAll(error: Error | null): void {
-    const problem = error ?? new ConnectionError('the broker gave no versions')
-    for (const waiting of this.#takeWaiting()) waiting.fail(problem)
+    const failure = error ?? new ConnectionError('the broker gave no versions')
+    for (const waiting of this.#takeWaiting()) waiting.fail(failure)
   }
 
   #takeWaiting(): readonly WaitingCall[] {

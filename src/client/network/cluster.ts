@@ -101,7 +101,7 @@ export class Cluster {
   }
 
   /** Adds a broker named by a FindCoordinator, Produce or Fetch response. */
-  learn(node: ClusterNode): void {
+  addNode(node: ClusterNode): void {
     if (!this.metadata.nodes.has(node.id)) this.metadata.learnNodes([node])
   }
 
@@ -214,7 +214,7 @@ export class Cluster {
       requestTimeoutMs: this.requestTimeoutMs,
       onReady: () => {
         peer.failures = 0
-        this.#learnFeatures(channel.versions)
+        this.#updateFeatures(channel.versions)
         this.emit('client.connected', { broker: id, address: `${host}:${port}`, lane })
       },
       onClosed: (error) => this.#onClosed(peer, lane, error),
@@ -223,7 +223,7 @@ export class Cluster {
     return channel
   }
 
-  #learnFeatures(versions: ApiVersions | null): void {
+  #updateFeatures(versions: ApiVersions | null): void {
     const known = this.#features?.featuresEpoch ?? -Infinity
     if (versions !== null && versions.featuresEpoch >= known) this.#features = versions
   }

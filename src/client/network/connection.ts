@@ -62,7 +62,7 @@ export class ClientConnection {
   readonly address: Address
   readonly #options: ClientConnectionOptions
   readonly #clock: Clock
-  readonly #cutter: FrameCutter
+  readonly #decoder: FrameCutter
   readonly #maxInFlight: number
   readonly #maxQueued: number
   #state: ConnectionState = 'idle'
@@ -84,7 +84,7 @@ export class ClientConnection {
     this.#maxQueued = options.maxQueued ?? DEFAULT_MAX_QUEUED
     assert(this.#maxInFlight >= 1, 'maxInFlight is at least 1')
     assert(this.#maxQueued >= 1, 'maxQueued is at least 1')
-    this.#cutter = new FrameCutter(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
+    this.#decoder = new FrameCutter(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
       this.#onFrame(frame),
     )
   }
@@ -110,15 +110,15 @@ export class ClientConnection {
     timeoutMs: number,
     done: ResponseCallback<Res>,
   ): void {
-    const refusal = this.#refusal(api.name)
-    if (refusal !== null) return this.#later(() => done(refusal, null))
+    const rejection = this.#checkCanSend(api.name)
+    if (rejection !== null) return this.#later(() => done(rejection, null))
     const correlationId = this.#nextCorrelationId()
     let chunks: readonly Buffer[]
     try {
       chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
     } catch (error) {
-      const problem = error instanceof Error ? error : new WireError(messageOf(error))
-      return this.#later(() => done(problem, null))
+      const failure = error instanceof Error ? error : new WireError(messageOf(error))
+      return this.#later(() => done(failure, null))
     }
     const deadlineMs = this.#clock.monoMs() + Math.max(0, timeoutMs)
     const finish = done as (error: Error | null, response: unknown) => void
@@ -131,7 +131,7 @@ export class ClientConnection {
    * closed or the queue is full. Throws `WireError` if the request cannot be encoded.
    */
   requestOneWay<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): boolean {
-    if (this.#refusal(api.name) !== null) return false
+    if (this.#checkCanSend(api.name) !== null) return false
     const correlationId = this.#nextCorrelationId()
     const chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
     const never = { timeoutMs: Infinity, deadlineMs: Infinity }
@@ -182,21 +182,21 @@ export class ClientConnection {
   #onClose(error: Error | null): void {
     if (this.#state === 'closed') return
     const why = error === null ? 'the other side closed it' : messageOf(error)
-    const problem = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
+    const failure = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
       cause: error,
     })
     // A broker rejects a request by closing the connection normally.
     const isClean = error === null && this.#inFlight.length === 0
-    this.#end(isClean ? null : problem, problem)
+    this.#end(isClean ? null : failure, failure)
   }
 
   #onData(bytes: Buffer): void {
     if (this.#state === 'closed') return
     try {
-      this.#cutter.push(bytes)
+      this.#decoder.push(bytes)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      this.#fail(badAnswer(this.#name(), error))
+      this.#fail(invalidResponseError(this.#name(), error))
     }
   }
 
@@ -213,12 +213,12 @@ export class ClientConnection {
     this.#inFlight.shift()
     let response: unknown
     try {
-      response = decodeAnswer(pending.api, pending.version, frame)
+      response = decodeResponseBody(pending.api, pending.version, frame)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      const problem = new WireError(`answer to ${pending.api.name} is unreadable: ${error.message}`)
-      this.#fail(badAnswer(this.#name(), problem))
-      pending.finish?.(problem, null)
+      const failure = new WireError(`answer to ${pending.api.name} is unreadable: ${error.message}`)
+      this.#fail(invalidResponseError(this.#name(), failure))
+      pending.finish?.(failure, null)
       return
     }
     pending.finish?.(null, response)
@@ -262,7 +262,7 @@ export class ClientConnection {
   }
 
   #onTimeout(pending: Pending): void {
-    const problem = new TimeoutError(
+    const failure = new TimeoutError(
       `${this.#name()} did not answer ${pending.api.name} within ${pending.timeoutMs} ms`,
     )
     const waiting = this.#queued.indexOf(pending)
@@ -270,9 +270,9 @@ export class ClientConnection {
       this.#queued.splice(waiting, 1)
     } else {
       this.#inFlight.splice(this.#inFlight.indexOf(pending), 1)
-      this.#fail(new ConnectionError(`connection dropped: ${problem.message}`))
+      this.#fail(new ConnectionError(`connection dropped: ${failure.message}`))
     }
-    pending.finish?.(problem, null)
+    pending.finish?.(failure, null)
   }
 
   #writeQueued(): void {
@@ -289,10 +289,10 @@ export class ClientConnection {
     }
   }
 
-  #fail(problem: ConnectionError): void {
+  #fail(failure: ConnectionError): void {
     if (this.#state === 'closed') return
     this.#connection?.destroy()
-    this.#end(problem, problem)
+    this.#end(failure, failure)
   }
 
   #end(error: Error | null, pendingError: ConnectionError): void {
@@ -307,7 +307,7 @@ export class ClientConnection {
     for (const each of pending) each.finish?.(pendingError, null)
   }
 
-  #refusal(name: string): ConnectionError | null {
+  #checkCanSend(name: string): ConnectionError | null {
     if (this.#state === 'closed') {
       return new ConnectionError(`connection to ${this.#name()} is closed, ${name} was not sent`)
     }
@@ -343,7 +343,7 @@ export class ClientConnection {
 }
 
 /** A broker rejects an unsupported ApiVersions version with a v0 response (KIP-511). */
-function decodeAnswer<Req, Res>(api: Api<Req, Res>, version: number, frame: Buffer): Res {
+function decodeResponseBody<Req, Res>(api: Api<Req, Res>, version: number, frame: Buffer): Res {
   const isFallback =
     api.key === API_VERSIONS_KEY &&
     frame.length >= CORRELATION_ID_BYTES + 2 &&
@@ -351,11 +351,11 @@ function decodeAnswer<Req, Res>(api: Api<Req, Res>, version: number, frame: Buff
   return decodeResponse(api, isFallback ? 0 : version, frame).body
 }
 
-function badAnswer(name: string, error: WireError): ConnectionError {
+function invalidResponseError(name: string, error: WireError): ConnectionError {
   return new ConnectionError(`connection to ${name} dropped: ${error.message}`, { cause: error })
 }
 
-export interface MovingConnectionOptions {
+export interface SwitchableConnectionOptions {
   readonly network: Network
   readonly clock: Clock
   readonly clientId: string
@@ -363,10 +363,10 @@ export interface MovingConnectionOptions {
 
 /** Keeps one lazily opened connection to a target that can move, such as the active controller. */
 export class MovingConnection {
-  readonly #options: MovingConnectionOptions
+  readonly #options: SwitchableConnectionOptions
   #current: ClientConnection | null = null
 
-  constructor(options: MovingConnectionOptions) {
+  constructor(options: SwitchableConnectionOptions) {
     this.#options = options
   }
 

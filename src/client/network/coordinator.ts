@@ -96,7 +96,7 @@ export class Coordinator {
     if (found.errorCode !== ErrorCode.NONE) {
       return new KafkaError(found.errorCode, found.errorMessage)
     }
-    this.#cluster.learn({ id: found.nodeId, host: found.host, port: found.port, rack: null })
+    this.#cluster.addNode({ id: found.nodeId, host: found.host, port: found.port, rack: null })
     this.#cluster.emit('client.coordinator-found', { key: this.key, broker: found.nodeId })
     return found.nodeId
   }

@@ -38,7 +38,7 @@ export class MetadataUpdater {
   #waiters: TopicWaiter[] = []
   #refreshWaiters: RefreshWaiter[] = []
   #sentCount = 0
-  #wantsAll = false
+  #tracksAllTopics = false
   #isInFlight = false
   #isStale = false
   /** Whether to skip the backoff, because a refresh was requested while a request was in flight. */
@@ -77,10 +77,10 @@ export class MetadataUpdater {
   }
 
   /** Makes every refresh request all topics, for pattern subscriptions. */
-  trackAll(isWanted: boolean): void {
-    if (this.#wantsAll === isWanted) return
-    this.#wantsAll = isWanted
-    if (isWanted) this.#refreshNow()
+  trackAll(isEnabled: boolean): void {
+    if (this.#tracksAllTopics === isEnabled) return
+    this.#tracksAllTopics = isEnabled
+    if (isEnabled) this.#refreshNow()
   }
 
   /** Refreshes now, and calls `done` once a request sent after this call has updated the cache. */
@@ -117,7 +117,7 @@ export class MetadataUpdater {
     }
     this.#waiters.push(waiter)
     if (this.#topicFor(waiter) !== null) {
-      clock.after(0, 'client.topic.known', () => this.#serveWaiters())
+      clock.after(0, 'client.topic.known', () => this.#completeWaiters())
     } else if (this.#tracked.has(topic)) this.requestUpdate()
     else this.track([topic])
   }
@@ -162,7 +162,7 @@ export class MetadataUpdater {
     this.#isStale = false
     this.#isUrgent = false
     this.#sentCount += 1
-    const isFull = this.#wantsAll
+    const isFull = this.#tracksAllTopics
     const topics = [...this.#tracked].map((name) => ({ name, topicId: ZERO_UUID }))
     const { allowAutoTopicCreation } = this.#options
     this.#cluster.request(
@@ -177,35 +177,35 @@ export class MetadataUpdater {
           ...(version >= 4 ? { allowAutoTopicCreation: allowAutoTopicCreation && !isFull } : {}),
         }),
       },
-      (error, response) => this.#onAnswer(error, response, isFull),
+      (error, response) => this.#onResponse(error, response, isFull),
     )
   }
 
-  #onAnswer(error: Error | null, response: MetadataResponse | null, isFull: boolean): void {
+  #onResponse(error: Error | null, response: MetadataResponse | null, isFull: boolean): void {
     this.#isInFlight = false
     if (this.#isClosed) return
-    const problem = error ?? problemIn(response)
-    if (problem !== null || response === null) {
-      this.#onFailure(problem)
+    const failure = error ?? topLevelError(response)
+    if (failure !== null || response === null) {
+      this.#onFailure(failure)
     } else {
       this.#failingSinceMs = null
       this.#cluster.metadata.apply(response, isFull)
       this.#cluster.dropUnknownPeers()
-      this.#tellProblems(response)
-      this.#serveWaiters()
-      this.#serveRefreshes()
-      const isOpen = this.#waiters.length > 0 || this.#hasLeaderlessTopic()
-      this.#failures = isOpen ? this.#failures + 1 : 0
-      this.#isStale ||= isOpen
+      this.#emitTopicErrors(response)
+      this.#completeWaiters()
+      this.#completeRefreshes()
+      const isIncomplete = this.#waiters.length > 0 || this.#hasLeaderlessTopic()
+      this.#failures = isIncomplete ? this.#failures + 1 : 0
+      this.#isStale ||= isIncomplete
       for (const listener of [...this.#listeners]) listener()
     }
     if (this.#isInFlight || this.#isClosed) return
-    if (this.#isUrgent && problem === null) this.#send()
+    if (this.#isUrgent && failure === null) this.#send()
     else if (this.#isStale) this.#schedule()
     else this.#scheduleMaxAge()
   }
 
-  #tellProblems({ topics }: MetadataResponse): void {
+  #emitTopicErrors({ topics }: MetadataResponse): void {
     const failed = topics.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     if (failed.length === 0) return
     const each = failed.map(({ name, errorCode }) => `${name}=${errorName(errorCode)}`)
@@ -219,11 +219,11 @@ export class MetadataUpdater {
     this.#isStale = true
     this.#failingSinceMs ??= nowMs
     const triggerMs = this.#cluster.config.long('metadata.recovery.rebootstrap.trigger.ms')
-    const isAsked =
+    const isRequired =
       error instanceof KafkaError && error.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED
-    if (isAsked || nowMs - this.#failingSinceMs > triggerMs) {
+    if (isRequired || nowMs - this.#failingSinceMs > triggerMs) {
       this.#failingSinceMs = null
-      this.#cluster.rebootstrap(isAsked ? 'the broker asked for it' : 'no metadata for too long')
+      this.#cluster.rebootstrap(isRequired ? 'the broker asked for it' : 'no metadata for too long')
     }
   }
 
@@ -238,7 +238,7 @@ export class MetadataUpdater {
     })
   }
 
-  #serveWaiters(): void {
+  #completeWaiters(): void {
     const { metadata, ports } = this.#cluster
     const waiters = this.#waiters
     this.#waiters = []
@@ -256,12 +256,12 @@ export class MetadataUpdater {
     }
   }
 
-  #serveRefreshes(): void {
-    const isServed = (waiter: RefreshWaiter): boolean => waiter.after < this.#sentCount
-    const served = this.#refreshWaiters.filter(isServed)
-    this.#refreshWaiters = this.#refreshWaiters.filter((waiter) => !isServed(waiter))
+  #completeRefreshes(): void {
+    const isComplete = (waiter: RefreshWaiter): boolean => waiter.after < this.#sentCount
+    const completed = this.#refreshWaiters.filter(isComplete)
+    this.#refreshWaiters = this.#refreshWaiters.filter((waiter) => !isComplete(waiter))
     if (this.#refreshWaiters.length > 0) this.#isStale = true
-    for (const waiter of served) waiter.done()
+    for (const waiter of completed) waiter.done()
   }
 
   #topicFor(waiter: TopicWaiter): TopicMetadata | null {
@@ -300,7 +300,7 @@ export class MetadataUpdater {
   }
 }
 
-function problemIn(response: MetadataResponse | null): KafkaError | null {
+function topLevelError(response: MetadataResponse | null): KafkaError | null {
   if (response === null || response.errorCode === ErrorCode.NONE) return null
   return new KafkaError(response.errorCode)
 }

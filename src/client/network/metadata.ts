@@ -192,15 +192,16 @@ export class Metadata {
   }
 }
 
-function newer(old: PartitionMetadata | undefined, given: WirePartition): PartitionMetadata {
-  if (old !== undefined && given.leaderEpoch >= 0 && given.leaderEpoch < old.leaderEpoch) return old
+function newer(old: PartitionMetadata | undefined, received: WirePartition): PartitionMetadata {
+  if (old !== undefined && received.leaderEpoch >= 0 && received.leaderEpoch < old.leaderEpoch)
+    return old
   return {
-    partition: given.partitionIndex,
-    leader: given.leaderId,
-    leaderEpoch: given.leaderEpoch,
-    replicas: given.replicaNodes,
-    isr: given.isrNodes,
-    offlineReplicas: given.offlineReplicas,
-    errorCode: given.errorCode,
+    partition: received.partitionIndex,
+    leader: received.leaderId,
+    leaderEpoch: received.leaderEpoch,
+    replicas: received.replicaNodes,
+    isr: received.isrNodes,
+    offlineReplicas: received.offlineReplicas,
+    errorCode: received.errorCode,
   }
 }

@@ -18,8 +18,8 @@ export function usableVersions(
   served: ReadonlyMap<number, readonly [min: number, max: number]>,
 ): readonly UsableVersion[] {
   const known = new Map(apis.map((api) => [api.key, api]))
-  const asked = apis.filter(({ listeners }) => listeners.includes('broker'))
-  const keys = new Set([...served.keys(), ...asked.map(({ key }) => key)])
+  const brokerApis = apis.filter(({ listeners }) => listeners.includes('broker'))
+  const keys = new Set([...served.keys(), ...brokerApis.map(({ key }) => key)])
   return [...keys]
     .sort((a, b) => a - b)
     .map((key) => {

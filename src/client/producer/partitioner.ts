@@ -25,10 +25,10 @@ export class StickyPartitioner {
   }
 
   #choose(topic: TopicMetadata): number {
-    const led = topic.partitions.filter((each) => each.leader >= 0)
-    const candidates = led.length > 0 ? led : topic.partitions
-    const drawn = candidates[this.#random.below(candidates.length)]
-    const { partition } = present(drawn, `a partition of ${topic.name}`)
+    const available = topic.partitions.filter((each) => each.leader >= 0)
+    const candidates = available.length > 0 ? available : topic.partitions
+    const picked = candidates[this.#random.below(candidates.length)]
+    const { partition } = present(picked, `a partition of ${topic.name}`)
     this.#chosen.set(topic.name, partition)
     return partition
   }

@@ -6,7 +6,7 @@ import type { PreparedRecord } from './producer-record.ts'
 export type Codec = 0 | 1 | 2 | 3 | 4
 
 /** The fields that let a broker detect a duplicate batch from an idempotent producer. */
-export interface BatchStamp {
+export interface ProducerState {
   readonly producerId: ProducerId
   readonly epoch: number
   readonly baseSequence: number
@@ -26,8 +26,8 @@ export class ProducerBatch {
   readonly #records: PreparedRecord[] = []
   #sizeBytes = BATCH_HEADER_BYTES
   #isOpen = true
-  #isEnded = false
-  #stamp: BatchStamp | null = null
+  #isDone = false
+  #producerState: ProducerState | null = null
   #bytes: Buffer | null = null
   attempts = 0
   /** The broker of the last attempt, or -1 before the first. */
@@ -72,12 +72,12 @@ export class ProducerBatch {
     return this.#isOpen
   }
 
-  get isEnded(): boolean {
-    return this.#isEnded
+  get isDone(): boolean {
+    return this.#isDone
   }
 
-  get stamp(): BatchStamp | null {
-    return this.#stamp
+  get stamp(): ProducerState | null {
+    return this.#producerState
   }
 
   /** Returns false if the batch is closed, or is not empty and would exceed `limitBytes`. */
@@ -94,9 +94,9 @@ export class ProducerBatch {
   }
 
   /** After the state changes, the broker no longer recognizes the batch as a retry. */
-  setStamp(stamp: BatchStamp): void {
+  setProducerState(producerState: ProducerState): void {
     assert(!this.#isOpen, 'a batch is closed before it gets its sequence')
-    this.#stamp = stamp
+    this.#producerState = producerState
     this.#bytes = null
   }
 
@@ -107,12 +107,12 @@ export class ProducerBatch {
       records: this.#records.map((record) => record.input),
       timestampMs: this.#records[0]?.input.timestampMs ?? 0,
       codec: this.#codec,
-      ...(this.#stamp === null
+      ...(this.#producerState === null
         ? {}
         : {
-            producerId: this.#stamp.producerId,
-            producerEpoch: this.#stamp.epoch,
-            baseSequence: this.#stamp.baseSequence,
+            producerId: this.#producerState.producerId,
+            producerEpoch: this.#producerState.epoch,
+            baseSequence: this.#producerState.baseSequence,
             isTransactional: this.#isTransactional,
           }),
     })
@@ -121,7 +121,7 @@ export class ProducerBatch {
 
   /** `logAppendTimeMs` is -1 if the topic uses CreateTime. */
   complete(baseOffset: Offset, logAppendTimeMs: TimestampMs): void {
-    this.#end()
+    this.#markDone()
     const { topic, partition } = this
     for (const [index, record] of this.#records.entries()) {
       const offset = baseOffset < 0 ? -1 : baseOffset + index
@@ -132,13 +132,13 @@ export class ProducerBatch {
 
   /** `errorOf` can return a different error for each record (KIP-467). */
   fail(errorOf: (index: number) => Error): void {
-    this.#end()
+    this.#markDone()
     for (const [index, record] of this.#records.entries()) record.done(errorOf(index), null)
   }
 
-  #end(): void {
-    assert(!this.#isEnded, 'a batch ends once')
-    this.#isEnded = true
+  #markDone(): void {
+    assert(!this.#isDone, 'a batch ends once')
+    this.#isDone = true
     this.#isOpen = false
     this.#bytes = null
   }

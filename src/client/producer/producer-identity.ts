@@ -50,7 +50,7 @@ export class ProducerIdentity implements ProducerIds {
 
   /** Sends InitProducerId and returns null if there is no ID yet. */
   acquire(): ProducerIdAndEpoch | null {
-    if (this.#current === null) this.#ask()
+    if (this.#current === null) this.#requestProducerId()
     return this.#current
   }
 
@@ -76,7 +76,7 @@ export class ProducerIdentity implements ProducerIds {
     this.#pending?.cancel()
   }
 
-  #ask(): void {
+  #requestProducerId(): void {
     if (this.#pending !== null || this.#fatal !== null) return
     this.#pending = withRetries<InitProducerIdResponse>({
       what: 'get a producer id',
@@ -99,11 +99,11 @@ export class ProducerIdentity implements ProducerIds {
           done(error ?? (code === ErrorCode.NONE ? null : new KafkaError(code)), response)
         })
       },
-      done: (error, response) => this.#onAnswer(error, response),
+      done: (error, response) => this.#onResponse(error, response),
     })
   }
 
-  #onAnswer(error: Error | null, response: InitProducerIdResponse | null): void {
+  #onResponse(error: Error | null, response: InitProducerIdResponse | null): void {
     this.#pending = null
     if (error !== null) {
       this.#fatal = error

@@ -30,8 +30,8 @@ export interface ProducerIntakeOptions {
 export class ProducerIntake {
   readonly #options: ProducerIntakeOptions
   readonly #byTopic = new Map<string, Waiting[]>()
-  #forRoom: Waiting[] = []
-  #roomTimer: Timer | null = null
+  #spaceQueue: Waiting[] = []
+  #spaceTimer: Timer | null = null
   #bufferedBytes = 0
   #waitingBytes = 0
 
@@ -41,7 +41,7 @@ export class ProducerIntake {
 
   /** Whether records are waiting for buffer space. If so, batches must not linger. */
   get isFull(): boolean {
-    return this.#forRoom.length > 0
+    return this.#spaceQueue.length > 0
   }
 
   get bufferedBytes(): number {
@@ -51,19 +51,19 @@ export class ProducerIntake {
   add(record: PreparedRecord): void {
     const { bufferBytes, maxBlockMs } = this.#options
     const waiting = { record, deadlineMs: this.#nowMs() + maxBlockMs }
-    const line = this.#byTopic.get(record.topic)
-    const topic = line === undefined ? this.#topicOf(record) : null
-    if (topic !== null && this.#forRoom.length === 0 && this.#hasRoom(record)) {
+    const queue = this.#byTopic.get(record.topic)
+    const topic = queue === undefined ? this.#topicOf(record) : null
+    if (topic !== null && this.#spaceQueue.length === 0 && this.#hasSpace(record)) {
       return this.#accept(record, topic)
     }
     if (this.#waitingBytes + record.sizeBytes > bufferBytes) {
-      const text = `${this.#waitingBytes} bytes wait for room already (buffer.memory ${bufferBytes})`
-      return this.#later(record, new KafketteError('BUFFER_EXHAUSTED', text))
+      const message = `${this.#waitingBytes} bytes wait for room already (buffer.memory ${bufferBytes})`
+      return this.#later(record, new KafketteError('BUFFER_EXHAUSTED', message))
     }
     this.#waitingBytes += record.sizeBytes
-    if (topic !== null) return this.#waitForRoom(waiting)
-    if (line !== undefined) {
-      line.push(waiting)
+    if (topic !== null) return this.#waitForSpace(waiting)
+    if (queue !== undefined) {
+      queue.push(waiting)
       return
     }
     this.#byTopic.set(record.topic, [waiting])
@@ -73,22 +73,22 @@ export class ProducerIntake {
   /** Frees the buffer space of a finished batch. */
   release(bytes: number): void {
     this.#bufferedBytes -= bytes
-    this.#fillRoom()
+    this.#drainSpaceQueue()
   }
 
   /** Fails all waiting records. */
   close(error: Error): void {
-    if (this.#roomTimer !== null) this.#options.cluster.ports.clock.cancel(this.#roomTimer)
-    this.#roomTimer = null
-    const all = [...this.#byTopic.values()].flat().concat(this.#forRoom)
+    if (this.#spaceTimer !== null) this.#options.cluster.ports.clock.cancel(this.#spaceTimer)
+    this.#spaceTimer = null
+    const all = [...this.#byTopic.values()].flat().concat(this.#spaceQueue)
     this.#byTopic.clear()
-    this.#forRoom = []
+    this.#spaceQueue = []
     for (const waiting of all) this.#fail(waiting, error)
   }
 
   #topicOf(record: PreparedRecord): TopicMetadata | null {
     const topic = this.#options.cluster.metadata.topic(record.topic)
-    return topic !== null && topic.partitions.length >= leastPartitions(record) ? topic : null
+    return topic !== null && topic.partitions.length >= minPartitionCount(record) ? topic : null
   }
 
   #awaitTopic(topic: string): void {
@@ -99,75 +99,75 @@ export class ProducerIntake {
     }
     const remainingMs = Math.max(0, head.deadlineMs - this.#nowMs())
     const { updater } = this.#options
-    updater.whenTopic(topic, leastPartitions(head.record), remainingMs, (error) =>
+    updater.whenTopic(topic, minPartitionCount(head.record), remainingMs, (error) =>
       this.#onTopic(topic, error),
     )
   }
 
   #onTopic(topic: string, error: Error | null): void {
-    const line = this.#byTopic.get(topic) ?? []
+    const queue = this.#byTopic.get(topic) ?? []
     if (error !== null) {
       const isForAll = !(error instanceof TimeoutError)
-      const failed = line.filter((each) => isForAll || each.deadlineMs <= this.#nowMs())
+      const failed = queue.filter((each) => isForAll || each.deadlineMs <= this.#nowMs())
       this.#byTopic.set(
         topic,
-        line.filter((each) => !failed.includes(each)),
+        queue.filter((each) => !failed.includes(each)),
       )
       for (const waiting of failed) this.#fail(waiting, error)
     }
     const rest = this.#byTopic.get(topic) ?? []
     while (rest[0] !== undefined && this.#topicOf(rest[0].record) !== null) {
-      this.#forRoom.push(rest[0])
+      this.#spaceQueue.push(rest[0])
       rest.shift()
     }
-    this.#fillRoom()
+    this.#drainSpaceQueue()
     this.#awaitTopic(topic)
   }
 
-  #waitForRoom(waiting: Waiting): void {
-    this.#forRoom.push(waiting)
-    this.#armRoomTimer()
+  #waitForSpace(waiting: Waiting): void {
+    this.#spaceQueue.push(waiting)
+    this.#armSpaceTimer()
   }
 
-  #fillRoom(): void {
-    let head = this.#forRoom[0]
-    while (head !== undefined && this.#hasRoom(head.record)) {
-      this.#forRoom.shift()
+  #drainSpaceQueue(): void {
+    let head = this.#spaceQueue[0]
+    while (head !== undefined && this.#hasSpace(head.record)) {
+      this.#spaceQueue.shift()
       this.#waitingBytes -= head.record.sizeBytes
       const topic = this.#options.cluster.metadata.topic(head.record.topic)
-      if (topic === null || topic.partitions.length < leastPartitions(head.record)) {
+      if (topic === null || topic.partitions.length < minPartitionCount(head.record)) {
         head.record.done(new KafkaError(3, `topic "${head.record.topic}" was deleted`), null)
       } else this.#accept(head.record, topic)
-      head = this.#forRoom[0]
+      head = this.#spaceQueue[0]
     }
-    this.#armRoomTimer()
+    this.#armSpaceTimer()
   }
 
-  #armRoomTimer(): void {
+  #armSpaceTimer(): void {
     const { clock } = this.#options.cluster.ports
-    const head = this.#forRoom[0]
+    const head = this.#spaceQueue[0]
     if (head === undefined) {
-      if (this.#roomTimer !== null) clock.cancel(this.#roomTimer)
-      this.#roomTimer = null
-    } else if (this.#roomTimer === null) {
+      if (this.#spaceTimer !== null) clock.cancel(this.#spaceTimer)
+      this.#spaceTimer = null
+    } else if (this.#spaceTimer === null) {
       const delayMs = Math.max(0, head.deadlineMs - this.#nowMs())
-      this.#roomTimer = clock.after(delayMs, 'client.buffer.timeout', () => this.#onRoomTimeout())
+      this.#spaceTimer = clock.after(delayMs, 'client.buffer.timeout', () => this.#onSpaceTimeout())
     }
   }
 
-  #onRoomTimeout(): void {
-    this.#roomTimer = null
+  #onSpaceTimeout(): void {
+    this.#spaceTimer = null
     const { bufferBytes, maxBlockMs } = this.#options
     const nowMs = this.#nowMs()
-    const text = `no room in the buffer of ${bufferBytes} bytes within ${maxBlockMs} ms`
-    const isOver = (each: Waiting): boolean => each.deadlineMs <= nowMs
-    const failed = this.#forRoom.filter(isOver)
-    this.#forRoom = this.#forRoom.filter((each) => !isOver(each))
-    for (const waiting of failed) this.#fail(waiting, new TimeoutError(text))
-    this.#fillRoom()
+    const message = `no room in the buffer of ${bufferBytes} bytes within ${maxBlockMs} ms`
+    const isExpired = (each: Waiting): boolean => each.deadlineMs <= nowMs
+    const failed = this.#spaceQueue.filter(isExpired)
+    this.#spaceQueue = this.#spaceQueue.filter((each) => !isExpired(each))
+    for (const waiting of failed) this.#fail(waiting, new TimeoutError(message))
+    this.#drainSpaceQueue()
   }
 
-  #hasRoom(record: PreparedRecord): boolean {
+  #hasSpace(record: PreparedRecord): boolean {
     return (
       this.#bufferedBytes === 0 ||
       this.#bufferedBytes + record.sizeBytes <= this.#options.bufferBytes
@@ -193,6 +193,6 @@ export class ProducerIntake {
   }
 }
 
-function leastPartitions(record: PreparedRecord): number {
+function minPartitionCount(record: PreparedRecord): number {
   return (record.partition ?? 0) + 1
 }

@@ -9,7 +9,7 @@ const SEQUENCE_LIMIT = 2 ** 31
 /** A broker retains the last five batches of each producer in a partition. */
 const MAX_IDEMPOTENT_IN_FLIGHT = 5
 
-export type Verdict = 'retry' | 'fail'
+export type RetryDecision = 'retry' | 'fail'
 
 /**
  * The batches of one partition, each list in order: unsent in `#queue`, sent in `#inFlight`, and
@@ -33,7 +33,7 @@ export class ProducerPartition {
   /** Whether a batch with a sequence number failed, possibly without being written. */
   #hasGap = false
   /** Whether the batches in `#retry` need a new epoch and sequence numbers because of a gap. */
-  #needsNewStamps = false
+  #needsNewSequences = false
 
   /** `identity` is null if the producer is not idempotent. */
   constructor(topic: string, partition: number, identity: ProducerIds | null) {
@@ -57,8 +57,8 @@ export class ProducerPartition {
     last?.close()
     const batch = newBatch(this.#nextOrdinal)
     this.#nextOrdinal += 1
-    const isTaken = batch.tryAppend(record, limitBytes)
-    assert(isTaken, 'an empty batch takes any record')
+    const isAppended = batch.tryAppend(record, limitBytes)
+    assert(isAppended, 'an empty batch takes any record')
     this.#queue.push(batch)
     return batch
   }
@@ -81,7 +81,7 @@ export class ProducerPartition {
    * accepts any sequence, so if a later batch reached it first, it would always reject the retry of
    * the earlier one.
    */
-  mayGoTo(broker: BrokerId): boolean {
+  canSendTo(broker: BrokerId): boolean {
     return this.#identity === null || this.#inFlight.every(({ sentTo }) => sentTo === broker)
   }
 
@@ -96,7 +96,7 @@ export class ProducerPartition {
   nextDeadlineMs(): number {
     let earliest = Infinity
     for (const batch of [this.#queue[0], ...this.#retry, ...this.#inFlight]) {
-      if (batch !== undefined && !batch.isEnded) earliest = Math.min(earliest, batch.deadlineMs)
+      if (batch !== undefined && !batch.isDone) earliest = Math.min(earliest, batch.deadlineMs)
     }
     return earliest
   }
@@ -106,13 +106,13 @@ export class ProducerPartition {
    */
   take(batch: ProducerBatch, broker: BrokerId): boolean {
     if (batch === this.#retry[0]) {
-      if (this.#needsNewStamps && !this.#restampRetries()) return false
+      if (this.#needsNewSequences && !this.#resequenceRetries()) return false
       this.#retry.shift()
     } else {
       assert(batch === this.#queue[0], 'the head is sent first')
       if (this.#identity !== null && !this.#prepareId()) return false
       batch.close()
-      if (this.#identity !== null) this.#stamp(batch)
+      if (this.#identity !== null) this.#assignSequence(batch)
       this.#queue.shift()
     }
     batch.attempts += 1
@@ -122,20 +122,20 @@ export class ProducerPartition {
   }
 
   /** Called when a batch was written, even if it has already expired. */
-  onStored(batch: ProducerBatch): void {
-    this.#land(batch)
+  onWritten(batch: ProducerBatch): void {
+    this.#removeInFlight(batch)
   }
 
   /** Decides whether to retry a batch that was rejected or got no response. */
-  judge(batch: ProducerBatch, errorCode: number, isRetriable: boolean): Verdict {
-    if (batch.isEnded || batch.stamp === null) return isRetriable ? 'retry' : 'fail'
+  decideRetry(batch: ProducerBatch, errorCode: number, isRetriable: boolean): RetryDecision {
+    if (batch.isDone || batch.stamp === null) return isRetriable ? 'retry' : 'fail'
     const isFirst = this.#isFirst(batch)
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
     // A transaction cannot continue after a gap or switch to another epoch.
     if (isFirst && isOutOfOrder && this.#identity?.isTransactional === true) return 'fail'
     if (isFirst && (isOutOfOrder || errorCode === ErrorCode.UNKNOWN_PRODUCER_ID)) {
       // The preceding batch failed or the broker lost it, so the same sequence can never succeed.
-      this.#needsNewStamps = true
+      this.#needsNewSequences = true
       return 'retry'
     }
     return isRetriable || isOutOfOrder ? 'retry' : 'fail'
@@ -143,8 +143,8 @@ export class ProducerPartition {
 
   /** Requeues a batch for retry in its original order. */
   retryAt(batch: ProducerBatch, atMs: number): void {
-    this.#land(batch)
-    if (batch.isEnded) {
+    this.#removeInFlight(batch)
+    if (batch.isDone) {
       this.#noteGap(batch)
       return
     }
@@ -156,18 +156,22 @@ export class ProducerPartition {
 
   /** Removes a batch that failed permanently. */
   drop(batch: ProducerBatch): void {
-    this.#land(batch)
+    this.#removeInFlight(batch)
     this.#noteGap(batch)
   }
 
   /** Returns the expired batches, oldest first. Those in flight stay tracked until they return. */
   expire(nowMs: number): readonly ProducerBatch[] {
-    const isOver = (batch: ProducerBatch): boolean => batch.deadlineMs <= nowMs && !batch.isEnded
-    const retries = this.#retry.filter(isOver)
+    const isExpired = (batch: ProducerBatch): boolean => batch.deadlineMs <= nowMs && !batch.isDone
+    const retries = this.#retry.filter(isExpired)
     for (const batch of retries) this.#noteGap(batch)
-    const expired = [...this.#inFlight.filter(isOver), ...retries, ...this.#queue.filter(isOver)]
-    this.#retry = this.#retry.filter((batch) => !isOver(batch))
-    this.#queue = this.#queue.filter((batch) => !isOver(batch))
+    const expired = [
+      ...this.#inFlight.filter(isExpired),
+      ...retries,
+      ...this.#queue.filter(isExpired),
+    ]
+    this.#retry = this.#retry.filter((batch) => !isExpired(batch))
+    this.#queue = this.#queue.filter((batch) => !isExpired(batch))
     return expired
   }
 
@@ -183,10 +187,10 @@ export class ProducerPartition {
     this.#inFlight = []
     this.#retry = []
     this.#queue = []
-    return all.filter((batch) => !batch.isEnded)
+    return all.filter((batch) => !batch.isDone)
   }
 
-  #land(batch: ProducerBatch): void {
+  #removeInFlight(batch: ProducerBatch): void {
     const index = this.#inFlight.indexOf(batch)
     if (index >= 0) this.#inFlight.splice(index, 1)
   }
@@ -205,51 +209,51 @@ export class ProducerPartition {
   #prepareId(): boolean {
     assert(this.#identity !== null, 'only idempotent producers have an id')
     const isIdle = this.#inFlight.length === 0 && this.#retry.length === 0
-    if (this.#identity.isTransactional) return this.#followCoordinator(isIdle)
-    if (this.#id !== null && this.#hasGap && isIdle) return this.#moveOn()
+    if (this.#identity.isTransactional) return this.#adoptCoordinatorEpoch(isIdle)
+    if (this.#id !== null && this.#hasGap && isIdle) return this.#bumpEpoch()
     const current = this.#identity.acquire()
     if (current === null) return this.#id !== null
-    if (this.#id === null) this.#use(current)
+    if (this.#id === null) this.#setProducerId(current)
     return true
   }
 
   /**
    * Adopts the coordinator's new epoch once the partition is idle. Until then a gap blocks sends.
    */
-  #followCoordinator(isIdle: boolean): boolean {
+  #adoptCoordinatorEpoch(isIdle: boolean): boolean {
     const current = this.#identity?.acquire() ?? null
     if (current === null) return false
     const isSame = this.#id?.producerId === current.producerId && this.#id.epoch === current.epoch
-    if (!isSame && isIdle) this.#use(current)
+    if (!isSame && isIdle) this.#setProducerId(current)
     return (isSame || isIdle) && !this.#hasGap
   }
 
-  #moveOn(): boolean {
+  #bumpEpoch(): boolean {
     assert(this.#identity !== null && this.#id !== null, 'there is an id to move on from')
     const next = this.#identity.next(this.#id)
     if (next === null) return false
-    this.#use(next)
+    this.#setProducerId(next)
     return true
   }
 
-  #use(id: ProducerIdAndEpoch): void {
+  #setProducerId(id: ProducerIdAndEpoch): void {
     this.#id = id
     this.#nextSequence = 0
     this.#hasGap = false
-    this.#needsNewStamps = false
+    this.#needsNewSequences = false
   }
 
-  #restampRetries(): boolean {
+  #resequenceRetries(): boolean {
     assert(this.#inFlight.length === 0, 'stamps change only when nothing is in flight')
-    if (!this.#moveOn()) return false
-    for (const batch of this.#retry) this.#stamp(batch)
+    if (!this.#bumpEpoch()) return false
+    for (const batch of this.#retry) this.#assignSequence(batch)
     return true
   }
 
-  #stamp(batch: ProducerBatch): void {
+  #assignSequence(batch: ProducerBatch): void {
     assert(this.#id !== null, 'an idempotent batch has a producer id')
     const { producerId, epoch } = this.#id
-    batch.setStamp({ producerId, epoch, baseSequence: this.#nextSequence })
+    batch.setProducerState({ producerId, epoch, baseSequence: this.#nextSequence })
     this.#nextSequence = (this.#nextSequence + batch.recordCount) % SEQUENCE_LIMIT
   }
 }

@@ -55,7 +55,7 @@ export class Producer {
   readonly #intake: ProducerIntake
   readonly #sender: Sender
   /** The number of incomplete sends in each generation. Every flush starts a new generation. */
-  readonly #openByGeneration = new Map<number, number>()
+  readonly #incompleteByGeneration = new Map<number, number>()
   #generation = 0
   #flushWaiters: FlushWaiter[] = []
   #isClosed = false
@@ -72,7 +72,7 @@ export class Producer {
     this.#cluster = new Cluster(config, ports)
     this.#ports = this.#cluster.ports
     this.#updater = new MetadataUpdater(this.#cluster, { allowAutoTopicCreation: true })
-    this.#transactions = this.#makeTransactions(protocol)
+    this.#transactions = this.#createTransactionManager(protocol)
     this.#identity =
       this.#transactions ??
       (isIdempotent(config) ? new ProducerIdentity(this.#cluster, () => this.#onIdentity()) : null)
@@ -83,7 +83,7 @@ export class Producer {
       maxBlockMs: config.long('max.block.ms'),
       accept: (record, topic) => this.#sender.append(record, topic),
     })
-    this.#sender = this.#makeSender()
+    this.#sender = this.#createSender()
     this.#updater.onUpdate(() => this.#sender.wake())
   }
 
@@ -99,14 +99,17 @@ export class Producer {
   /** Like `send`, but calls `done` once, asynchronously. */
   produce(record: ProducerRecord, done: SendDone): void {
     const generation = this.#generation
-    this.#openByGeneration.set(generation, (this.#openByGeneration.get(generation) ?? 0) + 1)
+    this.#incompleteByGeneration.set(
+      generation,
+      (this.#incompleteByGeneration.get(generation) ?? 0) + 1,
+    )
     const prepared = prepareRecord(record, this.#ports.clock.wallMs(), (error, metadata) => {
-      this.#onEnded(generation)
+      this.#onSendComplete(generation)
       done(error, metadata)
     })
-    const problem = this.#problemWith(prepared)
-    if (problem === null) this.#intake.add(prepared)
-    else this.#ports.clock.after(0, 'client.refused', () => prepared.done(problem, null))
+    const failure = this.#validateSend(prepared)
+    if (failure === null) this.#intake.add(prepared)
+    else this.#ports.clock.after(0, 'client.refused', () => prepared.done(failure, null))
     if (this.#intake.isFull) this.#sender.wake()
   }
 
@@ -123,8 +126,8 @@ export class Producer {
    * Starts a transaction. Throws if one is open, or if the producer is uninitialized or has failed.
    */
   beginTransaction(): void {
-    const problem = this.#transactions === null ? notTransactional() : this.#transactions.begin()
-    if (problem !== null) throw problem
+    const failure = this.#transactions === null ? notTransactional() : this.#transactions.begin()
+    if (failure !== null) throw failure
   }
 
   /** Adds consumer offsets to the transaction. `group` comes from `Consumer.groupMetadata`. */
@@ -185,10 +188,10 @@ export class Producer {
   shutDown(timeoutMs: number, done: () => void): void {
     this.#isClosed = true
     const { clock } = this.#ports
-    let isEnded = false
+    let isDone = false
     const end = (): void => {
-      if (isEnded) return
-      isEnded = true
+      if (isDone) return
+      isDone = true
       clock.cancel(timer)
       const error = timedOut('closing the producer', timeoutMs, null)
       this.#intake.close(error)
@@ -217,7 +220,7 @@ export class Producer {
     })
   }
 
-  #makeTransactions(protocol: TransactionProtocol): TransactionManager | null {
+  #createTransactionManager(protocol: TransactionProtocol): TransactionManager | null {
     const { config } = this
     const transactionalId = config.nullableString('transactional.id')
     if (transactionalId === null) return null
@@ -240,14 +243,14 @@ export class Producer {
     })
   }
 
-  #makeSender(): Sender {
+  #createSender(): Sender {
     const { config } = this
     return new Sender({
       cluster: this.#cluster,
       updater: this.#updater,
       identity: this.#identity,
       transactions: this.#transactions,
-      isHurried: () => this.#flushWaiters.length > 0 || this.#intake.isFull,
+      shouldSkipLinger: () => this.#flushWaiters.length > 0 || this.#intake.isFull,
       onFreed: (bytes) => this.#intake.release(bytes),
       settings: {
         acks: requiredAcks(config),
@@ -264,26 +267,26 @@ export class Producer {
     })
   }
 
-  #problemWith(record: PreparedRecord): Error | null {
+  #validateSend(record: PreparedRecord): Error | null {
     if (this.#isClosed) return new ConnectionError('the producer is closed')
     if (this.#identity?.fatalError) return this.#identity.fatalError
-    const refusal = this.#transactions?.sendProblem() ?? null
-    if (refusal !== null) return refusal
+    const transactionError = this.#transactions?.checkCanSend() ?? null
+    if (transactionError !== null) return transactionError
     const sizeBytes = BATCH_HEADER_BYTES + record.sizeBytes
     const maxBytes = this.config.int('max.request.size')
     const bufferBytes = this.config.long('buffer.memory')
     if (sizeBytes > maxBytes || sizeBytes > bufferBytes) {
       const limit =
         sizeBytes > maxBytes ? `max.request.size ${maxBytes}` : `buffer.memory ${bufferBytes}`
-      const text = `a record of ${sizeBytes} bytes is larger than ${limit}`
-      return new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, text)
+      const message = `a record of ${sizeBytes} bytes is larger than ${limit}`
+      return new KafkaError(ErrorCode.MESSAGE_TOO_LARGE, message)
     }
     const { timestampMs } = record.input
     if (!Number.isSafeInteger(timestampMs)) {
-      const given = `the ${typeof timestampMs} ${timestampMs}`
+      const actual = `the ${typeof timestampMs} ${timestampMs}`
       return new KafkaError(
         ErrorCode.INVALID_TIMESTAMP,
-        `timestampMs must be an integer below 2^53, not ${given}`,
+        `timestampMs must be an integer below 2^53, not ${actual}`,
       )
     }
     const { partition } = record
@@ -304,25 +307,26 @@ export class Producer {
     this.#generation += 1
     this.#flushWaiters.push({ generation, done })
     this.#sender.wake()
-    this.#ports.clock.after(0, 'client.flush', () => this.#serveFlushes())
+    this.#ports.clock.after(0, 'client.flush', () => this.#completeFlushes())
   }
 
-  #onEnded(generation: number): void {
-    const open = present(this.#openByGeneration.get(generation), 'the generation of a send') - 1
-    if (open > 0) {
-      this.#openByGeneration.set(generation, open)
+  #onSendComplete(generation: number): void {
+    const incomplete =
+      present(this.#incompleteByGeneration.get(generation), 'the generation of a send') - 1
+    if (incomplete > 0) {
+      this.#incompleteByGeneration.set(generation, incomplete)
       return
     }
-    this.#openByGeneration.delete(generation)
-    this.#serveFlushes()
+    this.#incompleteByGeneration.delete(generation)
+    this.#completeFlushes()
   }
 
-  #serveFlushes(): void {
-    const isOpen = (waiter: FlushWaiter): boolean =>
-      [...this.#openByGeneration.keys()].some((generation) => generation <= waiter.generation)
-    const served = this.#flushWaiters.filter((waiter) => !isOpen(waiter))
-    this.#flushWaiters = this.#flushWaiters.filter(isOpen)
-    for (const waiter of served) waiter.done()
+  #completeFlushes(): void {
+    const isWaiting = (waiter: FlushWaiter): boolean =>
+      [...this.#incompleteByGeneration.keys()].some((generation) => generation <= waiter.generation)
+    const completed = this.#flushWaiters.filter((waiter) => !isWaiting(waiter))
+    this.#flushWaiters = this.#flushWaiters.filter(isWaiting)
+    for (const waiter of completed) waiter.done()
   }
 }
 

@@ -51,7 +51,7 @@ export interface SenderOptions {
   readonly identity: ProducerIds | null
   readonly transactions: TransactionManager | null
   /** Whether to send batches without waiting for `linger.ms`. */
-  readonly isHurried: () => boolean
+  readonly shouldSkipLinger: () => boolean
   /** Releases the buffer space of a finished batch. */
   readonly onFreed: (bytes: number) => void
 }
@@ -59,7 +59,7 @@ export interface SenderOptions {
 interface BrokerLoad {
   inFlight: number
   /** The end of the throttle time that the broker requested (KIP-219). */
-  mutedUntilMs: number
+  throttledUntilMs: number
 }
 
 /** Accumulates records into batches, sends them to the leaders and retries them. */
@@ -81,7 +81,7 @@ export class Sender {
   append(record: PreparedRecord, topic: TopicMetadata): void {
     const { settings } = this.#options
     const partition = this.#partition(topic.name, this.#choose(record, topic))
-    this.#options.transactions?.use(partition.topic, partition.partition)
+    this.#options.transactions?.maybeAddPartition(partition.topic, partition.partition)
     const nowMs = this.#nowMs()
     const added = partition.append(
       record,
@@ -137,9 +137,9 @@ export class Sender {
     const key = topicPartitionKey(topic, partition)
     const known = this.#partitions.get(key)
     if (known !== undefined) return known
-    const made = new ProducerPartition(topic, partition, this.#options.identity)
-    this.#partitions.set(key, made)
-    return made
+    const created = new ProducerPartition(topic, partition, this.#options.identity)
+    this.#partitions.set(key, created)
+    return created
   }
 
   #wakeAt(atMs: number): void {
@@ -152,21 +152,21 @@ export class Sender {
     const delayMs = Math.max(0, atMs - this.#nowMs())
     this.#timer = clock.after(delayMs, 'client.producer.wake', () => {
       this.#timer = null
-      this.#pump()
+      this.#sendReadyBatches()
     })
   }
 
-  #pump(): void {
+  #sendReadyBatches(): void {
     const nowMs = this.#nowMs()
     const active = [...this.#partitions.values()].filter((partition) => !partition.isEmpty)
     for (const partition of active) this.#expire(partition, nowMs)
     this.#round += 1
     const first = active.length === 0 ? 0 : this.#round % active.length
-    const inTurn = [...active.slice(first), ...active.slice(0, first)]
+    const rotated = [...active.slice(first), ...active.slice(0, first)]
     let isStale = false
     for (;;) {
       const plan = new Map<BrokerId, ProducerBatch[]>()
-      for (const partition of inTurn) isStale = this.#planFor(partition, nowMs, plan) || isStale
+      for (const partition of rotated) isStale = this.#planFor(partition, nowMs, plan) || isStale
       if (plan.size === 0) break
       for (const [leader, batches] of plan) this.#send(leader, batches)
     }
@@ -190,9 +190,10 @@ export class Sender {
     if (batch === null) return false
     const leader = cluster.metadata.partition(partition.topic, partition.partition)?.leader ?? -1
     if (leader < 0 || !cluster.canReach(leader)) return true
-    if (!partition.mayGoTo(leader)) return false
+    if (!partition.canSendTo(leader)) return false
     const load = this.#load(leader)
-    if (load.inFlight >= settings.maxInFlightPerBroker || load.mutedUntilMs > nowMs) return false
+    if (load.inFlight >= settings.maxInFlightPerBroker || load.throttledUntilMs > nowMs)
+      return false
     const planned = plan.get(leader) ?? []
     const bytes = planned.reduce((sum, each) => sum + each.sizeBytes, 0)
     if (planned.length > 0 && bytes + batch.sizeBytes > settings.maxRequestBytes) return false
@@ -204,12 +205,12 @@ export class Sender {
   }
 
   #isDue(batch: ProducerBatch, nowMs: number): boolean {
-    const { settings, isHurried } = this.#options
+    const { settings, shouldSkipLinger } = this.#options
     return (
       // Use the same expression as `nextDueMs`. A rounding difference would cause a missed wakeup.
       nowMs >= batch.createdAtMs + settings.lingerMs ||
       batch.sizeBytes >= settings.batchBytes ||
-      isHurried()
+      shouldSkipLinger()
     )
   }
 
@@ -222,7 +223,7 @@ export class Sender {
       earliest = Math.min(earliest, partition.nextDeadlineMs())
     }
     for (const load of this.#loads.values()) {
-      if (load.mutedUntilMs > nowMs) earliest = Math.min(earliest, load.mutedUntilMs)
+      if (load.throttledUntilMs > nowMs) earliest = Math.min(earliest, load.throttledUntilMs)
     }
     return earliest
   }
@@ -233,10 +234,10 @@ export class Sender {
     for (const batch of expired) {
       const why = batch.lastError === null ? '' : `; last error: ${batch.lastError.message}`
       const what = `${batch.recordCount} records for ${batch.topic}-${batch.partition}`
-      const text = `${what} were not delivered within ${deliveryTimeoutMs} ms${why}`
-      const error = new TimeoutError(text)
+      const message = `${what} were not delivered within ${deliveryTimeoutMs} ms${why}`
+      const error = new TimeoutError(message)
       this.#options.transactions?.onBatchFailed(error)
-      if (!batch.isEnded) this.#fail(batch, error)
+      if (!batch.isDone) this.#fail(batch, error)
     }
   }
 
@@ -251,15 +252,15 @@ export class Sender {
       limits: { max: this.#maxVersion(hasIds) },
       body: () => this.#body(batches),
     }
-    const landed = (error: Error | null, response: ProduceResponse | null): void => {
+    const onComplete = (error: Error | null, response: ProduceResponse | null): void => {
       load.inFlight -= 1
       if (this.#isClosed) return
-      this.#onAnswer(leader, batches, error, response)
+      this.#onResponse(leader, batches, error, response)
       this.wake()
     }
     if (settings.acks === 0)
-      cluster.requestOneWay(leader, 'main', call, (error) => landed(error, null))
-    else cluster.request(leader, 'main', call, landed)
+      cluster.requestOneWay(leader, 'main', call, (error) => onComplete(error, null))
+    else cluster.request(leader, 'main', call, onComplete)
   }
 
   #maxVersion(hasIds: boolean): number {
@@ -286,7 +287,7 @@ export class Sender {
     }
   }
 
-  #onAnswer(
+  #onResponse(
     leader: BrokerId,
     batches: readonly ProducerBatch[],
     error: Error | null,
@@ -294,90 +295,91 @@ export class Sender {
   ): void {
     if (error !== null) {
       this.#options.updater.requestUpdate()
-      for (const batch of batches) this.#onLost(batch, error)
+      for (const batch of batches) this.#onRequestFailed(batch, error)
     } else if (response === null) {
-      for (const batch of batches) this.#onStored(batch, -1, -1)
+      for (const batch of batches) this.#onWritten(batch, -1, -1)
     } else {
       const { cluster } = this.#options
       if (response.throttleTimeMs > 0) {
-        this.#load(leader).mutedUntilMs = this.#nowMs() + response.throttleTimeMs
+        this.#load(leader).throttledUntilMs = this.#nowMs() + response.throttleTimeMs
       }
       for (const node of response.nodeEndpoints) {
-        cluster.learn({ id: node.nodeId, host: node.host, port: node.port, rack: node.rack })
+        cluster.addNode({ id: node.nodeId, host: node.host, port: node.port, rack: node.rack })
       }
-      const answers = this.#answersOf(response)
+      const results = this.#resultsByPartition(response)
       for (const batch of batches) {
-        const answer = answers.get(topicPartitionKey(batch.topic, batch.partition))
-        if (answer === undefined) this.#onLost(batch, new KafkaError(ErrorCode.NETWORK_EXCEPTION))
-        else this.#onPartitionAnswer(batch, answer)
+        const result = results.get(topicPartitionKey(batch.topic, batch.partition))
+        if (result === undefined)
+          this.#onRequestFailed(batch, new KafkaError(ErrorCode.NETWORK_EXCEPTION))
+        else this.#onPartitionResponse(batch, result)
       }
     }
   }
 
-  #answersOf(response: ProduceResponse): ReadonlyMap<string, PartitionProduceResponse> {
-    const answers = new Map<string, PartitionProduceResponse>()
+  #resultsByPartition(response: ProduceResponse): ReadonlyMap<string, PartitionProduceResponse> {
+    const results = new Map<string, PartitionProduceResponse>()
     for (const topic of response.responses) {
       const name =
         topic.topicId === ZERO_UUID
           ? topic.name
           : (this.#options.cluster.metadata.topicName(topic.topicId) ?? topic.name)
-      for (const answer of topic.partitionResponses) {
-        answers.set(topicPartitionKey(name, answer.index), answer)
+      for (const result of topic.partitionResponses) {
+        results.set(topicPartitionKey(name, result.index), result)
       }
     }
-    return answers
+    return results
   }
 
-  #onPartitionAnswer(batch: ProducerBatch, answer: PartitionProduceResponse): void {
-    const code = answer.errorCode
+  #onPartitionResponse(batch: ProducerBatch, result: PartitionProduceResponse): void {
+    const code = result.errorCode
     if (code === ErrorCode.NONE) {
-      return this.#onStored(batch, answer.baseOffset, answer.logAppendTimeMs)
+      return this.#onWritten(batch, result.baseOffset, result.logAppendTimeMs)
     }
-    if (code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return this.#onStored(batch, -1, -1)
-    const { leaderId, leaderEpoch } = answer.currentLeader
+    if (code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return this.#onWritten(batch, -1, -1)
+    const { leaderId, leaderEpoch } = result.currentLeader
     const { metadata } = this.#options.cluster
-    const isTold = metadata.updateLeader(batch.topic, batch.partition, leaderId, leaderEpoch)
-    if (needsMetadata(code) && !isTold) this.#options.updater.requestUpdate()
-    const error = new KafkaError(code, answer.errorMessage)
-    this.#onRefused(batch, error, isRetriable(code), isTold, (index) => {
-      const own = answer.recordErrors.find((each) => each.batchIndex === index)
+    const hasNewLeader = metadata.updateLeader(batch.topic, batch.partition, leaderId, leaderEpoch)
+    if (needsMetadata(code) && !hasNewLeader) this.#options.updater.requestUpdate()
+    const error = new KafkaError(code, result.errorMessage)
+    this.#retryOrFail(batch, error, isRetriable(code), hasNewLeader, (index) => {
+      const own = result.recordErrors.find((each) => each.batchIndex === index)
       return own === undefined ? error : new KafkaError(code, own.batchIndexErrorMessage)
     })
   }
 
-  #onLost(batch: ProducerBatch, error: Error): void {
-    this.#onRefused(batch, error, isRetriableError(error), false, () => error)
+  #onRequestFailed(batch: ProducerBatch, error: Error): void {
+    this.#retryOrFail(batch, error, isRetriableError(error), false, () => error)
   }
 
-  #onStored(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number): void {
-    this.#partition(batch.topic, batch.partition).onStored(batch)
-    if (batch.isEnded) return
+  #onWritten(batch: ProducerBatch, baseOffset: number, logAppendTimeMs: number): void {
+    this.#partition(batch.topic, batch.partition).onWritten(batch)
+    if (batch.isDone) return
     batch.complete(baseOffset, logAppendTimeMs)
     this.#options.onFreed(batch.bufferedBytes)
   }
 
-  #onRefused(
+  #retryOrFail(
     batch: ProducerBatch,
     error: Error,
     mayRetry: boolean,
-    isAtOnce: boolean,
+    skipBackoff: boolean,
     errorOf: (index: number) => Error,
   ): void {
     const { cluster, settings } = this.#options
     const partition = this.#partition(batch.topic, batch.partition)
     const code = error instanceof KafkaError ? error.errorCode : ErrorCode.NETWORK_EXCEPTION
     batch.lastError = error
-    const verdict = partition.judge(batch, code, mayRetry)
-    if (verdict === 'retry' && batch.attempts <= settings.maxRetries) {
+    const decision = partition.decideRetry(batch, code, mayRetry)
+    if (decision === 'retry' && batch.attempts <= settings.maxRetries) {
       const delayMs = backoffMs(batch.attempts, cluster.retryBackoff, cluster.ports.random)
-      partition.retryAt(batch, this.#nowMs() + (isAtOnce ? 0 : delayMs))
+      partition.retryAt(batch, this.#nowMs() + (skipBackoff ? 0 : delayMs))
       return
     }
     partition.drop(batch)
-    if (batch.isEnded) return
+    if (batch.isDone) return
     // Fail the transaction first. Failing the last record could release a commit that is flushing.
     this.#options.transactions?.onBatchFailed(error)
-    if (batch.isEnded) return
+    if (batch.isDone) return
     batch.fail(errorOf)
     this.#options.onFreed(batch.bufferedBytes)
   }

@@ -17,7 +17,7 @@ const TRANSACTION_VERSION = 'transaction.version'
 /**
  * From this level, brokers add partitions implicitly and bump the epoch per transaction (KIP-890).
  */
-const IMPLICIT_LEVEL = 2
+const PROTOCOL_2_LEVEL = 2
 /** Produce errors that are fatal for the producer. */
 const FATAL_FOR_BATCHES: ReadonlySet<number> = new Set([
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -92,7 +92,7 @@ export class TransactionManager implements ProducerIds {
    */
   #needsEpochBump = false
   /** Whether the coordinator may have started the transaction, so that EndTxn is required. */
-  #hasBegun = false
+  #isTransactionStarted = false
   #pending: Pending | null = null
   /** The transaction's partitions. Those also in `#unadded` still need AddPartitionsToTxn. */
   readonly #partitions = new Map<string, TopicPartition>()
@@ -127,34 +127,34 @@ export class TransactionManager implements ProducerIds {
   }
 
   init(done: Done): void {
-    if (this.#joins('initTransactions', done)) return
-    const problem = this.#problem(['UNINITIALIZED'], 'initTransactions')
-    if (problem !== null) return this.#later(done, problem)
+    if (this.#joinPending('initTransactions', done)) return
+    const rejection = this.#checkState(['UNINITIALIZED'], 'initTransactions')
+    if (rejection !== null) return this.#later(done, rejection)
     this.#begin('initTransactions', done)
     this.#initialize(null)
   }
 
   /** Begins a transaction, or returns the error that prevents it. */
   begin(): Error | null {
-    const problem = this.#problem(['READY'], 'beginTransaction')
-    if (problem === null) this.#move('IN_TRANSACTION')
-    return problem
+    const rejection = this.#checkState(['READY'], 'beginTransaction')
+    if (rejection === null) this.#transitionTo('IN_TRANSACTION')
+    return rejection
   }
 
   /** Returns the error that prevents sending, if any. */
-  sendProblem(): Error | null {
-    return this.#problem(['IN_TRANSACTION'], 'send')
+  checkCanSend(): Error | null {
+    return this.#checkState(['IN_TRANSACTION'], 'send')
   }
 
   /**
    * Adds a partition to the transaction. A record that waited for metadata can arrive here after
    * the commit has started.
    */
-  use(topic: string, partition: number): void {
+  maybeAddPartition(topic: string, partition: number): void {
     if (this.#state !== 'IN_TRANSACTION' && this.#state !== 'COMMITTING_TRANSACTION') return
     const key = topicPartitionKey(topic, partition)
     if (this.#isProtocol2) {
-      this.#hasBegun = true
+      this.#isTransactionStarted = true
       return
     }
     if (this.#partitions.has(key)) return
@@ -185,13 +185,13 @@ export class TransactionManager implements ProducerIds {
     group: ConsumerGroupMetadata,
     done: Done,
   ): void {
-    if (this.#joins('sendOffsetsToTransaction', done)) return
-    const problem = this.#problem(['IN_TRANSACTION'], 'sendOffsetsToTransaction')
-    if (problem !== null || offsets.length === 0) return this.#later(done, problem)
+    if (this.#joinPending('sendOffsetsToTransaction', done)) return
+    const rejection = this.#checkState(['IN_TRANSACTION'], 'sendOffsetsToTransaction')
+    if (rejection !== null || offsets.length === 0) return this.#later(done, rejection)
     this.#begin('sendOffsetsToTransaction', done)
     const id = present(this.#id, 'the id of an open transaction')
     const commit = (): void => {
-      this.#hasBegun = true
+      this.#isTransactionStarted = true
       this.#requests.commitOffsets(id, offsets, group, this.#isProtocol2, (error, _, severity) => {
         this.#settle(error, severity)
       })
@@ -208,25 +208,25 @@ export class TransactionManager implements ProducerIds {
 
   /** Flushes and commits. After an abortable error, the caller must abort. */
   commit(done: Done): void {
-    if (this.#joins('commitTransaction', done)) return
-    const problem = this.#problem(['IN_TRANSACTION'], 'commitTransaction')
-    if (problem !== null) return this.#later(done, problem)
+    if (this.#joinPending('commitTransaction', done)) return
+    const rejection = this.#checkState(['IN_TRANSACTION'], 'commitTransaction')
+    if (rejection !== null) return this.#later(done, rejection)
     this.#begin('commitTransaction', done)
-    this.#move('COMMITTING_TRANSACTION')
+    this.#transitionTo('COMMITTING_TRANSACTION')
     this.#options.flush(() => {
       if (this.#state === 'COMMITTING_TRANSACTION') this.#end(true)
     })
   }
 
   abort(done: Done): void {
-    if (this.#joins('abortTransaction', done)) return
-    const problem = this.#problem(['IN_TRANSACTION', 'ABORTABLE_ERROR'], 'abortTransaction')
-    if (problem !== null) return this.#later(done, problem)
+    if (this.#joinPending('abortTransaction', done)) return
+    const rejection = this.#checkState(['IN_TRANSACTION', 'ABORTABLE_ERROR'], 'abortTransaction')
+    if (rejection !== null) return this.#later(done, rejection)
     this.#begin('abortTransaction', done)
-    this.#move('ABORTING_TRANSACTION')
+    this.#transitionTo('ABORTING_TRANSACTION')
     this.#unadded.clear()
-    const text = 'the transaction was aborted before the record was sent'
-    this.#options.dropUnsent(new KafketteError('TRANSACTION_ABORTED', text))
+    const message = 'the transaction was aborted before the record was sent'
+    this.#options.dropUnsent(new KafketteError('TRANSACTION_ABORTED', message))
     this.#options.flush(() => {
       this.#whenAdded(() => {
         if (this.#state === 'ABORTING_TRANSACTION') this.#end(false)
@@ -249,80 +249,80 @@ export class TransactionManager implements ProducerIds {
   }
 
   #initialize(current: ProducerIdAndEpoch | null): void {
-    this.#move('INITIALIZING')
+    this.#transitionTo('INITIALIZING')
     this.#requests.init(current, (error, id, severity) => {
       if (error !== null || id === null) return this.#settle(error, severity)
       this.#id = id
       this.#needsEpochBump = false
-      this.#isProtocol2 = this.#hasImplicitLevel()
+      this.#isProtocol2 = this.#supportsProtocol2()
       this.#options.cluster.emit('client.transactions-initialized', {
         ...id,
         isProtocol2: this.#isProtocol2,
       })
-      this.#move('READY')
+      this.#transitionTo('READY')
       this.#finish(null)
     })
   }
 
   #end(isCommit: boolean): void {
     // An empty transaction needs no EndTxn, and there may not be a producer ID yet.
-    if (!this.#hasBegun) return this.#ended(null)
+    if (!this.#isTransactionStarted) return this.#onTransactionEnded(null)
     const id = present(this.#id, 'the id of an open transaction')
     this.#requests.end(id, isCommit, this.#isProtocol2, (error, next, severity) => {
-      if (error === null) this.#ended(next)
+      if (error === null) this.#onTransactionEnded(next)
       else this.#settle(error, severity)
     })
   }
 
-  #ended(next: ProducerIdAndEpoch | null): void {
+  #onTransactionEnded(next: ProducerIdAndEpoch | null): void {
     this.#id = next ?? this.#id
-    this.#hasBegun = false
+    this.#isTransactionStarted = false
     this.#error = null
     this.#partitions.clear()
     this.#unadded.clear()
-    const isUpgraded = !this.#isProtocol2 && this.#hasImplicitLevel()
+    const isUpgraded = !this.#isProtocol2 && this.#supportsProtocol2()
     if (this.#id === null || this.#needsEpochBump || isUpgraded) return this.#initialize(this.#id)
-    this.#isProtocol2 = this.#hasImplicitLevel()
-    this.#move('READY')
+    this.#isProtocol2 = this.#supportsProtocol2()
+    this.#transitionTo('READY')
     this.#finish(null)
   }
 
-  #hasImplicitLevel(): boolean {
+  #supportsProtocol2(): boolean {
     const { cluster, protocol } = this.#options
-    return protocol === 2 && cluster.featureLevel(TRANSACTION_VERSION) >= IMPLICIT_LEVEL
+    return protocol === 2 && cluster.featureLevel(TRANSACTION_VERSION) >= PROTOCOL_2_LEVEL
   }
 
   /** Keeps one request in flight. Partitions added in the meantime go into the next request. */
   #addPartitions(): void {
     if (this.#isAdding || this.#unadded.size === 0) return
     this.#isAdding = true
-    const asked = new Map(this.#unadded)
+    const requested = new Map(this.#unadded)
     const id = present(this.#id, 'the id of an open transaction')
-    this.#requests.addPartitions(id, [...asked.values()], (error, _, severity) => {
+    this.#requests.addPartitions(id, [...requested.values()], (error, _, severity) => {
       this.#isAdding = false
       if (error === null) {
-        this.#hasBegun = true
-        for (const key of asked.keys()) this.#unadded.delete(key)
+        this.#isTransactionStarted = true
+        for (const key of requested.keys()) this.#unadded.delete(key)
         this.#options.wake()
       } else {
         // The coordinator may still have added the partitions, so EndTxn is required.
-        this.#hasBegun = true
+        this.#isTransactionStarted = true
         const isLate = this.#state === 'ABORTING_TRANSACTION' && severity === 'abortable'
         if (!isLate) this.#fail(error, severity ?? 'fatal')
       }
       if (this.#state === 'IN_TRANSACTION' || this.#state === 'COMMITTING_TRANSACTION') {
         this.#addPartitions()
       }
-      this.#serveAdded()
+      this.#notifyAdded()
     })
   }
 
   #whenAdded(fn: () => void): void {
     this.#addWaiters.push(fn)
-    this.#serveAdded()
+    this.#notifyAdded()
   }
 
-  #serveAdded(): void {
+  #notifyAdded(): void {
     if (this.#isAdding) return
     const waiters = this.#addWaiters
     this.#addWaiters = []
@@ -348,7 +348,7 @@ export class TransactionManager implements ProducerIds {
       this.#state = 'FATAL_ERROR'
       this.#error = error
     } else if (!wasError) {
-      this.#move('ABORTABLE_ERROR')
+      this.#transitionTo('ABORTABLE_ERROR')
       this.#error = error
     }
     const { cluster } = this.#options
@@ -358,30 +358,30 @@ export class TransactionManager implements ProducerIds {
     if (severity === 'fatal') this.#options.failAll(error)
   }
 
-  #move(to: TransactionState): void {
+  #transitionTo(to: TransactionState): void {
     assert(NEXT_STATES[this.#state].includes(to), `a transaction goes from ${this.#state} to ${to}`)
     this.#state = to
   }
 
   /** Returns the error that prevents `operation`, which is valid in `states`. */
-  #problem(states: readonly TransactionState[], operation: string): Error | null {
+  #checkState(states: readonly TransactionState[], operation: string): Error | null {
     if (this.#state === 'FATAL_ERROR') return this.#error
     const isBlocked = this.#pending !== null && operation !== 'send'
     const isEnding = this.#pending !== null && this.#pending.name !== 'sendOffsetsToTransaction'
     if (this.#pending !== null && (isBlocked || isEnding)) {
-      const text = `${operation}: ${this.#pending.name} has not ended, it must be called again first`
-      return new KafketteError('ILLEGAL_STATE', text)
+      const message = `${operation}: ${this.#pending.name} has not ended, it must be called again first`
+      return new KafketteError('ILLEGAL_STATE', message)
     }
     if (states.includes(this.#state)) return null
     if (this.#state === 'ABORTABLE_ERROR') {
-      const text = `${operation}: the transaction has failed and must be aborted`
-      return new KafketteError('ABORTABLE_TRANSACTION', text, { cause: this.#error })
+      const message = `${operation}: the transaction has failed and must be aborted`
+      return new KafketteError('ABORTABLE_TRANSACTION', message, { cause: this.#error })
     }
-    const text = `${operation} needs the state ${states.join(' or ')}, this is ${this.#state}`
-    return new KafketteError('ILLEGAL_STATE', text)
+    const message = `${operation} needs the state ${states.join(' or ')}, this is ${this.#state}`
+    return new KafketteError('ILLEGAL_STATE', message)
   }
 
-  #joins(name: string, done: Done): boolean {
+  #joinPending(name: string, done: Done): boolean {
     if (this.#pending?.name !== name) return false
     this.#wait(this.#pending, done)
     return true

@@ -62,7 +62,7 @@ export class TransactionRequests {
   readonly #options: TransactionRequestsOptions
   readonly #coordinator: Coordinator
   readonly #groups = new Map<string, Coordinator>()
-  readonly #open = new Set<Cancellable>()
+  readonly #inFlight = new Set<Cancellable>()
 
   constructor(options: TransactionRequestsOptions) {
     this.#options = options
@@ -117,7 +117,7 @@ export class TransactionRequests {
           v3AndBelowTopics: [...byTopic].map(([name, indexes]) => ({ name, partitions: indexes })),
         }),
       },
-      (response) => this.#addProblem(response),
+      (response) => this.#addPartitionsError(response),
       done,
     )
   }
@@ -163,7 +163,7 @@ export class TransactionRequests {
           topics: topicsOf(offsets),
         }),
       },
-      (response) => offsetsProblem(response, coordinator),
+      (response) => offsetCommitError(response, coordinator),
       done,
     )
   }
@@ -197,8 +197,8 @@ export class TransactionRequests {
 
   /** Abandons all requests without calling their callbacks. */
   close(): void {
-    for (const each of this.#open) each.abandon()
-    this.#open.clear()
+    for (const each of this.#inFlight) each.abandon()
+    this.#inFlight.clear()
   }
 
   #identity({ producerId, epoch }: ProducerIdAndEpoch) {
@@ -212,16 +212,16 @@ export class TransactionRequests {
   #group(groupId: string): Coordinator {
     const known = this.#groups.get(groupId)
     if (known !== undefined) return known
-    const made = new Coordinator(this.#options.cluster, CoordinatorType.GROUP, groupId)
-    this.#groups.set(groupId, made)
-    return made
+    const created = new Coordinator(this.#options.cluster, CoordinatorType.GROUP, groupId)
+    this.#groups.set(groupId, created)
+    return created
   }
 
   #send<Req, Res>(
     operation: Operation,
     coordinator: Coordinator,
     call: Call<Req, Res>,
-    problemOf: (response: Res) => Error | null,
+    errorOf: (response: Res) => Error | null,
     done: TransactionDone<Res>,
   ): void {
     const { cluster, transactionalId } = this.#options
@@ -233,34 +233,34 @@ export class TransactionRequests {
       backoff: cluster.retryBackoff,
       timeoutMs: Infinity,
       isRetriable: (error) => severityOf(operation, error) === 'retry',
-      attempt: (_remainingMs, answered) => {
+      attempt: (_remainingMs, finishAttempt) => {
         coordinator.request(call, (error, response) => {
-          const problem = error ?? (response === null ? null : problemOf(response))
-          answered(problem, response)
+          const failure = error ?? (response === null ? null : errorOf(response))
+          finishAttempt(failure, response)
         })
       },
       done: (error, response) => {
-        if (running !== null) this.#open.delete(running)
+        if (running !== null) this.#inFlight.delete(running)
         if (error === null) done(null, response, null)
-        else done(fencedAsSuch(error), null, severityOf(operation, error))
+        else done(normalizeFencedError(error), null, severityOf(operation, error))
       },
     })
-    this.#open.add(running)
+    this.#inFlight.add(running)
   }
 
   /** Returns the most severe partition error. */
-  #addProblem(response: AddPartitionsToTxnResponse): Error | null {
+  #addPartitionsError(response: AddPartitionsToTxnResponse): Error | null {
     const errors: KafkaError[] = []
     for (const { name, resultsByPartition } of response.resultsByTopicV3AndBelow) {
       for (const { partitionIndex, partitionErrorCode } of resultsByPartition) {
         if (partitionErrorCode === ErrorCode.OPERATION_NOT_ATTEMPTED) continue
         const where = `adding ${topicPartitionKey(name, partitionIndex)} to the transaction`
         const code = partitionErrorCode
-        const problem = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
-        if (problem !== null) errors.push(problem)
+        const failure = this.#coordinator.check(code, code === ErrorCode.NONE ? null : where)
+        if (failure !== null) errors.push(failure)
       }
     }
-    return worstOf('add-partitions', errors)
+    return mostSevere('add-partitions', errors)
   }
 }
 
@@ -297,18 +297,18 @@ export function severityOf(operation: Operation, error: Error): Severity {
 }
 
 /** From a coordinator, INVALID_PRODUCER_EPOCH means the same as PRODUCER_FENCED. */
-function fencedAsSuch(error: Error): Error {
+function normalizeFencedError(error: Error): Error {
   const isOld = error instanceof KafkaError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH
   return isOld ? new KafkaError(ErrorCode.PRODUCER_FENCED, null, { cause: error }) : error
 }
 
-function worstOf(operation: Operation, errors: readonly KafkaError[]): KafkaError | null {
-  const of = (severity: Severity): KafkaError | undefined =>
+function mostSevere(operation: Operation, errors: readonly KafkaError[]): KafkaError | null {
+  const firstWith = (severity: Severity): KafkaError | undefined =>
     errors.find((error) => severityOf(operation, error) === severity)
-  return of('fatal') ?? of('abortable') ?? errors[0] ?? null
+  return firstWith('fatal') ?? firstWith('abortable') ?? errors[0] ?? null
 }
 
-function offsetsProblem(
+function offsetCommitError(
   response: TxnOffsetCommitResponse,
   coordinator: Coordinator,
 ): KafkaError | null {
@@ -316,11 +316,11 @@ function offsetsProblem(
   for (const { name, partitions } of response.topics) {
     for (const { partitionIndex, errorCode } of partitions) {
       const where = `committing offset of ${topicPartitionKey(name, partitionIndex)}`
-      const problem = coordinator.check(errorCode, errorCode === ErrorCode.NONE ? null : where)
-      if (problem !== null) errors.push(problem)
+      const failure = coordinator.check(errorCode, errorCode === ErrorCode.NONE ? null : where)
+      if (failure !== null) errors.push(failure)
     }
   }
-  return worstOf('commit-offsets', errors)
+  return mostSevere('commit-offsets', errors)
 }
 
 function topicsOf(offsets: readonly OffsetAndMetadata[]) {

@@ -88,8 +88,9 @@ export class ShareAcknowledgements {
     for (const range of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
       const type = TYPES[range.type]
       const last = batches.at(-1)
-      const goesOn = last?.acknowledgeTypes[0] === type && last.lastOffset + 1 === range.firstOffset
-      if (last !== undefined && goesOn) last.lastOffset = range.lastOffset
+      const isAdjacent =
+        last?.acknowledgeTypes[0] === type && last.lastOffset + 1 === range.firstOffset
+      if (last !== undefined && isAdjacent) last.lastOffset = range.lastOffset
       else {
         const { firstOffset, lastOffset } = range
         batches.push({ firstOffset, lastOffset, acknowledgeTypes: [type] })

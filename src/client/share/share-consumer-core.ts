@@ -14,7 +14,7 @@ import { backoffMs, timedOut } from '../retry.ts'
 import type { AcknowledgeType, SharedPartition } from './share-acknowledgements.ts'
 import { ShareMember } from './share-member.ts'
 import type { ShareRecord } from './share-records.ts'
-import { sessionIsOver, ShareSession, type AcknowledgementOutcome } from './share-session.ts'
+import { sessionLostError, ShareSession, type AcknowledgementOutcome } from './share-session.ts'
 
 type PollDone = (error: Error | null, records: readonly ShareRecord[] | null) => void
 
@@ -26,7 +26,7 @@ interface Held {
   readonly record: ShareRecord
   readonly partition: SharedPartition
   readonly session: ShareSession
-  readonly life: number
+  readonly incarnation: number
   isRenewed: boolean
 }
 
@@ -57,11 +57,11 @@ export class ShareConsumerCore {
   readonly #isImplicit: boolean
   #held = new Map<string, Held>()
   /** The number of acknowledgements that have no result yet. */
-  #openCount = 0
+  #pendingAckCount = 0
   #isSubscribed = false
   #poll: { readonly done: PollDone; readonly timer: Timer; isOverdue: boolean } | null = null
   #commit: Commit | null = null
-  #onEnded: (() => void) | null = null
+  #onSessionsClosed: (() => void) | null = null
   #error: Error | null = null
   #retryTimer: Timer | null = null
   #isClosed = false
@@ -95,8 +95,8 @@ export class ShareConsumerCore {
   }
 
   poll(maxWaitMs: number, done: PollDone): void {
-    const problem = this.#pollProblem()
-    if (problem !== null) return this.#later(() => done(problem, null))
+    const failure = this.#validatePoll()
+    if (failure !== null) return this.#later(() => done(failure, null))
     this.#acceptHeld()
     const timer = this.#ports.clock.after(maxWaitMs, 'client.poll.timeout', () => {
       if (this.#poll !== null) this.#poll.isOverdue = true
@@ -140,21 +140,21 @@ export class ShareConsumerCore {
     if (this.#isClosed) return this.#later(done)
     this.#isClosed = true
     const timer = this.#ports.clock.after(timeoutMs, 'client.close.timeout', () => end())
-    let isEnded = false
+    let isDone = false
     const end = (): void => {
-      if (isEnded) return
-      isEnded = true
+      if (isDone) return
+      isDone = true
       this.#ports.clock.cancel(timer)
-      this.#end()
+      this.#releaseResources()
       done()
     }
     this.#takePoll()?.done(new ConnectionError('the consumer was closed'), null)
-    this.#onEnded = () => this.#member.leave(end)
+    this.#onSessionsClosed = () => this.#member.leave(end)
     this.#step()
   }
 
   #step(): void {
-    if (this.#isClosed) return this.#endSessions()
+    if (this.#isClosed) return this.#closeSessions()
     const poll = this.#poll
     if (poll !== null && this.#error !== null) {
       const error = this.#error
@@ -166,7 +166,7 @@ export class ShareConsumerCore {
     }
     this.#send()
     const commit = this.#commit
-    if (commit === null || this.#openCount > 0) return
+    if (commit === null || this.#pendingAckCount > 0) return
     this.#commit = null
     this.#ports.clock.cancel(commit.timer)
     this.#later(() => commit.done(null, commit.outcomes))
@@ -180,8 +180,14 @@ export class ShareConsumerCore {
         const topicId = this.#cluster.metadata.topic(record.topic)?.id ?? ''
         const { topic, partition: index } = record
         const partition = { topic, topicId, partition: index }
-        const { life } = session
-        this.#held.set(nameOf(record), { record, partition, session, life, isRenewed: false })
+        const { incarnation } = session
+        this.#held.set(nameOf(record), {
+          record,
+          partition,
+          session,
+          incarnation,
+          isRenewed: false,
+        })
         taken.push(record)
       }
     }
@@ -190,14 +196,15 @@ export class ShareConsumerCore {
 
   /** Sends at most one request per leader: ShareFetch during a poll, otherwise ShareAcknowledge. */
   #send(): void {
-    const wanted = this.#poll === null ? new Map<BrokerId, SharedPartition[]>() : this.#wanted()
+    const assigned =
+      this.#poll === null ? new Map<BrokerId, SharedPartition[]>() : this.#partitionsByLeader()
     const nowMs = this.#ports.clock.monoMs()
-    for (const node of wanted.keys()) this.#leaderOf(node)
+    for (const node of assigned.keys()) this.#leaderOf(node)
     for (const [node, leader] of this.#leaders) {
       const { session } = leader
-      const partitions = wanted.get(node) ?? []
-      const isMuted = leader.retryAtMs > nowMs
-      if (session.isBusy || isMuted) continue
+      const partitions = assigned.get(node) ?? []
+      const isBackingOff = leader.retryAtMs > nowMs
+      if (session.isBusy || isBackingOff) continue
       const done = (error: Error | null): void => this.#onDone(leader, error)
       const isFetch = partitions.length > 0 && !session.hasRecords && !session.hasRenewal
       if (isFetch) session.fetch(partitions, done)
@@ -205,20 +212,20 @@ export class ShareConsumerCore {
     }
   }
 
-  #wanted(): Map<BrokerId, SharedPartition[]> {
+  #partitionsByLeader(): Map<BrokerId, SharedPartition[]> {
     const { metadata } = this.#cluster
-    const wanted = new Map<BrokerId, SharedPartition[]>()
+    const assigned = new Map<BrokerId, SharedPartition[]>()
     let isStale = false
     for (const { topicId, partitions } of this.#member.assignment) {
       const topic = metadata.topicName(topicId)
       for (const partition of partitions) {
         const leader = topic === null ? -1 : (metadata.partition(topic, partition)?.leader ?? -1)
         if (topic === null || !this.#cluster.canReach(leader)) isStale = true
-        else wanted.set(leader, [...(wanted.get(leader) ?? []), { topic, topicId, partition }])
+        else assigned.set(leader, [...(assigned.get(leader) ?? []), { topic, topicId, partition }])
       }
     }
     if (isStale) this.#updater.requestUpdate()
-    return wanted
+    return assigned
   }
 
   #leaderOf(nodeId: BrokerId): Leader {
@@ -239,12 +246,12 @@ export class ShareConsumerCore {
         checksCrcs: config.boolean('check.crcs'),
       },
       onAcknowledged: (outcome) => this.#onOutcome(outcome),
-      onPartitionError: (partition, answer) => {
-        this.#onPartitionError(partition, answer)
-        this.#delay(leader)
+      onPartitionError: (partition, result) => {
+        this.#onPartitionError(partition, result)
+        this.#backOff(leader)
       },
-      onUnreadable: (problem) => {
-        this.#error ??= problem
+      onCorruptRecords: (failure) => {
+        this.#error ??= failure
       },
     })
     const leader: Leader = { session, failures: 0, retryAtMs: 0 }
@@ -256,15 +263,15 @@ export class ShareConsumerCore {
     if (error === null && leader.retryAtMs <= this.#ports.clock.monoMs()) leader.failures = 0
     if (error !== null) {
       this.#updater.requestUpdate()
-      this.#delay(leader)
-      const isOfSession = error instanceof KafkaError && error.code.includes('SHARE_SESSION')
-      if (!isOfSession && !isRetriableError(error)) this.#error ??= error
+      this.#backOff(leader)
+      const isSessionError = error instanceof KafkaError && error.code.includes('SHARE_SESSION')
+      if (!isSessionError && !isRetriableError(error)) this.#error ??= error
     }
     this.#step()
   }
 
-  #onPartitionError(partition: SharedPartition, answer: PartitionData): void {
-    const { errorCode, errorMessage, currentLeader } = answer
+  #onPartitionError(partition: SharedPartition, result: PartitionData): void {
+    const { errorCode, errorMessage, currentLeader } = result
     const { leaderId, leaderEpoch } = currentLeader
     const { topic, partition: index } = partition
     this.#cluster.metadata.updateLeader(topic, index, leaderId, leaderEpoch)
@@ -272,7 +279,7 @@ export class ShareConsumerCore {
     if (!isRetriable(errorCode)) this.#error ??= new KafkaError(errorCode, errorMessage)
   }
 
-  #delay(leader: Leader): void {
+  #backOff(leader: Leader): void {
     const { clock, random } = this.#ports
     leader.failures += 1
     const delayMs = backoffMs(leader.failures, this.#cluster.retryBackoff, random)
@@ -290,24 +297,24 @@ export class ShareConsumerCore {
   }
 
   #acknowledge(held: Held, type: AcknowledgeType): void {
-    const { record, partition, session, life } = held
+    const { record, partition, session, incarnation } = held
     const { topic, partition: index, offset } = record
     if (type === 'renew') held.isRenewed = true
     else this.#held.delete(nameOf(record))
-    this.#openCount += 1
-    if (session.life === life) return session.add(partition, type, offset)
-    this.#onOutcome({ topic, partition: index, offsets: [offset], error: sessionIsOver() })
+    this.#pendingAckCount += 1
+    if (session.incarnation === incarnation) return session.add(partition, type, offset)
+    this.#onOutcome({ topic, partition: index, offsets: [offset], error: sessionLostError() })
   }
 
   #onOutcome(outcome: AcknowledgementOutcome): void {
-    this.#openCount -= outcome.offsets.length
+    this.#pendingAckCount -= outcome.offsets.length
     const outcomes = this.#commit?.outcomes
     const key = topicPartitionKey(outcome.topic, outcome.partition)
     outcomes?.set(key, outcomes.get(key) ?? outcome.error)
     this.onAcknowledged(outcome)
   }
 
-  #pollProblem(): Error | null {
+  #validatePoll(): Error | null {
     if (this.#isClosed) return new ConnectionError('the consumer is closed')
     if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is running')
     if (!this.#isSubscribed) return new KafketteError('NOT_SUBSCRIBED', 'subscribe before a poll')
@@ -334,20 +341,20 @@ export class ShareConsumerCore {
   }
 
   /** Closes each share session, which releases its records, and then leaves the group. */
-  #endSessions(): void {
+  #closeSessions(): void {
     const open = [...this.#leaders.values()].filter(
       ({ session }) => session.isBusy || !session.isNew,
     )
     for (const { session } of open) {
       if (!session.isBusy) session.acknowledge(true, () => this.#step())
     }
-    const onEnded = this.#onEnded
+    const onEnded = this.#onSessionsClosed
     if (open.length > 0 || onEnded === null) return
-    this.#onEnded = null
+    this.#onSessionsClosed = null
     onEnded()
   }
 
-  #end(): void {
+  #releaseResources(): void {
     const { clock } = this.#ports
     if (this.#retryTimer !== null) clock.cancel(this.#retryTimer)
     if (this.#commit !== null) clock.cancel(this.#commit.timer)

@@ -14,7 +14,7 @@ import { backoffMs } from '../retry.ts'
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 
-const FENCES: ReadonlySet<number> = new Set([
+const FENCING_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.FENCED_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
 ])
@@ -43,9 +43,9 @@ export class ShareMember {
   #topics: readonly string[] | null = null
   #assignment: ShareAssignment = []
   #epoch = JOIN_EPOCH
-  #hasTold = false
+  #isSubscriptionSent = false
   /** Incremented on every reset, so that stale responses can be ignored. */
-  #life = 0
+  #incarnation = 0
   #failures = 0
   #timer: Timer | null = null
   #isInFlight = false
@@ -64,8 +64,8 @@ export class ShareMember {
   /** Joins the group, or changes the subscription. */
   subscribe(topics: readonly string[]): void {
     this.#topics = [...new Set(topics)].sort()
-    this.#hasTold = false
-    this.#beat()
+    this.#isSubscriptionSent = false
+    this.#sendHeartbeat()
   }
 
   /** Leaves the group. Always calls `done`. */
@@ -95,17 +95,17 @@ export class ShareMember {
     this.#reset()
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     this.#cancelTimer()
     const topics = this.#topics
     this.#isDue = this.#isInFlight
     if (this.#isInFlight || topics === null) return
     this.#isInFlight = true
     const { cluster, coordinator, rackId } = this.#options
-    const life = this.#life
+    const incarnation = this.#incarnation
     const isJoin = this.#epoch === JOIN_EPOCH
-    const subscribedTopicNames = isJoin || !this.#hasTold ? [...topics] : null
-    this.#hasTold = true
+    const subscribedTopicNames = isJoin || !this.#isSubscriptionSent ? [...topics] : null
+    this.#isSubscriptionSent = true
     const body = {
       groupId: coordinator.key,
       memberId: this.memberId,
@@ -119,16 +119,16 @@ export class ShareMember {
       body: () => body,
     }
     coordinator.request(call, (error, response) => {
-      if (life !== this.#life) return
+      if (incarnation !== this.#incarnation) return
       this.#isInFlight = false
-      const problem =
+      const failure =
         error ?? coordinator.check(response?.errorCode ?? 0, response?.errorMessage ?? null)
-      if (problem !== null || response === null) this.#onError(problem)
-      else this.#onAnswer(response)
+      if (failure !== null || response === null) this.#onError(failure)
+      else this.#onResponse(response)
     })
   }
 
-  #onAnswer(response: ShareGroupHeartbeatResponse): void {
+  #onResponse(response: ShareGroupHeartbeatResponse): void {
     const { cluster, coordinator, onAssignment } = this.#options
     const { memberEpoch, heartbeatIntervalMs, assignment } = response
     if (this.#epoch === JOIN_EPOCH) {
@@ -137,7 +137,7 @@ export class ShareMember {
     }
     this.#failures = 0
     this.#epoch = memberEpoch
-    if (this.#isDue) this.#beat()
+    if (this.#isDue) this.#sendHeartbeat()
     else this.#schedule(heartbeatIntervalMs)
     if (assignment === null) return
     this.#assignment = assignment.topicPartitions
@@ -146,20 +146,20 @@ export class ShareMember {
 
   #onError(error: Error | null): void {
     const { cluster, coordinator } = this.#options
-    const problem = error ?? new ConnectionError('no answer')
+    const failure = error ?? new ConnectionError('no answer')
     // The coordinator may not have processed the request, so resend the subscription.
-    this.#hasTold = false
-    const code = problem instanceof KafkaError ? problem.errorCode : ErrorCode.NONE
-    if (FENCES.has(code)) {
-      const why = problem instanceof KafketteError ? problem.code : problem.message
+    this.#isSubscriptionSent = false
+    const code = failure instanceof KafkaError ? failure.errorCode : ErrorCode.NONE
+    if (FENCING_ERRORS.has(code)) {
+      const why = failure instanceof KafketteError ? failure.code : failure.message
       cluster.emit('client.group-rejoin', { group: coordinator.key, member: this.memberId, why })
       this.#reset()
       this.#options.onAssignment()
-      return this.#beat()
+      return this.#sendHeartbeat()
     }
-    if (!needsCoordinator(code) && !isRetriableError(problem)) {
+    if (!needsCoordinator(code) && !isRetriableError(failure)) {
       this.close()
-      return this.#options.onFailed(problem)
+      return this.#options.onFailed(failure)
     }
     this.#failures += 1
     this.#schedule(backoffMs(this.#failures, cluster.retryBackoff, cluster.ports.random))
@@ -169,16 +169,16 @@ export class ShareMember {
     this.#cancelTimer()
     this.#timer = this.#options.cluster.ports.clock.after(delayMs, 'client.group.heartbeat', () => {
       this.#timer = null
-      this.#beat()
+      this.#sendHeartbeat()
     })
   }
 
   #reset(): void {
-    this.#life += 1
+    this.#incarnation += 1
     this.#cancelTimer()
     this.#assignment = []
     this.#epoch = JOIN_EPOCH
-    this.#hasTold = false
+    this.#isSubscriptionSent = false
     this.#isInFlight = false
     this.#isDue = false
   }

@@ -51,9 +51,9 @@ export interface ShareSessionOptions {
   readonly memberId: string
   readonly settings: ShareFetchSettings
   readonly onAcknowledged: (outcome: AcknowledgementOutcome) => void
-  readonly onPartitionError: (partition: SharedPartition, answer: PartitionData) => void
+  readonly onPartitionError: (partition: SharedPartition, result: PartitionData) => void
   /** Called when fetched records cannot be decoded. */
-  readonly onUnreadable: (problem: Error) => void
+  readonly onCorruptRecords: (failure: Error) => void
 }
 
 /**
@@ -63,9 +63,9 @@ export interface ShareSessionOptions {
 export class ShareSession {
   readonly #options: ShareSessionOptions
   #epoch = NEW_EPOCH
-  #life = 0
+  #incarnation = 0
   /** The partitions in the broker's session, keyed by topic ID and partition. */
-  #told = new Map<string, SharedPartition>()
+  #sessionPartitions = new Map<string, SharedPartition>()
   #pending = new ShareAcknowledgements()
   #isBusy = false
   #records: ShareRecord[] = []
@@ -84,8 +84,8 @@ export class ShareSession {
   }
 
   /** Incremented on every reset. Records from an earlier incarnation are no longer held. */
-  get life(): number {
-    return this.#life
+  get incarnation(): number {
+    return this.#incarnation
   }
 
   get hasAcknowledgements(): boolean {
@@ -110,14 +110,14 @@ export class ShareSession {
   }
 
   /** Sends a ShareFetch for these partitions, including the pending acknowledgements. */
-  fetch(wanted: readonly SharedPartition[], done: (error: Error | null) => void): void {
+  fetch(targets: readonly SharedPartition[], done: (error: Error | null) => void): void {
     const { cluster, nodeId, groupId, memberId, settings } = this.#options
     const sent = this.#begin()
     const shareSessionEpoch = this.#epoch
-    const next = new Map(wanted.map((each) => [keyOf(each), each]))
+    const next = new Map(targets.map((each) => [keyOf(each), each]))
     const isForgotten = (each: SharedPartition): boolean => !next.has(keyOf(each))
-    const added = wanted.filter((each) => !this.#told.has(keyOf(each)))
-    const forgotten = [...this.#told.values(), ...sent.partitions].filter(isForgotten)
+    const added = targets.filter((each) => !this.#sessionPartitions.has(keyOf(each)))
+    const forgotten = [...this.#sessionPartitions.values(), ...sent.partitions].filter(isForgotten)
     const topics = byTopicId(unique([...added, ...sent.partitions])).map(
       ({ topicId, partitions }) => ({
         topicId,
@@ -138,14 +138,14 @@ export class ShareSession {
     const call = { api: shareFetchApi, timeoutMs, body }
     cluster.request(nodeId, 'fetch', call, (error, response) => {
       this.#isBusy = false
-      const problem = this.#problemOf(error, response)
-      if (problem !== null || response === null) this.#onBroken(sent, problem)
+      const failure = this.#errorOf(error, response)
+      if (failure !== null || response === null) this.#onSessionLost(sent, failure)
       else {
-        this.#told = next
-        this.#step()
-        this.#onAnswer(response, sent)
+        this.#sessionPartitions = next
+        this.#advanceEpoch()
+        this.#onResponse(response, sent)
       }
-      done(problem)
+      done(failure)
     })
   }
 
@@ -171,17 +171,17 @@ export class ShareSession {
     }
     cluster.request(nodeId, 'fetch', call, (error, response) => {
       this.#isBusy = false
-      const problem = this.#problemOf(error, response)
-      if (problem !== null || response === null) this.#onBroken(sent, problem)
+      const failure = this.#errorOf(error, response)
+      if (failure !== null || response === null) this.#onSessionLost(sent, failure)
       else {
-        this.#step()
-        const answers = response.responses.flatMap(({ topicId, partitions }) =>
+        this.#advanceEpoch()
+        const results = response.responses.flatMap(({ topicId, partitions }) =>
           partitions.map((each) => ({ topicId, partition: each.partitionIndex, ...each })),
         )
-        this.#tellOutcomes(sent, answers)
+        this.#reportOutcomes(sent, results)
       }
       if (isLast) this.#reset()
-      done(problem)
+      done(failure)
     })
   }
 
@@ -193,7 +193,7 @@ export class ShareSession {
     return sent
   }
 
-  #problemOf(
+  #errorOf(
     error: Error | null,
     response: ShareFetchResponse | ShareAcknowledgeResponse | null,
   ): Error | null {
@@ -203,27 +203,27 @@ export class ShareSession {
     return errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode, errorMessage)
   }
 
-  #step(): void {
+  #advanceEpoch(): void {
     this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
   }
 
   #reset(): void {
     this.#epoch = NEW_EPOCH
-    this.#life += 1
-    this.#told = new Map()
+    this.#incarnation += 1
+    this.#sessionPartitions = new Map()
     this.#records = []
   }
 
   /** Fails all acknowledgements, because the leader releases the records of a lost session. */
-  #onBroken(sent: ShareAcknowledgements, error: Error | null): void {
+  #onSessionLost(sent: ShareAcknowledgements, error: Error | null): void {
     const unsent = this.#pending
     this.#pending = new ShareAcknowledgements()
     this.#reset()
-    this.#tellAll(sent, error)
-    this.#tellAll(unsent, sessionIsOver())
+    this.#failAll(sent, error)
+    this.#failAll(unsent, sessionLostError())
   }
 
-  #tellAll(acknowledgements: ShareAcknowledgements, error: Error | null): void {
+  #failAll(acknowledgements: ShareAcknowledgements, error: Error | null): void {
     for (const { topic, partition } of acknowledgements.partitions) {
       const offsets = acknowledgements.offsetsOf({ topic, partition })
       if (offsets.length === 0) continue
@@ -231,37 +231,37 @@ export class ShareSession {
     }
   }
 
-  #onAnswer(response: ShareFetchResponse, sent: ShareAcknowledgements): void {
-    const answers = response.responses.flatMap(({ topicId, partitions }) =>
-      partitions.map((answer) => ({ topicId, partition: answer.partitionIndex, answer })),
+  #onResponse(response: ShareFetchResponse, sent: ShareAcknowledgements): void {
+    const results = response.responses.flatMap(({ topicId, partitions }) =>
+      partitions.map((result) => ({ topicId, partition: result.partitionIndex, answer: result })),
     )
-    this.#tellOutcomes(
+    this.#reportOutcomes(
       sent,
-      answers.map(({ topicId, partition, answer }) => ({
+      results.map(({ topicId, partition, answer: result }) => ({
         topicId,
         partition,
-        errorCode: answer.acknowledgeErrorCode,
-        errorMessage: answer.acknowledgeErrorMessage,
+        errorCode: result.acknowledgeErrorCode,
+        errorMessage: result.acknowledgeErrorMessage,
       })),
     )
-    const { settings, onPartitionError, onUnreadable } = this.#options
-    const known = [...this.#told.values()]
-    for (const { topicId, partition, answer } of answers) {
-      const of = known.find((each) => each.topicId === topicId && each.partition === partition)
-      if (of === undefined) continue
-      if (answer.errorCode !== ErrorCode.NONE) {
-        onPartitionError(of, answer)
+    const { settings, onPartitionError, onCorruptRecords } = this.#options
+    const known = [...this.#sessionPartitions.values()]
+    for (const { topicId, partition, answer: result } of results) {
+      const shared = known.find((each) => each.topicId === topicId && each.partition === partition)
+      if (shared === undefined) continue
+      if (result.errorCode !== ErrorCode.NONE) {
+        onPartitionError(shared, result)
         continue
       }
-      const acquired = acquiredRecords(of, answer, settings.checksCrcs, this.#pending)
+      const acquired = acquiredRecords(shared, result, settings.checksCrcs, this.#pending)
       this.#records.push(...acquired.records)
-      if (acquired.problem !== null) onUnreadable(acquired.problem)
+      if (acquired.problem !== null) onCorruptRecords(acquired.problem)
     }
   }
 
-  #tellOutcomes(
+  #reportOutcomes(
     sent: ShareAcknowledgements,
-    answers: readonly {
+    results: readonly {
       readonly topicId: Uuid
       readonly partition: number
       readonly errorCode: number
@@ -271,18 +271,18 @@ export class ShareSession {
     for (const { topic, topicId, partition } of sent.partitions) {
       const offsets = sent.offsetsOf({ topic, partition })
       if (offsets.length === 0) continue
-      const answer = answers.find(
+      const result = results.find(
         (each) => each.topicId === topicId && each.partition === partition,
       )
-      const code = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
-      const error = code === ErrorCode.NONE ? null : new KafkaError(code, answer?.errorMessage)
+      const code = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
+      const error = code === ErrorCode.NONE ? null : new KafkaError(code, result?.errorMessage)
       this.#options.onAcknowledged({ topic, partition, offsets, error })
     }
   }
 }
 
 /** The error for an acknowledgement whose session was lost. */
-export function sessionIsOver(): KafkaError {
+export function sessionLostError(): KafkaError {
   return new KafkaError(ErrorCode.SHARE_SESSION_NOT_FOUND)
 }
 
@@ -308,5 +308,5 @@ function byTopicId(
   partitions: readonly SharedPartition[],
 ): { topicId: Uuid; partitions: readonly SharedPartition[] }[] {
   const topics = Map.groupBy(partitions, ({ topicId }) => topicId)
-  return [...topics].map(([topicId, of]) => ({ topicId, partitions: of }))
+  return [...topics].map(([topicId, shared]) => ({ topicId, partitions: shared }))
 }

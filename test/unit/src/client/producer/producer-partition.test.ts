@@ -51,11 +51,12 @@ function setUp(isIdempotent = true) {
   }
   const send = (broker = 1): ProducerBatch | null => {
     const batch = partition.sendable(NOW, () => true)
-    if (batch === null || !partition.mayGoTo(broker) || !partition.take(batch, broker)) return null
+    if (batch === null || !partition.canSendTo(broker) || !partition.take(batch, broker))
+      return null
     return batch
   }
   const refuse = (batch: ProducerBatch, code: number, isRetriable = true): string => {
-    const verdict = partition.judge(batch, code, isRetriable)
+    const verdict = partition.decideRetry(batch, code, isRetriable)
     if (verdict === 'retry') partition.retryAt(batch, NOW)
     else partition.drop(batch)
     return verdict
@@ -84,7 +85,7 @@ describe('ProducerPartition', () => {
     for (const name of 'abcdefg') add(name)
     const sent = Array.from({ length: 6 }, () => send())
     expect(sent.map((batch) => batch !== null)).toEqual([true, true, true, true, true, false])
-    partition.onStored(sent[0]!)
+    partition.onWritten(sent[0]!)
     expect(send()).not.toBeNull()
     expect(send()).toBeNull()
   })
@@ -103,7 +104,7 @@ describe('ProducerPartition', () => {
       const batch = send()!
       order.push(place(batch))
       behind.push(place(send()))
-      partition.onStored(batch)
+      partition.onWritten(batch)
     }
     expect(order).toEqual([
       [0, 0],
@@ -144,7 +145,7 @@ describe('ProducerPartition', () => {
     expect(send()).toBeNull()
     expect(refuse(b, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, false)).toBe('retry')
     expect(place(send())).toEqual([1, 0])
-    partition.onStored(b)
+    partition.onWritten(b)
     expect(place(send())).toEqual([1, 2])
   })
 
@@ -158,7 +159,7 @@ describe('ProducerPartition', () => {
     expect(expired).toBe(a)
     expired!.fail(() => new Error('late'))
     expect([send(), place(b)]).toEqual([b, [0, 2]])
-    partition.onStored(b)
+    partition.onWritten(b)
     expect(place(send())).toEqual([1, 0])
   })
 
@@ -168,7 +169,7 @@ describe('ProducerPartition', () => {
     const a = send()!
     partition.expire(NOW + 100)[0]!.fail(() => new Error('late'))
     expect(ended).toEqual(['a late', 'a late'])
-    partition.onStored(a)
+    partition.onWritten(a)
     expect(place(send())).toEqual([0, 2])
   })
 
