@@ -222,7 +222,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     profile: 'transactions',
     file: 'src/client/producer/sender.ts',
     find: `      this.#options.transactions?.onBatchFailed(error)
-      if (!batch.isEnded) this.#fail(batch, error)`,
+      if (!batch.isDone) this.#fail(batch, error)`,
     replace: `      this.#fail(batch, error)
       this.#options.transactions?.onBatchFailed(error)`,
     maxSeeds: 1000,

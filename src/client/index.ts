@@ -82,7 +82,7 @@ export {
   type GroupProtocol,
   type JoinedRound,
 } from './consumer/group-member.ts'
-export type { OffsetAndMetadata } from './consumer/group-offsets.ts'
+export type { ConsumerGroupMetadata, OffsetAndMetadata } from './consumer/group-offsets.ts'
 export { isRetriableError, KafkaError, UnsupportedVersionError } from './kafka-error.ts'
 export type { ClusterNode, PartitionMetadata, TopicMetadata } from './network/metadata.ts'
 export {
@@ -96,7 +96,6 @@ export type { AcknowledgeType } from './share/share-acknowledgements.ts'
 export { ShareConsumer } from './share/share-consumer.ts'
 export type { ShareRecord } from './share/share-records.ts'
 export type { AcknowledgementOutcome } from './share/share-session.ts'
-export type { ConsumerGroupMetadata } from './producer/transaction-requests.ts'
 export type {
   ProducerHeader,
   ProducerRecord,

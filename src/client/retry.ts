@@ -97,8 +97,8 @@ export function withRetries<T>(options: RetryOptions<T>): Cancellable {
 }
 
 export function timedOut(what: string, timeoutMs: number, last: Error | null): TimeoutError {
-  const why = last === null ? '' : `; the last try failed: ${last.message}`
-  const error = new TimeoutError(`${what}: not done within ${Math.round(timeoutMs)} ms${why}`)
+  const why = last === null ? '' : `; last error: ${last.message}`
+  const error = new TimeoutError(`${what}: timed out after ${Math.round(timeoutMs)} ms${why}`)
   if (last !== null) error.cause = last
   return error
 }
@@ -110,7 +110,7 @@ export function asPromise<T>(
   return new Promise((resolve, reject) => {
     start((error, value) => {
       if (error !== null) reject(error)
-      else resolve(present(value, 'the value of an operation that went well'))
+      else resolve(present(value, 'the result of a successful operation'))
     })
   })
 }

@@ -1,5 +1,4 @@
-import { isArray } from './field-default.ts'
-import type { Field } from './schema.ts'
+import { isArray, type Field } from './field-default.ts'
 import {
   isRequestedTopics,
   layoutOf,

@@ -67,9 +67,9 @@ export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
   const batchLength = reader.int32()
   const partitionLeaderEpoch = reader.int32()
   const magic = reader.int8()
-  if (magic !== BATCH_MAGIC) throw new WireError(`a record batch of magic ${magic}`)
+  if (magic !== BATCH_MAGIC) throw new WireError(`expected record batch magic 2, found ${magic}`)
   const sizeBytes = LOG_OVERHEAD_BYTES + batchLength
-  if (sizeBytes < BATCH_HEADER_BYTES) throw new WireError(`a record batch of ${sizeBytes} bytes`)
+  if (sizeBytes < BATCH_HEADER_BYTES) throw new WireError(`invalid record batch size ${sizeBytes}`)
   const crc = reader.uint32()
   const attributes = reader.int16()
   const lastOffsetDelta = reader.int32()
@@ -79,8 +79,8 @@ export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
   const producerEpoch = reader.int16()
   const baseSequence = reader.int32()
   const recordCount = reader.int32()
-  if (lastOffsetDelta < 0) throw new WireError(`a last offset delta of ${lastOffsetDelta}`)
-  if (recordCount < 0) throw new WireError(`a batch of ${recordCount} records`)
+  if (lastOffsetDelta < 0) throw new WireError(`invalid last offset delta ${lastOffsetDelta}`)
+  if (recordCount < 0) throw new WireError(`invalid record count ${recordCount}`)
   return {
     baseOffset,
     batchLength,
@@ -248,6 +248,6 @@ function batchCrc(buffer: Buffer, position: number): number {
 
 /** No CRC covers the base offset, and no log reaches 2^53 records, so such a value is corrupt. */
 function checkBaseOffset(offset: number): number {
-  if (isRounded(offset)) throw new WireError(`a base offset of ${offset}`)
+  if (isRounded(offset)) throw new WireError(`invalid base offset ${offset}`)
   return offset
 }

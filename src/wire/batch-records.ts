@@ -148,14 +148,15 @@ export function readRecords(buffer: Buffer, position: number): DecodedRecord[] {
   const header = readBatchHeader(buffer, position)
   const reader = recordsReader(buffer, position, header)
   if (header.recordCount * RECORD_BYTES_MIN > reader.remaining) {
-    throw new WireError(`${header.recordCount} records in ${reader.remaining} bytes`)
+    throw new WireError(`${header.recordCount} records cannot fit in ${reader.remaining} bytes`)
   }
   const baseTimestamp = exactBaseTimestamp(buffer, position)
   const records: DecodedRecord[] = []
   for (let index = 0; index < header.recordCount; index += 1) {
     records.push(readRecord(reader, header, baseTimestamp))
   }
-  if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes after the last record`)
+  if (reader.remaining > 0)
+    throw new WireError(`${reader.remaining} unexpected bytes after the last record`)
   return records
 }
 
@@ -163,7 +164,7 @@ function recordsReader(buffer: Buffer, position: number, header: BatchHeader): R
   const start = position + BATCH_HEADER_BYTES
   const end = position + header.sizeBytes
   if (header.codec === 0) return new Reader(buffer, start, end)
-  if (end > buffer.length) throw new WireError('a record batch that is cut short')
+  if (end > buffer.length) throw new WireError('the record batch is truncated')
   return new Reader(decompress(header.codec, buffer.subarray(start, end)))
 }
 
@@ -230,7 +231,7 @@ function readRecord(reader: Reader, header: BatchHeader, baseTimestamp: ExactInt
   const value = readSized(reader)
   const headers = readHeaders(reader)
   if (reader.position !== start + sizeBytes) {
-    throw new WireError(`a record of ${reader.position - start} bytes that says ${sizeBytes}`)
+    throw new WireError(`expected a record of ${sizeBytes} bytes, found ${reader.position - start}`)
   }
   const isAppendTime = header.timestampType === 1
   const timestamp = isAppendTime ? header.maxTimestamp : addInt64(baseTimestamp, timestampDelta)
@@ -247,12 +248,12 @@ function readRecord(reader: Reader, header: BatchHeader, baseTimestamp: ExactInt
 function readHeaders(reader: Reader): readonly RecordHeader[] {
   const count = reader.varint()
   if (count < 0 || count * HEADER_BYTES_MIN > reader.remaining) {
-    throw new WireError(`${count} record headers in ${reader.remaining} bytes`)
+    throw new WireError(`${count} record headers cannot fit in ${reader.remaining} bytes`)
   }
   const headers: RecordHeader[] = []
   for (let index = 0; index < count; index += 1) {
     const keyBytes = reader.varint()
-    if (keyBytes < 0) throw new WireError('a record header without a key')
+    if (keyBytes < 0) throw new WireError('a record header has a null key')
     const key = reader.text(keyBytes)
     headers.push({ key, value: readSized(reader) })
   }
@@ -261,6 +262,6 @@ function readHeaders(reader: Reader): readonly RecordHeader[] {
 
 function readSized(reader: Reader): Buffer | null {
   const length = reader.varint()
-  if (length < -1) throw new WireError(`a length of ${length}`)
+  if (length < -1) throw new WireError(`invalid length ${length}`)
   return length === -1 ? null : reader.bytes(length)
 }

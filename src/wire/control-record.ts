@@ -37,14 +37,14 @@ export function endTxnMarkerRecord(isCommit: boolean, coordinatorEpoch: number):
 
 /** Returns the type in a control record's key, which may not be a known `ControlType`. */
 export function controlTypeOf(record: Pick<DecodedRecord, 'key'>): number {
-  if (record.key === null) throw new WireError('a control record without a key')
+  if (record.key === null) throw new WireError('the control record has no key')
   const reader = new Reader(record.key)
   reader.int16()
   return reader.int16()
 }
 
 export function endTxnCoordinatorEpoch(record: Pick<DecodedRecord, 'value'>): number {
-  if (record.value === null) throw new WireError('an end transaction marker without a value')
+  if (record.value === null) throw new WireError('the transaction marker has no value')
   const reader = new Reader(record.value)
   reader.int16()
   return reader.int32()

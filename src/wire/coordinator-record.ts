@@ -31,7 +31,8 @@ export function coordinatorKeyType(key: Buffer): number {
 export function decodeCoordinatorKey<T>(schema: MessageSchema<T>, key: Buffer): T {
   const reader = new Reader(key)
   const type = reader.int16()
-  if (type !== schema.apiKey) throw new WireError(`a key of type ${type} read as ${schema.name}`)
+  if (type !== schema.apiKey)
+    throw new WireError(`expected a ${schema.name}, found key type ${type}`)
   return decodeMessage(schema, KEY_VERSION, reader)
 }
 

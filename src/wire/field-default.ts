@@ -1,5 +1,24 @@
-import type { Field } from './schema.ts'
 import { ZERO_UUID } from '../base/uuid.ts'
+
+/**
+ * A field of a message schema. `versions`, `nullable` and `tagged` are version ranges such as `3+`,
+ * `0-12` or `2`. By default, a field is in all versions and is neither nullable nor tagged.
+ */
+export interface Field {
+  readonly name: string
+  /** A primitive type, or the name of a struct with `fields`. The prefix `[]` denotes an array. */
+  readonly type: string
+  readonly versions?: string
+  readonly nullable?: string
+  readonly tagged?: string
+  readonly tag?: number
+  readonly default?: number | string | boolean | null
+  /** Whether a value is silently dropped, rather than rejected, in versions without the field. */
+  readonly ignorable?: true
+  /** Keeps the int16 length prefix in flexible versions. Only the header's client ID does this. */
+  readonly neverFlexible?: true
+  readonly fields?: readonly Field[]
+}
 
 export const EMPTY_BYTES = Buffer.alloc(0)
 

@@ -103,7 +103,7 @@ export class FrameCutter {
     if (size < 0 || size > this.maxFrameBytes) {
       throw new WireError(
         describeOtherProtocol(size) ??
-          `a frame of ${size} bytes; at most ${this.maxFrameBytes} are allowed`,
+          `invalid frame size ${size}; the limit is ${this.maxFrameBytes} bytes`,
       )
     }
     return size

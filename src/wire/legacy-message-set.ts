@@ -51,22 +51,24 @@ function readMessage(offset: number, bytes: Buffer): LegacyMessage {
   const reader = new Reader(bytes)
   const crc = reader.uint32()
   const magic = reader.int8()
-  if (magic !== 0 && magic !== 1) throw new WireError(`a message of magic ${magic}`)
-  if (crc !== crc32(bytes.subarray(4))) throw new WireError('a message with a wrong CRC')
+  if (magic !== 0 && magic !== 1)
+    throw new WireError(`expected message magic 0 or 1, found ${magic}`)
+  if (crc !== crc32(bytes.subarray(4))) throw new WireError('the message has a wrong CRC')
   const attributes = reader.int8()
   const timestampMs = magic === 1 ? reader.int64() : NO_TIMESTAMP
   const key = reader.nullableBytes()
   const value = reader.nullableBytes()
-  if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes after a message`)
+  if (reader.remaining > 0)
+    throw new WireError(`${reader.remaining} unexpected bytes after a message`)
   return { offset, magic, attributes, timestampMs, key, value }
 }
 
 /** With magic 1, inner offsets are relative and the wrapper has the last one's absolute offset. */
 function readWrapped(wrapper: LegacyMessage, depth: number): LegacyMessage[] {
-  if (depth >= DEPTH_MAX) throw new WireError('a compressed message inside a compressed message')
-  if (wrapper.value === null) throw new WireError('a compressed message without a value')
+  if (depth >= DEPTH_MAX) throw new WireError('compressed messages cannot be nested')
+  if (wrapper.value === null) throw new WireError('the compressed message has no value')
   const codec = wrapper.attributes & CODEC_MASK
-  if (codec > 3) throw new WireError(`a message of codec ${codec}`)
+  if (codec > 3) throw new WireError(`unsupported legacy message codec ${codec}`)
   const inner = readMessages(decompress(codec, wrapper.value), depth + 1)
   const last = inner.at(-1)
   const base = wrapper.magic === 1 && last !== undefined ? wrapper.offset - last.offset : 0

@@ -43,14 +43,15 @@ export function decodeMetadataRecord(value: Buffer): MetadataRecord {
   const reader = new Reader(value)
   const frameVersion = reader.unsignedVarint()
   if (frameVersion !== FRAME_VERSION) {
-    throw new WireError(`a metadata record of frame version ${frameVersion}`)
+    throw new WireError(`unsupported metadata record frame version ${frameVersion}`)
   }
   const apiKey = reader.unsignedVarint()
   const version = reader.unsignedVarint()
   const type = typeByKey.get(apiKey)
-  if (type === undefined) throw new WireError(`a metadata record of the unknown type ${apiKey}`)
+  if (type === undefined) throw new WireError(`unknown metadata record type ${apiKey}`)
   const data = decodeMessage(schemaOf(type), version, reader)
-  if (reader.remaining > 0) throw new WireError(`${reader.remaining} bytes after a ${type}`)
+  if (reader.remaining > 0)
+    throw new WireError(`${reader.remaining} unexpected bytes after a ${type}`)
   return recordOf(type, version, data)
 }
 

@@ -2,8 +2,7 @@
 // per topic or partition. The message schemas determine where the codes go.
 import { askedTopics } from './asked-topics.ts'
 import { ERROR_CODE, hasErrorCode } from './error-answer.ts'
-import { isArray, isInVersions } from './field-default.ts'
-import type { Field } from './schema.ts'
+import { isArray, isInVersions, type Field } from './field-default.ts'
 import {
   isRequestedTopics,
   layoutOf,

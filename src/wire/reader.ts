@@ -111,7 +111,7 @@ export class Reader {
       value |= (byte & 0x7f) << shift
       if (byte < 0x80) return value >>> 0
     }
-    throw new WireError('a varint of more than 5 bytes')
+    throw new WireError('the varint is longer than 5 bytes')
   }
 
   /** Reads a zigzag-encoded int32, as used in records. */
@@ -134,7 +134,7 @@ export class Reader {
       } else high |= bits << (shift - 32)
       if (byte < 0x80) return joinZigzag(high, low)
     }
-    throw new WireError('a varlong of more than 10 bytes')
+    throw new WireError('the varlong is longer than 10 bytes')
   }
 
   bytes(count: number): Buffer {
@@ -168,7 +168,8 @@ export class Reader {
 
   compactNullableString(): string | null {
     const length = this.unsignedVarint() - 1
-    if (length > STRING_BYTES_MAX) throw new WireError(`a string of ${length} bytes`)
+    if (length > STRING_BYTES_MAX)
+      throw new WireError(`string length ${length} exceeds 32767 bytes`)
     return length < 0 ? null : this.text(length)
   }
 
@@ -212,9 +213,9 @@ export class Reader {
   }
 
   private checkCount(count: number, elementBytesMin: number): number {
-    if (count < -1) throw new WireError(`an array of ${count} elements`)
+    if (count < -1) throw new WireError(`invalid array length ${count}`)
     if (count * elementBytesMin > this.end - this.position) {
-      throw new WireError(`an array of ${count} elements in ${this.end - this.position} bytes`)
+      throw new WireError(`${count} array elements cannot fit in ${this.end - this.position} bytes`)
     }
     return count
   }
@@ -234,14 +235,14 @@ function joinZigzag(high: number, low: number): ExactInt64 {
 }
 
 function checkNull(length: number): null {
-  if (length !== -1) throw new WireError(`a length of ${length}`)
+  if (length !== -1) throw new WireError(`invalid length ${length}`)
   return null
 }
 
 function underflowError(needed: number, remaining: number): WireError {
-  return new WireError(`${needed} bytes wanted, ${remaining} remain`)
+  return new WireError(`expected ${needed} bytes, but only ${remaining} remain`)
 }
 
 function nullNotAllowed(what: string): WireError {
-  return new WireError(`a ${what} that must not be null`)
+  return new WireError(`a non-nullable ${what} field is null`)
 }

@@ -1,5 +1,5 @@
-import type { Codec, Field } from './schema.ts'
 import type { Reader } from './reader.ts'
+import type { Writer } from './writer.ts'
 import { assert } from '../base/assert.ts'
 import { WireError } from '../base/errors.ts'
 import {
@@ -9,7 +9,14 @@ import {
   isDefault,
   isInVersions,
   scalarDefault,
+  type Field,
 } from './field-default.ts'
+
+/** The encoder and decoder for one version of a message. */
+export interface Codec {
+  encode(writer: Writer, value: unknown): void
+  decode(reader: Reader): unknown
+}
 
 /**
  * The sizes of the fixed-size types. Except for `bool`, each is also a Reader and Writer method.
@@ -67,10 +74,10 @@ return { encode: encode${root}, decode: decode${root} }`
 export const RUNTIME = {
   EMPTY_BYTES,
   isDefault,
-  refuseNull(name: string): never {
+  rejectNull(name: string): never {
     throw new WireError(`${name} must not be null`)
   },
-  refuseAbsent(name: string): never {
+  rejectUnsupported(name: string): never {
     throw new WireError(`${name} has a value, but this version lacks the field`)
   },
   checkTagEnd(reader: Reader, end: number, name: string): void {
@@ -128,7 +135,7 @@ class Program {
     for (const field of fields) {
       if (!this.isPresent(field) && field.ignorable !== true) {
         const test = this.notDefault(field, `value.${field.name}`)
-        lines.push(`if (${test}) runtime.refuseAbsent('${field.name}')`)
+        lines.push(`if (${test}) runtime.rejectUnsupported('${field.name}')`)
       }
     }
     for (const field of this.plain(fields)) {
@@ -183,21 +190,21 @@ writer.endSized(mark)
     if (isArray(field)) return this.writeArray(field, isNullable, writer, value)
     if (field.fields !== undefined) {
       const call = `encode${this.struct(field.fields)}(${writer}, ${value})`
-      if (!isNullable) return `${refuseNull(field, value)}\n${call}`
+      if (!isNullable) return `${rejectNull(field, value)}\n${call}`
       const [mark, absent] = this.isTagged(field) ? ['unsignedVarint', 0] : ['int8', -1]
       return `if (${value} === null) ${writer}.${mark}(${absent})
 else { ${writer}.${mark}(1); ${call} }`
     }
     if (field.type in FIXED_BYTES) return `${writer}.${methodName(field.type)}(${value})`
     const call = `${writer}.${this.sizedMethodName(field, isNullable)}(${value})`
-    return isNullable ? call : `${refuseNull(field, value)}\n${call}`
+    return isNullable ? call : `${rejectNull(field, value)}\n${call}`
   }
 
   private writeArray(field: Field, isNullable: boolean, writer: string, value: string): string {
     const length = this.isFlexible ? 'compactArrayLength' : 'arrayLength'
     const onNull = isNullable
       ? `if (${value} === null) ${writer}.${length}(-1)\nelse`
-      : `${refuseNull(field, value)}\n`
+      : `${rejectNull(field, value)}\n`
     const element = this.write(elementOf(field), writer, 'element')
     return `${onNull} {
 const length = ${value}.length
@@ -276,7 +283,7 @@ default: reader.advance(size)
     const count = `count_${field.name}`
     const name = `${field.name}_`
     return `const ${count} = reader.${length}(${bytesMin})
-${isNullable ? '' : `if (${count} < 0) runtime.refuseNull('${field.name}')`}
+${isNullable ? '' : `if (${count} < 0) runtime.rejectNull('${field.name}')`}
 ${target} = ${isNullable ? `${count} < 0 ? null : []` : '[]'}
 for (let index = 0; index < ${count}; index += 1) ${name}.push(${this.readOne(element, false)})`
   }
@@ -309,8 +316,8 @@ function methodName(type: string): string {
   return type === 'bool' ? 'boolean' : type
 }
 
-function refuseNull(field: Field, value: string): string {
-  return `if (${value} === null) runtime.refuseNull('${field.name}')`
+function rejectNull(field: Field, value: string): string {
+  return `if (${value} === null) runtime.rejectNull('${field.name}')`
 }
 
 function declareDefault(field: Field): string {

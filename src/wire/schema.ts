@@ -1,33 +1,10 @@
 import { WireError } from '../base/errors.ts'
+import type { Field } from './field-default.ts'
 import { Reader } from './reader.ts'
-import { compileCodec } from './schema-compiler.ts'
+import { compileCodec, type Codec } from './schema-compiler.ts'
 import { Writer } from './writer.ts'
 
-/**
- * A field of a message schema. `versions`, `nullable` and `tagged` are version ranges such as `3+`,
- * `0-12` or `2`. By default, a field is in all versions and is neither nullable nor tagged.
- */
-export interface Field {
-  readonly name: string
-  /** A primitive type, or the name of a struct with `fields`. The prefix `[]` denotes an array. */
-  readonly type: string
-  readonly versions?: string
-  readonly nullable?: string
-  readonly tagged?: string
-  readonly tag?: number
-  readonly default?: number | string | boolean | null
-  /** Whether a value is silently dropped, rather than rejected, in versions without the field. */
-  readonly ignorable?: true
-  /** Keeps the int16 length prefix in flexible versions. Only the header's client ID does this. */
-  readonly neverFlexible?: true
-  readonly fields?: readonly Field[]
-}
-
-/** The encoder and decoder for one version of a message. */
-export interface Codec {
-  encode(writer: Writer, value: unknown): void
-  decode(reader: Reader): unknown
-}
+export type { Field }
 
 /** The schema of a message. `T` has the fields of all versions. */
 export interface MessageSchema<T> {

@@ -1,6 +1,5 @@
 import { ZERO_UUID } from '../base/uuid.ts'
-import { isArray } from './field-default.ts'
-import type { Field } from './schema.ts'
+import { isArray, type Field } from './field-default.ts'
 
 export type Struct = Readonly<Record<string, unknown>>
 

@@ -107,7 +107,7 @@ export class Writer {
     const at = this.reserve(16)
     if (value === ZERO_UUID) this.buffer.fill(0, at, at + 16)
     else if (value.length !== 22 || !writeUuid(this.buffer, at, value)) {
-      throw new WireError(`not a uuid: ${JSON.stringify(value)}`)
+      throw new WireError(`invalid UUID ${JSON.stringify(value)}`)
     }
   }
 
@@ -306,7 +306,7 @@ export class Writer {
     const { length } = value
     if (length <= ASCII_LENGTH_MAX && this.asciiText(value, length, isCompact)) return
     const bytes = Buffer.byteLength(value)
-    if (bytes > STRING_BYTES_MAX) throw new WireError(`a string of ${bytes} bytes`)
+    if (bytes > STRING_BYTES_MAX) throw new WireError(`string length ${bytes} exceeds 32767 bytes`)
     this.textLength(bytes, isCompact)
     const at = this.reserve(bytes)
     this.buffer.write(value, at, bytes, 'utf8')
@@ -362,5 +362,5 @@ export class Writer {
 }
 
 function rangeError(type: string, value: unknown): WireError {
-  return new WireError(`${String(value)} is not a value of ${type}`)
+  return new WireError(`${String(value)} is not a valid ${type}`)
 }

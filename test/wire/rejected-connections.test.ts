@@ -20,7 +20,7 @@ async function expectReason(cluster: Cluster, reason: string): Promise<void> {
 describe('a rejected connection', () => {
   it.each([
     ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-    ['a frame of -1 bytes', Buffer.from('ffffffff', 'hex')],
+    ['invalid frame size -1', Buffer.from('ffffffff', 'hex')],
     ['32767', Buffer.from('0000000a7fff0000000000010000', 'hex')],
   ])('is closed without a reset, and the event mentions %s', async (reason, bytes) => {
     const cluster = await start()

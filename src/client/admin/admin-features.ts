@@ -94,7 +94,7 @@ export class AdminFeatures {
 
   async #versions(node: BrokerId | 'any'): Promise<ApiVersionsResponse> {
     const { body } = await this.#channel.request({
-      what: 'ask for versions and features',
+      what: 'fetch API versions and features',
       to: node,
       api: apiVersionsApi,
       limits: { min: FIRST_VERSION_WITH_FEATURES },

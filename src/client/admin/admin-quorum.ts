@@ -55,7 +55,7 @@ export class AdminQuorum {
         firstError([response, ...response.topics.flatMap(({ partitions }) => partitions)]),
     })
     const partition = body.topics[0]?.partitions[0]
-    assert(partition !== undefined, 'DescribeQuorum answers the partition that it was asked for')
+    assert(partition !== undefined, 'DescribeQuorum must return the requested partition')
     return {
       leaderId: partition.leaderId,
       leaderEpoch: partition.leaderEpoch,

@@ -118,7 +118,7 @@ export class AdminQuotas {
     await Promise.all(
       brokers.map((broker) =>
         this.#channel.request({
-          what: `wait for broker ${broker} to know the users ${users.join(', ')}`,
+          what: `wait for broker ${broker} to load the credentials of ${users.join(', ')}`,
           to: broker,
           api: describeUserScramCredentialsApi,
           body: () => ({ users: users.map((name) => ({ name })) }),

@@ -105,7 +105,7 @@ export class AdminTopics {
     await Promise.all(
       brokers.map((broker) =>
         this.#channel.request({
-          what: `wait for broker ${broker} to know of ${[...expected.keys()].join(', ')}`,
+          what: `wait for broker ${broker} to update its metadata for ${[...expected.keys()].join(', ')}`,
           to: broker,
           api: metadataApi,
           limits: { min: FIRST_VERSION_WITHOUT_CREATION },
@@ -164,7 +164,10 @@ export class AdminTopics {
         found.set(topic.name ?? '', { ...topic, partitions: [...earlier, ...topic.partitions] })
       }
       // A cursor that does not advance would loop forever.
-      assert(page.nextCursor === null || !isSame(page.nextCursor, cursor), 'a cursor that moves on')
+      assert(
+        page.nextCursor === null || !isSame(page.nextCursor, cursor),
+        'the cursor must advance',
+      )
       cursor = page.nextCursor
     } while (cursor !== null)
     return [...found.values()].map(toTopicDescription)

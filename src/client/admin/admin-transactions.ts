@@ -114,7 +114,8 @@ export class AdminTransactions {
       to: { transactionalId },
       api: describeTransactionsApi,
       body: () => ({ transactionalIds: [transactionalId] }),
-      check: ({ transactionStates: [state] }, asked) => asked?.check(state?.errorCode ?? 0) ?? null,
+      check: ({ transactionStates: [state] }, txnCoordinator) =>
+        txnCoordinator?.check(state?.errorCode ?? 0) ?? null,
     })
     const [state] = body.transactionStates
     return {
@@ -143,9 +144,9 @@ export class AdminTransactions {
     const body = (
       items: readonly TopicPartition[],
     ): { topics: { name: string; partitionIndexes: number[] }[] } => ({
-      topics: byTopic(items).map(({ topic, items: asked }) => ({
+      topics: byTopic(items).map(({ topic, items: entries }) => ({
         name: topic,
-        partitionIndexes: asked.map(({ partition }) => partition),
+        partitionIndexes: entries.map(({ partition }) => partition),
       })),
     })
     if (broker === null) {

@@ -81,9 +81,9 @@ export class ConsumerCore {
   /** Joins the group at the next poll. Throws without `group.id` or after `assign`. */
   subscribe(mode: SubscriptionMode, hooks: RebalanceHooks): void {
     this.#requireOpen()
-    if (this.group === null) throw new KafketteError('NO_GROUP', 'subscribe needs group.id')
+    if (this.group === null) throw new KafketteError('NO_GROUP', 'subscribe() requires group.id')
     if (mode.kind === 'regex' && isClassic(this.config)) {
-      throw new ConfigError('a pattern for the broker needs group.protocol=consumer')
+      throw new ConfigError('a broker-side subscription pattern requires group.protocol=consumer')
     }
     this.subscription.changeMode(mode)
     this.group.useHooks(hooks)
@@ -171,7 +171,7 @@ export class ConsumerCore {
   ): void {
     const state = this.subscription.require(partition)
     withRetries<Offset>({
-      what: `position in ${partition.topic}-${partition.partition}`,
+      what: `find the position of ${partition.topic}-${partition.partition}`,
       clock: this.#ports.clock,
       random: this.#ports.random,
       backoff: { baseMs: 5, maxMs: this.cluster.retryBackoff.baseMs },
@@ -182,7 +182,8 @@ export class ConsumerCore {
         const error = this.#error
         this.#error = null
         if (error !== null) finishAttempt(error, null)
-        else if (state.position === null) finishAttempt(new ConnectionError('not known yet'), null)
+        else if (state.position === null)
+          finishAttempt(new ConnectionError('the position is not known yet'), null)
         else finishAttempt(null, state.position)
       },
     })
@@ -243,7 +244,7 @@ export class ConsumerCore {
     this.#isStepping = true
     try {
       for (let iteration = 0; this.#isStepDue && this.#poll !== null; iteration += 1) {
-        assert(iteration < MAX_STEP_ITERATIONS, 'a poll settles after a few rounds')
+        assert(iteration < MAX_STEP_ITERATIONS, 'a poll must not loop indefinitely')
         this.#isStepDue = false
         this.#advance(this.#poll)
       }
@@ -286,7 +287,10 @@ export class ConsumerCore {
       const maxMs = this.config.int('max.poll.interval.ms')
       this.#pollIntervalTimer = this.#ports.clock.after(maxMs, 'client.poll.interval', () =>
         this.group?.onPollTimeout(
-          new KafketteError('POLL_INTERVAL', `no poll within max.poll.interval.ms ${maxMs}`),
+          new KafketteError(
+            'POLL_INTERVAL',
+            `the time between polls exceeded max.poll.interval.ms (${maxMs} ms)`,
+          ),
         ),
       )
     }
@@ -302,9 +306,9 @@ export class ConsumerCore {
 
   #validatePoll(): Error | null {
     if (this.#isClosed) return new ConnectionError('the consumer is closed')
-    if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is running')
+    if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is in progress')
     if (this.subscription.mode.kind !== 'none') return null
-    return new KafketteError('NOT_SUBSCRIBED', 'subscribe or assign before the first poll')
+    return new KafketteError('NOT_SUBSCRIBED', 'call subscribe() or assign() before poll()')
   }
 
   #autoCommit(): void {

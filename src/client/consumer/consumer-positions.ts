@@ -114,7 +114,10 @@ export class ConsumerPositions {
     }
     const name = topicPartitionKey(state.topic, state.partition)
     onError(
-      new KafketteError('NO_OFFSET', `${name} has no committed offset, auto.offset.reset is none`),
+      new KafketteError(
+        'NO_OFFSET',
+        `${name} has no committed offset and auto.offset.reset is none`,
+      ),
     )
     return false
   }

@@ -60,7 +60,7 @@ function encodeVersioned<T>(
 function decodeVersioned<T>(schema: MessageSchema<T>, bytes: Buffer): T {
   const reader = new Reader(bytes)
   const version = reader.int16()
-  if (version < 0) throw new WireError(`${schema.name} of version ${version}`)
+  if (version < 0) throw new WireError(`invalid ${schema.name} version ${version}`)
   return decodeMessage(schema, Math.min(version, schema.validVersions[1]), reader)
 }
 

@@ -8,12 +8,11 @@ import type { ClientPorts } from '../client-ports.ts'
 import { ConsumerCore } from './consumer-core.ts'
 import type { RebalanceHooks } from './consumer-group.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
-import type { OffsetAndMetadata } from './group-offsets.ts'
+import type { ConsumerGroupMetadata, OffsetAndMetadata } from './group-offsets.ts'
 import { isRetriableForMember } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import { OffsetSpec, type ListOffsetsResult } from './offset-lookup.ts'
 import { asPromise, withRetries } from '../retry.ts'
-import type { ConsumerGroupMetadata } from '../producer/transaction-requests.ts'
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
 
@@ -212,7 +211,7 @@ export class Consumer {
   /** Returns the argument for `Producer.sendOffsetsToTransaction`. Throws without `group.id`. */
   groupMetadata(): ConsumerGroupMetadata {
     const groupId = this.config.nullableString('group.id')
-    if (groupId === null) throw new KafketteError('NO_GROUP', 'groupMetadata needs group.id')
+    if (groupId === null) throw new KafketteError('NO_GROUP', 'groupMetadata() requires group.id')
     const groupInstanceId = this.config.nullableString('group.instance.id')
     return { groupId, generation: this.generation(), memberId: this.memberId(), groupInstanceId }
   }

@@ -99,7 +99,7 @@ export class FetchedData {
     if (left < BATCH_HEADER_BYTES || left < batchSizeBytes(records, this.#position)) {
       if (left === 0 || this.#position > 0) return false
       const { topic, partition } = this.#options
-      throw new WireError(`the first batch of ${topic}-${partition} is cut, ${left} bytes came`)
+      throw new WireError(`the first batch of ${topic}-${partition} is truncated at ${left} bytes`)
     }
     // Check the CRC first, so that a corrupt header is reported as CORRUPT_MESSAGE.
     this.#checkCrc()

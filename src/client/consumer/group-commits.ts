@@ -52,7 +52,10 @@ export class GroupCommits {
   commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void {
     const identity = this.#options.identity()
     if (offsets.length > 0 && this.#options.needsMembership() && identity.generation < 0) {
-      const error = new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID, 'not a member of the group now')
+      const error = new KafkaError(
+        ErrorCode.UNKNOWN_MEMBER_ID,
+        'the consumer is not a member of the group',
+      )
       this.#options.cluster.ports.clock.after(0, 'client.refused', () => done(error))
       return
     }

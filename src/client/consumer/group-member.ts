@@ -142,8 +142,8 @@ export class GroupMember {
    * first revoke anything that it cannot keep during a rebalance.
    */
   join(done: JoinDone): void {
-    assert(this.#joinDone === null, 'one join at a time')
-    assert(this.#state !== 'closed', 'a member that left for good does not join')
+    assert(this.#joinDone === null, 'joins must not overlap')
+    assert(this.#state !== 'closed', 'a closed member must not join')
     this.#joinDone = done
     this.#state = 'joining'
     this.#failures = 0
@@ -300,7 +300,7 @@ export class GroupMember {
       this.#memberId = response.memberId
       return this.#sendJoin()
     }
-    const failure = error ?? new ConnectionError('no answer')
+    const failure = error ?? new ConnectionError('no response was received')
     if (!REJOIN_ERRORS.has(code) && !isRetriableError(failure)) return this.#failJoin(failure)
     this.#failures += 1
     const { cluster } = this.#options

@@ -29,6 +29,11 @@ export interface CommitIdentity {
   readonly groupInstanceId: string | null
 }
 
+/** A consumer's group membership, as passed to `sendOffsetsToTransaction`. */
+export interface ConsumerGroupMetadata extends CommitIdentity {
+  readonly groupId: string
+}
+
 /** Sends OffsetCommit and OffsetFetch requests, without retries. */
 export class GroupOffsets {
   readonly #cluster: Cluster
@@ -133,7 +138,8 @@ export class GroupOffsets {
     version: number,
   ): ReadonlyMap<string, OffsetAndMetadata> | Error {
     const group = version >= FIRST_VERSION_WITH_GROUPS ? response.groups[0] : response
-    if (group === undefined) return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'no group')
+    if (group === undefined)
+      return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, 'the response contains no group')
     const error = this.#coordinator.check(group.errorCode)
     if (error !== null) return error
     const offsets = new Map<string, OffsetAndMetadata>()

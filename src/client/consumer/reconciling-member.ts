@@ -118,7 +118,7 @@ export class ReconcilingMember {
   }
 
   join(): void {
-    assert(this.#state === 'unjoined', 'a member joins once')
+    assert(this.#state === 'unjoined', 'only an unjoined member may join')
     this.#state = 'joining'
     this.#sendHeartbeat()
   }
@@ -227,7 +227,7 @@ export class ReconcilingMember {
 
   #onError(error: Error | null): void {
     const { cluster } = this.#options
-    const failure = error ?? new ConnectionError('no answer')
+    const failure = error ?? new ConnectionError('no response was received')
     // The coordinator may not have processed the request, so resend all fields.
     this.#fields.reset()
     const code = failure instanceof KafkaError ? failure.errorCode : ErrorCode.NONE

@@ -86,7 +86,7 @@ export class SubscriptionState {
       isManual !== (mode.kind === 'manual')
     ) {
       throw new ConfigError(
-        'a consumer either subscribes to topics or assigns partitions, not both',
+        'subscribe() and assign() are mutually exclusive; call unsubscribe() first',
       )
     }
     this.mode = mode

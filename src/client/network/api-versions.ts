@@ -39,7 +39,7 @@ export class ApiVersions {
   choose<Req, Res>(api: Api<Req, Res>, limits?: VersionLimits): number | UnsupportedVersionError {
     const theirs = this.#ranges.get(api.key)
     if (theirs === undefined) {
-      return new UnsupportedVersionError(`the broker does not serve ${api.name} (${api.key})`)
+      return new UnsupportedVersionError(`the broker does not support ${api.name} (${api.key})`)
     }
     const [ourMin, ourNewest] = api.request.validVersions
     const ourMax = api.latestVersionUnstable ? ourNewest - 1 : ourNewest
@@ -47,8 +47,8 @@ export class ApiVersions {
     const max = Math.min(ourMax, theirs[1], limits?.max ?? Infinity)
     if (min <= max) return max
     return new UnsupportedVersionError(
-      `${api.name}: the broker serves versions ${theirs[0]} to ${theirs[1]}, ` +
-        `expected one from ${Math.max(ourMin, limits?.min ?? 0)} to ${Math.min(ourMax, limits?.max ?? ourMax)}`,
+      `${api.name}: the broker supports versions ${theirs[0]} to ${theirs[1]}, ` +
+        `but the client requires a version from ${Math.max(ourMin, limits?.min ?? 0)} to ${Math.min(ourMax, limits?.max ?? ourMax)}`,
     )
   }
 }

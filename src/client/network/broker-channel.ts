@@ -134,7 +134,7 @@ export class BrokerChannel {
       timer: clock.after(timeoutMs, `client.${name}.timeout`, () => {
         this.#waiting = this.#waiting.filter((each) => each !== waiting)
         const where = `${address.host}:${address.port}`
-        waiting.fail(new TimeoutError(`${where} did not answer within ${timeoutMs} ms (${name})`))
+        waiting.fail(new TimeoutError(`${where} did not respond within ${timeoutMs} ms (${name})`))
       }),
     }
     this.#waiting.push(waiting)
@@ -159,7 +159,9 @@ export class BrokerChannel {
       )
     }
     if (response.errorCode !== ErrorCode.NONE) {
-      this.#failAll(new KafkaError(response.errorCode, 'the broker refused ApiVersions'))
+      this.#failAll(
+        new KafkaError(response.errorCode, 'the broker rejected the ApiVersions request'),
+      )
       this.#connection.close()
       return
     }
@@ -175,7 +177,7 @@ export class BrokerChannel {
   }
 
   #failAll(error: Error | null): void {
-    const failure = error ?? new ConnectionError('the broker gave no versions')
+    const failure = error ?? new ConnectionError('the broker sent no ApiVersions response')
     for (const waiting of this.#takeWaiting()) waiting.fail(failure)
   }
 

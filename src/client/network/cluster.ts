@@ -145,7 +145,9 @@ export class Cluster {
     const open = peer.channels.get(lane)
     if (open !== undefined) return open
     if (peer.retryAtMs > this.ports.clock.monoMs()) {
-      return new ConnectionError(`${describe(peer.node)} was lost, not tried again yet`)
+      return new ConnectionError(
+        `${describe(peer.node)} is disconnected; waiting for the reconnect backoff`,
+      )
     }
     return this.#open(peer, lane)
   }

@@ -82,8 +82,8 @@ export class ClientConnection {
     this.address = options.address
     this.#maxInFlight = options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT
     this.#maxQueued = options.maxQueued ?? DEFAULT_MAX_QUEUED
-    assert(this.#maxInFlight >= 1, 'maxInFlight is at least 1')
-    assert(this.#maxQueued >= 1, 'maxQueued is at least 1')
+    assert(this.#maxInFlight >= 1, 'maxInFlight must be at least 1')
+    assert(this.#maxQueued >= 1, 'maxQueued must be at least 1')
     this.#decoder = new FrameCutter(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
       this.#onFrame(frame),
     )
@@ -153,11 +153,13 @@ export class ClientConnection {
   }
 
   #connect(): void {
-    assert(this.#state === 'idle', 'a connection is opened once')
+    assert(this.#state === 'idle', 'a connection must be opened only once')
     this.#state = 'connecting'
     const timeoutMs = this.#options.setupTimeoutMs ?? DEFAULT_SETUP_TIMEOUT_MS
     this.#setupTimer = this.#clock.after(timeoutMs, 'client.connect.timeout', () =>
-      this.#fail(new ConnectionError(`no connection to ${this.#name()} within ${timeoutMs} ms`)),
+      this.#fail(
+        new ConnectionError(`connection to ${this.#name()} timed out after ${timeoutMs} ms`),
+      ),
     )
     this.#connection = this.#options.network.connect(this.address, {
       onOpen: () => this.#onOpen(),
@@ -181,7 +183,7 @@ export class ClientConnection {
 
   #onClose(error: Error | null): void {
     if (this.#state === 'closed') return
-    const why = error === null ? 'the other side closed it' : messageOf(error)
+    const why = error === null ? 'closed by the peer' : messageOf(error)
     const failure = new ConnectionError(`connection to ${this.#name()} ended: ${why}`, {
       cause: error,
     })
@@ -203,11 +205,11 @@ export class ClientConnection {
   #onFrame(frame: Buffer): void {
     if (this.#state === 'closed') return
     const pending = this.#inFlight[0]
-    if (pending === undefined) throw new WireError('an answer came that was not asked for')
+    if (pending === undefined) throw new WireError('received a response with no request in flight')
     const correlationId = correlationIdOf(frame)
     if (correlationId !== pending.correlationId) {
       throw new WireError(
-        `answer ${correlationId} came where ${pending.correlationId} (${pending.api.name}) was due`,
+        `expected correlation ID ${pending.correlationId} (${pending.api.name}), found ${correlationId}`,
       )
     }
     this.#inFlight.shift()
@@ -216,7 +218,9 @@ export class ClientConnection {
       response = decodeResponseBody(pending.api, pending.version, frame)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      const failure = new WireError(`answer to ${pending.api.name} is unreadable: ${error.message}`)
+      const failure = new WireError(
+        `cannot decode the ${pending.api.name} response: ${error.message}`,
+      )
       this.#fail(invalidResponseError(this.#name(), failure))
       pending.finish?.(failure, null)
       return
@@ -263,7 +267,7 @@ export class ClientConnection {
 
   #onTimeout(pending: Pending): void {
     const failure = new TimeoutError(
-      `${this.#name()} did not answer ${pending.api.name} within ${pending.timeoutMs} ms`,
+      `${this.#name()} did not respond to ${pending.api.name} within ${pending.timeoutMs} ms`,
     )
     const waiting = this.#queued.indexOf(pending)
     if (waiting >= 0) {
@@ -296,7 +300,7 @@ export class ClientConnection {
   }
 
   #end(error: Error | null, pendingError: ConnectionError): void {
-    assert(this.#state !== 'closed', 'a connection ends once')
+    assert(this.#state !== 'closed', 'a connection must be closed only once')
     this.#state = 'closed'
     this.#cancelSetupTimer()
     this.#cancelWake()
@@ -309,11 +313,11 @@ export class ClientConnection {
 
   #checkCanSend(name: string): ConnectionError | null {
     if (this.#state === 'closed') {
-      return new ConnectionError(`connection to ${this.#name()} is closed, ${name} was not sent`)
+      return new ConnectionError(`connection to ${this.#name()} is closed, so ${name} was not sent`)
     }
     if (this.#queued.length < this.#maxQueued) return null
     return new ConnectionError(
-      `${this.#maxQueued} requests wait for ${this.#name()}, ${name} was not sent`,
+      `${this.#maxQueued} requests are already queued for ${this.#name()}, so ${name} was not sent`,
     )
   }
 

@@ -91,7 +91,10 @@ export class Coordinator {
   #read(response: FindCoordinatorResponse | null, version: number): BrokerId | Error {
     const found = version >= 4 ? response?.coordinators[0] : response
     if (found === undefined || found === null) {
-      return new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'the answer names no coordinator')
+      return new KafkaError(
+        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+        'the response contains no coordinator',
+      )
     }
     if (found.errorCode !== ErrorCode.NONE) {
       return new KafkaError(found.errorCode, found.errorMessage)

@@ -223,7 +223,11 @@ export class MetadataUpdater {
       error instanceof KafkaError && error.errorCode === ErrorCode.REBOOTSTRAP_REQUIRED
     if (isRequired || nowMs - this.#failingSinceMs > triggerMs) {
       this.#failingSinceMs = null
-      this.#cluster.rebootstrap(isRequired ? 'the broker asked for it' : 'no metadata for too long')
+      this.#cluster.rebootstrap(
+        isRequired
+          ? 'the broker returned REBOOTSTRAP_REQUIRED'
+          : 'metadata.recovery.rebootstrap.trigger.ms expired',
+      )
     }
   }
 

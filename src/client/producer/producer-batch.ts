@@ -76,7 +76,7 @@ export class ProducerBatch {
     return this.#isDone
   }
 
-  get stamp(): ProducerState | null {
+  get producerState(): ProducerState | null {
     return this.#producerState
   }
 
@@ -95,14 +95,14 @@ export class ProducerBatch {
 
   /** After the state changes, the broker no longer recognizes the batch as a retry. */
   setProducerState(producerState: ProducerState): void {
-    assert(!this.#isOpen, 'a batch is closed before it gets its sequence')
+    assert(!this.#isOpen, 'a batch must be closed before it gets a sequence')
     this.#producerState = producerState
     this.#bytes = null
   }
 
   /** Serializes the batch. Retries reuse the bytes unless the producer state changes. */
   encode(): Buffer {
-    assert(!this.#isOpen, 'a batch is closed before it is sent')
+    assert(!this.#isOpen, 'a batch must be closed before it is sent')
     this.#bytes ??= writeBatch({
       records: this.#records.map((record) => record.input),
       timestampMs: this.#records[0]?.input.timestampMs ?? 0,
@@ -137,7 +137,7 @@ export class ProducerBatch {
   }
 
   #markDone(): void {
-    assert(!this.#isDone, 'a batch ends once')
+    assert(!this.#isDone, 'a batch must complete only once')
     this.#isDone = true
     this.#isOpen = false
     this.#bytes = null

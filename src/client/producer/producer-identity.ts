@@ -108,7 +108,7 @@ export class ProducerIdentity implements ProducerIds {
     if (error !== null) {
       this.#fatal = error
     } else {
-      assert(response !== null, 'an answer without an error has a body')
+      assert(response !== null, 'a successful response must have a body')
       this.#current = { producerId: response.producerId, epoch: response.producerEpoch }
     }
     this.#onReady()

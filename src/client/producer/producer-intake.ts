@@ -1,5 +1,6 @@
 import { KafketteError, TimeoutError } from '../../base/errors.ts'
 import type { Timer } from '../../ports/clock.ts'
+import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
@@ -57,7 +58,7 @@ export class ProducerIntake {
       return this.#accept(record, topic)
     }
     if (this.#waitingBytes + record.sizeBytes > bufferBytes) {
-      const message = `${this.#waitingBytes} bytes wait for room already (buffer.memory ${bufferBytes})`
+      const message = `${this.#waitingBytes} bytes are already waiting for buffer space (buffer.memory is ${bufferBytes})`
       return this.#later(record, new KafketteError('BUFFER_EXHAUSTED', message))
     }
     this.#waitingBytes += record.sizeBytes
@@ -136,7 +137,13 @@ export class ProducerIntake {
       this.#waitingBytes -= head.record.sizeBytes
       const topic = this.#options.cluster.metadata.topic(head.record.topic)
       if (topic === null || topic.partitions.length < minPartitionCount(head.record)) {
-        head.record.done(new KafkaError(3, `topic "${head.record.topic}" was deleted`), null)
+        head.record.done(
+          new KafkaError(
+            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+            `topic "${head.record.topic}" was deleted`,
+          ),
+          null,
+        )
       } else this.#accept(head.record, topic)
       head = this.#spaceQueue[0]
     }
@@ -159,7 +166,7 @@ export class ProducerIntake {
     this.#spaceTimer = null
     const { bufferBytes, maxBlockMs } = this.#options
     const nowMs = this.#nowMs()
-    const message = `no room in the buffer of ${bufferBytes} bytes within ${maxBlockMs} ms`
+    const message = `no buffer space became available within ${maxBlockMs} ms (buffer.memory is ${bufferBytes})`
     const isExpired = (each: Waiting): boolean => each.deadlineMs <= nowMs
     const failed = this.#spaceQueue.filter(isExpired)
     this.#spaceQueue = this.#spaceQueue.filter((each) => !isExpired(each))

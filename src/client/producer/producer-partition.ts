@@ -58,7 +58,7 @@ export class ProducerPartition {
     const batch = newBatch(this.#nextOrdinal)
     this.#nextOrdinal += 1
     const isAppended = batch.tryAppend(record, limitBytes)
-    assert(isAppended, 'an empty batch takes any record')
+    assert(isAppended, 'an empty batch must accept any record')
     this.#queue.push(batch)
     return batch
   }
@@ -109,7 +109,7 @@ export class ProducerPartition {
       if (this.#needsNewSequences && !this.#resequenceRetries()) return false
       this.#retry.shift()
     } else {
-      assert(batch === this.#queue[0], 'the head is sent first')
+      assert(batch === this.#queue[0], 'the oldest batch must be sent first')
       if (this.#identity !== null && !this.#prepareId()) return false
       batch.close()
       if (this.#identity !== null) this.#assignSequence(batch)
@@ -128,7 +128,7 @@ export class ProducerPartition {
 
   /** Decides whether to retry a batch that was rejected or got no response. */
   decideRetry(batch: ProducerBatch, errorCode: number, isRetriable: boolean): RetryDecision {
-    if (batch.isDone || batch.stamp === null) return isRetriable ? 'retry' : 'fail'
+    if (batch.isDone || batch.producerState === null) return isRetriable ? 'retry' : 'fail'
     const isFirst = this.#isFirst(batch)
     const isOutOfOrder = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
     // A transaction cannot continue after a gap or switch to another epoch.
@@ -196,7 +196,7 @@ export class ProducerPartition {
   }
 
   #noteGap(batch: ProducerBatch): void {
-    if (batch.stamp !== null) this.#hasGap = true
+    if (batch.producerState !== null) this.#hasGap = true
   }
 
   /** Whether no earlier batch is in flight or waiting for a retry. */
@@ -229,7 +229,7 @@ export class ProducerPartition {
   }
 
   #bumpEpoch(): boolean {
-    assert(this.#identity !== null && this.#id !== null, 'there is an id to move on from')
+    assert(this.#identity !== null && this.#id !== null, 'an epoch bump requires a producer ID')
     const next = this.#identity.next(this.#id)
     if (next === null) return false
     this.#setProducerId(next)
@@ -244,14 +244,14 @@ export class ProducerPartition {
   }
 
   #resequenceRetries(): boolean {
-    assert(this.#inFlight.length === 0, 'stamps change only when nothing is in flight')
+    assert(this.#inFlight.length === 0, 'resequencing requires that no batch is in flight')
     if (!this.#bumpEpoch()) return false
     for (const batch of this.#retry) this.#assignSequence(batch)
     return true
   }
 
   #assignSequence(batch: ProducerBatch): void {
-    assert(this.#id !== null, 'an idempotent batch has a producer id')
+    assert(this.#id !== null, 'an idempotent batch must have a producer ID')
     const { producerId, epoch } = this.#id
     batch.setProducerState({ producerId, epoch, baseSequence: this.#nextSequence })
     this.#nextSequence = (this.#nextSequence + batch.recordCount) % SEQUENCE_LIMIT

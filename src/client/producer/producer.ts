@@ -12,7 +12,7 @@ import {
 } from '../client-config.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { Cluster } from '../network/cluster.ts'
-import type { OffsetAndMetadata } from '../consumer/group-offsets.ts'
+import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group-offsets.ts'
 import { KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import { MetadataUpdater } from '../network/metadata-updater.ts'
@@ -29,7 +29,6 @@ import {
 import { asPromise, timedOut } from '../retry.ts'
 import { Sender } from './sender.ts'
 import { TransactionManager, type TransactionProtocol } from './transaction-manager.ts'
-import type { ConsumerGroupMetadata } from './transaction-requests.ts'
 
 const CODECS: Readonly<Record<string, Codec>> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 }
 

@@ -392,7 +392,7 @@ export class Sender {
   #load(broker: BrokerId): BrokerLoad {
     const known = this.#loads.get(broker)
     if (known !== undefined) return known
-    const load = { inFlight: 0, mutedUntilMs: 0 }
+    const load = { inFlight: 0, throttledUntilMs: 0 }
     this.#loads.set(broker, load)
     return load
   }

@@ -3,15 +3,11 @@ import { ConnectionError, KafketteError } from '../../base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import type { Cluster } from '../network/cluster.ts'
-import type { OffsetAndMetadata } from '../consumer/group-offsets.ts'
+import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group-offsets.ts'
 import { KafkaError } from '../kafka-error.ts'
 import type { ProducerIdAndEpoch, ProducerIds } from './producer-identity.ts'
 import { timedOut } from '../retry.ts'
-import {
-  TransactionRequests,
-  type ConsumerGroupMetadata,
-  type Severity,
-} from './transaction-requests.ts'
+import { TransactionRequests, type Severity } from './transaction-requests.ts'
 
 const TRANSACTION_VERSION = 'transaction.version'
 /**
@@ -359,7 +355,7 @@ export class TransactionManager implements ProducerIds {
   }
 
   #transitionTo(to: TransactionState): void {
-    assert(NEXT_STATES[this.#state].includes(to), `a transaction goes from ${this.#state} to ${to}`)
+    assert(NEXT_STATES[this.#state].includes(to), `invalid transition from ${this.#state} to ${to}`)
     this.#state = to
   }
 
@@ -369,7 +365,7 @@ export class TransactionManager implements ProducerIds {
     const isBlocked = this.#pending !== null && operation !== 'send'
     const isEnding = this.#pending !== null && this.#pending.name !== 'sendOffsetsToTransaction'
     if (this.#pending !== null && (isBlocked || isEnding)) {
-      const message = `${operation}: ${this.#pending.name} has not ended, it must be called again first`
+      const message = `${operation}: ${this.#pending.name} has not completed; await it, or retry it if it timed out`
       return new KafketteError('ILLEGAL_STATE', message)
     }
     if (states.includes(this.#state)) return null
@@ -377,7 +373,7 @@ export class TransactionManager implements ProducerIds {
       const message = `${operation}: the transaction has failed and must be aborted`
       return new KafketteError('ABORTABLE_TRANSACTION', message, { cause: this.#error })
     }
-    const message = `${operation} needs the state ${states.join(' or ')}, this is ${this.#state}`
+    const message = `${operation} requires the state ${states.join(' or ')}, but the state is ${this.#state}`
     return new KafketteError('ILLEGAL_STATE', message)
   }
 
@@ -388,7 +384,7 @@ export class TransactionManager implements ProducerIds {
   }
 
   #begin(name: string, done: Done): void {
-    assert(this.#pending === null, 'one call at a time')
+    assert(this.#pending === null, 'transaction operations must not overlap')
     this.#pending = { name, waiters: [] }
     this.#wait(this.#pending, done)
   }

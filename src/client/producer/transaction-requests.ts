@@ -14,7 +14,7 @@ import {
 import type { Call } from '../network/broker-channel.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
-import type { OffsetAndMetadata } from '../consumer/group-offsets.ts'
+import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group-offsets.ts'
 import { isRetriableError, KafkaError } from '../kafka-error.ts'
 import type { ProducerIdAndEpoch } from './producer-identity.ts'
 import { withRetries, type Cancellable } from '../retry.ts'
@@ -29,15 +29,6 @@ const LAST_VERSION_WITH_NAMES = 5
 const MEMBER_VERSION = 3
 /** The first InitProducerId version that can bump the epoch of an existing ID (KIP-360). */
 const BUMP_VERSION = 3
-
-/** A consumer's group membership, as passed to `sendOffsetsToTransaction`. */
-export interface ConsumerGroupMetadata {
-  readonly groupId: string
-  /** -1, with an empty member ID, if the consumer is not a member. */
-  readonly generation: number
-  readonly memberId: string
-  readonly groupInstanceId: string | null
-}
 
 /** The effect of an error on the transaction, as in Java's TransactionManager. */
 export type Severity = 'retry' | 'abortable' | 'fatal'

@@ -109,7 +109,10 @@ export class ShareConsumerCore {
   /** Takes effect at the next poll or commit. Throws if this consumer does not hold the record. */
   acknowledge(record: ShareRecord, type: AcknowledgeType): void {
     if (this.#isImplicit) {
-      throw new KafketteError('IMPLICIT', 'share.acknowledgement.mode is not explicit')
+      throw new KafketteError(
+        'IMPLICIT',
+        'acknowledge() requires share.acknowledgement.mode=explicit',
+      )
     }
     const held = this.#held.get(nameOf(record))
     if (held?.record !== record) {
@@ -123,7 +126,7 @@ export class ShareConsumerCore {
    */
   commit(timeoutMs: number, done: Commit['done']): void {
     if (this.#isClosed || this.#commit !== null) {
-      const why = this.#isClosed ? 'the consumer is closed' : 'another commit is running'
+      const why = this.#isClosed ? 'the consumer is closed' : 'another commit is in progress'
       return this.#later(() => done(new KafketteError('BUSY', why), null))
     }
     const timer = this.#ports.clock.after(timeoutMs, 'client.commit.timeout', () => {
@@ -316,11 +319,15 @@ export class ShareConsumerCore {
 
   #validatePoll(): Error | null {
     if (this.#isClosed) return new ConnectionError('the consumer is closed')
-    if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is running')
-    if (!this.#isSubscribed) return new KafketteError('NOT_SUBSCRIBED', 'subscribe before a poll')
+    if (this.#poll !== null) return new KafketteError('BUSY', 'another poll is in progress')
+    if (!this.#isSubscribed)
+      return new KafketteError('NOT_SUBSCRIBED', 'call subscribe() before poll()')
     const open = [...this.#held.values()].find(({ isRenewed }) => !isRenewed)
     if (this.#isImplicit || open === undefined) return null
-    return new KafketteError('NOT_ACKNOWLEDGED', `${nameOf(open.record)} is to be acknowledged`)
+    return new KafketteError(
+      'NOT_ACKNOWLEDGED',
+      `${nameOf(open.record)} must be acknowledged before the next poll`,
+    )
   }
 
   #finish(error: Error | null, records: readonly ShareRecord[] | null): void {

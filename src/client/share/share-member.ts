@@ -146,7 +146,7 @@ export class ShareMember {
 
   #onError(error: Error | null): void {
     const { cluster, coordinator } = this.#options
-    const failure = error ?? new ConnectionError('no answer')
+    const failure = error ?? new ConnectionError('no response was received')
     // The coordinator may not have processed the request, so resend the subscription.
     this.#isSubscriptionSent = false
     const code = failure instanceof KafkaError ? failure.errorCode : ErrorCode.NONE

@@ -151,7 +151,7 @@ export class ShareSession {
 
   /** Sends the pending acknowledgements. `isLast` also closes the session. */
   acknowledge(isLast: boolean, done: (error: Error | null) => void): void {
-    assert(!this.isNew, 'records come from a session')
+    assert(!this.isNew, 'acknowledgements require an open share session')
     const { cluster, nodeId, groupId, memberId } = this.#options
     const sent = this.#begin()
     const shareSessionEpoch = isLast ? FINAL_EPOCH : this.#epoch
@@ -186,7 +186,7 @@ export class ShareSession {
   }
 
   #begin(): ShareAcknowledgements {
-    assert(!this.#isBusy, 'a session has one request at a time')
+    assert(!this.#isBusy, 'a share session allows one request in flight')
     this.#isBusy = true
     const sent = this.#pending
     this.#pending = new ShareAcknowledgements()
@@ -198,7 +198,7 @@ export class ShareSession {
     response: ShareFetchResponse | ShareAcknowledgeResponse | null,
   ): Error | null {
     if (error !== null) return error
-    if (response === null) return new ConnectionError('no answer')
+    if (response === null) return new ConnectionError('no response was received')
     const { errorCode, errorMessage } = response
     return errorCode === ErrorCode.NONE ? null : new KafkaError(errorCode, errorMessage)
   }
@@ -233,11 +233,11 @@ export class ShareSession {
 
   #onResponse(response: ShareFetchResponse, sent: ShareAcknowledgements): void {
     const results = response.responses.flatMap(({ topicId, partitions }) =>
-      partitions.map((result) => ({ topicId, partition: result.partitionIndex, answer: result })),
+      partitions.map((result) => ({ topicId, partition: result.partitionIndex, result })),
     )
     this.#reportOutcomes(
       sent,
-      results.map(({ topicId, partition, answer: result }) => ({
+      results.map(({ topicId, partition, result }) => ({
         topicId,
         partition,
         errorCode: result.acknowledgeErrorCode,
@@ -246,7 +246,7 @@ export class ShareSession {
     )
     const { settings, onPartitionError, onCorruptRecords } = this.#options
     const known = [...this.#sessionPartitions.values()]
-    for (const { topicId, partition, answer: result } of results) {
+    for (const { topicId, partition, result } of results) {
       const shared = known.find((each) => each.topicId === topicId && each.partition === partition)
       if (shared === undefined) continue
       if (result.errorCode !== ErrorCode.NONE) {

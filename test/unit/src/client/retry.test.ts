@@ -63,7 +63,7 @@ describe('withRetries', () => {
     expect(ended[0]).toMatchObject({
       code: 'TIMEOUT',
       cause,
-      message: 'the thing: not done within 1000 ms; the last try failed: not me',
+      message: 'the thing: timed out after 1000 ms; last error: not me',
     })
   })
 

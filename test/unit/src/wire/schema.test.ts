@@ -81,7 +81,7 @@ describe('an encoder', () => {
 
   it('names message and version when a value does not fit its type', () => {
     expect(() => encodeToBuffer(produceRequest, 9, { acks: 40_000 })).toThrow(
-      /ProduceRequest v9: 40000 is not a value of int16/,
+      /ProduceRequest v9: 40000 is not a valid int16/,
     )
   })
 

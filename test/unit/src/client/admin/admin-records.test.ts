@@ -31,7 +31,7 @@ describe('Admin.records', () => {
     expect(outcomes.get('t-1')).toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' })
     expect(outcomes.get('none-0')).toMatchObject({
       code: 'TIMEOUT',
-      message: expect.stringContaining(`none-0: not done within ${ADMIN_TIMEOUT_MS} ms`),
+      message: expect.stringContaining(`none-0: timed out after ${ADMIN_TIMEOUT_MS} ms`),
     })
     // What was answered is not asked again while the topic that is not there is looked for.
     expect(broker.requests(deleteRecordsApi)).toHaveLength(1)

@@ -414,7 +414,7 @@ describe('Consumer in a group', () => {
     scripted.createTopic('tt', 1)
     await pollAll([a], 1500)
     expect(shares(a)).toBe('t-0,tt-0')
-    expect(() => a.assign([])).toThrow('not both')
+    expect(() => a.assign([])).toThrow('mutually exclusive')
   })
 
   it('leaves on unsubscribe, and may assign afterwards', async () => {

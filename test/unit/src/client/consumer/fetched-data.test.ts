@@ -165,9 +165,9 @@ describe('FetchedData', () => {
 
   it('throws on bytes that are no batch, or not one whole', () => {
     const cut = batch({ at: 0, values: ['a'] }).subarray(0, 65)
-    expect(() => dataOf([cut]).take(1)).toThrow('first batch of t-1 is cut, 65 bytes came')
+    expect(() => dataOf([cut]).take(1)).toThrow('first batch of t-1 is truncated at 65 bytes')
     expect(dataOf([]).take(1)).toEqual([])
-    expect(() => dataOf([Buffer.alloc(100, 1)]).take(1)).toThrow('first batch of t-1 is cut')
+    expect(() => dataOf([Buffer.alloc(100, 1)]).take(1)).toThrow('first batch of t-1 is truncated')
     expect(() => dataOf([Buffer.alloc(100)], { checksCrcs: false }).take(1)).toThrow('magic 0')
   })
 })

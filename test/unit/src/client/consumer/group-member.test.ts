@@ -176,6 +176,6 @@ describe('GroupMember', () => {
     world.runFor(2000)
     expect(scripted.broker(1).requests(heartbeatApi)).toHaveLength(before)
     expect(log).toEqual(['a got a of 1'])
-    expect(() => a.join()).toThrow('left for good')
+    expect(() => a.join()).toThrow('a closed member must not join')
   })
 })

@@ -235,6 +235,6 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(() => open('b', { ...classic, 'group.remote.assignor': 'range' })).toThrow(
       'group.remote.assignor cannot be set when group.protocol=CLASSIC',
     )
-    expect(() => open('c', classic, { pattern: 't.*' })).toThrow('needs group.protocol=consumer')
+    expect(() => open('c', classic, { pattern: 't.*' })).toThrow('requires group.protocol=consumer')
   })
 })

@@ -94,7 +94,7 @@ describe('Cluster', () => {
     expect(cluster.canReach(2)).toBe(false)
     ask(2)
     world.runFor(1)
-    expect(ended.at(-1)).toBe('b2:9092 was lost, not tried again yet')
+    expect(ended.at(-1)).toBe('b2:9092 is disconnected; waiting for the reconnect backoff')
     const waits: number[] = []
     for (let turn = 0; turn < 6; turn += 1) {
       const fromMs = world.scheduler.nowMs

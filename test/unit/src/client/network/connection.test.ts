@@ -185,7 +185,7 @@ describe('ClientConnection', () => {
     send('a', 10_000)
     world.runFor(201)
     expect(ended).toEqual(['a CONNECTION'])
-    expect(closed[0]!.message).toBe('no connection to broker:9092 within 200 ms')
+    expect(closed[0]!.message).toBe('connection to broker:9092 timed out after 200 ms')
   })
 
   it('fails what is pending when the other side ends, and nothing twice', () => {

@@ -62,7 +62,7 @@ function setUp(isIdempotent = true) {
     return verdict
   }
   const place = (batch: ProducerBatch | null): unknown =>
-    batch === null ? null : [batch.stamp!.epoch, batch.stamp!.baseSequence]
+    batch === null ? null : [batch.producerState!.epoch, batch.producerState!.baseSequence]
   return { partition, add, send, refuse, place, ended }
 }
 

@@ -244,7 +244,7 @@ describe('the end of a transaction', () => {
       reply = () => answer({ producerId: 900, producerEpoch: 1 })
     })
     await expect(run(producer.commitTransaction())).rejects.toMatchObject({ code: 'TIMEOUT' })
-    expect(() => producer.beginTransaction()).toThrow('commitTransaction has not ended')
+    expect(() => producer.beginTransaction()).toThrow('commitTransaction has not completed')
     await expect(run(producer.abortTransaction())).rejects.toMatchObject({ code: 'ILLEGAL_STATE' })
     const again = producer.commitTransaction()
     reply!()
