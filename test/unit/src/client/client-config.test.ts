@@ -24,7 +24,7 @@ describe('parseClientConfig', () => {
     expect(consumer.string('auto.offset.reset')).toBe('latest')
   })
 
-  it('names what it does not know, with what was probably meant', () => {
+  it('reports unknown configs with suggestions', () => {
     const { unknownNames } = parseClientConfig('producer', {
       ...BASE,
       'linger.mss': '1',
@@ -33,7 +33,7 @@ describe('parseClientConfig', () => {
     expect(unknownNames).toEqual([{ name: 'linger.mss', nearest: 'linger.ms' }])
   })
 
-  it('refuses values that cannot be used', () => {
+  it('rejects invalid values', () => {
     const wrong: [Properties, string][] = [
       [{ acks: '2' }, 'acks'],
       [{ 'compression.type': 'rar' }, 'compression.type'],
@@ -56,7 +56,7 @@ describe('parseClientConfig', () => {
     expect(() => parseClientConfig('consumer', consumer)).toThrow('heartbeat.interval.ms')
   })
 
-  it('is idempotent unless another setting that was given rules it out', () => {
+  it('is idempotent unless an explicit config conflicts', () => {
     expect(isIdempotent(producer({}))).toBe(true)
     expect(isIdempotent(producer({ acks: '-1' }))).toBe(true)
     for (const own of [
@@ -69,7 +69,7 @@ describe('parseClientConfig', () => {
     }
   })
 
-  it('gives lingering and the request time enough for delivery unless told otherwise', () => {
+  it('raises the default delivery timeout to cover linger.ms and the request timeout', () => {
     expect(deliveryTimeoutMs(producer({}))).toBe(120_000)
     expect(deliveryTimeoutMs(producer({ 'linger.ms': '200000' }))).toBe(230_000)
     expect(deliveryTimeoutMs(producer({ 'delivery.timeout.ms': '40000' }))).toBe(40_000)

@@ -49,7 +49,7 @@ function setUp(properties = {}) {
 }
 
 describe('createClient', () => {
-  it('makes producers and consumers with its own settings and theirs', async () => {
+  it('merges shared and per-client configs', async () => {
     const { client, broker } = setUp({ 'linger.ms': '0', 'group.id': 'g', 'no.such': '1' })
     const producer = client.producer({ acks: '1' })
     const [first, second] = await Promise.all([
@@ -63,7 +63,7 @@ describe('createClient', () => {
     expect(client.consumer().config.string('group.id')).toBe('g')
   })
 
-  it('closes all that it made, more than once', async () => {
+  it('closes every client that it created, and can be closed twice', async () => {
     const { client, broker } = setUp()
     const producer = client.producer()
     await producer.send({ topic: 't', value: 'a' })

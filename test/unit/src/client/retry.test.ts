@@ -28,7 +28,7 @@ function setUp(timeoutMs: number, attempt: Attempt) {
 }
 
 describe('withRetries', () => {
-  it('tries again, later and later, until it works', () => {
+  it('retries with increasing backoff until it succeeds', () => {
     let count = 0
     const { world, attempts, ended } = setUp(60_000, (done) => {
       count += 1
@@ -45,7 +45,7 @@ describe('withRetries', () => {
     })
   })
 
-  it('ends at once with an error that no retry helps', () => {
+  it('fails immediately on a non-retriable error', () => {
     const fatal = new KafkaError(ErrorCode.INVALID_REQUEST)
     const { world, attempts, ended } = setUp(60_000, (done) => done(fatal, null))
     world.runFor(1000)
@@ -54,7 +54,7 @@ describe('withRetries', () => {
     expect(wire.ended).toHaveLength(1)
   })
 
-  it('ends when the time is over, with the last error as the cause', () => {
+  it('times out with the last error as the cause', () => {
     const cause = new KafkaError(ErrorCode.NOT_CONTROLLER, 'not me')
     const { world, ended } = setUp(1000, (done) => done(cause, null))
     world.runFor(999)
@@ -67,7 +67,7 @@ describe('withRetries', () => {
     })
   })
 
-  it('ends in time although a try never ends, and ignores what that says later', () => {
+  it('times out during a hanging attempt and ignores its late result', () => {
     const held: (() => void)[] = []
     const { world, ended } = setUp(500, (done) => held.push(() => done(null, 1)))
     world.runFor(600)
@@ -75,7 +75,7 @@ describe('withRetries', () => {
     expect(ended).toEqual([expect.objectContaining({ code: 'TIMEOUT' })])
   })
 
-  it('can be cancelled, with or without a word', () => {
+  it('can be cancelled or abandoned', () => {
     const one = setUp(Infinity, () => undefined)
     one.running.cancel()
     one.running.cancel()
@@ -89,7 +89,7 @@ describe('withRetries', () => {
 })
 
 describe('backoffMs', () => {
-  it('stays within 20 % of a doubling delay with a limit', () => {
+  it('stays within 20% of a capped exponential delay', () => {
     const random = new SimWorld({ seed: 2 }).random('r')
     for (let failures = 1; failures < 100; failures += 1) {
       const term = Math.min(50 * 2 ** Math.min(failures - 1, 30), 1000)

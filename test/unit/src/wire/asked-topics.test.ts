@@ -11,8 +11,8 @@ function topicsOf(name: string, request: object): unknown {
   return askedTopics(api.request, { ...defaultStruct(api.request.fields), ...request })
 }
 
-describe('askedTopics', () => {
-  it('finds topics and partitions, however an API calls them', () => {
+describe('requestedTopics', () => {
+  it('finds topics and partitions under any field name', () => {
     const t = { name: 't', id: '', partitions: [1, 2] }
     expect(
       topicsOf('Produce', {
@@ -36,7 +36,7 @@ describe('askedTopics', () => {
     )
   })
 
-  it('finds none where all are meant, or none', () => {
+  it('finds no topics in a request for all topics or none', () => {
     expect(topicsOf('Metadata', { topics: null })).toEqual([])
     expect(topicsOf('Heartbeat', { groupId: 'topic' })).toEqual([])
   })

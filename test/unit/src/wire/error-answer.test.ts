@@ -1,4 +1,4 @@
-// Goal: any request of any API can be refused with an error that its client finds where Kafka puts it. Method: random
+// Goal: any request of any API can be rejected with an error that its client finds where Kafka puts it. Method: random
 // requests of every version; then some APIs whose answers differ in shape, spelled out.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -35,7 +35,7 @@ function refused<Req, Res>(
   return decodeFromBuffer(api.response, version, encodeToBuffer<Res>(api.response, version, answer))
 }
 
-describe('errorAnswer', () => {
+describe('errorResponse', () => {
   it('can be sent for every request of every version', () => {
     for (const api of apis) {
       for (const version of versionsOf(api.request)) {
@@ -51,7 +51,7 @@ describe('errorAnswer', () => {
     }
   })
 
-  it('has the code at each partition of a Produce and a Fetch', () => {
+  it('sets the code on each partition for Produce and Fetch', () => {
     const code = ErrorCode.NOT_LEADER_OR_FOLLOWER
     const topicData = [{ name: 't', partitionData: [{ index: 2 }, { index: 5 }] }]
     expect(refused(produceApi, 9, { topicData }, code).responses).toMatchObject([
@@ -71,12 +71,12 @@ describe('errorAnswer', () => {
     })
   })
 
-  it('has that of a fetch session at the top', () => {
+  it('sets a fetch session error at the top level', () => {
     const code = ErrorCode.FETCH_SESSION_ID_NOT_FOUND
     expect(refused(fetchApi, 11, { sessionId: 7, sessionEpoch: 3 }, code).errorCode).toBe(code)
   })
 
-  it('has it for each group and key', () => {
+  it('sets the code for each group and key', () => {
     const code = ErrorCode.NOT_COORDINATOR
     const groups = [{ groupId: 'g', topics: [{ name: 't', partitionIndexes: [1] }] }]
     expect(refused(offsetFetchApi, 8, { groups }, code).groups).toMatchObject([

@@ -25,8 +25,8 @@ function cutAll(stream: Buffer, cuts: readonly number[], maxFrameBytes = 1000): 
   return frames.map((frame) => frame.toString('hex'))
 }
 
-describe('a frame cutter', () => {
-  it('gives the same frames for any way the stream is cut into chunks', () => {
+describe('a frame decoder', () => {
+  it('returns the same frames however the stream is chunked', () => {
     const bodies = fc.array(fc.uint8Array({ maxLength: 50 }), { maxLength: 10 })
     const property = fc.property(bodies, fc.array(fc.nat(), { maxLength: 40 }), (list, cuts) => {
       const expected = list.map((body) => Buffer.from(body).toString('hex'))
@@ -35,13 +35,13 @@ describe('a frame cutter', () => {
     fc.assert(property, { numRuns: 300 })
   })
 
-  it('puts a frame together that comes byte by byte', () => {
+  it('reassembles a frame that arrives byte by byte', () => {
     const stream = framed([Buffer.from('hello'), Buffer.alloc(0), Buffer.from('x')])
     const cuts = Array.from({ length: stream.length }, (_, index) => index)
     expect(cutAll(stream, cuts)).toEqual(['68656c6c6f', '', '78'])
   })
 
-  it('puts a frame together that is larger than the room it makes at once', () => {
+  it('reassembles a frame larger than the preallocation limit', () => {
     const body = Buffer.alloc(5_000_000, 7)
     const stream = framed([body, Buffer.from('next')])
     const frames: Buffer[] = []
@@ -52,7 +52,7 @@ describe('a frame cutter', () => {
   })
 
   it.each([[-1], [1001], [0x7fff_ffff]])(
-    'refuses the size %i in one chunk or in pieces',
+    'rejects the size %i in one chunk or in pieces',
     (size) => {
       const stream = Buffer.alloc(8)
       stream.writeInt32BE(size)
@@ -61,11 +61,11 @@ describe('a frame cutter', () => {
     },
   )
 
-  it('takes a frame of exactly the limit', () => {
+  it('accepts a frame of exactly the limit', () => {
     expect(cutAll(framed([Buffer.alloc(1000)]), [])).toHaveLength(1)
   })
 
-  it('keeps an unfinished frame to itself', () => {
+  it('buffers an incomplete frame', () => {
     expect(cutAll(framed([Buffer.from('abc')]).subarray(0, 6), [2])).toEqual([])
   })
 })

@@ -69,7 +69,7 @@ describe.each([
     }
   })
 
-  it('answers cut, changed and random bytes with a value or a WireError', () => {
+  it('decodes truncated, corrupt and random bytes to a value or a WireError', () => {
     for (const schema of schemas) {
       for (const version of versionsOf(schema)) checkHostile(schema, version)
     }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { saysNotController } from '../../../../src/wire/not-controller.ts'
 
-describe('saysNotController', () => {
+describe('hasNotControllerError', () => {
   it.each([
     [{ errorCode: 41 }, true],
     [{ errorCode: 0, topics: [{ errorCode: 3 }, { errorCode: 41 }] }, true],

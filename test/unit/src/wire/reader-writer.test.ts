@@ -21,7 +21,7 @@ function hex(text: string): Reader {
 }
 
 describe('64-bit integers', () => {
-  it('come back as they were, with both infinities', () => {
+  it('round-trip, including both infinities', () => {
     const values = fc.oneof(fc.maxSafeInteger(), fc.constantFrom(Infinity, -Infinity))
     const property = fc.property(values, (value) => {
       expect(new Reader(written((writer) => writer.int64(value))).int64()).toBe(value)
@@ -74,7 +74,7 @@ describe('64-bit integers', () => {
 })
 
 describe('varints', () => {
-  it('come back as they were and take the bytes that were foretold', () => {
+  it('round-trip and have the predicted size', () => {
     const property = fc.property(fc.integer(), (value) => {
       const zigzag = written((writer) => writer.varint(value))
       expect(new Reader(zigzag).varint()).toBe(value)
@@ -92,7 +92,7 @@ describe('varints', () => {
 })
 
 describe('strings', () => {
-  it('come back as they were in every form', () => {
+  it('round-trip in every encoding', () => {
     const texts = fc.oneof(fc.string(), fc.string({ unit: 'grapheme', maxLength: 100 }))
     const property = fc.property(texts, (text) => {
       const bytes = written((writer) => {
@@ -119,7 +119,7 @@ describe('strings', () => {
     expect(() => new Reader(tooLong).compactString()).toThrow(WireError)
   })
 
-  it('must not be null where null has no meaning', () => {
+  it('must not be null unless nullable', () => {
     expect(() => hex('ffff').string()).toThrow(WireError)
     expect(() => hex('00').compactString()).toThrow(WireError)
     expect(() => hex('fffe').nullableString()).toThrow(WireError)
@@ -138,12 +138,12 @@ describe('a writer', () => {
     ['int64', NaN],
     ['int32', 1.5],
     ['int32', NaN],
-  ] as const)('refuses to write the %s %d', (verb, value) => {
+  ] as const)('rejects to write the %s %d', (verb, value) => {
     expect(() => new Writer()[verb](value)).toThrow(WireError)
   })
 
   it.each(['', 'AAAAAAAAAAAAAAAAAAAAA', '!!!!!!!!!!!!!!!!!!!!!!'])(
-    'refuses the uuid "%s"',
+    'rejects the uuid "%s"',
     (text) => {
       expect(() => new Writer().uuid(text)).toThrow(WireError)
     },
@@ -195,7 +195,7 @@ describe('a reader', () => {
     expect(() => new Reader(Buffer.alloc(4), 5)).toThrow(WireError)
   })
 
-  it('refuses lengths and counts that cannot follow', () => {
+  it('rejects lengths and counts that cannot follow', () => {
     expect(() => hex('7fffffff00').sizedBytes()).toThrow(WireError)
     expect(() => hex('ffffffff').sizedBytes()).toThrow(WireError)
     expect(() => hex('fffffffe').nullableBytes()).toThrow(WireError)

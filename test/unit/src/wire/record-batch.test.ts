@@ -56,7 +56,7 @@ function simpleBatch(count: number, options: Partial<BatchInput> = {}): Buffer {
 }
 
 describe('a record batch', () => {
-  it('comes back as it was written, with every codec', () => {
+  it('round-trips with every codec', () => {
     const property = fc.property(batch, fc.nat(20), (input, position) => {
       const written = Buffer.concat([Buffer.alloc(position), writeBatch(input)])
       const header = readBatchHeader(written, position)
@@ -100,7 +100,7 @@ describe('a record batch', () => {
     expect(() => writeBatch({ records: [], timestampMs: 0 })).toThrow(AssertionError)
   })
 
-  it('gets its offset and epoch in place, and the CRC stays right', () => {
+  it('keeps a valid CRC when its offset and epoch are patched', () => {
     const written = simpleBatch(3)
     patchBatch(written, 0, 2 ** 40, 12)
     expect(batchBaseOffset(written, 0)).toBe(2 ** 40)
@@ -112,7 +112,7 @@ describe('a record batch', () => {
     expect(readRecords(written, 0)[2]!.offset).toBe(2 ** 40 + 2)
   })
 
-  it('gives every record the append time when the topic wants it', () => {
+  it('gives every record the append time with LogAppendTime', () => {
     const written = simpleBatch(2)
     setLogAppendTime(written, 0, NOW_MS + 77)
     expect(isBatchCrcValid(written, 0)).toBe(true)
@@ -137,7 +137,7 @@ describe('a record batch', () => {
 })
 
 describe('a sequence of batches', () => {
-  it('is visited in order and a batch cut at the end is left out', () => {
+  it('is visited in order, ignoring a truncated last batch', () => {
     const whole = Buffer.concat([simpleBatch(1), simpleBatch(5, { baseOffset: 1, codec: 2 })])
     for (const cutBytes of [0, 1, 17, BATCH_HEADER_BYTES, 100]) {
       const tail = simpleBatch(20).subarray(0, cutBytes)
@@ -152,7 +152,7 @@ describe('a sequence of batches', () => {
     }
   })
 
-  it('is refused when a batch has another magic or an illegal size', () => {
+  it('is rejected when a batch has an invalid magic or size', () => {
     const legacy = simpleBatch(1)
     legacy[16] = 1
     expect(() => forEachBatch(legacy, () => {})).toThrow(WireError)
@@ -162,8 +162,8 @@ describe('a sequence of batches', () => {
   })
 })
 
-describe('hostile batches', () => {
-  it('give records or a WireError when any byte is changed or the end is cut', () => {
+describe('malformed batches', () => {
+  it('yield records or a WireError when corrupted or truncated', () => {
     const property = fc.property(
       batch,
       fc.nat(),
@@ -180,25 +180,25 @@ describe('hostile batches', () => {
     fc.assert(property, { numRuns: 500 })
   })
 
-  it('are refused when they say more records than can follow', () => {
+  it('are rejected when the record count exceeds the data', () => {
     const written = simpleBatch(2)
     written.writeInt32BE(0x7fff_ffff, 57)
     expect(() => readRecords(written, 0)).toThrow(/2147483647 records/)
   })
 
-  it('are refused when bytes follow the last record', () => {
+  it('are rejected when bytes follow the last record', () => {
     const written = simpleBatch(2)
     written.writeInt32BE(1, 57)
     expect(() => readRecords(written, 0)).toThrow(/after the last record/)
   })
 
-  it('are refused when their codec is unknown', () => {
+  it('are rejected when their codec is unknown', () => {
     const written = simpleBatch(1)
     written[22] = 7
     expect(() => readRecords(written, 0)).toThrow(/codec 7/)
   })
 
-  it('are refused when they are cut inside their header', () => {
+  it('are rejected when their header is truncated', () => {
     expect(() => readBatchHeader(simpleBatch(1).subarray(0, 60), 0)).toThrow(WireError)
   })
 })

@@ -46,7 +46,7 @@ describe('a metadata record', () => {
     })
   })
 
-  it('comes back as it was, whatever its type and version', () => {
+  it('round-trips for every type and version', () => {
     for (const schema of Object.values(metadataRecordSchemas)) {
       for (const version of versionsOf(schema)) {
         const property = fc.property(arbitraryMessage(schema, version), (data) => {
@@ -71,13 +71,13 @@ describe('a metadata record', () => {
     ['an unknown version', '010209'],
     ['nothing', ''],
     ['left-over bytes', `01020004666f6f${'00'.repeat(18)}`],
-  ])('is refused with %s', (_, hex) => {
+  ])('is rejected with %s', (_, hex) => {
     expect(() => decodeMetadataRecord(Buffer.from(hex, 'hex'))).toThrow(WireError)
   })
 })
 
 describe('a coordinator record', () => {
-  it('is refused when its key is of another type or its version unknown', () => {
+  it('is rejected when its key is of another type or its version unknown', () => {
     const key = encodeCoordinatorKey(groupMetadataKey, { group: 'g' })
     expect(coordinatorKeyType(key)).toBe(2)
     expect(() => decodeCoordinatorKey(offsetCommitKey, key)).toThrow(WireError)
@@ -128,7 +128,7 @@ describe('a message set of an old broker', () => {
     ])
   })
 
-  it.each([1, 2, 3] as const)('is opened when its codec is %i, with relative offsets', (codec) => {
+  it.each([1, 2, 3] as const)('is decompressed with codec %i and relative offsets', (codec) => {
     const inner = Buffer.concat([
       legacyMessage(0, a, { timestampMs: 10 }),
       legacyMessage(1, b, { timestampMs: 11 }),
@@ -146,7 +146,7 @@ describe('a message set of an old broker', () => {
     expect(() => readLegacyMessageSet(nested)).toThrow(WireError)
   })
 
-  it('leaves out a cut message and refuses a wrong CRC', () => {
+  it('ignores a truncated message and rejects a wrong CRC', () => {
     const set = Buffer.concat([legacyMessage(5, a), legacyMessage(6, b)])
     expect(readLegacyMessageSet(set.subarray(0, set.length - 1))).toHaveLength(1)
     set[set.length - 1]! ^= 1
@@ -162,7 +162,7 @@ describe('a message set of an old broker', () => {
 })
 
 describe('error codes', () => {
-  it('have a name, a text and say whether to try again', () => {
+  it('have a name, a message and a retriable flag', () => {
     expect(ErrorCode.NOT_LEADER_OR_FOLLOWER).toBe(6)
     expect(errorName(6)).toBe('NOT_LEADER_OR_FOLLOWER')
     expect(errorName(-1)).toBe('UNKNOWN_SERVER_ERROR')

@@ -29,7 +29,7 @@ import {
 import { Writer } from '../../../../src/wire/writer.ts'
 
 describe('an encoder', () => {
-  it('fills what is left out with defaults', () => {
+  it('uses defaults for omitted fields', () => {
     const bytes = encodeToBuffer(fetchRequest, 13, { topics: [{ partitions: [{ partition: 1 }] }] })
     const decoded = decodeFromBuffer(fetchRequest, 13, bytes)
     expect(decoded).toMatchObject({
@@ -44,20 +44,20 @@ describe('an encoder', () => {
     expect(decoded.topics[0]!.partitions[0]).toMatchObject({ currentLeaderEpoch: -1 })
   })
 
-  it('knows Long.MAX_VALUE as a default that is Infinity', () => {
+  it('encodes a default of Infinity as Long.MAX_VALUE', () => {
     const bytes = encodeToBuffer(fetchRequest, 18, { topics: [{ partitions: [{}] }] })
     const decoded = decodeFromBuffer(fetchRequest, 18, bytes)
     expect(decoded.topics[0]!.partitions[0]!.highWatermark).toBe(Infinity)
   })
 
-  it('refuses a version that the message does not have', () => {
+  it('rejects a version that the message does not have', () => {
     for (const version of [2, 14, -1, 3.5, NaN]) {
       expect(() => encodeToBuffer(produceRequest, version, {})).toThrow(WireError)
       expect(() => decodeFromBuffer(produceRequest, version, Buffer.alloc(9))).toThrow(WireError)
     }
   })
 
-  it('refuses a value in a field that the version lacks, and names it', () => {
+  it('rejects a value in a field that the version lacks, and names it', () => {
     expect(() => encodeToBuffer(listOffsetsRequest, 1, { isolationLevel: 1 })).toThrow(
       /ListOffsetsRequest v1: isolationLevel/,
     )
@@ -72,7 +72,7 @@ describe('an encoder', () => {
     expect(topic!.partitionResponses[0]).toMatchObject({ errorMessage: null, logStartOffset: -1 })
   })
 
-  it('refuses null where the version does not allow it', () => {
+  it('rejects null where the version does not allow it', () => {
     expect(() => encodeToBuffer(metadataRequest, 0, { topics: null })).toThrow(/topics/)
     expect(() => encodeToBuffer(metadataRequest, 1, { topics: null })).not.toThrow()
     const noTopics = encodeToBuffer(metadataRequest, 1, { topics: null })
@@ -96,7 +96,7 @@ describe('an encoder', () => {
   })
 })
 
-describe('tag sections', () => {
+describe('tagged fields', () => {
   const schema = defineMessage<{ a: number; b: string; c: number[] | null }>({
     name: 'Tagged',
     validVersions: [0, 1],
@@ -108,7 +108,7 @@ describe('tag sections', () => {
     ],
   })
 
-  it('hold only what differs from its default, by ascending tag', () => {
+  it('are written only if not at their default, in ascending tag order', () => {
     expect(encodeToBuffer(schema, 1, {}).toString('hex')).toBe('00')
     expect(encodeToBuffer(schema, 1, { a: -1, b: '', c: null }).toString('hex')).toBe('00')
     expect(encodeToBuffer(schema, 1, { a: 7, b: 'x', c: [] }).toString('hex')).toBe(
@@ -116,16 +116,16 @@ describe('tag sections', () => {
     )
   })
 
-  it('hold a field only in the versions in which it is tagged', () => {
+  it('are written only in the versions in which they are tagged', () => {
     expect(encodeToBuffer(schema, 0, { c: [3] }).toString('hex')).toBe('020300')
   })
 
-  it('may have unknown tags, which are passed over', () => {
+  it('are skipped if unknown', () => {
     const bytes = Buffer.from('0202020278ff0103aabbcc', 'hex')
     expect(decodeFromBuffer(schema, 1, bytes)).toEqual({ a: -1, b: 'x', c: null })
   })
 
-  it('are refused when the size of a known tag is wrong', () => {
+  it('are rejected when the size of a known tag is wrong', () => {
     const tooLong = Buffer.from('010203027800', 'hex')
     expect(() => decodeFromBuffer(schema, 1, tooLong)).toThrow(/tagged field b/)
   })
@@ -141,7 +141,7 @@ describe('tag sections', () => {
     expect(decodeFromBuffer(consumerGroupMemberMetadataValue, 0, ofStruct)).toMatchObject(classic)
   })
 
-  it('carry whole structs and keep big values whole', () => {
+  it('can hold structs and large values', () => {
     const nodeEndpoints = Array.from({ length: 300 }, (_, nodeId) => ({
       nodeId,
       host: `host-${nodeId}.example.org`,
@@ -219,7 +219,7 @@ describe('requests and responses', () => {
     expect(header).toMatchObject({ apiKey: 999, apiVersion: 1, clientId: null })
   })
 
-  it('refuse a header that is cut short', () => {
+  it('reject a truncated header', () => {
     expect(() => decodeRequestHeader(Buffer.from('0012', 'hex'))).toThrow(WireError)
     expect(() => correlationIdOf(Buffer.alloc(3))).toThrow(WireError)
   })

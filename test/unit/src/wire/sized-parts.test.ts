@@ -37,7 +37,7 @@ function write(writer: Writer, each: Part): void {
   writer.endSized(mark)
 }
 
-describe('sized parts', () => {
+describe('size-prefixed sections', () => {
   it('are the same whether their size is written before or after', () => {
     fc.assert(
       fc.property(
@@ -64,15 +64,15 @@ describe('sized parts', () => {
     expect(frame.subarray(4).equals(bytesOf([[300], 20_000]))).toBe(true)
   })
 
-  it('make a frame of one piece for a small request', () => {
+  it('produce a single chunk for a small request', () => {
     const chunks = encodeRequest(heartbeatApi, 4, 9, 'me', { groupId: 'g' })
     expect(chunks).toHaveLength(1)
     expect(decodeRequestHeader(chunks[0]!.subarray(4))).toMatchObject({ correlationId: 9 })
   })
 })
 
-describe('what is read often', () => {
-  it('is the text of its bytes, whatever was read before', () => {
+describe('decoding caches', () => {
+  it('return the right string whatever was decoded before', () => {
     fc.assert(
       fc.property(fc.array(fc.string({ maxLength: 12, unit: 'binary' })), (texts) => {
         for (const text of texts) {
@@ -95,7 +95,7 @@ describe('what is read often', () => {
     }
   })
 
-  it('is the uuid of its bytes, and back', () => {
+  it('round-trip UUIDs', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ minLength: 16, maxLength: 16 })), (all) => {
         for (const bytes of [...all, ...all]) {

@@ -9,8 +9,8 @@ import { scriptedAdmin } from '../../../../support/client/scripted-admin.ts'
 
 const { GROUP_ID_NOT_FOUND } = ErrorCode
 
-describe('consumer groups by the admin client', () => {
-  it('are described by their own protocol', async () => {
+describe('Admin.consumerGroups', () => {
+  it('describes a group that uses the consumer protocol', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const assignment = { topicPartitions: [{ topicName: 't', partitions: [0, 1] }] }
     const member = { memberId: 'm', memberEpoch: 3, assignment, targetAssignment: assignment }
@@ -38,7 +38,7 @@ describe('consumer groups by the admin client', () => {
     ])
   })
 
-  it('are described as classic ones when they are; otherwise the first reason counts', async () => {
+  it('falls back to DescribeGroups, and reports the first error for a missing group', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(consumerGroupDescribeApi, (_request, reply) =>
       reply({
@@ -69,7 +69,7 @@ describe('consumer groups by the admin client', () => {
     await expect(done(admin.consumerGroups.describe('g'))).rejects.toThrow('no consumer group')
   })
 
-  it('have a lag where they have committed, and none elsewhere', async () => {
+  it('reports lag only for partitions with a committed offset', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(offsetFetchApi, (_request, reply) =>
       reply({
@@ -96,7 +96,7 @@ describe('consumer groups by the admin client', () => {
     ])
   })
 
-  it('are listed in time, or not at all', async () => {
+  it('times out when groups cannot be listed', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.stop()
     await expect(done(admin.groups.list())).rejects.toMatchObject({ code: 'TIMEOUT' })

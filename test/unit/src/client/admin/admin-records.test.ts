@@ -6,7 +6,7 @@ import { deleteRecordsApi } from '../../../../../src/wire/messages/21-delete-rec
 import { ADMIN_TIMEOUT_MS, scriptedAdmin } from '../../../../support/client/scripted-admin.ts'
 
 describe('Admin.records', () => {
-  it('gives every partition an outcome of its own', async () => {
+  it('returns a separate outcome for each partition', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(deleteRecordsApi, ({ body }, reply) =>
       reply({
@@ -37,7 +37,7 @@ describe('Admin.records', () => {
     expect(broker.requests(deleteRecordsApi)).toHaveLength(1)
   })
 
-  it('asks again for what may pass, and only for that', async () => {
+  it('retries only the partitions with retriable errors', async () => {
     const { scripted, admin, done } = scriptedAdmin(2)
     const refused = new Set<number>()
     for (const broker of scripted.brokers.values()) {
@@ -71,7 +71,7 @@ describe('Admin.records', () => {
     expect(asked.sort((a, b) => a - b)).toEqual([0, 1, 1])
   })
 
-  it('does not ask a broker that cannot know a special timestamp', async () => {
+  it('does not send a special timestamp to a broker that does not support it', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.advertise(
       new Map([

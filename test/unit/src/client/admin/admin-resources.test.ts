@@ -28,7 +28,7 @@ const ID = 'aaaaaaaaaaaaaaaaaaaaaA'
 const t = (partition: number) => ({ topic: 't', partition })
 
 describe('Admin.configResources', () => {
-  it('gives synonyms, and refuses at once what is not there', async () => {
+  it('returns synonyms, and rejects an unknown resource without retrying', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const topic = { type: ConfigResourceType.TOPIC, name: 't' }
     const synonyms = [{ name: 's', value: 'v', source: 5 }]
@@ -87,7 +87,7 @@ describe('Admin.configResources', () => {
 })
 
 describe('Admin.logDirs', () => {
-  it('asks one broker, and tells the errors of its directories', async () => {
+  it('describes one broker, including directory errors', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(describeLogDirsApi, (_request, reply) =>
       reply({
@@ -149,7 +149,7 @@ describe('Admin.logDirs', () => {
 })
 
 describe('Admin.reassignments', () => {
-  it('lists, starts and ends moves', async () => {
+  it('lists, starts and cancels reassignments', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const moving = {
       partitionIndex: 1,
@@ -197,7 +197,7 @@ describe('Admin.reassignments', () => {
     })
   })
 
-  it('elects leaders of some or of all', async () => {
+  it('elects leaders for some or all partitions', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const errorCode = ErrorCode.ELECTION_NOT_NEEDED
     broker.on(electLeadersApi, (_request, reply) =>
@@ -263,7 +263,7 @@ describe('Admin.quotas', () => {
     ])
   })
 
-  it('describes and alters credentials, users without any left out', async () => {
+  it('describes and alters credentials, omitting users that have none', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(describeUserScramCredentialsApi, (_request, reply) =>
       reply({

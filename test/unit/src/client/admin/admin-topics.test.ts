@@ -20,7 +20,7 @@ function partition(partitionIndex: number) {
 }
 
 describe('Admin.topics', () => {
-  it('puts together what comes in pages, and asks only for what is open', async () => {
+  it('merges pages and requests only the remaining topics', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const topic = (name: string, ...indexes: readonly number[]) => ({
       name,
@@ -61,7 +61,7 @@ describe('Admin.topics', () => {
     })
   })
 
-  it('asks brokers without DescribeTopicPartitions by Metadata, which knows no eligible leaders', async () => {
+  it('falls back to Metadata, without ELR fields, if DescribeTopicPartitions is unsupported', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.advertise(
       new Map(
@@ -77,7 +77,7 @@ describe('Admin.topics', () => {
     ])
   })
 
-  it('rejects with the error of a topic, and does not try again', async () => {
+  it('rejects with a topic error without retrying', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.on(describeTopicPartitionsApi, (_request, reply) =>
       reply({ topics: [{ name: 'x', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }] }),
@@ -86,7 +86,7 @@ describe('Admin.topics', () => {
     expect(broker.requests(describeTopicPartitionsApi)).toHaveLength(1)
   })
 
-  it('increases the partitions of several topics, on named brokers too', async () => {
+  it('adds partitions to several topics, with or without assignments', async () => {
     const { admin, done, broker } = scriptedAdmin()
     broker.next(
       createPartitionsApi,

@@ -6,8 +6,8 @@ import { describeTransactionsApi } from '../../../../../src/wire/messages/65-des
 import { listTransactionsApi } from '../../../../../src/wire/messages/66-list-transactions.ts'
 import { scriptedAdmin } from '../../../../support/client/scripted-admin.ts'
 
-describe('transactions by the admin client', () => {
-  it('are listed with the broker that coordinates them', async () => {
+describe('Admin.transactions', () => {
+  it('lists transactions with their coordinators', async () => {
     const { scripted, admin, done } = scriptedAdmin(2)
     for (const [id, broker] of scripted.brokers) {
       const state = { transactionalId: `t${id}`, producerId: 10 + id, transactionState: 'Ongoing' }
@@ -26,7 +26,7 @@ describe('transactions by the admin client', () => {
     })
   })
 
-  it('that are over have no start', async () => {
+  it('reports no start time for a completed transaction', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const state = { transactionalId: 'x', transactionState: 'Empty', transactionStartTimeMs: -1 }
     broker.on(describeTransactionsApi, (_request, reply) => reply({ transactionStates: [state] }))
@@ -34,7 +34,7 @@ describe('transactions by the admin client', () => {
     expect(described).toMatchObject({ coordinator: 1, state: 'Empty', startedMs: null })
   })
 
-  it('are aborted by a marker at the leader, or the reason is told', async () => {
+  it('aborts by writing a marker on the leader, or rejects with the error', async () => {
     const { admin, done, broker } = scriptedAdmin()
     const producer = { producerId: 7, producerEpoch: 2, coordinatorEpoch: -1 }
     broker.on(describeProducersApi, (_request, reply) =>

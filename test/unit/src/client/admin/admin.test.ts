@@ -38,7 +38,7 @@ function setUp(brokers = 1) {
 }
 
 describe('Admin', () => {
-  it('creates topics, again after errors that pass', async () => {
+  it('creates topics, retrying retriable errors', async () => {
     const { admin, done, broker } = setUp()
     broker.on(createTopicsApi, (_request, reply) =>
       reply({ topics: [{ name: 'n', topicId: 'aaaaaaaaaaaaaaaaaaaaaA', numPartitions: 3 }] }),
@@ -57,7 +57,7 @@ describe('Admin', () => {
     expect(requests[0]!.body.topics[0]).toMatchObject({ numPartitions: 3, replicationFactor: -1 })
   })
 
-  it('rejects with what the broker says', async () => {
+  it('rejects with the broker error', async () => {
     const { admin, done, broker } = setUp()
     broker.on(createTopicsApi, (_request, reply) =>
       reply({
@@ -74,7 +74,7 @@ describe('Admin', () => {
     })
   })
 
-  it('gives up after default.api.timeout.ms with the last error', async () => {
+  it('times out after default.api.timeout.ms with the last error', async () => {
     const { admin, done, broker } = setUp()
     broker.on(deleteTopicsApi, (_request, reply) =>
       reply({ responses: [{ name: 't', errorCode: ErrorCode.NOT_CONTROLLER }] }),
@@ -85,7 +85,7 @@ describe('Admin', () => {
     })
   })
 
-  it('names topics to delete as the version wants', async () => {
+  it('uses the DeleteTopics format of the negotiated version', async () => {
     const { admin, done, broker } = setUp()
     broker.on(deleteTopicsApi, (_request, reply) => reply({ responses: [{ name: 't' }] }))
     await done(admin.deleteTopics(['t']))
@@ -148,7 +148,7 @@ describe('Admin', () => {
     await expect(done(lost)).rejects.toMatchObject({ code: 'TIMEOUT' })
   })
 
-  it('asks for offsets of a topic that it has not heard of as soon as it knows the leader', async () => {
+  it('requests offsets of a new topic as soon as its leader is known', async () => {
     const { scripted, admin, done } = setUp()
     const fromMs = scripted.clientNode.ports.clock.monoMs()
     await done(admin.listOffsets([{ topic: 't', partition: 0, timestampMs: OffsetSpec.LATEST }]))
@@ -156,7 +156,7 @@ describe('Admin', () => {
     expect(scripted.clientNode.ports.clock.monoMs() - fromMs).toBeLessThan(50)
   })
 
-  it('waits longer from one look for a missing topic to the next', async () => {
+  it('backs off exponentially while a topic is missing', async () => {
     const { admin, done, broker } = setUp()
     const lost = admin.listOffsets([{ topic: 'no', partition: 0, timestampMs: -1 }])
     await expect(done(lost)).rejects.toMatchObject({
@@ -170,7 +170,7 @@ describe('Admin', () => {
     expect(Math.min(...gaps.slice(2))).toBeGreaterThan(2 * gaps[0]!)
   })
 
-  it('backs off when the first answer about a topic is lost', async () => {
+  it('backs off when the first metadata response for a topic is lost', async () => {
     const { scripted, admin, done, broker } = setUp()
     broker.next(metadataApi, (_request, reply) => reply.drop())
     const fromMs = scripted.clientNode.ports.clock.monoMs()
@@ -189,7 +189,7 @@ describe('Admin', () => {
     expect(await done(admin.deleteRecords({ topic: 't', partition: 1 }, 4))).toBe(4)
   })
 
-  it('asks the broker itself about its settings, any broker about topics', async () => {
+  it('sends broker config requests to that broker and topic config requests to any broker', async () => {
     const { scripted, admin, done } = setUp(3)
     for (const broker of scripted.brokers.values()) {
       broker.on(describeConfigsApi, (_request, reply) =>
@@ -215,7 +215,7 @@ describe('Admin', () => {
     ])
   })
 
-  it('sends any request anywhere', async () => {
+  it('sends a raw request to any target', async () => {
     const { scripted, admin, done } = setUp(2)
     for (const broker of scripted.brokers.values()) {
       broker.on(heartbeatApi, (_request, reply) => reply({ errorCode: 25 }))
@@ -246,7 +246,7 @@ describe('Admin.groups', () => {
     expect((await done(admin.groups.list())).map(({ groupId }) => groupId)).toEqual(['g1', 'g2'])
   })
 
-  it('describes groups, also one that is not there', async () => {
+  it('describes groups, including an unknown group', async () => {
     const { admin, done, broker } = setUp()
     const memberAssignment = encodeAssignment([{ topic: 't', partition: 1 }])
     broker.on(describeGroupsApi, (_request, reply) =>

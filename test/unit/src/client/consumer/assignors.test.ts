@@ -31,7 +31,7 @@ function run(
 }
 
 describe('rangeAssignor', () => {
-  it('gives the first members one more of each topic', () => {
+  it('assigns the extra partitions of each topic to the first members', () => {
     const members = [member('c1', ['x', 'y']), member('c0', ['x', 'y'])]
     expect(run(rangeAssignor, { x: 3, y: 3 }, members)).toEqual({
       c0: 'x0,x1,y0,y1',
@@ -39,7 +39,7 @@ describe('rangeAssignor', () => {
     })
   })
 
-  it('shares each topic among those who want it', () => {
+  it('assigns each topic only to its subscribers', () => {
     const members = [member('a', ['x']), member('b', ['x', 'y']), member('c', ['y', 'z'])]
     expect(run(rangeAssignor, { x: 3, y: 1 }, members)).toEqual({ a: 'x0,x1', b: 'x2,y0', c: '' })
   })
@@ -61,7 +61,7 @@ describe('rangeAssignor', () => {
 })
 
 describe('roundRobinAssignor', () => {
-  it('deals all partitions of all topics in turn', () => {
+  it('assigns all partitions of all topics round-robin', () => {
     const members = [member('c0', ['x', 'y']), member('c1', ['x', 'y'])]
     expect(run(roundRobinAssignor, { x: 3, y: 3 }, members)).toEqual({
       c0: 'x0,x2,y1',
@@ -69,7 +69,7 @@ describe('roundRobinAssignor', () => {
     })
   })
 
-  it('skips members that do not want a topic', () => {
+  it('skips members that do not subscribe to a topic', () => {
     const members = [member('a', ['x']), member('b', ['x', 'y']), member('c', ['x', 'y', 'z'])]
     expect(run(roundRobinAssignor, { x: 1, y: 2, z: 3 }, members)).toEqual({
       a: 'x0',
@@ -85,7 +85,7 @@ describe('any assignor', () => {
     topics: fc.array(fc.subarray(['x', 'y', 'z']), { minLength: 1, maxLength: 6 }),
   })
 
-  it('gives every wanted partition to exactly one member that wants it', () => {
+  it('assigns every partition to exactly one subscriber', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(rangeAssignor, roundRobinAssignor),
@@ -111,7 +111,7 @@ describe('any assignor', () => {
     )
   })
 
-  it('gives the same whatever the order of the members', () => {
+  it('does not depend on the order of the members', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(rangeAssignor, roundRobinAssignor),
@@ -127,7 +127,7 @@ describe('any assignor', () => {
 })
 
 describe('assignorsOf', () => {
-  it('knows Java class names and short names, and leaves out what it lacks', () => {
+  it('accepts Java class names and short names, and skips unsupported assignors', () => {
     expect(
       assignorsOf([
         'org.apache.kafka.clients.consumer.RangeAssignor',
@@ -140,13 +140,13 @@ describe('assignorsOf', () => {
     ])
   })
 
-  it('refuses a list of which nothing is left', () => {
+  it('rejects a list without a supported assignor', () => {
     expect(() => assignorsOf(['sticky'])).toThrow('expected range or roundrobin')
   })
 })
 
 describe('consumer protocol', () => {
-  it('carries subscriptions and assignments', () => {
+  it('round-trips subscriptions and assignments', () => {
     const partitions = [
       { topic: 'x', partition: 0 },
       { topic: 'y', partition: 4 },
@@ -162,7 +162,7 @@ describe('consumer protocol', () => {
     expect(decodeAssignment(Buffer.alloc(0))).toEqual([])
   })
 
-  it('reads what it knows of a newer version, and older ones', () => {
+  it('decodes newer and older versions', () => {
     const newer = Buffer.concat([
       encodeSubscription({ topics: ['x'], ownedPartitions: [], generation: 1 }),
       Buffer.from('more'),
@@ -173,7 +173,7 @@ describe('consumer protocol', () => {
     expect(decodeSubscription(old)).toEqual({ topics: ['x'], ownedPartitions: [], generation: -1 })
   })
 
-  it('refuses bytes that are neither', () => {
+  it('rejects malformed bytes', () => {
     for (const bad of ['', '00', 'ffff', '0001ffff']) {
       expect(() => decodeSubscription(Buffer.from(bad, 'hex'))).toThrow(WireError)
     }

@@ -61,7 +61,7 @@ function setUp(properties: Properties = {}) {
 }
 
 describe('Consumer in a fetch session', () => {
-  it('tells what has changed, and goes on in full when the broker has lost the session', async () => {
+  it('sends only changes, and a full fetch when the broker loses the session', async () => {
     const { scripted, poll, fetchesOf } = setUp()
     scripted.fill('t', 0, ['a'])
     scripted.broker(LEADER).next(
@@ -87,7 +87,7 @@ describe('Consumer in a fetch session', () => {
 })
 
 describe('Consumer with client.rack (KIP-392)', () => {
-  it('tells its rack, and reads from the follower that the leader names', async () => {
+  it('sends its rack and fetches from the preferred read replica', async () => {
     const { scripted, poll, fetchesOf, answer, followerServes } = setUp({ 'client.rack': 'b' })
     scripted.fill('t', 0, ['a'])
     followerServes()
@@ -114,7 +114,7 @@ describe('Consumer with client.rack (KIP-392)', () => {
     },
   )
 
-  it('asks the leader again when the follower is gone', async () => {
+  it('returns to the leader when the follower is unavailable', async () => {
     const { scripted, poll, fetchesOf, answer } = setUp({ 'client.rack': 'b' })
     scripted.fill('t', 0, ['a'])
     scripted.broker(LEADER).next(fetchApi, answer({ preferredReadReplica: FOLLOWER }))
@@ -123,7 +123,7 @@ describe('Consumer with client.rack (KIP-392)', () => {
     expect(fetchesOf(FOLLOWER)).toHaveLength(1)
   })
 
-  it('asks the leader again when the time of the follower is over', async () => {
+  it('returns to the leader when the preferred read replica expires', async () => {
     const { scripted, poll, fetchesOf, answer, followerServes } = setUp({
       'client.rack': 'b',
       'metadata.max.age.ms': '1000',

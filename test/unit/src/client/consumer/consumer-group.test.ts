@@ -73,7 +73,7 @@ function setUp(options: { brokers?: number; partitions?: number } = {}) {
 }
 
 describe('Consumer in a group', () => {
-  it('joins with the member id it is told, syncs, and reads its share', async () => {
+  it('joins with the assigned member ID, syncs and reads its partitions', async () => {
     const { scripted, group, log, open, pollAll } = setUp()
     scripted.fill('t', 2, ['a'])
     const consumer = open('c')
@@ -86,7 +86,7 @@ describe('Consumer in a group', () => {
     expect([group.state, log]).toEqual(['stable', ['c assigned t0,t1,t2,t3']])
   })
 
-  it('commits nothing without an error, member or not', async () => {
+  it('accepts an empty commit with or without membership', async () => {
     const { scripted, open, done } = setUp()
     await done(open('c').commitSync())
     expect(scripted.broker(1).requests(offsetCommitApi)).toEqual([])
@@ -103,7 +103,7 @@ describe('Consumer in a group', () => {
     expect(beats.every(({ body }) => body.memberId === 'member-1')).toBe(true)
   })
 
-  it('shares partitions with a second member and takes them back when it leaves', async () => {
+  it('rebalances when a second member joins and leaves', async () => {
     const { world, log, open, pollAll, done, shares } = setUp()
     const a = open('a')
     await pollAll([a], 200)
@@ -140,7 +140,7 @@ describe('Consumer in a group', () => {
     expect(shares(b)).toBe('t-2,t-3')
   })
 
-  it('waits for a listener that takes its time, and lets it commit', async () => {
+  it('waits for a slow listener and lets it commit', async () => {
     const { scripted, world, group, open, listenerOf, pollAll, done } = setUp()
     scripted.fill('t', 0, ['a', 'b', 'c'])
     const steps: string[] = []
@@ -169,7 +169,7 @@ describe('Consumer in a group', () => {
     await done(b.close())
   })
 
-  it('gives the error of a listener to the poll and goes on', async () => {
+  it('rejects the poll with a listener error and continues', async () => {
     const { world, open, pollAll, shares } = setUp()
     let count = 0
     const a = open(
@@ -202,7 +202,7 @@ describe('Consumer in a group', () => {
     expect(committed.get('t-0')).toMatchObject({ offset: 2 })
   })
 
-  it('asks no leader that is older than the committed offset', async () => {
+  it('does not fetch from a leader older than the epoch of the committed offset', async () => {
     const { scripted, group, open, pollAll } = setUp({ brokers: 2, partitions: 1 })
     scripted.fill('t', 0, ['a', 'b'])
     group.offsets.set('t-0', 1)
@@ -214,7 +214,7 @@ describe('Consumer in a group', () => {
     expect(await pollAll([a], 1000)).toEqual(['b'])
   })
 
-  it('commits under its generation, by topic id', async () => {
+  it('commits with its generation and topic IDs', async () => {
     const { scripted, open, pollAll, done } = setUp()
     scripted.fill('t', 0, ['a', 'b'])
     const a = open('a')
@@ -229,7 +229,7 @@ describe('Consumer in a group', () => {
     expect(first).toMatchObject({ partitionIndex: 0, committedOffset: 2, committedLeaderEpoch: 0 })
   })
 
-  it('retries commits that may go well, and fails those of a member that is out', async () => {
+  it('retries retriable commit errors and fails the commits of an evicted member', async () => {
     const { scripted, group, world, log, open, pollAll, done } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -253,7 +253,7 @@ describe('Consumer in a group', () => {
     expect(group.offsets.get('t-0')).toBe(1)
   })
 
-  it('loses its partitions when a heartbeat says that it is out, and joins anew', async () => {
+  it('loses its partitions and rejoins when a heartbeat shows that it was evicted', async () => {
     const { group, log, open, pollAll } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -263,7 +263,7 @@ describe('Consumer in a group', () => {
     expect([...group.members.keys()]).toEqual(['member-2'])
   })
 
-  it('is out for good when another process has its group.instance.id, and says so in every poll', async () => {
+  it('fails every poll once another process takes its group.instance.id', async () => {
     const { scripted, group, log, open, pollAll, done } = setUp()
     const a = open('a', { 'group.instance.id': 'one' })
     await pollAll([a], 300)
@@ -303,7 +303,7 @@ describe('Consumer in a group', () => {
     expect(log).toHaveLength(1)
   })
 
-  it('joins through every error that may pass', async () => {
+  it('retries JoinGroup after every retriable error', async () => {
     const { scripted, open, pollAll, shares } = setUp()
     const broker = scripted.broker(1)
     broker.next(
@@ -335,7 +335,7 @@ describe('Consumer in a group', () => {
     expect(shares(a)).toBe('t-0,t-1,t-2,t-3')
   })
 
-  it('gives errors for good to the poll', async () => {
+  it('rejects the poll with fatal errors', async () => {
     const { scripted, open, pollAll } = setUp()
     const errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED
     scripted.broker(1).next(joinGroupApi, (_request, reply) => reply({ errorCode }))
@@ -345,7 +345,7 @@ describe('Consumer in a group', () => {
     expect(a.assignment()).toHaveLength(4)
   })
 
-  it('commits by itself between polls, on revocation and on close', async () => {
+  it('auto-commits between polls, on revocation and on close', async () => {
     const { scripted, group, open, pollAll, done } = setUp()
     scripted.fill('t', 0, ['a'])
     const a = open('a', { 'enable.auto.commit': 'true', 'auto.commit.interval.ms': '1000' })
@@ -364,7 +364,7 @@ describe('Consumer in a group', () => {
     expect(group.offsets.get('t-0')).toBe(3)
   })
 
-  it('commits by itself on time where the clock of its owner was moved on by hours', async () => {
+  it('auto-commits on schedule after the virtual clock advances by hours', async () => {
     const { scripted, world, group, pollAll } = setUp()
     scripted.fill('t', 0, ['a'])
     const { ports } = world.node('a')
@@ -440,7 +440,7 @@ describe('Consumer in a group', () => {
     expect(scripted.broker(1).requests(leaveGroupApi)).toEqual([])
   })
 
-  it('closes in time when the coordinator is silent', async () => {
+  it('closes within the timeout when the coordinator does not respond', async () => {
     const { scripted, world, open, pollAll } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -448,7 +448,7 @@ describe('Consumer in a group', () => {
     await settle(world, a.close({ timeoutMs: 700 }), 800)
   })
 
-  it('reads every record once while members come, go and die', async () => {
+  it('reads every record once while members join, leave and crash', async () => {
     const { scripted, world, group, open, pollAll, done } = setUp({ partitions: 6 })
     const random = world.random('group faults')
     const seen = new Map<string, number>()

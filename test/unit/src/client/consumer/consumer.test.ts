@@ -37,7 +37,7 @@ function setUp(
 }
 
 describe('Consumer', () => {
-  it('reads from the begin of the log when told to', async () => {
+  it('reads from the log start with auto.offset.reset=earliest', async () => {
     const { scripted, consumer, poll } = setUp()
     scripted.fill('t', 0, ['a', 'b'])
     scripted.fill('t', 0, ['c'])
@@ -48,7 +48,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['d@0:3'])
   })
 
-  it('reads what comes later when told latest', async () => {
+  it('reads only new records with auto.offset.reset=latest', async () => {
     const { scripted, consumer, poll } = setUp({ 'auto.offset.reset': 'latest' })
     scripted.fill('t', 0, ['a'])
     consumer.assign([T0])
@@ -57,7 +57,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['b@0:1'])
   })
 
-  it('gives an error when there is no offset and none may be chosen', async () => {
+  it('fails without a committed offset when auto.offset.reset=none', async () => {
     const { scripted, consumer, poll } = setUp({ 'auto.offset.reset': 'none' })
     scripted.fill('t', 0, ['a'])
     consumer.assign([T0])
@@ -66,7 +66,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['a@0:0'])
   })
 
-  it('begins again as auto.offset.reset says when its position is out of range', async () => {
+  it('applies auto.offset.reset when its position is out of range', async () => {
     const { scripted, consumer, poll, events } = setUp()
     scripted.fill('t', 0, ['a'])
     consumer.assign([T0])
@@ -79,7 +79,7 @@ describe('Consumer', () => {
     expect(events).toContain('client.offset-out-of-range')
   })
 
-  it('gives OFFSET_OUT_OF_RANGE when it may not choose', async () => {
+  it('fails with OFFSET_OUT_OF_RANGE when auto.offset.reset=none', async () => {
     const { scripted, consumer, poll } = setUp({ 'auto.offset.reset': 'none' })
     scripted.fill('t', 0, ['a'])
     consumer.assign([T0])
@@ -116,7 +116,7 @@ describe('Consumer', () => {
     expect(consumer.knownPosition(T0)).toBe(2)
   })
 
-  it('drops what was fetched before a seek', async () => {
+  it('discards prefetched records after a seek', async () => {
     const { scripted, consumer, poll } = setUp({ 'max.poll.records': '1' })
     scripted.fill('t', 0, ['a', 'b', 'c'])
     consumer.assign([T0])
@@ -125,7 +125,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['c@0:2'])
   })
 
-  it('gives no more than max.poll.records, and fetches ahead', async () => {
+  it('returns at most max.poll.records and prefetches', async () => {
     const { scripted, consumer, poll, fetches } = setUp({ 'max.poll.records': '2' })
     scripted.fill('t', 0, ['a', 'b', 'c', 'd', 'e'])
     consumer.assign([T0])
@@ -136,7 +136,7 @@ describe('Consumer', () => {
     expect(consumer.currentLag(T0)).toBe(0)
   })
 
-  it('stands still in paused partitions and keeps what it has of them', async () => {
+  it('returns nothing from paused partitions and keeps their buffered records', async () => {
     const { scripted, consumer, poll } = setUp({ 'max.poll.records': '1' }, { partitions: 2 })
     scripted.fill('t', 0, ['a', 'b'])
     scripted.fill('t', 1, ['x', 'y'])
@@ -179,7 +179,7 @@ describe('Consumer', () => {
     expect(await poll(5000)).toEqual(['c@0:2'])
   })
 
-  it('names the leader epoch it knows, and looks again when that is refused', async () => {
+  it('sends its leader epoch and refreshes metadata when that epoch is rejected', async () => {
     const { scripted, consumer, poll, fetches } = setUp()
     scripted.moveLeader('t', 0, 1)
     scripted.fill('t', 0, ['a'])
@@ -195,7 +195,7 @@ describe('Consumer', () => {
     expect(epochs.slice(0, 2)).toEqual([1, 1])
   })
 
-  it('gives errors that no retry helps to the poll, and can go on', async () => {
+  it('rejects the poll with non-retriable errors and can continue', async () => {
     const { scripted, consumer, poll } = setUp()
     scripted.fill('t', 0, ['a'])
     const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -210,7 +210,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['a@0:0'])
   })
 
-  it('stays where it was when a batch is damaged', async () => {
+  it('keeps its position when a batch is corrupt', async () => {
     const { scripted, consumer, poll } = setUp()
     scripted.fill('t', 0, ['a'])
     scripted.fill('t', 0, ['b'])
@@ -222,7 +222,7 @@ describe('Consumer', () => {
     expect(await poll()).toEqual(['a@0:0', 'b@0:1'])
   })
 
-  it('reads committed data only, when told so', async () => {
+  it('returns only committed records with read_committed', async () => {
     const { scripted, consumer, poll, fetches, done } = setUp({
       'isolation.level': 'read_committed',
     })
@@ -300,7 +300,7 @@ describe('Consumer', () => {
     expect(await poll(5000)).toEqual(['a@0:0'])
   })
 
-  it('refuses what makes no sense', async () => {
+  it('rejects invalid calls', async () => {
     const { world, consumer, poll, done } = setUp()
     await expect(poll()).rejects.toMatchObject({ code: 'NOT_SUBSCRIBED' })
     expect(() => consumer.subscribe(['t'])).toThrow('group.id')
@@ -316,7 +316,7 @@ describe('Consumer', () => {
     expect(() => consumer.assign([T0])).toThrow('closed')
   })
 
-  it('ends an open poll when it is closed', async () => {
+  it('fails a pending poll when it is closed', async () => {
     const { scripted, world, consumer, done } = setUp()
     consumer.assign([T0])
     const open = consumer.poll(60_000)
@@ -328,7 +328,7 @@ describe('Consumer', () => {
     expect(scripted.broker(1).openCount).toBe(0)
   })
 
-  it('asks by name where ids are not known', async () => {
+  it('fetches by topic name when topic IDs are unknown', async () => {
     const { scripted, consumer, poll, fetches } = setUp()
     scripted.broker(1).advertise(
       new Map([

@@ -35,7 +35,7 @@ function ask(session: FetchSessionClient, ...wanted: readonly FetchTarget[]) {
 const GOOD = { errorCode: ErrorCode.NONE, sessionId: 7 }
 
 describe('FetchSessionClient', () => {
-  it('tells everything first, then what has changed, come and gone', () => {
+  it('sends all partitions first, then only changed, added and removed ones', () => {
     const session = new FetchSessionClient()
     expect(ask(session, target(0), target(1))).toEqual({ at: [0, 0], told: [0, 1], forgotten: [] })
     expect(session.onAnswer(GOOD)).toBe(true)
@@ -54,14 +54,14 @@ describe('FetchSessionClient', () => {
     { lastFetchedEpoch: 0 },
     { logStartOffset: 1 },
     { partitionMaxBytes: 11 },
-  ])('tells a partition again when it has another %o', (change) => {
+  ])('resends a partition after the change %o', (change) => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer(GOOD)
     expect(ask(session, target(0, change)).told).toEqual([0])
   })
 
-  it('forgets the old topic when one of the name has another id', () => {
+  it('forgets the old topic when its name gets a new topic ID', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer(GOOD)
@@ -69,14 +69,14 @@ describe('FetchSessionClient', () => {
     expect([told, forgotten]).toEqual([[0], [[ID, 0]]])
   })
 
-  it('stays full with a broker that gives no session', () => {
+  it('keeps sending full fetches if the broker creates no session', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer({ errorCode: ErrorCode.NONE, sessionId: 0 })
     expect(ask(session, target(0))).toEqual({ at: [0, 0], told: [0], forgotten: [] })
   })
 
-  it('begins anew after a lost answer, ending the session that it had', () => {
+  it('replaces the session after a lost response', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer(GOOD)
@@ -85,7 +85,7 @@ describe('FetchSessionClient', () => {
     expect(ask(session, target(0))).toEqual({ at: [7, 0], told: [0], forgotten: [] })
   })
 
-  it('begins anew after an error, and forgets the id that the broker does not know', () => {
+  it('restarts after an error and drops a session ID that the broker does not know', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer(GOOD)
@@ -97,7 +97,7 @@ describe('FetchSessionClient', () => {
     expect(ask(session, target(0)).at).toEqual([0, 0])
   })
 
-  it('begins anew when topics cannot be told by id any more', () => {
+  it('restarts when topic IDs are no longer available', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
     session.onAnswer(GOOD)

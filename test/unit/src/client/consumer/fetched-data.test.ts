@@ -51,7 +51,7 @@ const texts = (data: FetchedData, limit = 100): readonly string[] =>
   data.take(limit).map(({ offset, value }) => `${value!.toString()}@${offset}`)
 
 describe('FetchedData', () => {
-  it('gives records in order, as many as wanted', () => {
+  it('returns records in order, up to the limit', () => {
     const data = dataOf([
       batch({ at: 0, values: ['a', 'b'] }),
       batch({ at: 2, values: ['c', 'd', 'e'] }),
@@ -62,12 +62,12 @@ describe('FetchedData', () => {
     expect(texts(data)).toEqual([])
   })
 
-  it('leaves out what is before the position in the first batch', () => {
+  it('skips records before the fetch offset', () => {
     const data = dataOf([batch({ at: 5, values: ['a', 'b', 'c'] })], { fetchOffset: 6 })
     expect([texts(data), data.nextOffset]).toEqual([['b@6', 'c@7'], 8])
   })
 
-  it('stops before a batch that is cut at the end', () => {
+  it('stops before a truncated last batch', () => {
     const whole = batch({ at: 0, values: ['a'] })
     const next = batch({ at: 1, values: ['b'] })
     for (const cut of [1, 11, 30, 60, next.length - 1]) {
@@ -96,7 +96,7 @@ describe('FetchedData', () => {
     })
   })
 
-  it('never gives control records but moves past them', () => {
+  it('skips control records and advances past them', () => {
     const data = dataOf([
       batch({ at: 0, values: ['a'], producerId: 1 }),
       batch({ at: 1, marker: 'commit', producerId: 1 }),
@@ -104,7 +104,7 @@ describe('FetchedData', () => {
     expect([texts(data), data.nextOffset]).toEqual([['a@0'], 2])
   })
 
-  it('gives data of aborted transactions only to those who read uncommitted', () => {
+  it('returns aborted records only with read_uncommitted', () => {
     const batches = [
       batch({ at: 0, values: ['a'], producerId: 1 }),
       batch({ at: 1, values: ['x', 'y'], producerId: 2 }),
@@ -136,7 +136,7 @@ describe('FetchedData', () => {
     expect([texts(data), data.nextOffset]).toEqual([['a@2'], 6])
   })
 
-  it('knows of transactions that began before what was fetched', () => {
+  it('handles transactions that began before the fetch offset', () => {
     const batches = [batch({ at: 10, values: ['x'], producerId: 1 })]
     const data = dataOf(batches, {
       fetchOffset: 10,
@@ -145,14 +145,14 @@ describe('FetchedData', () => {
     expect([texts(data), data.nextOffset]).toEqual([[], 11])
   })
 
-  it('refuses a batch with a number that a flipped bit made too large as one with a wrong CRC', () => {
+  it('reports a corrupt, out-of-range header field as a CRC error', () => {
     const bad = batch({ at: 0, values: ['a'], producerId: 0 })
     // The highest byte but sign of the producer id.
     bad[43] = bad[43]! ^ 4
     expect(() => dataOf([bad]).take(1)).toThrow('the batch at offset 0 of t-1 has a wrong CRC')
   })
 
-  it('refuses a batch whose CRC is wrong unless told not to look', () => {
+  it('rejects a wrong CRC unless check.crcs is false', () => {
     const good = batch({ at: 0, values: ['a'] })
     const bad = batch({ at: 1, values: ['b'] })
     bad[bad.length - 2] = bad[bad.length - 2]! ^ 1
@@ -163,7 +163,7 @@ describe('FetchedData', () => {
     expect(dataOf([bad], { fetchOffset: 1, checksCrcs: false }).take(1)).toHaveLength(1)
   })
 
-  it('throws on bytes that are no batch, or not one whole', () => {
+  it('throws on a malformed or truncated first batch', () => {
     const cut = batch({ at: 0, values: ['a'] }).subarray(0, 65)
     expect(() => dataOf([cut]).take(1)).toThrow('first batch of t-1 is truncated at 65 bytes')
     expect(dataOf([]).take(1)).toEqual([])

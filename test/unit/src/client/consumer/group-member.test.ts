@@ -65,7 +65,7 @@ function setUp() {
 }
 
 describe('GroupMember', () => {
-  it('serves groups of any protocol type', () => {
+  it('supports any protocol type', () => {
     const { scripted, world, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -83,7 +83,7 @@ describe('GroupMember', () => {
     expect([a.member.generation, b.member.generation]).toEqual([2, 2])
   })
 
-  it('asks to join again once a round, and heartbeats until it does', () => {
+  it('requests a rejoin once per rebalance and heartbeats until then', () => {
     const { scripted, world, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -95,7 +95,7 @@ describe('GroupMember', () => {
     expect(scripted.broker(1).requests(heartbeatApi).length - before).toBeGreaterThan(7)
   })
 
-  it('tells that it is out before it asks to join again', () => {
+  it('calls onLost before onRejoinNeeded', () => {
     const { world, group, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -121,7 +121,7 @@ describe('GroupMember', () => {
     expect([a.member.memberId, a.member.generation]).toEqual(['member-1', -1])
   })
 
-  it('goes on heartbeating through errors that pass', () => {
+  it('keeps heartbeating after retriable errors', () => {
     const { scripted, world, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -137,7 +137,7 @@ describe('GroupMember', () => {
     expect(a.member.state).toBe('stable')
   })
 
-  it('gives up the session when a heartbeat fails for good', () => {
+  it('loses its membership after a fatal heartbeat error', () => {
     const { scripted, world, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -148,7 +148,7 @@ describe('GroupMember', () => {
     expect(log.slice(1)).toEqual(['a lost GROUP_AUTHORIZATION_FAILED', 'a rejoin'])
   })
 
-  it('leaves, which ends a join under way, and may join again', () => {
+  it('fails a pending join when it leaves, and can rejoin', () => {
     const { scripted, world, group, log, open } = setUp()
     const a = open('a')
     a.join()
@@ -166,7 +166,7 @@ describe('GroupMember', () => {
     expect(log.at(-1)).toBe('a left the group: changed mind')
   })
 
-  it('falls silent when it is closed', () => {
+  it('sends nothing after it is closed', () => {
     const { scripted, world, log, open } = setUp()
     const a = open('a')
     a.join()

@@ -56,7 +56,7 @@ function setUp() {
 }
 
 describe('Consumer with group.protocol=consumer', () => {
-  it('tells all about itself once, and then only that it lives', async () => {
+  it('sends all heartbeat fields once and then omits unchanged ones', async () => {
     const { scripted, open, pollAll, beats } = setUp()
     scripted.fill('t', 2, ['a'])
     const a = open('a', { 'client.rack': 'r1', 'group.remote.assignor': 'range' })
@@ -84,7 +84,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(a.generation()).toBe(1)
   })
 
-  it('gives up what is to go and nothing else, and the next owner gets it after that', async () => {
+  it('revokes only the reassigned partitions, before their next owner receives them', async () => {
     const { group, log, open, pollAll, done } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -105,7 +105,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(group.members.size).toBe(0)
   })
 
-  it('reads on from what it keeps while others come', async () => {
+  it('keeps reading its retained partitions while others are assigned', async () => {
     const { scripted, open, pollAll } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -117,7 +117,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect([...(await pollAll([a, b], 300))].sort()).toEqual(['y', 'z'])
   })
 
-  it('commits before it lets go', async () => {
+  it('commits before it revokes', async () => {
     const { scripted, group, log, open, pollAll } = setUp()
     scripted.fill('t', 3, ['x', 'y'])
     const a = open('a', { 'enable.auto.commit': 'true' })
@@ -129,7 +129,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(log).toContain('b assigned 2,3')
   })
 
-  it('joins again under its id when it was fenced, without what it had', async () => {
+  it('rejoins with the same member ID and no partitions after being fenced', async () => {
     const { group, log, open, pollAll, beats } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -142,7 +142,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(joins.map(({ body }) => body.topicPartitions)).toEqual([[], []])
   })
 
-  it('tells everything again after a heartbeat without an answer', async () => {
+  it('resends all fields after a lost heartbeat response', async () => {
     const { scripted, log, open, pollAll, beats } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -155,7 +155,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(log).toEqual(['a assigned 0,1,2,3'])
   })
 
-  it('commits and reads offsets under its epoch, also when that has just moved on', async () => {
+  it('commits and fetches offsets with its member epoch, even just after a bump', async () => {
     const { scripted, group, open, pollAll, done } = setUp()
     const a = open('a')
     await pollAll([a], 300)
@@ -168,7 +168,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(fetched!.body.groups[0]).toMatchObject({ memberId: a.memberId(), memberEpoch: 1 })
   })
 
-  it('leaves for a while as a static member, for good otherwise', async () => {
+  it('leaves temporarily as a static member and permanently otherwise', async () => {
     const { open, pollAll, beats, done } = setUp()
     const a = open('a', { 'group.instance.id': 'one' })
     await pollAll([a], 200)
@@ -183,7 +183,7 @@ describe('Consumer with group.protocol=consumer', () => {
     ])
   })
 
-  it('gives the error to the poll when it may not join, and tries again with the next', async () => {
+  it('rejects the poll when it cannot join, and retries at the next poll', async () => {
     const { scripted, open, pollAll } = setUp()
     const errorCode = ErrorCode.UNRELEASED_INSTANCE_ID
     scripted
@@ -210,7 +210,7 @@ describe('Consumer with group.protocol=consumer', () => {
     expect(log).toEqual(['a assigned 0,1,2,3', 'a lost 0,1,2,3', 'a assigned 0,1,2,3'])
   })
 
-  it('lets the broker apply a pattern, and takes it back for names', async () => {
+  it('subscribes with a broker-side pattern and clears it for topic names', async () => {
     const { open, pollAll, beats } = setUp()
     const a = open('a', {}, { pattern: 't.*' })
     await pollAll([a], 300)
@@ -226,7 +226,7 @@ describe('Consumer with group.protocol=consumer', () => {
     ])
   })
 
-  it('refuses settings that belong to the other protocol', () => {
+  it('rejects configs of the other group protocol', () => {
     const { open } = setUp()
     expect(() => open('a', { 'session.timeout.ms': '1000' })).toThrow(
       'session.timeout.ms cannot be set when group.protocol=CONSUMER',

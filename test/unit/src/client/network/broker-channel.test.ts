@@ -41,7 +41,7 @@ function setUp(ranges?: Ranges) {
 }
 
 describe('BrokerChannel', () => {
-  it('asks for the versions first and then sends in the newest that both know', () => {
+  it('sends ApiVersions first and then uses the highest common version', () => {
     const { world, broker, ended, events, send } = setUp(
       new Map([
         [12, [1, 3]],
@@ -67,7 +67,7 @@ describe('BrokerChannel', () => {
     expect(first!.body).toMatchObject({ clientSoftwareName: 'kafkette' })
   })
 
-  it('goes down to what a broker can when it is too old for the first ApiVersions', () => {
+  it('falls back to an ApiVersions version that the broker supports', () => {
     for (const newest of [3, 2, 0]) {
       const ranges: Ranges = new Map([
         [12, [0, 4]],
@@ -81,7 +81,7 @@ describe('BrokerChannel', () => {
     }
   })
 
-  it('refuses what the broker does not serve, and what no version of both allows', () => {
+  it('rejects unsupported APIs and version ranges that do not overlap', () => {
     const { world, ended, send } = setUp(
       new Map([
         [18, [0, 4]],
@@ -105,7 +105,7 @@ describe('BrokerChannel', () => {
     expect(versions).toEqual([5])
   })
 
-  it('ends calls in time while the broker keeps its versions to itself', () => {
+  it('times out calls while the ApiVersions response is outstanding', () => {
     const { world, broker, ended, send } = setUp()
     broker.on(apiVersionsApi, () => undefined)
     send('a', {}, 200)
@@ -116,7 +116,7 @@ describe('BrokerChannel', () => {
     expect(ended).toEqual(['a TIMEOUT', 'b CONNECTION'])
   })
 
-  it('fails its calls when the broker refuses ApiVersions', () => {
+  it('fails its calls when the broker rejects ApiVersions', () => {
     const { world, broker, channel, ended, send } = setUp()
     broker.on(apiVersionsApi, (_request, reply) => reply({ errorCode: 29 }))
     send('a')

@@ -36,7 +36,7 @@ function setUp(properties: Properties = {}, brokers = 3) {
 }
 
 describe('Cluster', () => {
-  it('reaches the cluster by any bootstrap server that lives', () => {
+  it('connects through any live bootstrap server', () => {
     const { scripted, world, cluster, updater } = setUp()
     scripted.broker(1).stop()
     scripted.broker(2).stop()
@@ -45,7 +45,7 @@ describe('Cluster', () => {
     expect(cluster.metadata.topic('t')!.partitions).toHaveLength(3)
   })
 
-  it('says which servers it tried when there is none', () => {
+  it('lists the bootstrap servers when none is reachable', () => {
     const { scripted, world, ended, ask } = setUp({ 'reconnect.backoff.ms': '1000' }, 2)
     scripted.broker(1).stop()
     scripted.broker(2).stop()
@@ -56,7 +56,7 @@ describe('Cluster', () => {
     expect(ended[2]).toBe('none of the bootstrap servers can be reached: b1:9092, b2:9092')
   })
 
-  it('sends to the broker that was asked for, and refuses unknown ones', () => {
+  it('sends to the requested broker and rejects unknown brokers', () => {
     const { scripted, world, updater, ended, ask } = setUp()
     ask(2)
     world.runFor(10)
@@ -84,7 +84,7 @@ describe('Cluster', () => {
     expect(scripted.broker(1).connectionCount - before).toBe(3)
   })
 
-  it('waits longer and longer before it connects to a lost broker again', () => {
+  it('backs off exponentially before reconnecting', () => {
     const { scripted, world, updater, cluster, ended, ask } = setUp()
     updater.track(['t'])
     world.runFor(50)
@@ -112,7 +112,7 @@ describe('Cluster', () => {
     expect(ended.at(-1)).toBe('ok')
   })
 
-  it('begins again with the bootstrap servers when all known brokers are gone', () => {
+  it('rebootstraps when no known broker is reachable', () => {
     const { scripted, world, cluster, updater, events } = setUp(
       { 'bootstrap.servers': 'b1:9092' },
       1,
@@ -135,7 +135,7 @@ describe('Cluster', () => {
     expect([...cluster.metadata.nodes.keys()]).toEqual([1])
   })
 
-  it('does not when metadata.recovery.strategy is none', () => {
+  it('does not rebootstrap when metadata.recovery.strategy is none', () => {
     const { scripted, world, cluster, updater, events } = setUp(
       { 'bootstrap.servers': 'b1:9092', 'metadata.recovery.strategy': 'none' },
       1,
@@ -154,7 +154,7 @@ describe('Cluster', () => {
     expect([...cluster.metadata.nodes.keys()]).toEqual([7])
   })
 
-  it('fails everything on close and refuses what comes after', () => {
+  it('fails pending and later requests on close', () => {
     const { world, cluster, ended, ask } = setUp()
     ask('any')
     cluster.close()
@@ -169,7 +169,7 @@ describe('Cluster', () => {
 })
 
 describe('MetadataUpdater', () => {
-  it('gives a topic to whoever waits for it, also when it appears later', () => {
+  it('completes topic waiters, including those for a topic that appears later', () => {
     const { scripted, world, updater } = setUp()
     const got: unknown[] = []
     updater.whenTopic('t', 1, 1000, (error, topic) => got.push(error ?? topic!.name))
@@ -183,7 +183,7 @@ describe('MetadataUpdater', () => {
     expect(got).toEqual(['t', 2])
   })
 
-  it('says why a topic could not be had', () => {
+  it('reports why a topic is unavailable', () => {
     const { scripted, world, updater } = setUp({}, 1)
     const errors: { code: string; message: string }[] = []
     const note = (error: Error | null): void => {
@@ -217,7 +217,7 @@ describe('MetadataUpdater', () => {
     expect(refreshes()).toBeLessThanOrEqual(8)
   })
 
-  it('asks for a new topic right after the request under way', () => {
+  it('requests a new topic right after the request in flight', () => {
     const { scripted, world, updater, cluster, refreshes } = setUp()
     scripted.createTopic('u', 1)
     updater.track(['t'])
@@ -234,7 +234,7 @@ describe('MetadataUpdater', () => {
     expect(refreshes()).toBe(4)
   })
 
-  it('goes on as long as a partition has no leader', () => {
+  it('keeps refreshing while a partition has no leader', () => {
     const { scripted, world, cluster, updater, refreshes } = setUp()
     scripted.moveLeader('t', 0, -1)
     updater.track(['t'])
@@ -248,7 +248,7 @@ describe('MetadataUpdater', () => {
     expect(refreshes()).toBe(before)
   })
 
-  it('begins again with the bootstrap servers when a broker asks for it', () => {
+  it('rebootstraps on REBOOTSTRAP_REQUIRED', () => {
     const { scripted, world, cluster, updater, events } = setUp({}, 1)
     scripted.broker(1).next(metadataApi, (_request, reply) => reply({ errorCode: 129 }))
     updater.track(['t'])
@@ -257,7 +257,7 @@ describe('MetadataUpdater', () => {
     expect(cluster.metadata.topic('t')).not.toBeNull()
   })
 
-  it('answers a refresh with what was asked after it', () => {
+  it('completes a refresh only with a request sent after it', () => {
     const { scripted, world, cluster, updater } = setUp({}, 1)
     const held: (() => void)[] = []
     scripted.broker(1).next(metadataApi, (request, reply) => {
@@ -276,7 +276,7 @@ describe('MetadataUpdater', () => {
 })
 
 describe('parseAddresses', () => {
-  it('reads hosts, IPv6 and a protocol in front', () => {
+  it('parses hosts, IPv6 addresses and protocol prefixes', () => {
     expect(parseAddresses(['a:1', '[::1]:9092', 'PLAINTEXT://b.c:65535'])).toEqual([
       { host: 'a', port: 1 },
       { host: '::1', port: 9092 },
@@ -284,7 +284,7 @@ describe('parseAddresses', () => {
     ])
   })
 
-  it('refuses anything else with its text', () => {
+  it('rejects an invalid address and quotes it', () => {
     for (const bad of ['a', 'a:', ':1', 'a:0', 'a:65536', 'a:b', '::1:9', '']) {
       expect(() => parseAddresses([bad])).toThrow(`"${bad}"`)
     }

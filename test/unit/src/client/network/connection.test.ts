@@ -57,7 +57,7 @@ const groups = (broker: ScriptedBroker): readonly string[] =>
   broker.requests(heartbeatApi).map(({ body }) => body.groupId)
 
 describe('ClientConnection', () => {
-  it('opens at the first request and answers in order', () => {
+  it('connects at the first request and delivers responses in order', () => {
     const { world, broker, connection, ended, send } = setUp()
     expect([connection.state, broker.connectionCount]).toEqual(['idle', 0])
     for (const name of ['a', 'b', 'c']) send(name)
@@ -90,7 +90,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['early TIMEOUT', 'late TIMEOUT'])
   })
 
-  it('sends what comes later without waiting for what was asked before', () => {
+  it('pipelines requests', () => {
     const { world, broker, ended, send } = setUp()
     const held: (() => void)[] = []
     broker.next(heartbeatApi, (_request, reply) => held.push(() => reply({})))
@@ -102,7 +102,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['a ok', 'b ok', 'c ok'])
   })
 
-  it('has no more than maxInFlight requests under way', () => {
+  it('has at most maxInFlight requests in flight', () => {
     const sent: number[] = []
     const { world, broker, ended, send } = setUp({ maxInFlight: 2 })
     broker.on(heartbeatApi, (request, reply) => {
@@ -115,7 +115,7 @@ describe('ClientConnection', () => {
     expect(sent).toEqual([0, 1, 2, 3, 4])
   })
 
-  it('refuses what would make its line longer than maxQueued', () => {
+  it('rejects requests beyond maxQueued', () => {
     const { world, ended, send } = setUp({ maxQueued: 3 })
     for (const name of ['a', 'b', 'c', 'd']) send(name)
     world.runFor(50)
@@ -131,7 +131,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['a CONNECTION'])
   })
 
-  it('ends a request that is not answered in time, and the connection with the others', () => {
+  it('closes the connection and fails all requests when one in flight times out', () => {
     const { world, broker, connection, ended, closed, send } = setUp()
     broker.on(heartbeatApi, () => undefined)
     send('a', 5000)
@@ -145,7 +145,7 @@ describe('ClientConnection', () => {
     expect(broker.openCount).toBe(0)
   })
 
-  it('takes a request out of the line when its time is over before it was sent', () => {
+  it('removes a queued request that times out before it is sent', () => {
     const { world, broker, connection, ended, send } = setUp({ maxInFlight: 1 })
     broker.next(heartbeatApi, (_request, reply) => {
       world.scheduler.after(500_000, 'late', () => reply({}))
@@ -158,7 +158,7 @@ describe('ClientConnection', () => {
     expect([groups(broker), connection.state]).toEqual([['a', 'c'], 'open'])
   })
 
-  it('waits for ever when told so', () => {
+  it('supports an infinite timeout', () => {
     const { world, broker, ended, send } = setUp()
     broker.on(heartbeatApi, (_request, reply) => {
       world.scheduler.after(3_600_000_000, 'hour', () => reply({}))
@@ -168,7 +168,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['a ok'])
   })
 
-  it('fails all that is pending when nobody listens', () => {
+  it('fails pending requests when the connection is refused', () => {
     const { world, broker, connection, ended, closed, send } = setUp()
     broker.stop()
     send('a')
@@ -179,7 +179,7 @@ describe('ClientConnection', () => {
     expect(connection.state).toBe('closed')
   })
 
-  it('fails all that is pending when it takes too long to open', () => {
+  it('fails pending requests when connection setup times out', () => {
     const { world, ended, closed, send } = setUp({ setupTimeoutMs: 200 })
     world.network.cut('client', 'broker')
     send('a', 10_000)
@@ -188,7 +188,7 @@ describe('ClientConnection', () => {
     expect(closed[0]!.message).toBe('connection to broker:9092 timed out after 200 ms')
   })
 
-  it('fails what is pending when the other side ends, and nothing twice', () => {
+  it('fails each pending request once when the peer disconnects', () => {
     const { world, broker, ended, closed, send } = setUp()
     broker.on(heartbeatApi, (request, reply) => {
       if (request.body.groupId === 'b') reply.drop()
@@ -200,7 +200,7 @@ describe('ClientConnection', () => {
     expect(closed).toHaveLength(1)
   })
 
-  it('fails what is pending on close, which may be called twice', () => {
+  it('fails pending requests on close, which may be called twice', () => {
     const { world, connection, ended, closed, send } = setUp()
     send('a')
     connection.close()
@@ -210,7 +210,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['a CONNECTION'])
   })
 
-  it('lets a callback of a failed request ask again without harm', () => {
+  it('allows a new request from the callback of a failed one', () => {
     const { world, connection, ended, send } = setUp()
     connection.request(heartbeatApi, 4, { groupId: 'a' }, 1000, () => send('again'))
     connection.close()
@@ -218,7 +218,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['again CONNECTION'])
   })
 
-  it('gives a body that cannot be encoded back to its sender only', () => {
+  it('fails only the request that cannot be encoded', () => {
     const { world, connection, ended, send } = setUp()
     const errors: (Error | null)[] = []
     const body = { groupId: 'a', groupInstanceId: 'static' }
@@ -230,7 +230,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['b ok'])
   })
 
-  it('drops the connection on an answer that cannot be read', () => {
+  it('drops the connection on a malformed response', () => {
     const { world, broker, connection, ended, send } = setUp()
     broker.on(heartbeatApi, (request, reply) => {
       const bytes = Buffer.alloc(5)
@@ -244,7 +244,7 @@ describe('ClientConnection', () => {
     expect(connection.state).toBe('closed')
   })
 
-  it('drops the connection on an answer to another request, or to none', () => {
+  it('drops the connection on an unexpected correlation ID', () => {
     for (const id of [5, -1]) {
       const { world, broker, connection, ended, send } = setUp()
       broker.on(heartbeatApi, (_request, reply) => {
@@ -266,7 +266,7 @@ describe('ClientConnection', () => {
     expect(ended).toEqual(['a CONNECTION'])
   })
 
-  it('reads the version 0 answer of a broker that is too old for this ApiVersions (KIP-511)', () => {
+  it('decodes the v0 response of a broker that rejects the ApiVersions version (KIP-511)', () => {
     const { world, broker, connection } = setUp()
     broker.advertise(new Map([[18, [0, 2]]]))
     const answers: unknown[] = []
@@ -277,7 +277,7 @@ describe('ClientConnection', () => {
     expect(answers).toEqual([null, 35, [{ apiKey: 18, minVersion: 0, maxVersion: 2 }]])
   })
 
-  it('sends requests that have no answer in their place', () => {
+  it('sends one-way requests in order', () => {
     const { world, broker, connection, ended, send } = setUp()
     broker.on(produceApi, (_request, reply) => reply.skip())
     send('a')
@@ -299,7 +299,7 @@ describe('ClientConnection', () => {
     expect(groups(broker)).toEqual(names)
   })
 
-  it('decodes by the version that was asked for', () => {
+  it('decodes a response with the version of its request', () => {
     const { world, broker, connection } = setUp()
     broker.on(metadataApi, (_request, reply) => reply({ clusterId: 'c', controllerId: 3 }))
     const seen: unknown[] = []
@@ -312,7 +312,7 @@ describe('ClientConnection', () => {
     expect(seen).toEqual([null, 'c', 'c'])
   })
 
-  it('ends every request exactly once, whatever happens', () => {
+  it('completes every request exactly once under random faults', () => {
     const action = fc.oneof(
       { weight: 6, arbitrary: fc.record({ kind: fc.constant('send' as const), ms: fc.nat(40) }) },
       { weight: 3, arbitrary: fc.record({ kind: fc.constant('wait' as const), ms: fc.nat(30) }) },
@@ -349,7 +349,7 @@ describe('ClientConnection', () => {
     )
   })
 
-  it('tells a time-out by its type', () => {
+  it('reports a timeout as TimeoutError', () => {
     const { world, broker, connection } = setUp()
     broker.on(heartbeatApi, () => undefined)
     const errors: (Error | null)[] = []

@@ -30,7 +30,7 @@ describe('Metadata', () => {
     expect([metadata.partition('t', 1), metadata.partition('x', 0)]).toEqual([null, null])
   })
 
-  it('puts partitions in order whatever the order of the answer', () => {
+  it('sorts the partitions of a response', () => {
     const partitions = [2, 0, 1].map((partitionIndex) => ({
       partitionIndex,
       leaderId: partitionIndex + 1,
@@ -52,7 +52,7 @@ describe('Metadata', () => {
     expect(metadata.partition('t', 0)).toMatchObject({ leader: 3, leaderEpoch: 6 })
   })
 
-  it('names a topic by its id while a broker that lags denies it, and not when it was made anew', () => {
+  it('resolves a topic ID that a stale broker omits, unless the topic was re-created', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     const denied = { name: 't', topicId: ID_A, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
@@ -64,7 +64,7 @@ describe('Metadata', () => {
     expect([metadata.topicName(ID_A), metadata.topicName(ID_B)]).toEqual([null, 't'])
   })
 
-  it('asks no leader of an epoch that is older than one it has heard of', () => {
+  it('drops a leader whose epoch is older than the last seen epoch', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     expect(metadata.updateLastSeenEpoch('t', 0, 5)).toBe(false)
@@ -77,7 +77,7 @@ describe('Metadata', () => {
     expect(metadata.partition('t', 0)).toMatchObject({ leader: 2, leaderEpoch: 6 })
   })
 
-  it('takes a lower epoch when the topic was made anew', () => {
+  it('accepts a lower epoch for a re-created topic', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     metadata.apply(answer([topic(2, 0, ID_B)]), false)
@@ -85,7 +85,7 @@ describe('Metadata', () => {
     expect([metadata.topicName(ID_A), metadata.topicName(ID_B)]).toEqual([null, 't'])
   })
 
-  it('takes anything from brokers too old to know epochs', () => {
+  it('accepts any update from brokers that report no epochs', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     metadata.apply(answer([topic(2, -1)]), false)
@@ -102,14 +102,14 @@ describe('Metadata', () => {
     expect(metadata.errorOf('t')).toBe(0)
   })
 
-  it('keeps what it knows of a topic with another error', () => {
+  it('keeps a cached topic after any other error', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     metadata.apply(answer([{ name: 't', topicId: ID_A, errorCode: 5, partitions: [] }]), false)
     expect([metadata.partition('t', 0)!.leader, metadata.errorOf('t')]).toEqual([1, 5])
   })
 
-  it('drops topics that a full answer does not have', () => {
+  it('drops topics that a full response omits', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 0), topic(1, 0, ID_B, 'u')]), true)
     metadata.apply(answer([topic(1, 0, ID_B, 'u')]), true)
@@ -118,7 +118,7 @@ describe('Metadata', () => {
     expect([...metadata.topics.keys()].sort()).toEqual(['t', 'u'])
   })
 
-  it('takes a leader that another answer tells only when its epoch is newer (KIP-951)', () => {
+  it('applies a leader hint only if its epoch is newer (KIP-951)', () => {
     const metadata = new Metadata()
     metadata.apply(answer([topic(1, 5)]), false)
     expect(metadata.updateLeader('t', 0, 2, 5)).toBe(false)
@@ -130,7 +130,7 @@ describe('Metadata', () => {
     expect(metadata.partition('t', 0)!.leader).toBe(2)
   })
 
-  it('never goes back in epochs, whatever brokers answer', () => {
+  it('never lowers a leader epoch for any sequence of responses', () => {
     const step = fc.record({
       kind: fc.constantFrom('answer', 'hint', 'gone', 'full', 'bootstrap'),
       epoch: fc.nat(10),

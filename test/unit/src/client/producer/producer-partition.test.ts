@@ -66,7 +66,7 @@ function setUp(isIdempotent = true) {
   return { partition, add, send, refuse, place, ended }
 }
 
-describe('ProducerPartition', () => {
+describe('advances the sequence by the record count of each batch', () => {
   it('numbers batches by the records before them', () => {
     const { add, send, place } = setUp()
     add('a', 2)
@@ -90,7 +90,7 @@ describe('ProducerPartition', () => {
     expect(send()).toBeNull()
   })
 
-  it('tries refused batches again in their order, one at a time, before new ones', () => {
+  it('retries rejected batches in order, one at a time, before new ones', () => {
     const { partition, add, send, refuse, place } = setUp()
     for (const name of 'abcd') add(name)
     const [a, b, c] = [send()!, send()!, send()!]
@@ -114,7 +114,7 @@ describe('ProducerPartition', () => {
     expect(behind).toEqual([null, null, [0, 6]])
   })
 
-  it('goes on under the next epoch from 0 when the broker lost what was before the first batch', () => {
+  it('bumps the epoch and resets the sequence when the broker lost earlier batches', () => {
     const { add, send, refuse, place } = setUp()
     for (const name of 'abc') add(name)
     const [a, b] = [send()!, send()!]
@@ -124,7 +124,7 @@ describe('ProducerPartition', () => {
     expect([again, place(again), place(b)]).toEqual([a, [1, 0], [1, 2]])
   })
 
-  it('sends nothing to a new leader while the one before has a batch', () => {
+  it('sends nothing to a new leader while a batch is in flight to the old one', () => {
     const { add, send, refuse, place } = setUp()
     for (const name of 'abc') add(name)
     const [a, b] = [send(1)!, send(1)!]
@@ -137,7 +137,7 @@ describe('ProducerPartition', () => {
     expect([plain.send(1), plain.send(2)]).not.toContain(null)
   })
 
-  it('goes on under the next epoch from 0 behind a batch that was given up', () => {
+  it('bumps the epoch and resets the sequence after an expired batch', () => {
     const { partition, add, send, refuse, place } = setUp()
     for (const name of 'abc') add(name)
     const [a, b] = [send()!, send()!]
@@ -149,7 +149,7 @@ describe('ProducerPartition', () => {
     expect(place(send())).toEqual([1, 2])
   })
 
-  it('keeps the old epoch for batches behind one whose fate is unknown until they are refused', () => {
+  it('keeps the epoch of batches after an unresolved batch until they are rejected', () => {
     const { partition, add, send, refuse, place } = setUp()
     for (const name of 'abc') add(name)
     const [a, b] = [send()!, send()!]
@@ -163,7 +163,7 @@ describe('ProducerPartition', () => {
     expect(place(send())).toEqual([1, 0])
   })
 
-  it('knows no gap when a batch that was given up turns out to be stored', () => {
+  it('sees no gap when an expired batch turns out to be written', () => {
     const { partition, add, send, place, ended } = setUp()
     for (const name of 'ab') add(name)
     const a = send()!
@@ -173,7 +173,7 @@ describe('ProducerPartition', () => {
     expect(place(send())).toEqual([0, 2])
   })
 
-  it('takes batches in flight off only when they are answered', () => {
+  it('tracks in-flight batches until their responses arrive', () => {
     const { partition, add, send, refuse } = setUp()
     add('a')
     const a = send()!
@@ -183,7 +183,7 @@ describe('ProducerPartition', () => {
     expect(partition.isEmpty).toBe(true)
   })
 
-  it('starts again under a new epoch when the broker lost the producer', () => {
+  it('bumps the epoch when the broker lost the producer state', () => {
     const { add, send, refuse, place } = setUp()
     for (const name of 'ab') add(name)
     const [a, b] = [send()!, send()!]
@@ -193,7 +193,7 @@ describe('ProducerPartition', () => {
     expect(place(b)).toEqual([1, 2])
   })
 
-  it('moves on after an epoch that the broker does not take any more', () => {
+  it('bumps the epoch when the broker rejects the current one', () => {
     const { add, send, refuse, place } = setUp()
     for (const name of 'ab') add(name)
     expect(refuse(send()!, ErrorCode.INVALID_PRODUCER_EPOCH, false)).toBe('fail')

@@ -64,7 +64,7 @@ function setUp(
 }
 
 describe('Producer', () => {
-  it('sends what came within linger.ms in one batch', () => {
+  it('batches the records sent within linger.ms', () => {
     const { world, ended, send, requests } = setUp({ 'linger.ms': '100' })
     for (const value of ['a', 'b']) send(value)
     world.runFor(90)
@@ -76,7 +76,7 @@ describe('Producer', () => {
   })
 
   // A difference of times may be a rounding error less than linger.ms when it is over; nobody looked again then.
-  it('sends what has lingered, whatever the clock says', () => {
+  it('sends a batch after linger.ms despite clock rounding', () => {
     const { scripted, world, ended, send } = setUp({ 'linger.ms': '5' })
     const { clock } = scripted.clientNode.ports
     send('first')
@@ -124,7 +124,7 @@ describe('Producer', () => {
     ])
   })
 
-  it('sends keyed records where Java does, others to one partition a batch', () => {
+  it('partitions keyed records like Java and others with the sticky partitioner', () => {
     const { scripted, world, send } = setUp({}, { partitions: 10 })
     for (const key of ['a', 'k1', 'hello world']) send(key, { key })
     world.runFor(100)
@@ -145,7 +145,7 @@ describe('Producer', () => {
     expect(used.size).toBeGreaterThan(5)
   })
 
-  it('sends to the partition that is given', () => {
+  it('sends to an explicit partition', () => {
     const { scripted, world, ended, send } = setUp({}, { partitions: 3 })
     send('a', { partition: 2, key: 'k' })
     send('b', { partition: -1 })
@@ -178,7 +178,7 @@ describe('Producer', () => {
     }
   })
 
-  it('asks again for a producer id, and gives up when it will get none', () => {
+  it('retries InitProducerId and fails on a fatal error', () => {
     const { scripted, world, ended, send } = setUp()
     scripted
       .broker(1)
@@ -213,7 +213,7 @@ describe('Producer', () => {
     expect(scripted.values('t', 0)).toEqual(['a', 'b'])
   })
 
-  it('keeps the order when a request in the middle is refused', () => {
+  it('preserves order when a request in the middle is rejected', () => {
     const { scripted, world, ended, send, stamps, answer } = setUp({ 'batch.size': '0' })
     scripted.broker(1).next(
       produceApi,
@@ -243,7 +243,7 @@ describe('Producer', () => {
     expect(bytes.every((each) => each.equals(bytes[0]!))).toBe(true)
   })
 
-  it('sends again after a request that was not answered in time', () => {
+  it('retries after a request timeout', () => {
     const { scripted, world, ended, send } = setUp({
       'request.timeout.ms': '300',
       'batch.size': '0',
@@ -255,7 +255,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a@0', 'b@1', 'c@2'])
   })
 
-  it('takes a duplicate for stored', () => {
+  it('treats a duplicate as a success', () => {
     const { scripted, world, ended, send, answer } = setUp()
     scripted
       .broker(1)
@@ -279,7 +279,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a@0', 'b@1', 'c@2'])
   })
 
-  it('goes to the leader that an answer names without asking for metadata (KIP-951)', () => {
+  it('follows a leader hint without refreshing metadata (KIP-951)', () => {
     const { scripted, world, ended, send, answer } = setUp({}, { brokers: 2 })
     send('a')
     world.runFor(100)
@@ -299,7 +299,7 @@ describe('Producer', () => {
     expect(scripted.broker(1).requests(metadataApi)).toHaveLength(before)
   })
 
-  it('fails a batch at once on an error that no retry helps', () => {
+  it('fails a batch immediately on a non-retriable error', () => {
     const { scripted, world, ended, send, answer } = setUp({ 'linger.ms': '0' })
     scripted
       .broker(1)
@@ -311,7 +311,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a TOPIC_AUTHORIZATION_FAILED', 'b@0'])
   })
 
-  it('tells each record its own error (KIP-467)', () => {
+  it('reports per-record errors (KIP-467)', () => {
     const { scripted, world, producer, answer } = setUp()
     const recordErrors = [{ batchIndex: 1, batchIndexErrorMessage: 'no key' }]
     scripted
@@ -327,7 +327,7 @@ describe('Producer', () => {
     expect(errors).toEqual(['bad batch', 'no key'])
   })
 
-  it('goes on under a new epoch after a broker that lost records', () => {
+  it('bumps the epoch after a broker loses records', () => {
     const { scripted, world, ended, events, send, stamps, answer } = setUp({ 'batch.size': '0' })
     send('a')
     world.runFor(50)
@@ -347,7 +347,7 @@ describe('Producer', () => {
     expect(events).toContain('client.producer-epoch-bumped')
   })
 
-  it('gives records up after delivery.timeout.ms, wherever they are', () => {
+  it('expires records in any state after delivery.timeout.ms', () => {
     const properties = {
       'delivery.timeout.ms': '1000',
       'request.timeout.ms': '400',
@@ -363,7 +363,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((value) => `${value} TIMEOUT`))
   })
 
-  it('sends no more than retries tells', () => {
+  it('respects the retries limit', () => {
     const { scripted, world, ended, send, produced, answer } = setUp({
       retries: '2',
       'enable.idempotence': 'false',
@@ -405,7 +405,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a@0', 'b@1', 'c@2'])
   })
 
-  it('waits for room in the buffer and sends at once meanwhile', () => {
+  it('waits for buffer space and stops lingering meanwhile', () => {
     const { scripted, world, ended, send } = setUp({
       'buffer.memory': '300',
       'linger.ms': '60000',
@@ -419,7 +419,7 @@ describe('Producer', () => {
     expect(ended).toHaveLength(3)
   })
 
-  it('refuses what finds no room within max.block.ms, or no place to wait', () => {
+  it('fails records after max.block.ms or when the wait queue is full', () => {
     const { scripted, world, ended, send } = setUp({
       'buffer.memory': '300',
       'max.block.ms': '500',
@@ -442,7 +442,7 @@ describe('Producer', () => {
     ])
   })
 
-  it('refuses records that can never be sent', () => {
+  it('rejects records that can never be sent', () => {
     const { world, ended, send } = setUp({ 'max.request.size': '1000' })
     send('a'.repeat(1000))
     world.runFor(10)
@@ -461,7 +461,7 @@ describe('Producer', () => {
     expect(scripted.values('later', 0)).toEqual(['a', 'b'])
   })
 
-  it('fails all records of a topic with a bad name at once', () => {
+  it('immediately fails all records for an invalid topic', () => {
     const { scripted, world, ended, send } = setUp()
     scripted.broker(1).on(metadataApi, (request, reply) =>
       reply({
@@ -475,7 +475,7 @@ describe('Producer', () => {
     expect(ended).toEqual(['a INVALID_TOPIC_EXCEPTION', 'b INVALID_TOPIC_EXCEPTION'])
   })
 
-  it('names topics for brokers that do not know their ids', () => {
+  it('uses topic names with brokers that report no topic IDs', () => {
     const { scripted, world, ended, send, produced } = setUp()
     scripted.broker(1).advertise(
       new Map([
@@ -491,7 +491,7 @@ describe('Producer', () => {
     expect(produced().map(({ version }) => version)).toEqual([7])
   })
 
-  it('waits as long as a broker asks for', () => {
+  it('respects the throttle time', () => {
     const { scripted, world, send, produced, answer } = setUp({ 'linger.ms': '0' })
     scripted
       .broker(1)
@@ -517,7 +517,7 @@ describe('Producer', () => {
     await settle(world, producer.flush(), 1000)
   })
 
-  it('delivers before it closes and refuses afterwards', async () => {
+  it('flushes on close and rejects later sends', async () => {
     const { world, scripted, producer, ended, send } = setUp({ 'linger.ms': '1000' })
     send('a')
     const closing = producer.close()
@@ -530,7 +530,7 @@ describe('Producer', () => {
     await expect(settle(world, producer.send({ topic: 't', value: 'c' }))).rejects.toThrow('closed')
   })
 
-  it('fails what could not be delivered when closing takes too long', async () => {
+  it('fails undelivered records when close times out', async () => {
     const { world, scripted, producer, ended, send } = setUp()
     scripted.broker(1).on(produceApi, () => undefined)
     send('a')

@@ -156,7 +156,7 @@ class Fuzzed {
   }
 }
 
-it('ends every call, and is usable after an abort unless it is finished', async () => {
+it('completes every call and is usable after an abort unless an error was fatal', async () => {
   const property = fc.asyncProperty(
     fc.constantFrom(0, 2),
     fc.array(fc.constantFrom(...ANSWERS), { maxLength: 60 }),

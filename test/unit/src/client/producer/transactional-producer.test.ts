@@ -111,7 +111,7 @@ describe('a transaction of protocol 1', () => {
     })
   })
 
-  it('goes on with the sequence in the next, and adds the partition again', async () => {
+  it('continues the sequence in the next transaction and adds the partition again', async () => {
     const { producer, run, send, begun, log, stamps } = setUp(0)
     await begun()
     await run(send('a'))
@@ -164,7 +164,7 @@ describe('a transaction of protocol 1', () => {
 })
 
 describe('a transaction of protocol 2', () => {
-  it('leaves it to the brokers to add partitions, and has an epoch of its own', async () => {
+  it('relies on brokers to add partitions, and bumps the epoch', async () => {
     const { producer, run, send, begun, log, stamps } = setUp(2)
     await begun()
     await run(send('a'))
@@ -188,8 +188,8 @@ describe('a transaction of protocol 2', () => {
   })
 })
 
-describe('the end of a transaction', () => {
-  it('waits for what was sent', async () => {
+describe('ending a transaction', () => {
+  it('flushes pending records first', async () => {
     const { producer, run, send, begun, log } = setUp(2, { 'linger.ms': '60000' })
     await begun()
     const sent = send('a')
@@ -198,7 +198,7 @@ describe('the end of a transaction', () => {
     expect(log()).toEqual(['InitProducerId 5', 'Produce 13', 'EndTxn 5'])
   })
 
-  it('is not asked for when nothing was sent', async () => {
+  it('sends no EndTxn for an empty transaction', async () => {
     const { producer, run, begun, log } = setUp(2)
     await begun()
     await run(producer.commitTransaction())
@@ -207,7 +207,7 @@ describe('the end of a transaction', () => {
     expect(log()).toEqual(['InitProducerId 5'])
   })
 
-  it('drops what was not sent when it is an abort', async () => {
+  it('fails unsent records on abort', async () => {
     const { producer, run, send, begun, log } = setUp(2, { 'linger.ms': '60000' })
     await begun()
     const early = send('a').catch((error: { code: string }) => error.code)
@@ -219,7 +219,7 @@ describe('the end of a transaction', () => {
     expect(log()).toEqual(['InitProducerId 5', 'EndTxn 5'])
   })
 
-  it('is tried again while the coordinator loads, moves, or ends the one before', async () => {
+  it('retries while the coordinator loads, moves or completes the previous transaction', async () => {
     const { producer, broker, run, send, begun, log } = setUp(2)
     await begun()
     await run(send('a'))
@@ -235,7 +235,7 @@ describe('the end of a transaction', () => {
     expect(broker.seen.filter(({ api }) => api === 'FindCoordinator')).toHaveLength(3)
   })
 
-  it('waits no longer than max.block.ms, and can be asked for again', async () => {
+  it('times out after max.block.ms and can be retried', async () => {
     const { producer, broker, run, send, begun } = setUp(2, { 'max.block.ms': '1000' })
     await begun()
     await run(send('a'))
@@ -252,7 +252,7 @@ describe('the end of a transaction', () => {
     producer.beginTransaction()
   })
 
-  it('comes with the end of the producer', async () => {
+  it('happens when the producer closes', async () => {
     const { producer, broker, run, send, begun } = setUp(2)
     await begun()
     await run(send('a'))
@@ -277,7 +277,7 @@ describe('errors', () => {
     },
   )
 
-  it('that ask for an abort leave a producer that works after it', async () => {
+  it('that are abortable leave the producer usable after an abort', async () => {
     const { producer, broker, run, send, begun } = setUp(2)
     await begun()
     await run(send('a'))
@@ -291,7 +291,7 @@ describe('errors', () => {
     await run(producer.commitTransaction())
   })
 
-  it('of the group ask for an abort', async () => {
+  it('from the group coordinator are abortable', async () => {
     const { producer, broker, run, begun } = setUp(2)
     await begun()
     broker.next(txnOffsetCommitApi, (_request, reply) =>
@@ -311,7 +311,7 @@ describe('errors', () => {
     expect(producer.transactions!.state).toBe('READY')
   })
 
-  it('of a partition that cannot be added ask for an abort, which drops its records', async () => {
+  it('from AddPartitionsToTxn are abortable, and the abort fails the unsent records', async () => {
     const { producer, broker, run, send, begun, log } = setUp(0)
     await begun()
     broker.next(addPartitionsToTxnApi, (_request, reply) =>
@@ -335,7 +335,7 @@ describe('errors', () => {
     expect(log()).not.toContain('Produce 11')
   })
 
-  it('of initTransactions are final, but for those that pass', async () => {
+  it('from initTransactions are fatal unless retriable', async () => {
     const { producer, broker, run } = setUp(2)
     broker.next(
       initProducerIdApi,
@@ -349,7 +349,7 @@ describe('errors', () => {
 })
 
 describe('calls out of order', () => {
-  it('are refused', async () => {
+  it('are rejected', async () => {
     const { producer, run, send, begun } = setUp(2)
     const illegal = { code: 'ILLEGAL_STATE' }
     expect(() => producer.beginTransaction()).toThrow(expect.objectContaining(illegal))
@@ -362,7 +362,7 @@ describe('calls out of order', () => {
     await expect(run(producer.commitTransaction())).rejects.toMatchObject(illegal)
   })
 
-  it('are refused without a transactional.id', async () => {
+  it('are rejected without a transactional.id', async () => {
     const { scripted, run } = setUp(2)
     const plain = new Producer(
       { 'bootstrap.servers': scripted.bootstrap },
@@ -373,8 +373,8 @@ describe('calls out of order', () => {
   })
 })
 
-describe('a commit that waits for a batch which is refused', () => {
-  it.each([0, 2] as const)('asks for no end, with level %i', async (level) => {
+describe('a commit that waits for a rejected batch', () => {
+  it.each([0, 2] as const)('sends no EndTxn with transaction.version %i', async (level) => {
     const { producer, broker, run, send, begun, log, scripted } = setUp(level)
     await begun()
     await run(send('a'))

@@ -36,8 +36,8 @@ function take(records: Buffer, ranges: readonly (readonly [number, number])[]) {
   }
 }
 
-describe('what a share consumer takes from an answer', () => {
-  it('is what was acquired for it; offsets without a record are gaps', () => {
+describe('acquiredRecords', () => {
+  it('returns the acquired records and acknowledges offsets without a record as gaps', () => {
     const records = Buffer.concat([batchAt(0), batchAt(5)])
     const ranges = [
       [1, 4],
@@ -50,7 +50,7 @@ describe('what a share consumer takes from an answer', () => {
     })
   })
 
-  it('ends at a batch that is damaged: it is rejected, and what follows released', () => {
+  it('rejects a corrupt batch and releases the records after it', () => {
     const damaged = batchAt(2)
     damaged[damaged.length - 1]! ^= 1
     const records = Buffer.concat([batchAt(0), damaged, batchAt(4)])
