@@ -67,7 +67,7 @@ export function readBatchHeader(buffer: Buffer, position: number): BatchHeader {
   const batchLength = reader.int32()
   const partitionLeaderEpoch = reader.int32()
   const magic = reader.int8()
-  if (magic !== BATCH_MAGIC) throw new WireError(`expected record batch magic 2, found ${magic}`)
+  if (magic !== BATCH_MAGIC) throw new WireError(`unsupported batch magic ${magic}; expected 2`)
   const sizeBytes = LOG_OVERHEAD_BYTES + batchLength
   if (sizeBytes < BATCH_HEADER_BYTES) throw new WireError(`invalid record batch size ${sizeBytes}`)
   const crc = reader.uint32()

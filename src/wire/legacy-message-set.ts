@@ -52,7 +52,7 @@ function readMessage(offset: number, bytes: Buffer): LegacyMessage {
   const crc = reader.uint32()
   const magic = reader.int8()
   if (magic !== 0 && magic !== 1)
-    throw new WireError(`expected message magic 0 or 1, found ${magic}`)
+    throw new WireError(`unsupported message magic ${magic}; expected 0 or 1`)
   if (crc !== crc32(bytes.subarray(4))) throw new WireError('the message has a wrong CRC')
   const attributes = reader.int8()
   const timestampMs = magic === 1 ? reader.int64() : NO_TIMESTAMP
