@@ -21,10 +21,7 @@ const NEEDS_COORDINATOR: ReadonlySet<number> = new Set([
   ErrorCode.NOT_COORDINATOR,
 ])
 
-/**
- * A Kafka protocol error. `code` is its name, such as `NOT_LEADER_OR_FOLLOWER`, and `errorCode` is
- * its number.
- */
+/** A protocol error. `code` is its name, such as `NOT_CONTROLLER`, and `errorCode` its number. */
 export class KafkaError extends KafketteError {
   readonly errorCode: number
 

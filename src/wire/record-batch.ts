@@ -1,6 +1,4 @@
-/**
- * Record batches with magic 2 (KIP-98). Most code handles them as bytes and reads only the header.
- */
+// Record batches with magic 2 (KIP-98). Most code handles them as bytes and reads only the header.
 export type { BatchHeader, CodecId } from './batch-header.ts'
 export type { BatchInput, DecodedRecord, RecordHeader, RecordInput } from './batch-records.ts'
 export {

@@ -18,9 +18,7 @@ export interface Codec {
   decode(reader: Reader): unknown
 }
 
-/**
- * The sizes of the fixed-size types. Except for `bool`, each is also a Reader and Writer method.
- */
+/** The sizes of fixed-size types. Except for `bool`, each names a Reader and Writer method. */
 const FIXED_BYTES: Readonly<Record<string, number>> = {
   bool: 1,
   int8: 1,

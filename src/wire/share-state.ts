@@ -11,9 +11,7 @@ export const DeliveryState = {
   ACQUIRED: 1,
   /** The record was processed. */
   ACKNOWLEDGED: 2,
-  /**
-   * The record was rejected, reached the delivery limit, was aborted or is no longer in the log.
-   */
+  /** The record was rejected, aborted, deleted from the log or delivered too often. */
   ARCHIVED: 4,
 } as const
 

@@ -7,9 +7,7 @@ import { writeUuid } from './uuid-bytes.ts'
 const TWO_32 = 0x1_0000_0000
 const FIRST_CHUNK_BYTES = 256
 const CHUNK_BYTES_MAX = 64 * 1024
-/**
- * Buffers of at least this size are referenced. Copying a smaller one is cheaper than a new chunk.
- */
+/** Buffers from this size are referenced. Copying a smaller one is cheaper than a new chunk. */
 const REFERENCE_BYTES_MIN = 1024
 /** Up to this length, an ASCII loop is faster than a native call. */
 const ASCII_LENGTH_MAX = 40
@@ -220,9 +218,7 @@ export class Writer {
     else (this.chunks[chunk] ?? this.buffer)[position] = size
   }
 
-  /**
-   * Reserves the int32 size prefix that `toFrame` fills in. Call it before writing anything else.
-   */
+  /** Reserves the int32 size prefix that `toFrame` fills in. It must be the first write. */
   beginFrame(): void {
     this.reserve(FRAME_SIZE_BYTES)
   }
@@ -246,10 +242,7 @@ export class Writer {
     return Buffer.concat(this.toBuffers())
   }
 
-  /**
-   * Expands the reserved byte to a longer varint by moving the data after it or splitting the
-   * chunk.
-   */
+  /** Widens the reserved byte to a longer varint, by moving data or splitting the chunk. */
   private insertSize(chunk: number, position: number, size: number): void {
     const bytes: number[] = []
     for (let left = size; left > 0; left >>>= 7)

@@ -120,10 +120,7 @@ export class AdminChannel {
       : new Coordinator(this.cluster, CoordinatorType.TRANSACTION, target.transactionalId)
   }
 
-  /**
-   * Lists the live brokers that pass `includeBroker`. Rejects with `TimeoutError` if no broker
-   * responds.
-   */
+  /** Lists the live brokers that pass `includeBroker`. Times out if no broker responds. */
   async findBrokers(): Promise<readonly BrokerId[]> {
     const { body } = await this.request({
       what: 'find the brokers',

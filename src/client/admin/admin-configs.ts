@@ -29,9 +29,7 @@ export interface ConfigEntry {
   readonly value: string | null
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
-  /**
-   * Kafka's config source, such as 1 (topic), 2 (dynamic broker), 4 (static broker), 5 (default).
-   */
+  /** The source, such as 1 (topic), 2 (dynamic broker), 4 (static broker) or 5 (default). */
   readonly source: number
 }
 

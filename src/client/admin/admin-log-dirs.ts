@@ -75,9 +75,7 @@ export class AdminLogDirs {
     }))
   }
 
-  /**
-   * Starts moving replicas within a broker. Returns an error or null for each `topic-partition`.
-   */
+  /** Starts moves within a broker. Returns an error or null for each `topic-partition`. */
   async alter(
     broker: BrokerId,
     placements: readonly ReplicaPlacement[],

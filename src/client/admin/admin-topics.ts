@@ -72,9 +72,7 @@ export class AdminTopics {
     }
   }
 
-  /**
-   * Describes topics with a Metadata request to `broker` (default: any). The ELR fields are null.
-   */
+  /** Describes topics by a Metadata request to `broker` (default: any). ELR fields are null. */
   async describeByMetadata(
     names: readonly string[],
     broker?: BrokerId,

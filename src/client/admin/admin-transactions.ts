@@ -173,9 +173,7 @@ export class AdminTransactions {
     )
   }
 
-  /**
-   * Aborts a hanging transaction by writing a marker to one partition, bypassing the coordinator.
-   */
+  /** Aborts a hanging transaction with a marker in one partition, bypassing the coordinator. */
   async abort(transaction: TransactionToAbort): Promise<void> {
     const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
     const { requestTimeoutMs: timeoutMs } = this.#channel.cluster

@@ -48,9 +48,7 @@ export interface NewTopic {
   readonly partitions?: number
   /** Default (or -1): the broker's `default.replication.factor`. */
   readonly replicationFactor?: number
-  /**
-   * The replicas of each partition. Cannot be combined with `partitions` or `replicationFactor`.
-   */
+  /** Replicas by partition. Cannot be combined with `partitions` or `replicationFactor`. */
   readonly assignments?: readonly (readonly BrokerId[])[]
   readonly configs?: Readonly<Record<string, string>>
 }
@@ -202,10 +200,7 @@ export class Admin {
     })
   }
 
-  /**
-   * Deletes the records before `offset` (-1 for the high watermark) and returns the new log start
-   * offset.
-   */
+  /** Deletes records before `offset` (-1: the high watermark). Returns the log start offset. */
   async deleteRecords(partition: TopicPartition, offset: Offset): Promise<Offset> {
     const [topic] = await this.describeTopics([partition.topic])
     const leader = topic?.partitions[partition.partition]?.leader ?? -1

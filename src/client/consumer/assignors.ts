@@ -10,9 +10,7 @@ export interface AssignorMember {
 
 export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
 
-/**
- * A client-side partition assignor. Every member appears in the result, even with no partitions.
- */
+/** A client-side assignor. Every member appears in the result, even with no partitions. */
 export interface Assignor {
   /** The protocol name in JoinGroup. */
   readonly name: string

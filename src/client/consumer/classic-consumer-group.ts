@@ -30,10 +30,7 @@ export interface ClassicConsumerGroupOptions extends ConsumerGroupOptions {
 
 type AssignDone = (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void
 
-/**
- * Group membership with the classic protocol and eager rebalancing: the consumer revokes all its
- * partitions before it rejoins.
- */
+/** Membership with the classic protocol. It is eager: all partitions are revoked to rejoin. */
 export class ClassicConsumerGroup implements ConsumerGroup {
   readonly #member: GroupMember
   readonly #commits: GroupCommits

@@ -113,10 +113,7 @@ export class ConsumerCore {
     else leave()
   }
 
-  /**
-   * Calls `done` asynchronously as soon as there are records, or with none after `maxWaitMs`. Polls
-   * cannot overlap.
-   */
+  /** Completes asynchronously with the first available records, or none after `maxWaitMs`. */
   poll(maxWaitMs: number, done: PollDone): void {
     const error = this.#validatePoll()
     if (error !== null) {

@@ -55,9 +55,7 @@ export interface ConsumerGroup {
     done: (error: Error | null) => void,
   ): void
   commitOnce(offsets: readonly OffsetAndMetadata[], done: (error: Error | null) => void): void
-  /**
-   * Revokes all partitions and leaves. A failed leave is ignored, because the session will expire.
-   */
+  /** Revokes all partitions and leaves. Errors are ignored, because the session will expire. */
   leave(done: () => void): void
   /** Cancels all timers without notifying the coordinator. */
   close(): void

@@ -34,9 +34,7 @@ export interface SubscriptionPattern {
 /** Topic names, a pattern that the client matches, or a pattern that the broker matches. */
 export type SubscribeTo = readonly string[] | Pick<RegExp, 'test'> | SubscriptionPattern
 
-/**
- * A consumer with the configs of Kafka's Java consumer. Rebalances take effect only during `poll`.
- */
+/** A consumer with the Java consumer's configs. Rebalances take effect only during `poll`. */
 export class Consumer {
   readonly config: Config
   /** The supplied properties that are not consumer configs. */

@@ -131,9 +131,7 @@ export class Fetcher {
     if (this.#timer !== null) this.#options.cluster.ports.clock.cancel(this.#timer)
   }
 
-  /**
-   * On corrupt data, returns false if `taken` has records to deliver first, and otherwise throws.
-   */
+  /** Throws on corrupt data, or returns false if `taken` has records to deliver first. */
   #takeFrom(
     data: FetchedData,
     state: AssignedPartition,

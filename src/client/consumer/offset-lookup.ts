@@ -44,10 +44,7 @@ export interface OffsetLookup {
   ) => void
 }
 
-/**
- * Sends ListOffsets to the leaders until every partition has a result or a non-retriable error
- * occurs.
- */
+/** Retries ListOffsets until every partition has a result or a non-retriable error occurs. */
 export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
   const { cluster, updater, queries } = lookup
   const results = new Map<string, ListOffsetsResult>()

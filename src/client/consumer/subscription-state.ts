@@ -2,10 +2,7 @@ import { ConfigError, KafketteError } from '../../base/errors.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../base/ids.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 
-/**
- * `manual` is an assignment without group management. The client matches a `pattern`, and the
- * broker matches an RE2 `regex` (KIP-848).
- */
+/** The client matches a `pattern`, whereas the broker matches an RE2 `regex` (KIP-848). */
 export type SubscriptionMode =
   | { readonly kind: 'none' }
   | { readonly kind: 'manual' }
@@ -15,9 +12,7 @@ export type SubscriptionMode =
 
 export type ResetPolicy = 'earliest' | 'latest' | 'none'
 
-/**
- * The state of an assigned partition. Assigning it again after a revocation creates a new object.
- */
+/** The state of an assigned partition. It is not reused after a revocation. */
 export interface AssignedPartition extends TopicPartition {
   /** The next offset to return to the application, or null if not yet known. */
   position: Offset | null

@@ -127,9 +127,7 @@ export class Cluster {
     this.ports.events?.emit(kind, { client: this.clientId, ...fields })
   }
 
-  /**
-   * Closes all connections and fails pending requests with `ConnectionError`. Safe to call twice.
-   */
+  /** Disconnects and fails pending requests with `ConnectionError`. Safe to call twice. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -176,10 +174,7 @@ export class Cluster {
     )
   }
 
-  /**
-   * Prefers the connected broker with the fewest requests, then a connecting one, then a random
-   * one.
-   */
+  /** Prefers the least busy connected broker, then a connecting one, then a random one. */
   #leastLoaded(nodes: readonly ClusterNode[]): Peer | null {
     const usable = nodes.map((node) => this.#peer(node)).filter((peer) => this.#isUsable(peer))
     if (usable.length === 0) return null

@@ -33,9 +33,7 @@ export interface ClientConnectionOptions {
   readonly maxQueued?: number
   /** The connection setup timeout. Default: 10 s. */
   readonly setupTimeoutMs?: number
-  /**
-   * Called once. The error is null after `close`, or if the peer cleanly closed an idle connection.
-   */
+  /** Called once. The error is null after `close` or the peer's clean close while idle. */
   readonly onClosed?: (error: Error | null) => void
 }
 

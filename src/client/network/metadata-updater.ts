@@ -95,10 +95,7 @@ export class MetadataUpdater {
     this.#schedule()
   }
 
-  /**
-   * Waits until the topic has at least `partitionCount` partitions. Fails with a non-retriable
-   * error or a `TimeoutError`.
-   */
+  /** Waits for at least `partitionCount` partitions, a non-retriable error or the timeout. */
   whenTopic(
     topic: string,
     partitionCount: number,

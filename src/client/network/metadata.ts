@@ -47,9 +47,7 @@ export class Metadata {
   readonly #topics = new Map<string, TopicMetadata>()
   readonly #namesById = new Map<Uuid, string>()
   readonly #errors = new Map<string, number>()
-  /**
-   * The last known state of each topic, kept even if a possibly stale broker reports it missing.
-   */
+  /** Each topic's last known state, kept even if a possibly stale broker reports it missing. */
   readonly #seen = new Map<string, TopicMetadata>()
 
   /** Empty until the first response. */
@@ -96,9 +94,7 @@ export class Metadata {
     }
   }
 
-  /**
-   * Applies a leader hint from a Produce or Fetch response (KIP-951). Returns false if it is stale.
-   */
+  /** Applies a leader hint from Produce or Fetch (KIP-951). Returns false if it is stale. */
   updateLeader(
     topic: string,
     partition: number,

@@ -101,9 +101,7 @@ export class ProducerPartition {
     return earliest
   }
 
-  /**
-   * Marks the batch from `sendable` as in flight. Returns false if it must wait for a producer ID.
-   */
+  /** Marks the `sendable` batch as in flight. Returns false if it needs a producer ID first. */
   take(batch: ProducerBatch, broker: BrokerId): boolean {
     if (batch === this.#retry[0]) {
       if (this.#needsNewSequences && !this.#resequenceRetries()) return false
@@ -217,9 +215,7 @@ export class ProducerPartition {
     return true
   }
 
-  /**
-   * Adopts the coordinator's new epoch once the partition is idle. Until then a gap blocks sends.
-   */
+  /** Adopts the coordinator's new epoch once idle. Until then, a gap blocks sending. */
   #adoptCoordinatorEpoch(isIdle: boolean): boolean {
     const current = this.#identity?.acquire() ?? null
     if (current === null) return false

@@ -60,10 +60,7 @@ export class Producer {
   #isClosed = false
   #closing: Promise<void> | null = null
 
-  /**
-   * `protocol` is the highest transaction protocol to use. Throws `ConfigError` if a config is
-   * invalid.
-   */
+  /** `protocol` caps the transaction protocol. Throws `ConfigError` if a config is invalid. */
   constructor(properties: Properties, ports: ClientPorts, protocol: TransactionProtocol = 2) {
     const { config, unknownNames } = parseClientConfig('producer', properties)
     this.config = config
@@ -121,9 +118,7 @@ export class Producer {
     return this.#transactional((transactions, done) => transactions.init(done))
   }
 
-  /**
-   * Starts a transaction. Throws if one is open, or if the producer is uninitialized or has failed.
-   */
+  /** Throws if a transaction is open, or if the producer is uninitialized or has failed. */
   beginTransaction(): void {
     const failure = this.#transactions === null ? notTransactional() : this.#transactions.begin()
     if (failure !== null) throw failure

@@ -10,9 +10,7 @@ import { timedOut } from '../retry.ts'
 import { TransactionRequests, type Severity } from './transaction-requests.ts'
 
 const TRANSACTION_VERSION = 'transaction.version'
-/**
- * From this level, brokers add partitions implicitly and bump the epoch per transaction (KIP-890).
- */
+/** From this level, brokers add partitions and bump the epoch per transaction (KIP-890). */
 const PROTOCOL_2_LEVEL = 2
 /** Produce errors that are fatal for the producer. */
 const FATAL_FOR_BATCHES: ReadonlySet<number> = new Set([
@@ -83,9 +81,7 @@ export class TransactionManager implements ProducerIds {
   #error: Error | null = null
   #id: ProducerIdAndEpoch | null = null
   #isProtocol2 = false
-  /**
-   * Whether to bump the epoch before the next transaction, to fence batches that may arrive late.
-   */
+  /** Whether to bump the epoch before the next transaction, to fence late batches. */
   #needsEpochBump = false
   /** Whether the coordinator may have started the transaction, so that EndTxn is required. */
   #isTransactionStarted = false
@@ -142,10 +138,7 @@ export class TransactionManager implements ProducerIds {
     return this.#checkState(['IN_TRANSACTION'], 'send')
   }
 
-  /**
-   * Adds a partition to the transaction. A record that waited for metadata can arrive here after
-   * the commit has started.
-   */
+  /** A record that waited for metadata can arrive here after the commit has started. */
   maybeAddPartition(topic: string, partition: number): void {
     if (this.#state !== 'IN_TRANSACTION' && this.#state !== 'COMMITTING_TRANSACTION') return
     const key = topicPartitionKey(topic, partition)

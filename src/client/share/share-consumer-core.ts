@@ -43,10 +43,7 @@ interface Commit {
   readonly done: (error: Error | null, outcome: CommitOutcome | null) => void
 }
 
-/**
- * The callback-based share consumer. It fetches only during a poll, because prefetched records
- * would hold acquisition locks.
- */
+/** The callback-based share consumer. It never prefetches, because that would lock records. */
 export class ShareConsumerCore {
   readonly #config: Config
   readonly #ports: ClientPorts
@@ -121,9 +118,7 @@ export class ShareConsumerCore {
     this.#acknowledge(held, type)
   }
 
-  /**
-   * Sends the pending acknowledgements and waits for all results, including those of earlier ones.
-   */
+  /** Sends the pending acknowledgements and waits for all outstanding results. */
   commit(timeoutMs: number, done: Commit['done']): void {
     if (this.#isClosed || this.#commit !== null) {
       const why = this.#isClosed ? 'the consumer is closed' : 'another commit is in progress'
