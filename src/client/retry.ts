@@ -114,3 +114,10 @@ export function asPromise<T>(
     })
   })
 }
+
+/** Like `asPromise`, for an operation without a result. */
+export function asVoidPromise(start: (done: (error: Error | null) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    start((error) => (error === null ? resolve() : reject(error)))
+  })
+}

@@ -48,7 +48,6 @@ export class AdminChannel {
   readonly unknownProperties: readonly UnknownName[]
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
-  readonly #ports: ClientPorts
   readonly #includeBroker: (broker: BrokerId) => boolean
 
   /** `includeBroker` filters the recipients of requests that go to every broker. */
@@ -62,7 +61,6 @@ export class AdminChannel {
     this.config = config
     this.unknownProperties = unknownNames
     this.cluster = new Cluster(config, ports)
-    this.#ports = this.cluster.ports
     this.updater = new MetadataUpdater(this.cluster, { allowAutoTopicCreation: false })
   }
 
@@ -83,9 +81,7 @@ export class AdminChannel {
     return asPromise((done) =>
       withRetries<AdminResponse<Res>>({
         what,
-        clock: this.#ports.clock,
-        random: this.#ports.random,
-        backoff: this.cluster.retryBackoff,
+        ...this.cluster.retryDefaults,
         timeoutMs: request.timeoutMs ?? this.timeoutMs,
         isRetriable: (error) => !this.cluster.isClosed && isRetriableError(error),
         done,

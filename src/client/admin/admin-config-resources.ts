@@ -2,7 +2,7 @@ import { describeConfigsApi } from '../../wire/messages/32-describe-configs.ts'
 import { incrementalAlterConfigsApi } from '../../wire/messages/44-incremental-alter-configs.ts'
 import { listConfigResourcesApi } from '../../wire/messages/74-list-config-resources.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import type { AdminChannel, AdminTarget } from './admin-channel.ts'
+import type { AdminChannel } from './admin-channel.ts'
 import {
   alterRequestOf,
   configEntryOf,
@@ -72,7 +72,9 @@ export class AdminConfigResources {
   /** Rejects with the first error. The other resources are still altered. */
   async alter(resources: readonly ResourceAlteration[]): Promise<void> {
     const errors: KafkaError[] = []
-    for (const [target, group] of byTarget(resources)) {
+    // A broker's own configs go to that broker. All others share one request to the controller.
+    const byTarget = Map.groupBy(resources, (each) => configTargetOf(each.resource, 'controller'))
+    for (const [target, group] of byTarget) {
       const { body } = await this.#channel.request({
         what: `alter the configuration of ${group.map((each) => each.resource.name).join(', ')}`,
         to: target,
@@ -111,16 +113,4 @@ export class AdminConfigResources {
       .filter(({ resourceType }) => resourceType === type)
       .map(({ resourceName }) => resourceName)
   }
-}
-
-/** A broker's own configs go to that broker. All others share one request to the controller. */
-function byTarget(
-  resources: readonly ResourceAlteration[],
-): ReadonlyMap<AdminTarget, readonly ResourceAlteration[]> {
-  const groups = new Map<AdminTarget, ResourceAlteration[]>()
-  for (const each of resources) {
-    const target = configTargetOf(each.resource, 'controller')
-    groups.set(target, [...(groups.get(target) ?? []), each])
-  }
-  return groups
 }

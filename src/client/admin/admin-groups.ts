@@ -210,9 +210,7 @@ export class AdminGroups {
     await asPromise<true>((done) =>
       withRetries<true>({
         what: `alter offsets of group "${groupId}"`,
-        clock: cluster.ports.clock,
-        random: cluster.ports.random,
-        backoff: cluster.retryBackoff,
+        ...cluster.retryDefaults,
         timeoutMs: this.#channel.timeoutMs,
         // Java's admin client does not retry an unknown partition either.
         isRetriable: (error) => !isUnknownPartition(error) && isRetriableError(error),

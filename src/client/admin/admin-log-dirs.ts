@@ -4,7 +4,7 @@ import { ErrorCode } from '../../wire/error-codes.ts'
 import { alterReplicaLogDirsApi } from '../../wire/messages/34-alter-replica-log-dirs.ts'
 import { describeLogDirsApi } from '../../wire/messages/35-describe-log-dirs.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { byTopic } from '../by-topic.ts'
+import { byTopic, partitionsByTopic } from '../by-topic.ts'
 import { KafkaError } from '../kafka-error.ts'
 
 export interface LogDirReplica extends TopicPartition {
@@ -46,13 +46,7 @@ export class AdminLogDirs {
       to: broker,
       api: describeLogDirsApi,
       body: () => ({
-        topics:
-          partitions === null
-            ? null
-            : byTopic(partitions).map(({ topic, items }) => ({
-                topic,
-                partitions: items.map(({ partition }) => partition),
-              })),
+        topics: partitions === null ? null : partitionsByTopic(partitions),
       }),
     })
     // Before v3 there is no top-level error code, and an empty response means that authorization

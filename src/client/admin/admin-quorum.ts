@@ -1,7 +1,10 @@
 import type { BrokerId, Offset, TimestampMs } from '../../base/ids.ts'
 import { assert } from '../../base/assert.ts'
 import type { Uuid } from '../../base/uuid.ts'
-import { describeQuorumApi } from '../../wire/messages/55-describe-quorum.ts'
+import {
+  describeQuorumApi,
+  type DescribeQuorumResponse,
+} from '../../wire/messages/55-describe-quorum.ts'
 import { addRaftVoterApi } from '../../wire/messages/80-add-raft-voter.ts'
 import { removeRaftVoterApi } from '../../wire/messages/81-remove-raft-voter.ts'
 import type { AdminChannel } from './admin-channel.ts'
@@ -97,13 +100,9 @@ export class AdminQuorum {
   }
 }
 
-function toQuorumReplica(replica: {
-  readonly replicaId: number
-  readonly replicaDirectoryId: string
-  readonly logEndOffset: number
-  readonly lastFetchTimestamp: number
-  readonly lastCaughtUpTimestamp: number
-}): QuorumReplica {
+type PartitionData = DescribeQuorumResponse['topics'][number]['partitions'][number]
+
+function toQuorumReplica(replica: PartitionData['observers'][number]): QuorumReplica {
   return {
     id: replica.replicaId,
     directoryId: replica.replicaDirectoryId,

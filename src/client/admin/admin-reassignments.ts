@@ -5,7 +5,7 @@ import { electLeadersApi } from '../../wire/messages/43-elect-leaders.ts'
 import { alterPartitionReassignmentsApi } from '../../wire/messages/45-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsApi } from '../../wire/messages/46-list-partition-reassignments.ts'
 import type { AdminChannel } from './admin-channel.ts'
-import { byTopic } from '../by-topic.ts'
+import { byTopic, partitionsByTopic } from '../by-topic.ts'
 import { firstError, KafkaError } from '../kafka-error.ts'
 
 const FIRST_VERSION_WITH_FACTOR_CHECK = 1
@@ -115,13 +115,7 @@ export class AdminReassignments {
       ...(isUnclean ? { limits: { min: FIRST_VERSION_WITH_UNCLEAN } } : {}),
       body: () => ({
         ...(isUnclean ? { electionType: 1 } : {}),
-        topicPartitions:
-          partitions === null
-            ? null
-            : byTopic(partitions).map(({ topic, items }) => ({
-                topic,
-                partitions: items.map(({ partition }) => partition),
-              })),
+        topicPartitions: partitions === null ? null : partitionsByTopic(partitions),
         timeoutMs: this.#channel.cluster.requestTimeoutMs,
       }),
       check: (response) => firstError([response]),

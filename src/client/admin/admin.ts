@@ -3,8 +3,8 @@ import type { BrokerId, Offset } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import type { Uuid } from '../../base/uuid.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
-import { metadataApi, type MetadataResponse } from '../../wire/messages/03-metadata.ts'
-import { createTopicsApi } from '../../wire/messages/19-create-topics.ts'
+import { metadataApi } from '../../wire/messages/03-metadata.ts'
+import { createTopicsApi, type CreateTopicsRequest } from '../../wire/messages/19-create-topics.ts'
 import { deleteTopicsApi } from '../../wire/messages/20-delete-topics.ts'
 import { deleteRecordsApi } from '../../wire/messages/21-delete-records.ts'
 import { createPartitionsApi } from '../../wire/messages/37-create-partitions.ts'
@@ -302,7 +302,7 @@ export class Admin {
         topics: names?.map((name) => ({ name })) ?? null,
         allowAutoTopicCreation: false,
       }),
-      check: checkMetadata,
+      check: (response) => firstError([response]),
     })
     const metadata = new Metadata()
     metadata.apply(body, true)
@@ -317,13 +317,7 @@ function withoutError<T extends { readonly errorCode: number }>(
   return results.filter(({ errorCode }) => errorCode !== ignored)
 }
 
-function toCreatableTopic(topic: NewTopic): Input<{
-  name: string
-  numPartitions: number
-  replicationFactor: number
-  assignments: { partitionIndex: number; brokerIds: number[] }[]
-  configs: { name: string; value: string | null }[]
-}> {
+function toCreatableTopic(topic: NewTopic): Input<CreateTopicsRequest['topics'][number]> {
   return {
     name: topic.name,
     numPartitions: topic.partitions ?? -1,
@@ -334,9 +328,4 @@ function toCreatableTopic(topic: NewTopic): Input<{
     })),
     configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
   }
-}
-
-/** Checks only the top-level error code, not those of topics. */
-function checkMetadata(response: MetadataResponse): Error | null {
-  return response.errorCode === ErrorCode.NONE ? null : new KafkaError(response.errorCode)
 }

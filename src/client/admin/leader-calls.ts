@@ -39,9 +39,7 @@ export function requestFromLeaders<Item extends TopicPartition, Req, Res, Value>
   return new Promise((resolve) => {
     withRetries<true>({
       what,
-      clock: cluster.ports.clock,
-      random: cluster.ports.random,
-      backoff: cluster.retryBackoff,
+      ...cluster.retryDefaults,
       timeoutMs,
       isRetriable: () => true,
       attempt: (_remainingMs, finishAttempt) => {

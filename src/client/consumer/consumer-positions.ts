@@ -75,15 +75,14 @@ export class ConsumerPositions {
     this.#pendingVersion = this.#options.subscription.version
     this.#pending = withRetries<ReadonlyMap<string, OffsetAndMetadata>>({
       what: 'fetch committed offsets',
-      clock: cluster.ports.clock,
-      random: cluster.ports.random,
-      backoff: cluster.retryBackoff,
+      ...cluster.retryDefaults,
       timeoutMs: Infinity,
       isRetriable: isRetriableForMember,
       attempt: (_remainingMs, done) => offsets.fetch(states, done),
       done: (error, committed) => {
         this.#pending = null
-        if (error !== null || committed === null) return this.#fail(error)
+        if (error !== null) return this.#options.onError(error)
+        if (committed === null) return
         for (const state of states) this.#onCommitted(state, committed)
         this.#options.onProgress()
       },
@@ -154,13 +153,9 @@ export class ConsumerPositions {
       done: (error) => {
         this.#pending = null
         if (error === null) this.#options.onProgress()
-        else this.#fail(error)
+        else this.#options.onError(error)
       },
     })
-  }
-
-  #fail(error: Error | null): void {
-    if (error !== null) this.#options.onError(error)
   }
 
   #cancel(): void {

@@ -6,6 +6,7 @@ import {
 } from '../../wire/messages/data.ts'
 import { Reader } from '../../wire/reader.ts'
 import { decodeMessage, encodeToBuffer, type MessageSchema } from '../../wire/schema.ts'
+import { partitionsByTopic } from '../by-topic.ts'
 
 const VERSION_BYTES = 2
 
@@ -20,7 +21,7 @@ export interface Subscription {
 export function encodeSubscription(subscription: Subscription): Buffer {
   return encodeVersioned(consumerProtocolSubscription, {
     topics: [...subscription.topics].sort(),
-    ownedPartitions: groupByTopic(subscription.ownedPartitions),
+    ownedPartitions: partitionsByTopic(subscription.ownedPartitions),
     generationId: subscription.generation,
   })
 }
@@ -37,7 +38,7 @@ export function decodeSubscription(bytes: Buffer): Subscription {
 
 export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
   return encodeVersioned(consumerProtocolAssignment, {
-    assignedPartitions: groupByTopic(partitions),
+    assignedPartitions: partitionsByTopic(partitions),
   })
 }
 
@@ -62,18 +63,6 @@ function decodeVersioned<T>(schema: MessageSchema<T>, bytes: Buffer): T {
   const version = reader.int16()
   if (version < 0) throw new WireError(`invalid ${schema.name} version ${version}`)
   return decodeMessage(schema, Math.min(version, schema.validVersions[1]), reader)
-}
-
-function groupByTopic(
-  partitions: readonly TopicPartition[],
-): readonly { readonly topic: string; readonly partitions: readonly number[] }[] {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of partitions) {
-    const list = topics.get(topic)
-    if (list === undefined) topics.set(topic, [partition])
-    else list.push(partition)
-  }
-  return [...topics].map(([topic, list]) => ({ topic, partitions: list }))
 }
 
 function flatten(

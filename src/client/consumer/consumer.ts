@@ -12,7 +12,7 @@ import type { ConsumerGroupMetadata, OffsetAndMetadata } from './group-offsets.t
 import { isRetriableForMember } from '../kafka-error.ts'
 import type { TopicMetadata } from '../network/metadata.ts'
 import { OffsetSpec, type ListOffsetsResult } from './offset-lookup.ts'
-import { asPromise, withRetries } from '../retry.ts'
+import { asPromise, asVoidPromise, withRetries } from '../retry.ts'
 
 const DEFAULT_CLOSE_TIMEOUT_MS = 30_000
 
@@ -67,7 +67,7 @@ export class Consumer {
   }
 
   unsubscribe(): Promise<void> {
-    return asVoid((done) => this.#core.unsubscribe(done))
+    return asVoidPromise((done) => this.#core.unsubscribe(done))
   }
 
   assignment(): readonly TopicPartition[] {
@@ -134,7 +134,7 @@ export class Consumer {
 
   /** Commits `offsets` (default: the current positions). Retries for `default.api.timeout.ms`. */
   commitSync(offsets?: readonly OffsetAndMetadata[]): Promise<void> {
-    return asVoid((done) => {
+    return asVoidPromise((done) => {
       const { group } = this.#core
       if (group === null) done(noGroup())
       else group.commit(offsets ?? this.#core.consumed(), this.#timeoutMs(), done)
@@ -160,9 +160,7 @@ export class Consumer {
       if (group === null) return done(noGroup(), null)
       withRetries<ReadonlyMap<string, OffsetAndMetadata>>({
         what: 'fetch committed offsets',
-        clock: this.#ports.clock,
-        random: this.#ports.random,
-        backoff: cluster.retryBackoff,
+        ...cluster.retryDefaults,
         timeoutMs: this.#timeoutMs(),
         isRetriable: isRetriableForMember,
         attempt: (_remainingMs, finishAttempt) => group.offsets.fetch(partitions, finishAttempt),
@@ -220,7 +218,7 @@ export class Consumer {
    */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     const timeoutMs = options.timeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS
-    this.#closing ??= asVoid((done) => this.#core.close(timeoutMs, () => done(null)))
+    this.#closing ??= asVoidPromise((done) => this.#core.close(timeoutMs, () => done(null)))
     return this.#closing
   }
 
@@ -258,15 +256,6 @@ export class Consumer {
 }
 
 type Done = (error: Error | null) => void
-
-function asVoid(start: (done: Done) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    start((error) => {
-      if (error === null) resolve()
-      else reject(error)
-    })
-  })
-}
 
 function noGroup(): Error {
   return new KafketteError('NO_GROUP', 'this consumer has no group.id')

@@ -70,10 +70,6 @@ export class Fetcher {
     this.#options = options
   }
 
-  get hasData(): boolean {
-    return this.#buffered.some((data) => this.#stateOf(data)?.isPaused === false)
-  }
-
   /** Returns up to `limit` buffered records and advances the positions. Throws on corrupt data. */
   take(limit: number): readonly ConsumerRecord[] {
     const taken: ConsumerRecord[] = []

@@ -38,9 +38,7 @@ export class GroupCommits {
     const { cluster, coordinator } = this.#options
     withRetries<true>({
       what: `commit offsets of group "${coordinator.key}"`,
-      clock: cluster.ports.clock,
-      random: cluster.ports.random,
-      backoff: cluster.retryBackoff,
+      ...cluster.retryDefaults,
       timeoutMs,
       isRetriable: isRetriableForMember,
       attempt: (_remainingMs, finishAttempt) =>

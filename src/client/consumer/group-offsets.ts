@@ -4,6 +4,7 @@ import { ZERO_UUID } from '../../base/uuid.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { offsetCommitApi, type OffsetCommitResponse } from '../../wire/messages/08-offset-commit.ts'
 import { offsetFetchApi, type OffsetFetchResponse } from '../../wire/messages/09-offset-fetch.ts'
+import { byTopic } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
 import type { Coordinator } from '../network/coordinator.ts'
 import { KafkaError } from '../kafka-error.ts'
@@ -87,8 +88,7 @@ export class GroupOffsets {
     partitions: readonly TopicPartition[],
     done: (error: Error | null, offsets: ReadonlyMap<string, OffsetAndMetadata> | null) => void,
   ): void {
-    const byTopic = this.#byTopic(partitions, (each) => each.partition)
-    const topics = byTopic.map((topic) => ({
+    const topics = this.#byTopic(partitions, (each) => each.partition).map((topic) => ({
       name: topic.name,
       topicId: topic.topicId,
       partitionIndexes: topic.partitions,
@@ -165,14 +165,11 @@ export class GroupOffsets {
     items: readonly From[],
     map: (item: From) => To,
   ): { name: string; topicId: string; partitions: To[] }[] {
-    const topics = new Map<string, { name: string; topicId: string; partitions: To[] }>()
-    for (const item of items) {
-      const topicId = this.#cluster.metadata.topic(item.topic)?.id ?? ZERO_UUID
-      const topic = topics.get(item.topic) ?? { name: item.topic, topicId, partitions: [] }
-      topic.partitions.push(map(item))
-      topics.set(item.topic, topic)
-    }
-    return [...topics.values()]
+    return byTopic(items).map(({ topic, items: partitions }) => ({
+      name: topic,
+      topicId: this.#cluster.metadata.topic(topic)?.id ?? ZERO_UUID,
+      partitions: partitions.map(map),
+    }))
   }
 
   /** Uses topic IDs only if all of them are known. */

@@ -2,6 +2,7 @@ import type { BrokerId, LeaderEpoch, Offset, TimestampMs } from '../../base/ids.
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { ErrorCode } from '../../wire/error-codes.ts'
 import { listOffsetsApi, type ListOffsetsResponse } from '../../wire/messages/02-list-offsets.ts'
+import { byTopic } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { KafkaError } from '../kafka-error.ts'
 import type { MetadataUpdater } from '../network/metadata-updater.ts'
@@ -51,9 +52,7 @@ export function lookUpOffsets(lookup: OffsetLookup): Cancellable {
   updater.track(queries.map((query) => query.topic))
   return withRetries<ReadonlyMap<string, ListOffsetsResult>>({
     what: `look up offsets of ${queries.length} partitions`,
-    clock: cluster.ports.clock,
-    random: cluster.ports.random,
-    backoff: cluster.retryBackoff,
+    ...cluster.retryDefaults,
     timeoutMs: lookup.timeoutMs,
     done: lookup.done,
     attempt: (_remainingMs, done) => {
@@ -166,17 +165,15 @@ function topicsOf(
   lookup: OffsetLookup,
   queries: readonly OffsetQuery[],
 ): readonly { readonly name: string; readonly partitions: readonly object[] }[] {
-  const topics = new Map<string, object[]>()
-  for (const { topic, partition, timestampMs } of queries) {
-    const leaderEpoch = lookup.cluster.metadata.partition(topic, partition)?.leaderEpoch ?? -1
-    const entry = {
+  const { metadata } = lookup.cluster
+  return byTopic(queries).map(({ topic, items }) => ({
+    name: topic,
+    partitions: items.map(({ partition, timestampMs }) => ({
       partitionIndex: partition,
-      currentLeaderEpoch: leaderEpoch,
+      currentLeaderEpoch: metadata.partition(topic, partition)?.leaderEpoch ?? -1,
       timestamp: timestampMs,
-    }
-    topics.set(topic, [...(topics.get(topic) ?? []), entry])
-  }
-  return [...topics].map(([name, partitions]) => ({ name, partitions }))
+    })),
+  }))
 }
 
 /** Stores the results and returns a partition error, preferring a non-retriable one. */

@@ -10,6 +10,7 @@ import {
   type ConsumerGroupHeartbeatResponse,
 } from '../../wire/messages/68-consumer-group-heartbeat.ts'
 import type { Input } from '../../wire/schema.ts'
+import { partitionsByTopic } from '../by-topic.ts'
 import type { Cluster } from '../network/cluster.ts'
 import type { Coordinator } from '../network/coordinator.ts'
 import type { CommitIdentity } from './group-offsets.ts'
@@ -270,13 +271,7 @@ export class ReconcilingMember {
   }
 
   #ownedById(): Assignment {
-    const topics = new Map<string, number[]>()
-    for (const { topic, partition } of this.#owned) {
-      const partitions = topics.get(topic)
-      if (partitions === undefined) topics.set(topic, [partition])
-      else partitions.push(partition)
-    }
-    return [...topics].map(([topic, partitions]) => ({
+    return partitionsByTopic(this.#owned).map(({ topic, partitions }) => ({
       topicId: present(this.#topicIds.get(topic), `the id of ${topic}`),
       partitions,
     }))

@@ -7,7 +7,7 @@ import type { ApiVersions } from './api-versions.ts'
 import { BrokerChannel, type Call, type CallDone } from './broker-channel.ts'
 import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.ts'
 import { Metadata, type ClusterNode } from './metadata.ts'
-import { backoffMs, type BackoffOptions } from '../retry.ts'
+import { backoffMs, type BackoffOptions, type RetryOptions } from '../retry.ts'
 
 /** A broker ID, any reachable broker, or the controller named in the metadata. */
 export type Target = BrokerId | 'any' | 'controller'
@@ -70,6 +70,11 @@ export class Cluster {
       baseMs: this.config.long('retry.backoff.ms'),
       maxMs: this.config.long('retry.backoff.max.ms'),
     }
+  }
+
+  /** The options that every `withRetries` call of this client shares. */
+  get retryDefaults(): Pick<RetryOptions<unknown>, 'clock' | 'random' | 'backoff'> {
+    return { clock: this.ports.clock, random: this.ports.random, backoff: this.retryBackoff }
   }
 
   get requestTimeoutMs(): number {

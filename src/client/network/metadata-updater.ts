@@ -4,7 +4,7 @@ import type { Timer } from '../../ports/clock.ts'
 import { ErrorCode, errorName, isRetriable } from '../../wire/error-codes.ts'
 import { metadataApi, type MetadataResponse } from '../../wire/messages/03-metadata.ts'
 import type { Cluster } from './cluster.ts'
-import { KafkaError } from '../kafka-error.ts'
+import { firstError, KafkaError } from '../kafka-error.ts'
 import type { TopicMetadata } from './metadata.ts'
 import { backoffMs } from '../retry.ts'
 
@@ -181,7 +181,7 @@ export class MetadataUpdater {
   #onResponse(error: Error | null, response: MetadataResponse | null, isFull: boolean): void {
     this.#isInFlight = false
     if (this.#isClosed) return
-    const failure = error ?? topLevelError(response)
+    const failure = error ?? (response && firstError([response]))
     if (failure !== null || response === null) {
       this.#onFailure(failure)
     } else {
@@ -299,9 +299,4 @@ export class MetadataUpdater {
     if (this.#timer !== null) this.#cluster.ports.clock.cancel(this.#timer)
     this.#timer = null
   }
-}
-
-function topLevelError(response: MetadataResponse | null): KafkaError | null {
-  if (response === null || response.errorCode === ErrorCode.NONE) return null
-  return new KafkaError(response.errorCode)
 }

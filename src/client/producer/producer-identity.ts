@@ -80,9 +80,7 @@ export class ProducerIdentity implements ProducerIds {
     if (this.#pending !== null || this.#fatal !== null) return
     this.#pending = withRetries<InitProducerIdResponse>({
       what: 'get a producer id',
-      clock: this.#cluster.ports.clock,
-      random: this.#cluster.ports.random,
-      backoff: this.#cluster.retryBackoff,
+      ...this.#cluster.retryDefaults,
       timeoutMs: Infinity,
       isRetriable: isRetriableError,
       attempt: (_remainingMs, done) => {

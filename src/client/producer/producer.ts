@@ -26,7 +26,7 @@ import {
   type RecordMetadata,
   type SendDone,
 } from './producer-record.ts'
-import { asPromise, timedOut } from '../retry.ts'
+import { asPromise, asVoidPromise, timedOut } from '../retry.ts'
 import { Sender } from './sender.ts'
 import { TransactionManager, type TransactionProtocol } from './transaction-manager.ts'
 
@@ -205,12 +205,9 @@ export class Producer {
   #transactional(
     start: (transactions: TransactionManager, done: (error: Error | null) => void) => void,
   ): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.#transactions === null) return reject(notTransactional())
-      start(this.#transactions, (error) => {
-        if (error === null) resolve()
-        else reject(error)
-      })
+    return asVoidPromise((done) => {
+      if (this.#transactions === null) done(notTransactional())
+      else start(this.#transactions, done)
     })
   }
 

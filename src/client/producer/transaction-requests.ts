@@ -11,6 +11,7 @@ import {
   txnOffsetCommitApi,
   type TxnOffsetCommitResponse,
 } from '../../wire/messages/28-txn-offset-commit.ts'
+import { byTopic, partitionsByTopic } from '../by-topic.ts'
 import type { Call } from '../network/broker-channel.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
@@ -90,10 +91,7 @@ export class TransactionRequests {
     partitions: readonly TopicPartition[],
     done: TransactionDone<unknown>,
   ): void {
-    const byTopic = new Map<string, number[]>()
-    for (const { topic, partition } of partitions) {
-      byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition])
-    }
+    const topics = partitionsByTopic(partitions)
     this.#send(
       'add-partitions',
       this.#coordinator,
@@ -105,7 +103,7 @@ export class TransactionRequests {
           v3AndBelowTransactionalId: this.#options.transactionalId,
           v3AndBelowProducerId: id.producerId,
           v3AndBelowProducerEpoch: id.epoch,
-          v3AndBelowTopics: [...byTopic].map(([name, indexes]) => ({ name, partitions: indexes })),
+          v3AndBelowTopics: topics.map(({ topic, partitions }) => ({ name: topic, partitions })),
         }),
       },
       (response) => this.#addPartitionsError(response),
@@ -219,9 +217,7 @@ export class TransactionRequests {
     let running: Cancellable | null = null
     running = withRetries<Res>({
       what: `${call.api.name} of transactional id "${transactionalId}"`,
-      clock: cluster.ports.clock,
-      random: cluster.ports.random,
-      backoff: cluster.retryBackoff,
+      ...cluster.retryDefaults,
       timeoutMs: Infinity,
       isRetriable: (error) => severityOf(operation, error) === 'retry',
       attempt: (_remainingMs, finishAttempt) => {
@@ -315,11 +311,9 @@ function offsetCommitError(
 }
 
 function topicsOf(offsets: readonly OffsetAndMetadata[]) {
-  const topics = new Map<string, OffsetAndMetadata[]>()
-  for (const each of offsets) topics.set(each.topic, [...(topics.get(each.topic) ?? []), each])
-  return [...topics].map(([name, own]) => ({
-    name,
-    partitions: own.map((each) => ({
+  return byTopic(offsets).map(({ topic, items }) => ({
+    name: topic,
+    partitions: items.map((each) => ({
       partitionIndex: each.partition,
       committedOffset: each.offset,
       committedLeaderEpoch: each.leaderEpoch ?? -1,
