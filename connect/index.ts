@@ -50,46 +50,46 @@ export {
 export type { RunState, TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
 
-/** How far a worker came before it could not be started; Kafka's command ends with another code for each. */
+/** The startup phase. Kafka's command exits with a different code for a failure in each. */
 export type StartPhase = 'worker' | 'connectors'
 
 export interface StartStandaloneOptions {
-  /** As in Kafka's connect-standalone.properties. */
+  /** The worker config, as in Kafka's connect-standalone.properties. */
   readonly workerProperties: Properties
-  /** Settings of the connectors, each with its `name` and `connector.class`. */
+  /** Connector configs, each with a `name` and a `connector.class`. */
   readonly connectors: readonly Properties[]
-  /** Of connectors that are not to run at once, by name. */
+  /** Initial target states by connector name. Default: STARTED. */
   readonly initialStates?: ReadonlyMap<string, TargetState>
   readonly ports: ClientPorts
-  /** Connectors, converters and transforms besides the built-in ones. */
+  /** Connectors, converters and transforms in addition to the built-in ones. */
   readonly plugins?: readonly Plugin[]
-  /** Keeps the source offsets instead of the file of `offset.storage.file.filename`, whose name is then not used. */
+  /** Stores source offsets instead of the file named by `offset.storage.file.filename`. */
   readonly offsets?: OffsetStore
-  /** Serves the REST API at `listeners`; `connect/rest` has it. Default: there is none. */
+  /** Serves the REST API on `listeners`; see `connect/rest`. Default: no REST API. */
   readonly rest?: RestApi
   /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
   readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
-  /** Default: the error and its causes, without places in the code. */
+  /** Formats failure traces. Default: the error and its causes, without stack frames. */
   readonly traceOf?: TraceOf
-  /** Told when the settings are fine and the cluster is found: from here on it is about connectors. */
+  /** Called as each phase begins. `connectors` begins once the cluster has been reached. */
   readonly onPhase?: (phase: StartPhase) => void
 }
 
-/** A worker at work. */
 export interface StandaloneWorker {
-  /** Of the REST API; null when there is none. */
+  /** The advertised REST URL, or null if there is no REST API. */
   readonly url: string | null
   status(): readonly ConnectorStatus[]
-  /** How it is doing, under the names that Kafka Connect's metrics have in JMX. */
+  /** Current metrics, under Kafka Connect's JMX names. */
   metrics(): readonly Metric[]
-  /** Stops the tasks, with a last offset commit. Safe to call twice. */
+  /** Stops the tasks after a final offset commit. Safe to call twice. */
   stop(): Promise<void>
 }
 
 /**
- * Starts a Connect worker that is alone, with its connectors. Resolves when they were started; a task that fails
- * later is told and seen in `status`. Rejects with `ConfigError` or `ConnectError`, and nothing runs then.
+ * Starts a standalone worker and resolves once its connectors have started. Later task failures
+ * appear in events and in `status`. On failure, stops the worker and rejects with `ConfigError` or
+ * `ConnectError`.
  */
 export async function startStandalone(options: StartStandaloneOptions): Promise<StandaloneWorker> {
   const { ports, workerProperties, rest } = options
@@ -100,7 +100,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
   const worker = parseStandaloneConfig(resolved, voiceOf(tell, null))
-  // Before anything is open that would keep the process alive.
+  // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()
   const statuses = new MemoryStatusStore()
@@ -129,7 +129,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
     await herder.connect()
     options.onPhase?.('connectors')
     await herder.start()
-    // Kafka Connect answers from here on too, and says that it is starting.
+    // Kafka Connect also serves requests from this point, and reports that it is starting.
     rest?.serve(herder)
     for (const properties of options.connectors) {
       await herder.add(properties, options.initialStates?.get(properties.name ?? '') ?? null)
@@ -148,7 +148,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
   }
 }
 
-/** Of a worker that nobody can reach. */
+/** The ID of a worker that has no REST server. */
 function silentWorkerId({ config }: WorkerConfig): string {
   const host = config.nullableString('rest.advertised.host.name') ?? 'localhost'
   return `${host}:${config.nullableNumber('rest.advertised.port') ?? 8083}`

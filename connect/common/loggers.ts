@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Tell, WorkerEvent } from './worker-event.ts'
 
-/** From talkative to silent, as log4j names them. */
+/** The log4j levels, from most to least verbose. */
 const LOG_LEVELS = ['ALL', 'TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 
 export type LogLevel = (typeof LOG_LEVELS)[number]
@@ -13,7 +13,7 @@ export function parseLogLevel(text: string): LogLevel | undefined {
 
 export interface LoggerLevel {
   readonly level: LogLevel
-  /** Wall time of the last change; null: never changed. */
+  /** Wall-clock time of the last change, or null if the level was never changed. */
   readonly modifiedMs: number | null
 }
 
@@ -21,8 +21,8 @@ const ROOT = 'root'
 const WORKER = 'org.apache.kafka.connect.runtime.Worker'
 
 /**
- * Which events are told, by the names and levels that Kafka Connect's loggers have (KIP-495). As there, only `root` and
- * loggers that were given a level are known; any other follows the nearest one above it.
+ * Filters events by Kafka Connect's logger names and levels (KIP-495). As in Java, only `root` and
+ * explicitly configured loggers are listed; the others inherit from their nearest ancestor.
  */
 export class Loggers {
   readonly #clock: Clock
@@ -33,12 +33,11 @@ export class Loggers {
     this.#levels.set(ROOT, { level: rootLevel, modifiedMs: null })
   }
 
-  /** Null: no logger of this name has a level of its own. */
+  /** Returns null if the logger has no explicit level. */
   level(name: string): LoggerLevel | null {
     return this.#levels.get(isRoot(name) ? ROOT : name) ?? null
   }
 
-  /** By name, sorted. */
   levels(): ReadonlyMap<string, LoggerLevel> {
     return new Map([...this.#levels].sort(([a], [b]) => (a < b ? -1 : 1)))
   }
@@ -56,7 +55,7 @@ export class Loggers {
     return changed.sort()
   }
 
-  /** Lets only those events through that their logger's level allows. */
+  /** Passes on only the events that their logger's level enables. */
   filter(tell: Tell, onSuppressed?: Tell): Tell {
     return (event) => {
       if (this.#isTold(event)) tell(event)

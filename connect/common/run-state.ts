@@ -1,5 +1,5 @@
-/** What users want of a connector (KIP-875). Stopped: it has no tasks either. */
+/** The state that the user requested (KIP-875). A stopped connector has no tasks. */
 export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED'
 
-/** What a connector or task is doing, as the REST API says it (Java's AbstractStatus.State). */
+/** The state of a connector or task in the REST API (Java's AbstractStatus.State). */
 export type RunState = 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTARTING' | 'STOPPED'

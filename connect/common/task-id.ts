@@ -1,10 +1,10 @@
-/** A task of a connector, by its number from 0 (Java's ConnectorTaskId). */
+/** Identifies a task by connector and zero-based number (Java's ConnectorTaskId). */
 export interface TaskId {
   readonly connector: string
   readonly task: number
 }
 
-/** `connector-0`: how Kafka Connect writes a task. */
+/** Formats a task ID as Kafka Connect does: `connector-0`. */
 export function taskName({ connector, task }: TaskId): string {
   return `${connector}-${task}`
 }

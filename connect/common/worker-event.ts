@@ -1,4 +1,4 @@
-/** What happens in a worker, for people and for programs. */
+/** A structured log entry from a Connect worker. */
 export interface WorkerEvent {
   readonly kind:
     | 'worker.ready'
@@ -16,23 +16,24 @@ export interface WorkerEvent {
     | 'setting.ignored'
     | 'warning'
   readonly level: 'debug' | 'info' | 'warn' | 'error'
-  /** The Java class that would log it, such as `org.apache.kafka.connect.runtime.WorkerSinkTask`. Default: Worker. */
+  /**
+   * The Java class that would log this event. Default: `org.apache.kafka.connect.runtime.Worker`.
+   */
   readonly logger?: string
   readonly connector: string | null
-  /** Number of the task, null when it is about no single one. */
+  /** The task number, or null if the event is not about a single task. */
   readonly task: number | null
-  /** One line. */
+  /** A single line of text. */
   readonly message: string
 }
 
 export type Tell = (event: WorkerEvent) => void
 
-/** A task's or connector's own voice. */
 export interface Voice {
   tell(kind: WorkerEvent['kind'], level: WorkerEvent['level'], message: string): void
 }
 
-/** Adds to every event whom it is about, and the name of its logger. */
+/** Returns a logger that adds the connector, task and logger name to every event. */
 export function voiceOf(
   tell: Tell,
   connector: string | null,

@@ -27,13 +27,13 @@ export interface HerderOptions extends WorkerOptions {
   readonly configs: ConfigStore
   readonly statuses: StatusStore
   readonly loggers: Loggers
-  /** `host:port` of the worker's REST address. */
+  /** The worker's advertised REST address, as `host:port`. */
   readonly workerId: string
 }
 
 /**
- * What a worker answers alike whether it is alone or in a group: from its stores and its plugins (Java's
- * AbstractHerder). It owns the worker that runs things here and writes down what becomes of them.
+ * Logic shared by the standalone and distributed herders (Java's AbstractHerder). It owns the
+ * worker, records status changes, and serves the requests that need only the stores and plugins.
  */
 export abstract class AbstractHerder {
   protected readonly worker: Worker
@@ -104,7 +104,7 @@ export abstract class AbstractHerder {
     })
   }
 
-  /** Of the worker, its connectors and its tasks, under the names of Kafka Connect's MBeans. */
+  /** Worker, connector and task metrics, under Kafka Connect's MBean names. */
   metrics(): readonly Metric[] {
     return this.worker.metrics()
   }
@@ -117,19 +117,18 @@ export abstract class AbstractHerder {
     return this.options.loggers.level(name)
   }
 
-  /** Of this worker; gives the loggers that are meant, none for a level that is none. */
+  /** Returns the loggers that changed on this worker. An unknown level changes nothing. */
   protected changeLoggerLevel(namespace: string, given: string): readonly string[] {
     const level = parseLogLevel(given)
     return level === undefined ? [] : this.options.loggers.setLevel(namespace, level)
   }
 
-  /** Of the worker group; 0 when there is none. */
+  /** The group generation, or 0 in standalone mode. */
   protected abstract generation(): number
-  /** What only a worker in a group refuses; null for one that is alone. */
+  /** Additional validation for distributed mode, or null in standalone mode. */
   protected abstract distributedChecks(): DistributedChecks | null
   protected abstract onReconfiguration(name: string): void
 
-  /** Throws `RequestError` 404. */
   protected stateOf(name: string): ConnectorState {
     const state = this.configs.state().connectors.get(name)
     if (state === undefined) throw new RequestError(404, `Connector ${name} not found`)
@@ -154,13 +153,13 @@ export abstract class AbstractHerder {
     return this.pluginOf(properties)?.kind ?? 'unknown'
   }
 
-  /** Null: this worker does not have its class. */
+  /** Returns null if the connector class is not installed on this worker. */
   protected pluginOf(properties: GivenProperties | undefined): ConnectorPlugin | null {
     const className = properties?.['connector.class']?.trim() ?? ''
     return this.options.plugins.lookUp(['source', 'sink'], className)
   }
 
-  /** Writes down what has become of a connector or task. */
+  /** Records a state change of a connector or task. */
   protected onStatus(id: InstanceId, state: RunState, trace: string | null): void {
     const stored = this.configs.state().connectors.get(id.connector)
     // A null value fails the connector before its class is instantiated, so it has no version.
@@ -172,7 +171,7 @@ export abstract class AbstractHerder {
       generation: this.generation(),
       version: this.pluginOf(properties)?.version ?? null,
     }
-    // What ends may already run elsewhere; what begins was told to begin here.
+    // An instance that stops may already be running on another worker, whose status must win.
     if (state === 'UNASSIGNED' || state === 'FAILED') this.statuses.putSafe(id, status)
     else this.statuses.put(id, status)
   }
@@ -185,7 +184,7 @@ export abstract class AbstractHerder {
   }
 }
 
-/** Throws `RequestError` 400 with every error in Kafka Connect's words. */
+/** Throws a 400 `RequestError` that lists every validation error, in Kafka Connect's wording. */
 export function refuseErrors({ error_count: count, configs }: ConfigInfos): void {
   if (count === 0) return
   const errors = configs.flatMap(({ value }) => value.errors)

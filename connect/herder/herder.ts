@@ -6,7 +6,7 @@ import type { TaskId } from '../common/task-id.ts'
 import type { RestartRequest } from '../store/config-store.ts'
 import type { Stage } from './stage.ts'
 
-/** What is known of a connector's class on this worker. */
+/** `unknown` means that the connector class is not installed on this worker. */
 export type ConnectorType = 'source' | 'sink' | 'unknown'
 
 export interface ConnectorInfo {
@@ -19,12 +19,12 @@ export interface ConnectorInfo {
 export interface InstanceReport {
   readonly state: RunState
   readonly workerId: string
-  /** Of the class that runs there; null: it could not be made. */
+  /** The plugin version, or null if the plugin could not be instantiated. */
   readonly version: string | null
   readonly trace: string | null
 }
 
-/** Settings as a JSON object gives them: null is no value, and an error for every setting. */
+/** A config as submitted in JSON, where values may be null. */
 export type GivenProperties = Readonly<Record<string, string | null>>
 
 export interface TaskReport extends InstanceReport {
@@ -34,7 +34,7 @@ export interface TaskReport extends InstanceReport {
 export interface ConnectorReport {
   readonly name: string
   readonly connector: InstanceReport
-  /** By number. */
+  /** Sorted by task number. */
   readonly tasks: readonly TaskReport[]
   readonly type: ConnectorType
 }
@@ -44,37 +44,37 @@ export interface TaskConfig {
   readonly properties: Properties
 }
 
-/** An offset as the REST API tells it: of a source's partition, or `kafka_topic`, `kafka_partition`, `kafka_offset`. */
+/** An offset in the REST API. Sinks use `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {
   readonly partition: SourceMap
   readonly offset: SourceMap | null
 }
 
-/** Proves that a request between workers comes from one of the group (KIP-507). */
+/** Authenticates a request between workers (KIP-507). */
 export interface RequestSignature {
   readonly algorithm: string | null
-  /** Base64; null: the request has none. */
+  /** Base64, or null if the request is unsigned. */
   readonly signature: string | null
   readonly body: Buffer
 }
 
-/** `starting` until connectors can be asked about; `unhealthy` when the worker does not get on (KIP-1017). */
+/** `starting` until the worker serves requests; `unhealthy` if the herder is stuck (KIP-1017). */
 export interface Health {
   readonly status: 'healthy' | 'starting' | 'unhealthy'
   readonly message: string
 }
 
 /**
- * Decides what runs where; the REST API is a thin layer over it (Java's Herder). Rejects with `RequestError` (its status
- * and message are the answer), or with `ForwardError` when another worker has to be asked. Methods that return no
- * promise answer from what this worker knows.
+ * Manages connectors and tasks; the REST API is a thin layer over it (Java's Herder). Methods fail
+ * with `RequestError`, which carries the HTTP status and message, or with `ForwardError` if another
+ * worker must handle the request. Synchronous methods use only this worker's local state.
  */
 export interface Herder {
   start(): Promise<void>
   stop(): Promise<void>
   clusterId(): string | null
   health(): Promise<Health>
-  /** What it is doing or did last, for requests that take too long; null: nothing yet. */
+  /** The current or most recent stage, for timeout errors. Null if there has been none. */
   stage(): Stage | null
 
   connectors(): readonly string[]
@@ -83,48 +83,47 @@ export interface Herder {
   taskReport(id: TaskId): TaskReport
   taskConfigs(name: string): Promise<readonly TaskConfig[]>
 
-  /** Sinks, sources, transforms, predicates, converters, header converters; each kind by name. */
+  /** Lists sinks, sources, transforms, predicates, converters and header converters, by name. */
   plugins(): readonly PluginInfo[]
-  /** `version` as Maven's ranges; null: any. Throws `RequestError`. */
+  /** `version` is a Maven version range, or null for any version. Throws `RequestError`. */
   pluginConfig(plugin: string, version: string | null): readonly SettingDefinition[]
-  /** Resolves also when settings are wrong. */
+  /** Validation errors are part of the result; they do not reject the promise. */
   validate(properties: GivenProperties): Promise<ConfigInfos>
 
-  /** Validates, writes, and resolves when the config is in force. `replaces` false: 409 when it exists. */
+  /** Validates and stores a config. Rejects with 409 if it exists and `replaces` is false. */
   put(
     name: string,
     properties: GivenProperties,
     options: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }>
-  /** Null takes a setting away (KIP-477). */
+  /** A null value removes the setting (KIP-477). */
   patch(name: string, changes: GivenProperties): Promise<ConnectorInfo>
   remove(name: string): Promise<void>
   setTarget(name: string, target: TargetState): Promise<void>
 
   restartConnector(name: string): Promise<void>
   restartTask(id: TaskId): Promise<void>
-  /** The report shows RESTARTING where something will be restarted (KIP-745). */
+  /** The report shows RESTARTING for each instance that will be restarted (KIP-745). */
   restart(request: RestartRequest): Promise<ConnectorReport>
 
   topics(name: string): readonly string[]
   resetTopics(name: string): void
 
   offsets(name: string): Promise<readonly ConnectorOffset[]>
-  /** `offsets` null: all are forgotten. Resolves to Kafka's sentence about what was done. */
+  /** Null `offsets` resets all offsets. Resolves to Kafka Connect's response message. */
   alterOffsets(name: string, offsets: readonly ConnectorOffset[] | null): Promise<string>
 
-  /** Those with a level of their own, by name. */
+  /** The loggers that have an explicit level, sorted by name. */
   loggerLevels(): ReadonlyMap<string, LoggerLevel>
-  /** Null: it is not known. */
   loggerLevel(name: string): LoggerLevel | null
-  /** Level `scope` of KIP-976: this worker (the loggers that changed), or all of them (null). */
+  /** Resolves to the changed loggers for scope `worker`, and to null for `cluster` (KIP-976). */
   setLoggerLevel(
     namespace: string,
     level: string,
     scope: 'worker' | 'cluster',
   ): Promise<readonly string[] | null>
 
-  /** Between workers only. */
+  /** This and `fenceZombies` serve internal requests between workers. */
   putTaskConfigs(
     name: string,
     configs: readonly Properties[],

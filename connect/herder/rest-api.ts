@@ -3,19 +3,19 @@ import type { Tell } from '../common/worker-event.ts'
 import type { Herder } from './herder.ts'
 
 /**
- * The REST server of a worker, as the worker sees it. It listens before there is a herder, because the herder has to
- * know its own address; until `serve` every path is unknown.
+ * The worker's view of its REST server. The server listens before the herder exists, because the
+ * herder needs the advertised address. Every path returns 404 until `serve` is called.
  */
 export interface RestApi {
-  /** Each answered request is told. Rejects with `ConfigError` or `ConnectError`, such as for a port that is taken. */
+  /** Emits an event per response. Rejects with `ConfigError` or `ConnectError`. */
   listen(worker: WorkerConfig, tell?: Tell): Promise<RestAddress>
   serve(herder: Herder): void
   close(): Promise<void>
 }
 
 export interface RestAddress {
-  /** What other workers are told, such as `http://10.0.0.1:8083/`. */
+  /** The URL that other workers use, such as `http://10.0.0.1:8083/`. */
   readonly advertisedUrl: string
-  /** `host:port` of it: the worker's id in statuses. */
+  /** The advertised `host:port`, which identifies the worker in statuses. */
   readonly workerId: string
 }

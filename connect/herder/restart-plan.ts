@@ -1,12 +1,11 @@
 import type { ConnectorReport, InstanceReport } from './herder.ts'
 import type { RestartRequest } from '../store/config-store.ts'
 
-/** What a restart request means for a connector as it is (KIP-745). */
+/** The instances that a restart request applies to (KIP-745). */
 export interface RestartPlan {
   readonly restartsConnector: boolean
-  /** Their numbers. */
   readonly tasks: readonly number[]
-  /** With RESTARTING where something will be restarted: the answer to the request. */
+  /** The response, which shows RESTARTING for each of those instances. */
   readonly report: ConnectorReport
 }
 

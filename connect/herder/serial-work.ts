@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Stage } from './stage.ts'
 
-/** Work that must not overlap, one piece after the other in the order it was given. */
+/** Runs asynchronous operations one at a time, in submission order. */
 export class SerialWork {
   readonly #clock: Clock
   #last: Promise<unknown> = Promise.resolve()
@@ -11,12 +11,11 @@ export class SerialWork {
     this.#clock = clock
   }
 
-  /** What is being done, or was done last. */
   get stage(): Stage | null {
     return this.#stage
   }
 
-  /** `description` goes on from "The worker is currently". */
+  /** `description` completes the sentence "The worker is currently ...". */
   run<T>(description: string, work: () => T | Promise<T>): Promise<T> {
     const done = this.#last.then(async () => {
       const stage: Stage = { description, startedMs: this.#clock.wallMs(), completedMs: null }
@@ -31,7 +30,7 @@ export class SerialWork {
     return done
   }
 
-  /** Resolves when everything given so far is over. */
+  /** Resolves when all operations submitted so far have finished. */
   async idle(): Promise<void> {
     await this.#last
   }

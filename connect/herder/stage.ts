@@ -1,15 +1,15 @@
 import { calendarOf } from '../api/data/calendar.ts'
 
-/** Something that a worker does and that a request may have to wait for. */
+/** A herder operation that a request may have to wait for (Java's Stage). */
 export interface Stage {
-  /** Goes on from "The worker is currently". */
+  /** Completes the sentence "The worker is currently ...". */
   readonly description: string
-  /** Wall times. */
+  /** Wall-clock time, like `completedMs`. */
   readonly startedMs: number
   readonly completedMs: number | null
 }
 
-/** Kafka Connect's sentence about it, for requests that were not answered in time. */
+/** Describes a stage for a timeout error, in Kafka Connect's wording. */
 export function stageText({ description, startedMs, completedMs }: Stage): string {
   const began = `${description}, which began at ${instant(startedMs)}`
   return completedMs === null
@@ -17,7 +17,7 @@ export function stageText({ description, startedMs, completedMs }: Stage): strin
     : `The last operation the worker completed was ${began} and completed at ${instant(completedMs)}.`
 }
 
-/** As Java's Instant: without a fraction when there is none. */
+/** Formats a time like Java's Instant, which omits a zero fraction. */
 function instant(ms: number): string {
   return calendarOf(ms).timestamp.replace('.000Z', 'Z')
 }

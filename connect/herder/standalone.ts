@@ -27,26 +27,26 @@ import type { Stage } from './stage.ts'
 import type { InstanceId } from '../store/status-store.ts'
 import { needsNewTasks } from '../store/task-configs.ts'
 
-/** A worker that does not come to itself for so long is not healthy (KIP-1017). */
+/** A herder that is blocked for this long is unhealthy (KIP-1017). */
 const HEALTH_TIMEOUT_MS = 10_000
 
 /**
- * Decides what runs on a worker that is alone: all connectors that it was given (Java's StandaloneHerder). Settings and
- * states are in memory only; the source offsets are kept by the offset store. Changes come one after the other.
+ * The herder of a standalone worker (Java's StandaloneHerder). Configs and statuses are held in
+ * memory, and only source offsets are persisted. Changes are applied one at a time.
  */
 export class StandaloneHerder extends AbstractHerder implements Herder {
   readonly #work: SerialWork
   #clusterId: string | null = null
   #isReady = false
 
-  /** Throws `ConfigError` when the worker's own converters cannot be made. */
+  /** Throws `ConfigError` if the worker's default converters cannot be created. */
   constructor(options: HerderOptions) {
     super(options)
     this.#work = new SerialWork(options.clock)
     checkConverters(options.worker, options.plugins)
   }
 
-  /** Finds the cluster. Rejects with `ConnectError` when no broker answers. */
+  /** Looks up the cluster ID. Rejects with `ConnectError` if no broker responds. */
   async connect(): Promise<void> {
     const { clients, worker } = this.options
     try {
@@ -65,7 +65,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     await this.statuses.start()
   }
 
-  /** The connectors that it was started with are there: from now on it calls itself healthy. */
+  /** Marks the worker as healthy. Call this once the initial connectors have been added. */
   ready(): void {
     this.#isReady = true
   }
@@ -78,7 +78,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     await this.options.offsets.close()
   }
 
-  /** A connector of a file. Says in one line what is wrong, with the nearest names, where `put` lists everything. */
+  /** Adds a connector from a file. Unlike `put`, reports one error, with spelling suggestions. */
   async add(properties: Properties, target: TargetState | null): Promise<void> {
     const resolved = await this.worker.resolve(properties)
     const quiet = voiceOf(() => undefined, null)
@@ -152,7 +152,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     })
   }
 
-  /** Resolves when it is written down; what runs follows. A stopped connector has no tasks at once. */
+  /** Resolves once the state is stored and, for STOPPED, the tasks are removed. */
   async setTarget(name: string, target: TargetState): Promise<void> {
     await this.#work.run(`changing the target state of connector ${name}`, async () => {
       if (!this.configs.state().connectors.has(name)) {
@@ -200,7 +200,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       }
       await this.worker.stopTasks(tasks.map((task) => ({ connector, task })))
       for (const task of tasks) this.onStatus({ connector, task }, 'RESTARTING', null)
-      // Whether it starts is told by its status, not by this answer.
+      // A failure to start appears in the connector's status, not in this response.
       if (restartsConnector) this.#startConnector(connector).catch(() => undefined)
       this.#startTasks(connector, tasks)
       return report
@@ -262,7 +262,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     this.#orderTasks(name).catch((error: unknown) => this.#tellFailure(name, error))
   }
 
-  /** What this herder itself writes needs no listener, but for target states: what runs follows them later. */
+  /** This herder is the only writer, so it listens only for target states, which apply later. */
   #listener(): ConfigListener {
     const nothing = (): void => undefined
     return {
@@ -284,14 +284,14 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     await this.#orderTasks(name)
   }
 
-  /** Not to be waited for by other work: a connector that never returns holds up nobody else. */
+  /** Await this outside the queue, so that a connector that hangs does not block the others. */
   async #startConnector(name: string): Promise<void> {
     const { properties, target } = this.stateOf(name)
     await this.worker.startConnector(name, properties, target)
     await this.#orderTasks(name)
   }
 
-  /** Asks a running connector for its tasks, and starts them anew if they have changed. */
+  /** Regenerates a running connector's task configs, and restarts its tasks if they changed. */
   async #orderTasks(name: string): Promise<void> {
     const state = this.configs.state().connectors.get(name)
     const isRunning = this.statuses.connector(name)?.state === 'RUNNING'
@@ -299,7 +299,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     const configs = await this.worker.taskConfigs(name)
     await this.#work.run(`updating the tasks of connector ${name}`, async () => {
       const now = this.configs.state().connectors.get(name)
-      // It may have other settings by now, or be gone; whoever changed that asks it again.
+      // If the connector was changed or deleted in the meantime, that operation updates the tasks.
       if (now?.properties !== state.properties || now.target !== 'STARTED') return
       if (!needsNewTasks(now, configs)) return
       await this.#removeTasks(name)

@@ -14,7 +14,6 @@ import { simpleHeaderConverterPlugin } from '../converters/simple-header-convert
 import { stringConverterPlugin } from '../converters/string-converter.ts'
 import { transformPlugins } from '../transforms/builtin-transforms.ts'
 
-/** Everything that comes with the worker. */
 export const builtinPlugins: readonly Plugin[] = [
   fileStreamSourcePlugin,
   fileStreamSinkPlugin,

@@ -13,7 +13,7 @@ const ALLOWED_PATHS = 'allowed.paths'
 const ALLOWLIST_PATTERN = 'allowlist.pattern'
 const PATHS_CONFIG = new ConfigDef([setting(ALLOWED_PATHS, 'list', null, 'high')])
 
-/** Keys of a Java properties file: `${file:/run/secrets.properties:password}`. */
+/** Reads keys from a Java properties file: `${file:/run/secrets.properties:password}`. */
 export const fileConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.FileConfigProvider`,
@@ -30,7 +30,7 @@ export const fileConfigProviderPlugin: ConfigProviderPlugin = {
   },
 }
 
-/** Files of a directory, their names as keys: `${directory:/run/secrets:password}`. */
+/** Reads the files in a directory, keyed by name: `${directory:/run/secrets:password}`. */
 export const directoryConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.DirectoryConfigProvider`,
@@ -47,7 +47,7 @@ export const directoryConfigProviderPlugin: ConfigProviderPlugin = {
   },
 }
 
-/** Variables of the process: `${env:PASSWORD}`. */
+/** Reads environment variables: `${env:PASSWORD}`. */
 export const envConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.EnvVarConfigProvider`,
@@ -78,7 +78,7 @@ export const configProviderPlugins: readonly ConfigProviderPlugin[] = [
   envConfigProviderPlugin,
 ]
 
-/** Where a provider may read; without `allowed.paths`: everywhere. */
+/** The paths that a provider may read. Without `allowed.paths`, all paths are allowed. */
 class AllowedPaths {
   readonly #paths: readonly string[] | null
 

@@ -6,7 +6,7 @@ import type { RunState } from '../common/run-state.ts'
 export interface TaskStatus {
   readonly task: number
   readonly state: RunState
-  /** Why it failed; null otherwise. */
+  /** The failure trace, or null unless the task has failed. */
   readonly reason: string | null
 }
 
@@ -18,7 +18,7 @@ export interface ConnectorStatus {
   readonly tasks: readonly TaskStatus[]
 }
 
-/** How every connector is doing, with all tasks that it is to have. */
+/** Returns the status of every connector and of all its configured tasks. */
 export function connectorStatuses(
   configs: ConfigStore,
   statuses: StatusStore,

@@ -13,12 +13,12 @@ import { plainError } from './thread-messages.ts'
 import { connectorIn } from './thread-plugins.ts'
 import { PULSE_MS } from './watched-thread.ts'
 
-// The main file of a thread that runs one connector: what splits the work, not the tasks.
+// The entry point of a thread that runs one connector instance. Tasks have their own threads.
 
 const port = present(parentPort, 'the port to the worker')
 const { className, connector, modules } = workerData as ConnectorThreadData
 const instance = (await connectorIn(modules, className)).create()
-/** The worker has made sure that the offsets are of the connector's kind. */
+/** The worker has already checked that the offsets match the connector's type. */
 const alterOffsets: RunnableConnector['alterOffsets'] = instance.alterOffsets
 const context: ConnectorContext = {
   connector,

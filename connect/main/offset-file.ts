@@ -17,18 +17,18 @@ import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
 const FORMAT = 'kafkette-connect-offsets'
 const VERSION = 1
-/** The first bytes of a serialised Java object. */
+/** The first bytes of a serialized Java object. */
 const JAVA_MAGIC = Buffer.from([0xac, 0xed, 0x00, 0x05])
 
 /**
- * The source offsets of a standalone worker in the file of `offset.storage.file.filename`, as JSON text:
- * `{"format":"kafkette-connect-offsets","version":1,"offsets":[{"connector","partition","offset"}]}`.
- * It is replaced as a whole at each write, so it is always either the old one or the new one. The file of a Java
- * worker, a serialised HashMap, is refused and left alone.
+ * Stores a standalone worker's source offsets in `offset.storage.file.filename`, as JSON:
+ * `{"format":"kafkette-connect-offsets","version":1,"offsets":[{"connector","partition","offset"}]}`
+ * Each write replaces the file atomically. A Java worker's file, which is a serialized HashMap, is
+ * rejected and left unchanged.
  */
 export class OffsetFile implements OffsetStore {
   readonly #given: string
-  /** The file itself, when the given path is a link to it. */
+  /** The path with symbolic links resolved. */
   #path: string
   readonly #offsets = new Map<string, SourceOffset>()
   #last: Promise<void> = Promise.resolve()
@@ -56,7 +56,7 @@ export class OffsetFile implements OffsetStore {
     return this.#offsets.get(sourceKey(connector, partition))?.offset ?? null
   }
 
-  /** Nobody else writes the file. */
+  /** No other process writes to the file. */
   refresh(): Promise<void> {
     return Promise.resolve()
   }
@@ -66,7 +66,7 @@ export class OffsetFile implements OffsetStore {
     return mine.map(({ partition }) => partition)
   }
 
-  /** One write after the other; each has everything that was given before it. */
+  /** Writes are serialized, and each includes all earlier ones. */
   write(offsets: readonly SourceOffset[]): Promise<void> {
     for (const offset of offsets) {
       const key = sourceKey(offset.connector, offset.partition)
@@ -157,13 +157,13 @@ async function replaceFile(from: string, to: string): Promise<void> {
   return rename(from, to)
 }
 
-/** Makes the rename durable. Not every file system lets a directory be synced. */
+/** Makes the rename durable. Some file systems cannot sync a directory. */
 async function syncDirectory(path: string): Promise<void> {
   try {
     const directory = await open(path, 'r')
     await directory.sync().finally(() => directory.close())
   } catch {
-    // The new file is in place; only a power cut right now could bring back the old one.
+    // The new file is in place; only an immediate power failure could bring back the old one.
   }
 }
 

@@ -9,19 +9,19 @@ import { voiceOf, type Tell } from '../common/worker-event.ts'
 const MODULES = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
 const NOT_LOADED = /\.(test|spec|config|d)\.[cm]?[jt]s$/
 const PACKAGE_NAME = /^(@[\w.-]+\/)?[\w][\w.-]*$/
-/** The conditions of `exports` in a package.json that hold here. */
+/** The package.json `exports` conditions that apply. */
 const CONDITIONS = new Set(['node', 'import', 'module-sync', 'default'])
 
-/** What `plugin.path` gave. */
 export interface LoadedPlugins {
   readonly plugins: readonly Plugin[]
-  /** URLs of the modules that they are in, for the threads of isolated tasks. */
+  /** The URLs of the modules that export the plugins, for loading them in threads. */
   readonly modules: readonly string[]
 }
 
 /**
- * Loads the plugins of a worker's `plugin.path`: files, packages by name or folder, and folders with several of them. Never
- * rejects: what cannot be loaded is told in one line, and connectors that need it say that they lack it.
+ * Loads the plugins on `plugin.path`, which may list files, package names, package directories and
+ * directories of plugins. Never rejects: a load failure is logged, and connectors that need the
+ * plugin fail later.
  */
 export async function loadPlugins(worker: Properties, tell: Tell): Promise<LoadedPlugins> {
   const voice = voiceOf(tell, null)
@@ -90,7 +90,7 @@ function noModules(entry: string): FoundFiles {
   return { files: [], problem: `${entry} has no JavaScript modules; jar files are not loaded` }
 }
 
-/** Where npm has installed a package, seen from the working directory. */
+/** Finds an installed npm package, searching upwards from the working directory. */
 function packageFolder(name: string): string | null {
   for (let at = resolve('.'); ; at = dirname(at)) {
     const folder = join(at, 'node_modules', name)
@@ -112,7 +112,7 @@ function packageFile(folder: string): FoundFiles {
   }
 }
 
-/** What `exports` has for the package itself, as Node resolves it for an import. */
+/** Resolves a package's main entry from `exports`, as Node does for an import. */
 function exportedFile(exports: unknown): string | null {
   if (typeof exports === 'string') return exports
   if (Array.isArray(exports)) return exportedFile(exports[0])

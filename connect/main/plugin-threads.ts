@@ -22,14 +22,11 @@ import { WatchedThread } from './watched-thread.ts'
 
 const SILENCE = 'task.shutdown.graceful.timeout.ms'
 
-/**
- * Runs each connector and each task in a thread of its own; a task with all that belongs to it: converters, transforms
- * and clients.
- */
+/** Runs each connector and task in its own thread, with its converters, transforms and clients. */
 export class PluginThreads implements PluginIsolation {
   readonly #modules: readonly string[]
 
-  /** `modules`: URLs of the modules that have the plugins which do not come with the worker. */
+  /** `modules` holds the URLs of the modules loaded from `plugin.path`. */
   constructor(modules: readonly string[] = []) {
     this.#modules = modules
   }
@@ -53,13 +50,13 @@ export class PluginThreads implements PluginIsolation {
   }
 }
 
-/** The worker's end of a task's thread. */
+/** The worker's proxy for a task thread. */
 class TaskThread {
   metrics: readonly Metric[] = []
   readonly #task: IsolatedTask
   readonly #modules: readonly string[]
   #thread: WatchedThread<ToThread, FromThread> | null = null
-  /** Of the group of a sink; null: it has left, or never was one. */
+  /** The member ID of a sink task's consumer, or null if it is not in a group. */
   #member: string | null = null
 
   constructor(task: IsolatedTask, modules: readonly string[]) {

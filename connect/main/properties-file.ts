@@ -5,14 +5,13 @@ import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 
-/** Kafka's words for `initial_state`. */
+/** The values of `initial_state`. */
 const INITIAL_STATES: Readonly<Record<string, TargetState>> = {
   RUNNING: 'STARTED',
   PAUSED: 'PAUSED',
   STOPPED: 'STOPPED',
 }
 
-/** What a connector's file says. */
 export interface ConnectorFile {
   readonly properties: Properties
   readonly target: TargetState
@@ -24,8 +23,8 @@ export function readPropertiesFile(path: string): Properties {
 }
 
 /**
- * Reads a connector's file in one of the forms that Kafka takes: a JSON object of settings, a JSON request as for the
- * REST API (`name`, `config`, `initial_state`), or properties. Throws `ConfigError` naming the file.
+ * Reads a connector config in any format that Kafka accepts: a JSON object, a JSON create request
+ * (`name`, `config`, `initial_state`) or properties. Throws `ConfigError` naming the file.
  */
 export function readConnectorFile(path: string): ConnectorFile {
   const text = textOf(path)

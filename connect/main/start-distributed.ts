@@ -16,41 +16,44 @@ import { createGroupStores } from '../store/group-stores.ts'
 import { PluginThreads } from './plugin-threads.ts'
 import { voiceOf, type WorkerEvent } from '../common/worker-event.ts'
 
-/** How far a worker came before it could not be started: first alone, then with the topics and members of its group. */
+/** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
 
 export interface StartDistributedOptions {
-  /** As in Kafka's connect-distributed.properties. */
+  /** The worker config, as in Kafka's connect-distributed.properties. */
   readonly workerProperties: Properties
   readonly ports: ClientPorts
-  /** Serves the REST API, by which workers are told what to run and speak to each other. */
+  /** Serves the REST API, for users and for other workers. */
   readonly rest: RestApi
-  /** Speaks to the REST API of other workers. */
+  /** Sends internal requests to the leader. */
   readonly client: InterWorkerClient
-  /** Connectors, converters and transforms besides the built-in ones. */
+  /** Connectors, converters and transforms in addition to the built-in ones. */
   readonly plugins?: readonly Plugin[]
   /** Initial level of the root logger, which filters `onEvent`. Default INFO. */
   readonly logLevel?: LogLevel
   readonly onEvent?: (event: WorkerEvent) => void
   /** Receives the events that are below their logger's level. */
   readonly onSuppressedEvent?: (event: WorkerEvent) => void
-  /** Default: the error and its causes, without places in the code. */
+  /** Formats failure traces. Default: the error and its causes, without stack frames. */
   readonly traceOf?: TraceOf
   readonly onPhase?: (phase: DistributedPhase) => void
 }
 
-/** A worker of a group at work. */
 export interface DistributedWorker {
   readonly herder: DistributedHerder
-  /** Of the REST API. */
+  /** The advertised REST URL. */
   readonly url: string
-  /** Leaves the group in order; others take over after `scheduled.rebalance.max.delay.ms`. Safe to call twice. */
+  /**
+   * Shuts down cleanly. Other workers take over after `scheduled.rebalance.max.delay.ms`. Safe to
+   * call twice.
+   */
   stop(): Promise<void>
 }
 
 /**
- * Starts a Connect worker that shares its work with the others of its `group.id`, Java workers too. Resolves when it is
- * a member and answers. Rejects with `ConfigError` or `ConnectError`, and nothing runs then.
+ * Starts a distributed worker, whose group may include Java workers. Resolves once it has joined
+ * and serves requests. On failure, stops the worker and rejects with `ConfigError` or
+ * `ConnectError`.
  */
 export async function startDistributed(
   options: StartDistributedOptions,
@@ -86,14 +89,14 @@ export async function startDistributed(
     isolation: new PluginThreads(loaded.modules),
   })
   const stop = async (): Promise<void> => {
-    // Requests that wait for the herder are answered by its end.
+    // Closing the server waits for queued requests, which only stopping the herder rejects.
     await Promise.all([rest.close(), herder.stop()])
     await stores.close()
   }
   try {
     await herder.connect()
     onPhase?.('group')
-    // It says that it is starting until it is a member.
+    // The health endpoint reports "starting" until the worker has joined.
     rest.serve(herder)
     await herder.start()
   } catch (error) {

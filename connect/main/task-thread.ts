@@ -29,7 +29,8 @@ import { ThreadOffsets } from './thread-offsets.ts'
 import { pluginsIn } from './thread-plugins.ts'
 import { PULSE_MS } from './watched-thread.ts'
 
-// The main file of a thread that runs one task of a Connect worker. Only here the runtime makes its ports itself.
+// The entry point of a thread that runs one task. Ports cannot cross threads, so it creates its
+// own.
 
 const port = present(parentPort, 'the port to the worker')
 const data = workerData as ThreadData
@@ -44,7 +45,7 @@ const checks: ExactlyOnceChecks = {
   beforeProducer: async () => void (await ask({ what: 'beforeProducer' })),
   afterProducer: async () => void (await ask({ what: 'afterProducer' })),
 }
-/** Wishes that the worker has not answered, by number. */
+/** Requests that await a response from the worker, by request number. */
 const wishes = new Map<
   number,
   { resolve: (offsets: readonly SourceOffset[]) => void; reject: (error: Error) => void }
@@ -116,7 +117,7 @@ async function create(): Promise<CreatedTask> {
   return created
 }
 
-/** The worker has to know whom to remove from the group when it ends this thread. */
+/** Reports the member ID, so that the worker can remove it from the group after terminating us. */
 function onClientEvent(kind: string, { member }: Readonly<Record<string, EventField>>): void {
   if (kind === 'client.group-joined') post({ kind: 'member', member: String(member) })
   if (kind === 'client.group-left') post({ kind: 'member', member: null })

@@ -19,7 +19,6 @@ export interface ConnectorThreadData {
   readonly modules: readonly string[]
 }
 
-/** What a connector is asked. */
 export type ConnectorCall =
   | { readonly kind: 'start' | 'validate'; readonly properties: Properties }
   | { readonly kind: 'taskConfigs'; readonly maxTasks: number }
@@ -30,7 +29,7 @@ export type ConnectorCall =
     }
   | { readonly kind: 'stop' }
 
-/** What it answers, by the call. */
+/** The result type of each call. */
 export interface ConnectorAnswers {
   readonly start: null
   readonly stop: null
@@ -59,7 +58,7 @@ interface Waiter {
   readonly reject: (error: Error) => void
 }
 
-/** A connector in a thread of its own, from its start to its stop. */
+/** The worker's proxy for a connector that runs in its own thread. */
 export class ThreadConnector implements RunnableConnector {
   readonly #data: ConnectorThreadData
   readonly #clock: Clock
@@ -123,14 +122,14 @@ export class ThreadConnector implements RunnableConnector {
       silenceMs: this.#silenceMs,
       onMessage: (message) => this.#onMessage(message, context),
       onLost: (error) => {
-        // Whoever starts it hears of it by that call.
+        // During startup, the rejected `start` call reports the error.
         if (!this.#isStarting) context?.raiseError(error)
         this.#refuseAll(error)
       },
     })
   }
 
-  /** Of a connector that is not started: its thread ends with the answer, or when none comes. */
+  /** Calls an unstarted connector in a temporary thread, which ends on response or timeout. */
   async #askOnce<Call extends ConnectorCall>(call: Call): Promise<ConnectorAnswers[Call['kind']]> {
     this.#begin(null)
     const what = `the '${call.kind}' method of connector ${this.#data.connector}`

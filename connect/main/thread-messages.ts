@@ -6,45 +6,41 @@ import type { SourceOffset } from '../store/offset-records.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { WorkerEvent } from '../common/worker-event.ts'
 
-/** What the thread of a task begins with. */
 export interface ThreadData {
   readonly id: TaskId
   readonly workerProperties: Properties
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
   readonly target: TargetState
-  /** URLs of modules with plugins, besides the built-in ones. */
+  /** The URLs of the modules loaded from `plugin.path`. */
   readonly modules: readonly string[]
-  /** Whether the worker is one of a group. */
   readonly isDistributed: boolean
   readonly hasChecks: boolean
 }
 
-/** From the worker to the thread. */
 export type ToThread =
   | { readonly kind: 'target'; readonly target: TargetState }
   | { readonly kind: 'stop' }
   | { readonly kind: 'answer'; readonly number: number; readonly offsets: readonly SourceOffset[] }
   | { readonly kind: 'refusal'; readonly number: number; readonly error: PlainError }
 
-/** What only the worker can do for a task. */
+/** An operation that the worker performs on behalf of a task thread. */
 export type Wish =
   | { readonly what: 'refresh' | 'beforeProducer' | 'afterProducer' }
   | { readonly what: 'write'; readonly offsets: readonly SourceOffset[] }
 
-/** From the thread to the worker. */
 export type FromThread =
   | { readonly kind: 'state'; readonly state: 'RUNNING' | 'PAUSED' }
   | { readonly kind: 'topic'; readonly topic: string }
   | { readonly kind: 'event'; readonly event: WorkerEvent }
-  /** The task's consumer is a member of its group now; null: it has left. */
+  /** The task's consumer has joined its group, or has left it if `member` is null. */
   | { readonly kind: 'member'; readonly member: string | null }
-  /** Sent again and again, as long as nothing blocks the thread. */
+  /** A heartbeat, which stops while the thread's event loop is blocked. */
   | { readonly kind: 'alive'; readonly metrics: readonly Metric[] }
   | { readonly kind: 'wish'; readonly number: number; readonly wish: Wish }
   | { readonly kind: 'over'; readonly error: PlainError | null }
 
-/** An error that goes from thread to thread; its class is a text. */
+/** An error that can be sent between threads. `name` holds its Java class name. */
 export interface PlainError {
   readonly name: string
   readonly message: string

@@ -3,7 +3,7 @@ import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
 import type { Wish } from './thread-messages.ts'
 
-/** The worker's offset store as a task in a thread sees it: the offsets of its connector, and what it wrote since. */
+/** A task thread's cache of its connector's offsets, which writes through to the worker's store. */
 export class ThreadOffsets implements OffsetStore {
   readonly #ask: (wish: Wish) => Promise<readonly SourceOffset[]>
   readonly #known = new Map<string, SourceOffset>()

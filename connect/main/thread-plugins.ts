@@ -4,8 +4,8 @@ import { pluginsOfModule } from '../plugins/plugin-check.ts'
 import { Plugins } from '../plugins/plugins.ts'
 
 /**
- * What the modules of `plugin.path` have, in a thread that is to run `className`. Throws `ConfigError` when the thread has
- * no such connector, though the worker has.
+ * Loads the `plugin.path` modules in a thread. Throws `ConfigError` if the connector `className` is
+ * neither among them nor built in.
  */
 export async function pluginsIn(
   modules: readonly string[],
@@ -16,7 +16,7 @@ export async function pluginsIn(
   return plugins
 }
 
-/** The connector alone. Throws `ConfigError` as above. */
+/** Like `loadThreadPlugins`, but returns only the connector. */
 export async function connectorIn(
   modules: readonly string[],
   className: string,
@@ -37,7 +37,7 @@ async function connectorAmong(
 ): Promise<ConnectorPlugin> {
   const own = new Plugins(plugins).lookUp(['source', 'sink'], className)
   if (own !== null) return own
-  // Only now: to load them is most of what it takes to start a thread.
+  // Loaded on demand, because the built-in plugins account for most of a thread's startup time.
   const { builtinPlugins } = await import('./builtin-plugins.ts')
   const builtin = new Plugins(builtinPlugins).lookUp(['source', 'sink'], className)
   if (builtin !== null) return builtin

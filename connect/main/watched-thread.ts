@@ -3,29 +3,29 @@ import { Worker } from 'node:worker_threads'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { ConnectError } from '../api/errors.ts'
 
-/** How often the worker looks whether a thread is alive; the thread says so as often. */
+/** The interval at which a thread sends heartbeats and the worker checks for them. */
 export const PULSE_MS = 500
-/** A thread may take this long to load its modules. */
+/** The time allowed for a thread to load its modules. */
 const START_MS = 60_000
 
 export interface WatchedThreadOptions<Received> {
-  /** Its main file in this folder, without the ending. */
+  /** The thread's entry point in this folder, without the extension. */
   readonly entry: 'task-thread' | 'connector-thread'
   readonly data: unknown
   readonly clock: Clock
-  /** How long it may show no sign of life once it has shown one. */
+  /** The longest allowed gap between messages, after the first one. */
   readonly silenceMs: number
   readonly onMessage: (message: Received) => void
-  /** It ended by itself, or will be ended because something blocks it. */
+  /** Called when the thread exits unexpectedly, or is about to be terminated for blocking. */
   readonly onLost: (error: Error) => void
 }
 
-/** A thread that runs somebody's plugin, of which nothing good is expected. */
+/** A thread that runs plugin code and is terminated if it blocks. */
 export class WatchedThread<Sent, Received> {
   readonly #options: WatchedThreadOptions<Received>
   readonly #thread: Worker
   #pulse: Timer | null = null
-  /** Looks in a row that found no sign of life. A machine that stands still makes no looks either. */
+  /** Counting checks instead of elapsed time avoids a false alarm when the machine is suspended. */
   #silentLooks = 0
   #limitMs = START_MS
   #isOver = false
@@ -41,7 +41,7 @@ export class WatchedThread<Sent, Received> {
     })
     this.#thread.on('error', (error) => this.#lose(`its thread died: ${error.message}`, error))
     this.#thread.on('exit', () => this.#lose('it ended its thread'))
-    // Whether it keeps the process alive is up to the clock of the pulse.
+    // Only the heartbeat timer decides whether the process stays alive.
     this.#thread.unref()
     this.#look()
   }
@@ -50,7 +50,7 @@ export class WatchedThread<Sent, Received> {
     this.#thread.postMessage(message)
   }
 
-  /** Whatever it does. Safe to call twice. */
+  /** Terminates the thread. Safe to call twice. */
   async end(): Promise<void> {
     this.#isOver = true
     if (this.#pulse !== null) this.#options.clock.cancel(this.#pulse)

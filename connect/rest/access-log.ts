@@ -2,7 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 
 const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
 
-/** The line that Kafka Connect's log has for an answered request: the extended NCSA format, and how many ms it took. */
+/**
+ * Formats a request log line as Kafka Connect does: extended NCSA format plus the latency in ms.
+ */
 export function accessLine(request: FastifyRequest, reply: FastifyReply, nowMs: number): string {
   const { method, url, ip, headers, raw } = request
   const asked = `"${method} ${url} HTTP/${raw.httpVersion}"`

@@ -5,8 +5,9 @@ import type { Listener } from '../config/listener-settings.ts'
 import type { RestAddress } from '../herder/rest-api.ts'
 
 /**
- * The address that other workers and users are told: of the listener for `rest.advertised.listener`, else of an http one
- * if there is one; host and port may be set. `listeners` have their real ports. Throws `ConfigError`.
+ * Returns the advertised address. It uses the listener for `rest.advertised.listener`, or else
+ * prefers HTTP; `rest.advertised.*` overrides the host and port. `listeners` must have their bound
+ * ports. Throws `ConfigError`.
  */
 export function advertisedAddress(config: Config, listeners: readonly Listener[]): RestAddress {
   const wanted = config.nullableString('rest.advertised.listener')?.toLowerCase() ?? null
@@ -23,7 +24,7 @@ export function advertisedAddress(config: Config, listeners: readonly Listener[]
   return { advertisedUrl: `${protocol}://${shown}:${port}/`, workerId: `${host}:${port}` }
 }
 
-/** An address of this machine, when the listener takes every one. */
+/** Replaces a wildcard host with one of this machine's addresses. */
 function hostOf(host: string): string {
   if (host !== '' && host !== '0.0.0.0' && host !== '::') return host
   const outside = Object.values(networkInterfaces())

@@ -14,7 +14,7 @@ const INTERNAL = [
   ['PUT', /^\/?connectors\/[^/]+\/fence\/?$/],
 ] as const
 
-/** Who may use the REST API: names and passwords of a properties file (Kafka's BasicAuthSecurityRestExtension). */
+/** Basic authentication against a properties file (Kafka's BasicAuthSecurityRestExtension). */
 export class BasicAuth {
   readonly #users: ReadonlyMap<string, Buffer>
 
@@ -23,8 +23,8 @@ export class BasicAuth {
   }
 
   /**
-   * Reads the login configuration that `KAFKA_OPTS` names as for the Java worker: the file of the entry `KafkaConnect`
-   * with its `PropertyFileLoginModule`. Throws `ConfigError`.
+   * Reads the JAAS config named in `KAFKA_OPTS`, as a Java worker does, and then the password file
+   * of the `PropertyFileLoginModule` in its `KafkaConnect` entry. Throws `ConfigError`.
    */
   static fromEnvironment(env: Readonly<Record<string, string | undefined>>): BasicAuth {
     const [, quoted, plain] = SYSTEM_PROPERTY.exec(env['KAFKA_OPTS'] ?? '') ?? []
@@ -45,7 +45,7 @@ export class BasicAuth {
     return new BasicAuth(parsePropertiesText(textOf(file)))
   }
 
-  /** Whether a request with this `Authorization` may pass. A file without users lets everybody in, as in Kafka. */
+  /** An empty password file allows every request, as in Kafka. */
   allows(method: string, path: string, authorization: string | null): boolean {
     if (INTERNAL.some(([verb, pattern]) => verb === method && pattern.test(path))) return true
     if (this.#users.size === 0) return true
@@ -59,7 +59,7 @@ export class BasicAuth {
   }
 }
 
-/** Of one length, so that comparing tells nothing. */
+/** Hashing gives all passwords the same length, which a constant-time comparison needs. */
 function digest(password: string): Buffer {
   return createHash('sha256').update(password).digest()
 }

@@ -19,7 +19,6 @@ export function taskReportJson(report: TaskReport): object {
   return { id: report.task, ...instanceJson(report) }
 }
 
-/** Without a trace there is no such field. */
 function instanceJson({ state, workerId, version, trace }: InstanceReport): object {
   const more = trace === null || trace === '' ? {} : { trace }
   return { state, worker_id: workerId, version, ...more }

@@ -9,7 +9,7 @@ const TOO_FAR = 'Cannot complete request because of a conflicting operation (e.g
 
 export interface ForwardedRequest {
   readonly method: Method
-  /** As it came, without the query. */
+  /** The original path, without the query. */
   readonly path: string
   readonly query: URLSearchParams
   readonly body: Buffer
@@ -17,8 +17,8 @@ export interface ForwardedRequest {
 }
 
 /**
- * Sends a request on to the worker that can carry it out. The first worker lets the second send it on once more
- * (`forward=true`), that one lets the third not (`forward=false`): after two hops something has changed under way.
+ * Forwards a request to the worker that can handle it. The first hop sets `forward=true` and the
+ * second `forward=false`. Needing a third hop means that the assignment has changed.
  */
 export async function forward(
   { url }: ForwardError,
@@ -42,7 +42,7 @@ export async function forward(
   return status === 201 ? { status, json, location: locationOf(json) } : { status, json }
 }
 
-/** Where the new connector is on this worker: the other has told its own address. */
+/** Builds a Location for this worker, because the other worker's header has its own address. */
 function locationOf(json: Buffer): string {
   const { name } = JSON.parse(json.toString()) as { readonly name: string }
   return connectorPath(name)

@@ -7,11 +7,11 @@ import { sendToWorker } from './worker-request.ts'
 const SIGNATURE_HEADER = 'x-connect-authorization'
 const ALGORITHM_HEADER = 'x-connect-request-signature-algorithm'
 
-/** Requests of a worker to the leader of its group over HTTP, as Java workers make them. */
+/** Sends internal requests to the leader over HTTP, in the same format as a Java worker. */
 export class HttpInterWorkerClient implements InterWorkerClient {
   readonly #worker: Properties
 
-  /** `worker`: its settings, of which those for TLS count when the leader wants it. */
+  /** `worker` supplies the TLS settings for an HTTPS leader. */
   constructor(worker: Properties) {
     this.#worker = worker
   }

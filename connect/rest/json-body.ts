@@ -8,7 +8,7 @@ const ENTITIES = 'org.apache.kafka.connect.runtime.rest.entities'
 const TEXT_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.String>'
 const ANY_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.Object>'
 
-/** A number as it was written: Kafka Connect keeps `1.50` as it is when it becomes a text. */
+/** A number's source text. Kafka Connect keeps `1.50` unchanged when it coerces it to a string. */
 class NumberText {
   readonly source: string
 
@@ -25,7 +25,6 @@ type Json =
   | readonly Json[]
   | { readonly [name: string]: Json }
 
-/** A request to create a connector. */
 export interface CreateRequest {
   readonly name: string | null
   readonly config: GivenProperties | null
@@ -33,8 +32,9 @@ export interface CreateRequest {
 }
 
 /**
- * The body of a request, read as Kafka Connect's JSON library does: numbers and booleans will do for a text, and what
- * does not fit is an error 500 in that library's words, without the place in the text.
+ * Parses a request body as Jackson does in Kafka Connect. Numbers and booleans are coerced to
+ * strings, and any other mismatch is a 500 with Jackson's message, minus the source location.
+ * Methods throw `RequestError`, and those that can return null do so for an empty or `null` body.
  */
 export class JsonBody {
   readonly #text: string
@@ -43,13 +43,11 @@ export class JsonBody {
     this.#text = text.replace(/^\uFEFF/, '')
   }
 
-  /** Null: there is no body, or it is `null`. Throws `RequestError`, as all methods here. */
   textMap(): GivenProperties | null {
     const json = this.#parse()
     return json === null ? null : textMapOf(json, '')
   }
 
-  /** Null as above. */
   createRequest(): CreateRequest | null {
     const json = this.#parse()
     if (json === null) return null
@@ -65,7 +63,7 @@ export class JsonBody {
     }
   }
 
-  /** Null as above; `offsets` null: they are missing. */
+  /** `offsets` is null if the field is missing. */
   offsets(): { readonly offsets: readonly GivenOffset[] | null } | null {
     const json = this.#parse()
     if (json === null) return null
@@ -106,13 +104,12 @@ export class JsonBody {
   }
 }
 
-/** What somebody sets; a null partition is refused by those who know what it is for. */
+/** An offset as submitted. The herder decides whether a null partition is valid. */
 export interface GivenOffset {
   readonly partition: SourceMap | null
   readonly offset: SourceMap | null
 }
 
-/** What the herder takes. */
 export function connectorOffsets(given: readonly GivenOffset[]): readonly ConnectorOffset[] {
   return given as readonly ConnectorOffset[]
 }
@@ -136,7 +133,7 @@ function offsetOf(json: Json, at: string): GivenOffset {
 function anyMapOf(json: Json, at: string): SourceMap | null {
   if (json === null) return null
   const entries = Object.entries(objectOf(json, 'java.util.LinkedHashMap', ANY_MAP, at))
-  // Nested values are refused later, by whoever writes them.
+  // Nested values are rejected later, when the offsets are altered.
   return Object.fromEntries(entries.map(([name, value]) => [name, plain(value)])) as SourceMap
 }
 

@@ -15,12 +15,12 @@ import { JsonBody } from './json-body.ts'
 import type { Method, RestAnswer, RestRoute } from './rest-route.ts'
 
 const JSON_TYPE = 'application/json'
-/** Stands for an answer without a type, which fastify would add. */
+/** A placeholder that stops Fastify from adding a content type. It is removed before sending. */
 const NO_TYPE = 'none/none'
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const satisfies readonly Method[]
-/** More than any sane config; a worker must not be filled by one request. */
+/** Far above any realistic config, but stops one request from exhausting the worker's memory. */
 const BODY_LIMIT = 32 * 1024 * 1024
-/** Of Jetty's filter, which Kafka Connect uses. */
+/** The defaults of Jetty's CORS filter, which Kafka Connect uses. */
 const CORS_METHODS = ['GET', 'POST', 'HEAD']
 const CORS_HEADERS = ['X-Requested-With', 'Content-Type', 'Accept', 'Origin']
 const CORS_MAX_AGE_S = 1800
@@ -29,25 +29,24 @@ export type RestApp = FastifyInstance
 
 export interface RestAppOptions {
   readonly routes: readonly RestRoute[]
-  /** Null until the worker can be asked: every path is unknown then. */
+  /** Null until the herder is ready; every path returns 404 until then. */
   readonly herder: () => Herder | null
   readonly requestTimeoutMs: number
-  /** Null: plain http. */
   readonly tls: TlsOptions | null
-  /** Of requests to other workers over https. */
+  /** The TLS options for requests forwarded over HTTPS. */
   readonly clientTls: () => SecureContextOptions
   readonly auth: BasicAuth | null
   readonly hosts: Pick<RequestGuard, 'bindHost' | 'allowedHosts'>
   readonly allowedOrigins: string
   readonly allowedMethods: string
   readonly headerRules: string
-  /** Told a line about each request that was answered. */
+  /** Receives the access log line of each response. */
   readonly onAnswered: (line: string) => void
   /** Called when the Origin and Host guard rejects a request. */
   readonly onRejected: (message: string) => void
 }
 
-/** The HTTP side of the REST API: routes, errors and headers as Kafka Connect has them. */
+/** Creates the HTTP application, with Kafka Connect's routes, error format and headers. */
 export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
   const { tls, auth, herder } = options
   const app = await createHttpServer({
@@ -91,7 +90,7 @@ function addGuard(app: RestApp, { hosts, allowedOrigins, onRejected }: RestAppOp
   })
 }
 
-/** All methods of a path; those that it does not have are refused by name. */
+/** Registers the routes of a path, plus OPTIONS and a 405 for the other methods. */
 function addPath(app: RestApp, path: string, options: RestAppOptions): void {
   const routes = options.routes.filter((route) => route.path === path)
   for (const route of routes) {
@@ -161,7 +160,7 @@ async function answer(
   return body === undefined ? reply.send() : sendJson(reply, jsonOf(body))
 }
 
-/** Rejects with `RequestError` 500 that tells what the worker is at, when it takes too long. */
+/** On timeout, rejects with a 500 `RequestError` that describes the herder's current stage. */
 async function inTime<T>(work: Promise<T>, herder: Herder, timeoutMs: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
@@ -179,7 +178,7 @@ async function inTime<T>(work: Promise<T>, herder: Herder, timeoutMs: number): P
 }
 
 function sendError(reply: FastifyReply, error: unknown): FastifyReply {
-  // Fastify's own errors, such as for a body that is too long, bring their status.
+  // Fastify's own errors, such as for an oversized body, carry their status code.
   const given =
     error instanceof RequestError ? error.status : (error as { statusCode?: number }).statusCode
   const status = given ?? 500
@@ -189,7 +188,7 @@ function sendError(reply: FastifyReply, error: unknown): FastifyReply {
   )
 }
 
-/** As bytes: to a text fastify would add its charset, which Kafka Connect does not name. */
+/** Sends a buffer, because Fastify adds a charset for strings and Kafka Connect sends none. */
 function sendJson(reply: FastifyReply, json: string | Buffer): FastifyReply {
   return reply.type(JSON_TYPE).send(Buffer.from(json))
 }
@@ -201,7 +200,7 @@ const REASONS: Readonly<Record<number, string>> = {
   415: 'Unsupported Media Type',
 }
 
-/** What the HTTP layer itself refuses; Kafka Connect names no type of content here. */
+/** Sends an error from the HTTP layer itself, for which Kafka Connect sets no content type. */
 function sendBare(reply: FastifyReply, status: number): FastifyReply {
   const message = `HTTP ${status} ${REASONS[status] ?? ''}`
   const bytes = Buffer.from(JSON.stringify({ error_code: status, message }))

@@ -25,11 +25,11 @@ const REQUEST_TIMEOUT_MS = 90_000
 const LOGGER = 'org.apache.kafka.connect.runtime.rest.RestServer'
 
 export interface RestServerOptions {
-  /** Default: that of the process. It may name the users (`KAFKA_OPTS`). */
+  /** The environment in which `KAFKA_OPTS` is looked up. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>
   /** Default: 90 s, as in Kafka Connect. */
   readonly requestTimeoutMs?: number
-  /** Whether listeners and their connections let the process end. Default false. */
+  /** Whether the process may exit while listeners and connections are open. Default: false. */
   readonly unref?: boolean
   /** Enables the Host check, with these extra names. Default: any Host is served, as in Kafka. */
   readonly allowedHosts?: readonly string[]
@@ -76,12 +76,12 @@ export class RestServer implements RestApi {
     this.#herder = herder
   }
 
-  /** Requests under way are answered first. */
+  /** Waits for in-flight requests to complete. */
   async close(): Promise<void> {
     await Promise.all(this.#apps.splice(0).map((app) => app.close()))
   }
 
-  /** Resolves to the listener with its real port. */
+  /** Resolves to the listener with its bound port. */
   async #open(
     worker: WorkerConfig,
     setting: 'listeners' | 'admin.listeners',
@@ -128,7 +128,7 @@ export class RestServer implements RestApi {
       tls: protocol === 'https' ? serverTls(properties, `${setting}.https.`) : null,
       clientTls: () => clientTls(properties),
       auth: hasUsers ? BasicAuth.fromEnvironment(env) : null,
-      // Neither is for the admin listeners, as in Kafka Connect.
+      // As in Kafka Connect, CORS and custom headers do not apply to admin listeners.
       allowedOrigins: isMain ? config.string('access.control.allow.origin') : '',
       allowedMethods: config.string('access.control.allow.methods'),
       headerRules: isMain ? config.string('response.http.headers.config') : '',
@@ -138,7 +138,7 @@ export class RestServer implements RestApi {
   }
 }
 
-/** Without a host on all addresses, also where there is no IPv6. */
+/** An empty host binds all interfaces, falling back to IPv4 if IPv6 is unavailable. */
 async function listenOn(app: RestApp, host: string, port: number): Promise<void> {
   if (host !== '') {
     await app.listen({ port, host })

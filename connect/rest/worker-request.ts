@@ -3,18 +3,14 @@ import type { SecureContextOptions } from 'node:tls'
 import { messageOf } from '../../src/base/errors.ts'
 import { RequestError } from '../api/errors.ts'
 
-/** As long as the request that waits for it. */
+/** Matches the default timeout of the REST request that is waiting for this one. */
 const TIMEOUT_MS = 90_000
 
-/** A request from one worker to another. */
 export interface WorkerRequest {
   readonly method: string
-  /** With path and query. */
   readonly url: string
-  /** JSON; null: none. */
   readonly body: Buffer | null
   readonly headers?: Readonly<Record<string, string>>
-  /** For `https` only. */
   readonly tls?: SecureContextOptions | null
 }
 
@@ -24,8 +20,8 @@ export interface WorkerResponse {
 }
 
 /**
- * Sends a request to another worker. Rejects with `RequestError`: with status and message of an error that the other has
- * answered, and 500 when it cannot be reached.
+ * Sends a request to another worker. Rejects with a `RequestError` that has the status and message
+ * of an error response, or status 500 if the worker is unreachable.
  */
 export async function sendToWorker(request: WorkerRequest): Promise<WorkerResponse> {
   let response: WorkerResponse
@@ -48,7 +44,7 @@ function send({ method, url, body, headers, tls }: WorkerRequest): Promise<Worke
   const options: RequestOptions & SecureContextOptions = {
     method,
     timeout: TIMEOUT_MS,
-    // A connection of its own: another worker may be gone at any time.
+    // Do not pool connections, because the other worker may stop at any time.
     agent: false,
     headers: {
       accept: 'application/json',
@@ -70,7 +66,7 @@ function send({ method, url, body, headers, tls }: WorkerRequest): Promise<Worke
         resolve({ status: response.statusCode ?? 0, body: Buffer.concat(parts) })
       })
     }
-    // To import them would load Node's fetch too, 12 MiB of every worker.
+    // Importing these modules would also load Node's fetch, which costs each worker 12 MiB.
     const { request } = process.getBuiltinModule(
       url.startsWith('https:') ? 'node:https' : 'node:http',
     )
@@ -81,7 +77,7 @@ function send({ method, url, body, headers, tls }: WorkerRequest): Promise<Worke
   })
 }
 
-/** Of Kafka Connect's error object; else the text itself. */
+/** Returns the message of a Kafka Connect error object, or else the raw body. */
 function errorMessage(body: Buffer): string {
   const text = body.toString()
   try {

@@ -17,7 +17,7 @@ import type { WorkerConfig } from '../config/worker-config.ts'
 
 type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
-/** What every task of a connector has of its own: converters and transforms. */
+/** The converters and transforms of a task. Tasks do not share instances. */
 export interface ConnectorParts {
   readonly keyConverter: Named<Converter>
   readonly valueConverter: Named<Converter>
@@ -25,7 +25,7 @@ export interface ConnectorParts {
   readonly transforms: readonly Named<Transform>[]
 }
 
-/** Makes the converters (the connector's, else the worker's) and transforms of one task. Throws `ConfigError`. */
+/** Creates a task's converters and transforms. Throws `ConfigError`. */
 export function parts(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -42,7 +42,7 @@ export function parts(
   }
 }
 
-/** Finds and makes the worker's own converters, so that a wrong name or version stops the worker before anything runs. */
+/** Instantiates the default converters, so that a bad class or version fails worker startup. */
 export function checkConverters(worker: WorkerConfig, plugins: Plugins): void {
   converterOf(worker, {}, plugins, 'key.converter')
   converterOf(worker, {}, plugins, 'value.converter')
@@ -80,7 +80,7 @@ function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetti
   if (problem !== null) throw new ConfigError(`${name}.plugin.version: ${problem}`)
 }
 
-/** A connector that names a converter gets none of the worker's settings for it. */
+/** A connector that sets its own converter inherits none of the worker's settings for it. */
 function chosen(
   worker: WorkerConfig,
   connector: Properties,
@@ -149,7 +149,7 @@ function isTrue(text: string | undefined, settingName: string): boolean {
   throw new ConfigError(`${settingName} is "${text ?? ''}", expected true or false`)
 }
 
-/** Changes the records for which a predicate says `wanted`, and leaves the others as they are (KIP-585). */
+/** Applies a transform only to the records for which the predicate returns `wanted` (KIP-585). */
 class PredicatedTransform implements Transform {
   readonly #transform: Transform
   readonly #predicate: Predicate
@@ -171,7 +171,7 @@ class PredicatedTransform implements Transform {
   }
 }
 
-/** A wrong setting inside a part is named with the part. */
+/** Prefixes a `ConfigError` with the name of the plugin being created. */
 function named<T>(name: string, make: () => T): T {
   try {
     return make()

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 
-/** When the settings of connectors expire, because a value that a config provider gave does. */
+/** Timers for connector configs whose config provider values have a TTL. */
 export class Expiries {
   readonly #clock: Clock
   readonly #onExpired: (connector: string) => void
@@ -11,7 +11,7 @@ export class Expiries {
     this.#onExpired = onExpired
   }
 
-  /** Takes the place of what was set before. */
+  /** Replaces the connector's existing timer. */
   set(connector: string, ttlMs: number): void {
     this.cancel(connector)
     const timer = this.#clock.after(ttlMs, 'connect.reload', () => {

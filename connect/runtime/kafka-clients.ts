@@ -6,7 +6,7 @@ import {
   type Properties,
 } from '../../src/client/index.ts'
 
-/** What a source task needs of a producer; the transactions are for exactly-once sources. */
+/** The producer methods that the runtime uses. Transactions are for exactly-once sources. */
 export type ConnectProducer = Pick<
   Producer,
   | 'produce'
@@ -18,7 +18,6 @@ export type ConnectProducer = Pick<
   | 'abortTransaction'
 >
 
-/** What a sink task needs of a consumer. */
 export type ConnectConsumer = Pick<
   Consumer,
   | 'subscribe'
@@ -34,7 +33,6 @@ export type ConnectConsumer = Pick<
   | 'unknownProperties'
 >
 
-/** What the runtime needs of an admin client. */
 export type ConnectAdmin = Pick<Admin, 'createTopics' | 'describeTopics' | 'close'> & {
   readonly groups: Pick<
     Admin['groups'],
@@ -43,17 +41,16 @@ export type ConnectAdmin = Pick<Admin, 'createTopics' | 'describeTopics' | 'clos
   readonly transactions: Pick<Admin['transactions'], 'forceTerminate'>
 }
 
-/** The runtime's way to Kafka: a port of its own, so that tests can run tasks without brokers. */
+/** Creates the runtime's Kafka clients. Tests replace it to run tasks without brokers. */
 export interface KafkaClients {
-  /** Throws `ConfigError`. It warns of what it waits for. */
+  /** `warn` receives metadata problems that delay sends. Throws `ConfigError`. */
   producer(properties: Properties, warn?: (message: string) => void): ConnectProducer
   consumer(properties: Properties): ConnectConsumer
   admin(properties: Properties): ConnectAdmin
-  /** The id of the cluster, if it has one; rejects when no broker answers. */
+  /** Resolves to null if the cluster has no ID. Rejects if no broker responds. */
   clusterId(properties: Properties): Promise<string | null>
 }
 
-/** The real clients. */
 export function kafkaClients(ports: ClientPorts): KafkaClients {
   return {
     producer: (properties, warn) =>
@@ -71,7 +68,7 @@ export function kafkaClients(ports: ClientPorts): KafkaClients {
   }
 }
 
-/** With the warning of Kafka's clients about topics that are missing; once, until something else is missing. */
+/** Adds the Java client's warning about missing topics, repeated only when the topics change. */
 function warningPorts(ports: ClientPorts, warn: (message: string) => void): ClientPorts {
   let last: unknown = null
   return {

@@ -19,7 +19,7 @@ export interface ManagedTaskOptions {
   readonly onState: (state: RunState, trace: string | null) => void
 }
 
-/** One task of a worker from its start to its end, whatever becomes of it; it tells nothing once it was given up. */
+/** Tracks a task from creation to shutdown. A cancelled task emits no events or state changes. */
 export class ManagedTask {
   readonly id: TaskId
   readonly life: TaskLife
@@ -40,12 +40,11 @@ export class ManagedTask {
     return this.#state
   }
 
-  /** None before it was made. */
   metrics(): readonly Metric[] {
     return this.#created?.metrics.all() ?? []
   }
 
-  /** Whoever is told of events while the task is not given up. */
+  /** Forwards events until the task is cancelled. */
   readonly tell: Tell = (event) => {
     if (!this.life.isCancelled) this.#options.tell(event)
   }
@@ -57,13 +56,13 @@ export class ManagedTask {
     this.#options.onState(state, trace)
   }
 
-  /** Asks it to end; returns at once. */
+  /** Signals the task to stop, without waiting. */
   stop(): void {
     this.#isAsked = true
     this.life.stop()
   }
 
-  /** Resolves when it is over, or was given up after `timeoutMs`. */
+  /** Waits for the task to stop, and cancels it after `timeoutMs`. */
   async stopped(timeoutMs: number): Promise<void> {
     const { clock, tell } = this.#options
     if (await settlesWithin(clock, timeoutMs, this.#over)) return

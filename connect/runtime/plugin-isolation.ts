@@ -20,11 +20,10 @@ import type { CreatedTask, TaskFactoryOptions } from './task-parts.ts'
 
 const SETTING = 'task.isolation'
 
-/** What it takes to run a task somewhere else. */
 export interface IsolatedTask {
   readonly id: TaskId
   readonly worker: WorkerConfig
-  /** With the values of config providers. */
+  /** Config provider references are already resolved. */
   readonly connectorProperties: Properties
   readonly taskProperties: Properties
   readonly offsets: OffsetStore
@@ -35,21 +34,20 @@ export interface IsolatedTask {
   readonly tell: Tell
   readonly onState: TaskOptions['onState']
   readonly onTopicUsed: TaskOptions['onTopicUsed']
-  /** Lets the task's consumer leave its group when it cannot do so itself. Never rejects. */
+  /** Removes the task's consumer from its group when it cannot leave by itself. Never rejects. */
   readonly removeMember: (member: string) => Promise<void>
 }
 
-/** A connector as its worker needs it. */
 export interface RunnableConnector extends Pick<
   SourceConnector,
   'start' | 'taskConfigs' | 'stop' | 'validate'
 > {
-  /** The offsets are of its own kind. */
+  /** The offsets match the connector's type. */
   alterOffsets?(
     properties: Properties,
     offsets: readonly (AlteredSourceOffset | AlteredSinkOffset)[],
   ): boolean | Promise<boolean>
-  /** Ends it, whatever it does; only for one that can be ended so. */
+  /** Terminates the connector forcibly. Only isolated connectors support this. */
   end?(): void
 }
 
@@ -63,7 +61,7 @@ export interface PluginIsolation {
   ): RunnableConnector
 }
 
-/** A connector that is asked something without being started. */
+/** Creates a connector instance for `validate` or `alterOffsets`, which need no `start`. */
 export function unstartedConnector(
   options: Pick<TaskFactoryOptions, 'worker' | 'isolation' | 'clock'>,
   plugin: ConnectorPlugin,
@@ -72,12 +70,12 @@ export function unstartedConnector(
   const { worker, isolation, clock } = options
   const wanted = properties[SETTING]?.trim() ?? worker.config.string(SETTING)
   const name = properties.name ?? ''
-  // Another value is refused when the connector starts.
+  // An invalid value is rejected when the connector starts.
   if (wanted !== 'thread' || isolation === undefined) return plugin.create()
   return isolation.createConnector({ name, plugin }, worker, clock)
 }
 
-/** What runs a connector and its tasks; null: the worker's own event loop. Throws `ConfigError`. */
+/** Returns null if the connector runs on the worker's event loop. Throws `ConfigError`. */
 export function isolationOf(
   { worker, isolation }: Pick<TaskFactoryOptions, 'worker' | 'isolation'>,
   connector: Properties,

@@ -9,16 +9,16 @@ import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { RunnableConnector } from './plugin-isolation.ts'
 import { limited, settlesWithin } from './waiting.ts'
 
-/** A connector may take this long to stop (Kafka's fixed limit). */
+/** Kafka's fixed timeout for stopping a connector. */
 const STOP_MS = 5000
-/** And this long to answer: whoever asks through the REST API has given up by then. */
+/** The timeout for other connector calls. A REST request has timed out by then. */
 export const ANSWER_MS = 90_000
 /** Most sinks generate `tasks.max` task configs, so a huge value would exhaust the heap. */
 const MAX_TASKS = 10_000
 
 export interface RunningConnectorOptions {
   readonly name: string
-  /** Its settings, checked, with the present values of what they refer to. Asked for at each start. */
+  /** Returns the validated config with current config provider values. Called at every start. */
   readonly configure: () => Promise<ConnectorConfig>
   /** Throws `ConfigError`. */
   readonly create: (config: ConnectorConfig) => RunnableConnector
@@ -30,18 +30,17 @@ export interface RunningConnectorOptions {
 }
 
 /**
- * One connector at work: it splits its source or sink into tasks. Paused or stopped, it is stopped itself, and
- * started again later; one that has failed can only be stopped (Java's WorkerConnector).
+ * Manages a connector instance (Java's WorkerConnector). Pausing stops the instance, and resuming
+ * starts it again. A failed connector can only be stopped.
  */
 export class RunningConnector {
   readonly #options: RunningConnectorOptions
   #config: ConnectorConfig | null = null
   #connector: RunnableConnector | null = null
-  /** Null: it was never started. */
   #state: RunState | null = null
-  /** Nobody waits for it any more: it tells nothing. */
+  /** Set when stopping timed out. No further state changes are reported. */
   #isAbandoned = false
-  /** Changes come one after the other. */
+  /** Serializes state transitions. */
   #last: Promise<void> = Promise.resolve()
 
   constructor(options: RunningConnectorOptions) {
@@ -52,17 +51,16 @@ export class RunningConnector {
     return this.#state ?? 'UNASSIGNED'
   }
 
-  /** Null before the first start. */
   get config(): ConnectorConfig | null {
     return this.#config
   }
 
-  /** Rejects with `ConfigError` or `ConnectError` when it cannot be started; it is FAILED then. */
+  /** If the start fails, marks the connector FAILED and rejects. */
   moveTo(target: TargetState): Promise<void> {
     return this.#next('start', () => this.#moveTo(target))
   }
 
-  /** With fresh settings, if it runs. */
+  /** Restarts a running connector with a freshly resolved config. */
   restart(): Promise<void> {
     return this.#next('start', async () => {
       if (this.#state !== 'RUNNING') return
@@ -93,7 +91,7 @@ export class RunningConnector {
     return configs
   }
 
-  /** For good. A connector that does not return in time is left alone. */
+  /** Shuts the connector down permanently, and abandons it if `stop` times out. */
   async stop(): Promise<void> {
     const { clock, voice } = this.#options
     const stopping = this.#last.then(() => this.#halt())
@@ -144,7 +142,7 @@ export class RunningConnector {
         cause: error,
       })
     }
-    // It may have raised an error while it started.
+    // The connector may have raised an error during `start`.
     if (this.state !== 'FAILED') this.#enter('RUNNING')
   }
 
@@ -173,7 +171,7 @@ export class RunningConnector {
   }
 }
 
-/** Kafka's sentence about a connector with more tasks than `tasks.max`; null when it has not. */
+/** Returns Kafka's message if the task count exceeds `tasks.max`, or else null. */
 export function tooManyTasks(name: string, tasks: number, maxTasks: number): string | null {
   if (tasks <= maxTasks) return null
   return `The connector ${name} has generated ${tasks} tasks, which is greater than ${maxTasks}, the maximum number of tasks it is configured to create.`

@@ -1,6 +1,6 @@
 import { isError, messageOf } from '../../src/base/errors.ts'
 
-/** Kafka's names of the steps that a record goes through. */
+/** Kafka's names for the stages of record processing. */
 export type StageName =
   | 'TRANSFORMATION'
   | 'KEY_CONVERTER'
@@ -9,19 +9,18 @@ export type StageName =
   | 'KAFKA_PRODUCE'
   | 'TASK_PUT'
 
-/** One step; it changes `work`, or drops it by returning false. */
+/** A processing stage. It modifies `work`, or returns false to drop the record. */
 export interface Stage<Work> {
   readonly name: StageName
-  /** Class that does the work, for messages. */
+  /** The plugin's class, for error reports. */
   readonly className: string
   apply(work: Work): boolean
 }
 
-/** A step that threw. */
 export class StageFailure {
   readonly stage: Pick<Stage<unknown>, 'name' | 'className'>
   readonly error: Error
-  /** Goes on from the failed step; what was done before is not done again. */
+  /** Resumes at the failed stage, without repeating earlier ones. */
   readonly retry: () => boolean | StageFailure
 
   constructor(stage: StageFailure['stage'], thrown: unknown, retry: StageFailure['retry']) {
@@ -31,7 +30,7 @@ export class StageFailure {
   }
 }
 
-/** Runs the steps in order: true when all were done, false when one dropped the record. */
+/** Runs the stages in order. Returns false if one of them dropped the record. */
 export function runStages<Work>(
   stages: readonly Stage<Work>[],
   work: Work,

@@ -5,7 +5,7 @@ import { createSourceTask } from './source/source-factory.ts'
 import type { TaskOptions } from './task-options.ts'
 import type { CreatedTask, NewTask, TaskFactoryOptions } from './task-parts.ts'
 
-/** Makes a task with its converters, transforms and clients. Throws `ConfigError`. */
+/** Creates a task with its converters, transforms and clients. Throws `ConfigError`. */
 export function createTask(shared: TaskFactoryOptions, made: NewTask): CreatedTask {
   const { worker, plugins, clock, random, tell } = shared
   const { config, properties, id, life, onState, onTopicUsed } = made

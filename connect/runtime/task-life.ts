@@ -1,6 +1,6 @@
 import type { TargetState } from '../common/run-state.ts'
 
-/** What a worker wants of one of its tasks: to run, to wait, to end, or to be given up. */
+/** Carries the worker's pause, resume, stop and cancel signals to a task. */
 export class TaskLife {
   readonly #stop = new AbortController()
   readonly #cancel = new AbortController()
@@ -11,12 +11,12 @@ export class TaskLife {
     this.#isPaused = target === 'PAUSED'
   }
 
-  /** Aborted when the task is to end. */
+  /** Aborted when the task must stop. */
   get signal(): AbortSignal {
     return this.#stop.signal
   }
 
-  /** Aborted when nobody waits for the task any more. */
+  /** Aborted when the graceful shutdown timeout has expired. */
   get cancelSignal(): AbortSignal {
     return this.#cancel.signal
   }
@@ -25,7 +25,7 @@ export class TaskLife {
     return this.#stop.signal.aborted
   }
 
-  /** It must tell and write nothing: another worker may have begun the same task. */
+  /** A cancelled task must not report or write anything: another worker may be running it. */
   get isCancelled(): boolean {
     return this.#cancel.signal.aborted
   }
@@ -34,12 +34,11 @@ export class TaskLife {
     return this.#isPaused
   }
 
-  /** Called after every change. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
-  /** STOPPED changes nothing: whoever stops a connector takes its tasks away. */
+  /** STOPPED is ignored, because stopping a connector removes its tasks. */
   setTarget(target: TargetState): void {
     if (this.isStopping || target === 'STOPPED') return
     this.#isPaused = target === 'PAUSED'
@@ -58,7 +57,7 @@ export class TaskLife {
     this.stop()
   }
 
-  /** Waits while the task is paused. False when it is to end. */
+  /** Waits while the task is paused. Returns false if it must stop. */
   async whenWanted(): Promise<boolean> {
     while (this.#isPaused && !this.isStopping) {
       await new Promise<void>((resolve) => {

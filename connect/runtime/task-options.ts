@@ -7,24 +7,23 @@ import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
 import type { ErrorSettings } from './errors/error-operator.ts'
 import type { TaskLife } from './task-life.ts'
 
-/** A part of a plugin with its Java name, for messages. */
+/** A plugin instance with its Java class name, for error reports. */
 export interface Named<T> {
   readonly className: string
   readonly it: T
 }
 
-/** What source and sink tasks need alike. */
 export interface TaskOptions {
   readonly id: TaskId
   readonly className: string
-  /** Handed to the task at start. */
+  /** The task config, which is passed to `start`. */
   readonly properties: Properties
   readonly keyConverter: Named<Converter>
   readonly valueConverter: Named<Converter>
   readonly headerConverter: Named<HeaderConverter>
   readonly transforms: readonly Named<Transform>[]
   readonly errors: ErrorSettings
-  /** Of a sink that has one. */
+  /** Set only for a sink with a dead letter queue. */
   readonly deadLetters: DeadLetterQueue | null
   /** `offset.flush.interval.ms` */
   readonly commitIntervalMs: number
@@ -34,14 +33,13 @@ export interface TaskOptions {
   readonly random: Random
   readonly voice: Voice
   readonly life: TaskLife
-  /** RUNNING once the task has started, and when it was paused before. */
+  /** Called when the task starts, pauses or resumes. */
   readonly onState: (state: 'RUNNING' | 'PAUSED') => void
-  /** A record went to or came from this topic; told again and again. */
+  /** Called, repeatedly, for each topic that the task reads or writes. */
   readonly onTopicUsed: (topic: string) => void
 }
 
-/** A task at work; its `TaskLife` tells it what to do. */
 export interface RunningTask {
-  /** Resolves when everything is over; rejects with the reason when the task failed. */
+  /** Resolves when the task has shut down, and rejects if it failed. */
   run(): Promise<void>
 }

@@ -21,7 +21,7 @@ import type { TaskLife } from './task-life.ts'
 import type { RunningTask, TaskOptions } from './task-options.ts'
 import type { GroupOffsets } from './offsets/offset-place.ts'
 
-/** What the tasks of a worker share. */
+/** The dependencies that all tasks of a worker share. */
 export interface TaskFactoryOptions {
   readonly worker: WorkerConfig
   readonly plugins: Plugins
@@ -31,9 +31,9 @@ export interface TaskFactoryOptions {
   readonly random: Random
   readonly tell: Tell
   readonly traceOf: TraceOf
-  /** Of a distributed worker. */
+  /** Set only in distributed mode. */
   readonly group?: GroupOffsets
-  /** For tasks with `task.isolation=thread`; left out: there are no threads here. */
+  /** Implements `task.isolation=thread`. If omitted, that value is rejected. */
   readonly isolation?: PluginIsolation
 }
 
@@ -49,11 +49,9 @@ export interface NewTask {
 
 export interface CreatedTask {
   readonly running: RunningTask
-  /** How it is doing; it is told the task's states. */
   readonly metrics: { enter(state: RunState): void; all(): readonly Metric[] }
 }
 
-/** `metrics.sample.window.ms` and `metrics.num.samples` */
 export function samplingOf({ config }: WorkerConfig): Sampling {
   return {
     windowMs: config.long('metrics.sample.window.ms'),
@@ -61,7 +59,7 @@ export function samplingOf({ config }: WorkerConfig): Sampling {
   }
 }
 
-/** With the log, if `errors.log.enable`, and what else is to know of errors. */
+/** Creates an operator that reports to `others`, and to the log if `errors.log.enable` is set. */
 export function operatorOf(
   options: Omit<TaskOptions, 'deadLetters'>,
   metrics: TaskMetrics,

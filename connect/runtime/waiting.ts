@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import { ConnectError } from '../api/errors.ts'
 
-/** Waits for `ms`, but ends at once when the signal is aborted. Never rejects. */
+/** Waits for `ms`, or until the signal is aborted. Never rejects. */
 export function sleep(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve()
@@ -23,14 +23,14 @@ export function aborted(signal: AbortSignal): Promise<void> {
   })
 }
 
-/** Lets everything else that is due run first. */
+/** Yields to the event loop. */
 export function turn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     clock.after(0, 'connect.turn', resolve)
   })
 }
 
-/** True when `promise` was settled, well or not, within `ms`. */
+/** Resolves to whether `promise` was fulfilled or rejected within `ms`. */
 export function settlesWithin(
   clock: Clock,
   ms: number,
@@ -46,7 +46,7 @@ export function settlesWithin(
   })
 }
 
-/** Rejects with `ConnectError` when `promise` is not settled within `ms`; what it does goes on. */
+/** Rejects with `ConnectError` after `ms`. The underlying operation is not cancelled. */
 export async function limited<T>(
   clock: Clock,
   ms: number,

@@ -22,14 +22,13 @@ import { createTask } from './task-factory.ts'
 import { isolationOf } from './plugin-isolation.ts'
 import type { CreatedTask, TaskFactoryOptions } from './task-parts.ts'
 
-/** What a worker tells its herder. */
 export interface WorkerListener {
-  /** `trace`: why it is FAILED, else null. */
+  /** `trace` is null unless the state is FAILED. */
   onConnector(name: string, state: RunState, trace: string | null): void
   onTask(id: TaskId, state: RunState, trace: string | null): void
-  /** A record went to or came from this topic; told again and again, unless `topic.tracking.enable` is false. */
+  /** Called repeatedly for each topic that a task uses, if `topic.tracking.enable` is set. */
   onTopicUsed(topic: string, id: TaskId): void
-  /** The connector wants to make its task configs anew. */
+  /** Called when the connector's task configs must be regenerated. */
   onReconfiguration(name: string): void
 }
 
@@ -37,20 +36,20 @@ export type WorkerOptions = TaskFactoryOptions
 
 export interface TaskStart {
   readonly id: TaskId
-  /** Of the connector, as the user wrote them. */
+  /** The connector config, with config provider references unresolved. */
   readonly connectorProperties: Properties
-  /** Of this task, as the connector made them. */
+  /** The task config that the connector generated. */
   readonly taskProperties: Properties
   readonly target: TargetState
-  /** How many tasks the connector has; more than `tasks.max` do not start. */
+  /** The connector's task count. The task fails if it exceeds an enforced `tasks.max`. */
   readonly taskCount: number
-  /** For a source of an exactly-once worker. */
+  /** Set for source tasks when exactly-once support is enabled. */
   readonly checks?: ExactlyOnceChecks
 }
 
 interface ConnectorEntry {
   readonly running: RunningConnector
-  /** As the user wrote them. */
+  /** Config provider references are unresolved. */
   readonly properties: Properties
 }
 
@@ -60,8 +59,8 @@ interface TaskEntry {
 }
 
 /**
- * Runs connectors and tasks as its herder tells it; which of them, and where, is not its business (Java's Worker).
- * What becomes of them is told to the listener. A task that fails stays failed; the others go on.
+ * Runs the connectors and tasks that the herder assigns, and reports their state changes to the
+ * listener (Java's Worker). A failed task stays failed and does not affect the others.
  */
 export class Worker {
   readonly #options: WorkerOptions
@@ -73,7 +72,7 @@ export class Worker {
   readonly #tasks = new Map<string, TaskEntry>()
   readonly #expiries: Expiries
 
-  /** Throws `ConfigError` when `config.providers` cannot be used. */
+  /** Throws `ConfigError` if `config.providers` is invalid. */
   constructor(options: WorkerOptions, listener: WorkerListener) {
     this.#options = options
     this.#listener = listener
@@ -86,17 +85,17 @@ export class Worker {
     return [...this.#connectors.keys()]
   }
 
-  /** Those that were started and not stopped, also when they have failed. */
+  /** Includes failed tasks. */
   get tasks(): readonly TaskId[] {
     return [...this.#tasks.values()].map(({ start }) => start.id)
   }
 
-  /** With the values of config providers, for those who check settings; never to be stored or shown. */
+  /** Resolves config provider references. The result holds secrets: never store or expose it. */
   async resolve(properties: Properties): Promise<Properties> {
     return (await this.#resolver.resolve(properties)).properties
   }
 
-  /** Rejects with `ConfigError` or `ConnectError` when it cannot be started; it is FAILED then. */
+  /** If the start fails, marks the connector FAILED and rejects. */
   async startConnector(name: string, given: GivenProperties, target: TargetState): Promise<void> {
     if (this.#connectors.has(name)) throw new ConnectError(`connector "${name}" runs already`)
     const { tell, clock, traceOf, worker } = this.#options
@@ -129,7 +128,9 @@ export class Worker {
     await connector?.running.stop()
   }
 
-  /** Of the connector and its tasks, as far as they are here. Rejects when the connector cannot be started. */
+  /**
+   * Applies to the connector and its tasks on this worker. Rejects if the connector cannot start.
+   */
   async setTarget(name: string, target: TargetState): Promise<void> {
     for (const { start, managed } of this.#tasks.values()) {
       if (start.id.connector === name) managed.life.setTarget(target)
@@ -138,8 +139,8 @@ export class Worker {
   }
 
   /**
-   * What the running connector makes of its settings, as it is to be stored: with `task.class`, the topics of a sink, and
-   * references to config providers in place of their values. Rejects with `ConnectError`.
+   * Generates a running connector's task configs in their stored form (see `storedTaskConfigs`).
+   * Rejects with `ConnectError`.
    */
   async taskConfigs(name: string): Promise<readonly Properties[]> {
     const connector = this.#connectors.get(name)
@@ -150,7 +151,7 @@ export class Worker {
     return storedTaskConfigs(config.plugin, connector.properties, configs)
   }
 
-  /** Throws `ConnectError` when the task is here already. One that cannot be started is FAILED. */
+  /** Throws `ConnectError` if the task already exists. A task that cannot start becomes FAILED. */
   startTask(start: TaskStart): void {
     const { id, target } = start
     const name = taskName(id)
@@ -177,7 +178,7 @@ export class Worker {
     this.#tasks.set(name, { start, managed })
   }
 
-  /** Resolves when they are over, or after `task.shutdown.graceful.timeout.ms` for all together. */
+  /** Waits at most `task.shutdown.graceful.timeout.ms` for all the tasks together. */
   async stopTasks(ids: readonly TaskId[]): Promise<void> {
     const timeoutMs = this.#options.worker.config.long('task.shutdown.graceful.timeout.ms')
     const stopped = ids.flatMap((id) => this.#tasks.get(taskName(id)) ?? [])
@@ -196,14 +197,15 @@ export class Worker {
     this.#resolver.close()
   }
 
-  /** The committed offsets of a connector, which need not run here. Rejects with `ConnectError`. */
+  /** Reads committed offsets. The connector need not run here. Rejects with `ConnectError`. */
   async offsets(name: string, properties: Properties): Promise<readonly ConnectorOffset[]> {
     return await this.#offsets.read(await this.#quietConfigOf(name, properties))
   }
 
   /**
-   * Changes offsets of a connector whose tasks are all stopped; `offsets` null: all are forgotten. Resolves to Kafka's
-   * sentence about it. Rejects with `RequestError` when they are no offsets, with `ConnectError` when it failed.
+   * Alters the offsets of a stopped connector, or resets them if `offsets` is null. Resolves to
+   * Kafka's response message. Rejects with `RequestError` for malformed offsets, and otherwise with
+   * `ConnectError`.
    */
   async alterOffsets(
     name: string,
@@ -213,12 +215,11 @@ export class Worker {
     return await this.#offsets.alter(await this.#quietConfigOf(name, properties), offsets)
   }
 
-  /** Makes sure that the producers of the first `taskCount` tasks of an exactly-once source write nothing any more. */
+  /** Fences the producers of an exactly-once source's first `taskCount` tasks. */
   async fenceZombies(name: string, properties: Properties, taskCount: number): Promise<void> {
     await this.#offsets.fence(await this.#quietConfigOf(name, properties), taskCount)
   }
 
-  /** Kafka's metrics of the worker, its connectors and its tasks. */
   metrics(): readonly Metric[] {
     const tasks = [...this.#tasks.values()].map(({ managed }) => managed)
     const connectors = [...this.#connectors].map(([name, { running }]) => [name, running] as const)
@@ -267,7 +268,7 @@ export class Worker {
     return config
   }
 
-  /** For something that will run: when values expire, it gets new ones. */
+  /** Resolves a config for running, and schedules a reload if a provider value has a TTL. */
   async #configOf(
     name: string,
     given: Properties,
@@ -275,7 +276,7 @@ export class Worker {
   ): Promise<ConnectorConfig> {
     const { plugins, worker } = this.#options
     const { properties, ttlMs } = await this.#resolver.resolve(given)
-    // Another worker of the group may have had it.
+    // The worker that accepted the config may have a plugin that this one lacks.
     const missing = missingConnector(properties['connector.class'] ?? '', plugins)
     if (missing !== null) throw new ConnectError(missing)
     const config = parseConnectorConfig(properties, plugins, voiceOf(tell, name))
@@ -287,17 +288,17 @@ export class Worker {
     return config
   }
 
-  /** Starts a connector and its tasks again, as far as they are here, because values of their settings expired. */
+  /** Restarts a connector and its tasks on this worker after config provider values expire. */
   async #reload(name: string): Promise<void> {
     const tasks = [...this.#tasks.values()].filter(({ start }) => start.id.connector === name)
     await this.stopTasks(tasks.map(({ start }) => start.id))
     try {
       await this.#connectors.get(name)?.running.restart()
     } catch {
-      // It is FAILED, which was told.
+      // The connector has already been reported as FAILED.
     }
     for (const { start, managed } of tasks) {
-      // Somebody else may have started or removed it meanwhile.
+      // The herder may have started the task in the meantime.
       if (managed.state === 'FAILED' || this.#tasks.has(taskName(start.id))) continue
       this.startTask({ ...start, target: managed.life.isPaused ? 'PAUSED' : 'STARTED' })
     }

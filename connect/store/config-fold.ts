@@ -4,7 +4,7 @@ import type { ConfigState, ConnectorState, RestartRequest, SessionKey } from './
 import type { TargetState } from '../common/run-state.ts'
 import { ConfigPrefix, SESSION_KEY } from './config-records.ts'
 
-/** Something that a listener is told, or what was wrong with a record. */
+/** A change to notify the listener of, or the reason why a record was ignored. */
 export type ConfigChange =
   | { readonly kind: 'connector'; readonly name: string; readonly properties: Properties | null }
   | { readonly kind: 'tasks'; readonly name: string }
@@ -14,15 +14,15 @@ export type ConfigChange =
   | { readonly kind: 'logger'; readonly namespace: string; readonly level: string }
   | { readonly kind: 'ignored'; readonly why: string }
 
-/** What is known of a connector's name; records come in any order once the topic was compacted. */
+/** The state for one connector name. After compaction, its records can appear in any order. */
 interface Entry {
-  /** Null: there is no such connector (any more). */
+  /** Null if the connector does not exist or was deleted. */
   readonly properties: Properties | null
   readonly nullKeys: readonly string[]
   readonly target: TargetState | null
   readonly taskCount: number
   readonly tasks: ReadonlyMap<number, Properties>
-  /** Written, but not committed; null: none was ever written. */
+  /** Task configs that await their commit record, or null if none was ever written. */
   readonly deferred: ReadonlyMap<number, Properties> | null
   readonly taskGeneration: number | null
   readonly appliedProperties: Properties | null
@@ -31,7 +31,7 @@ interface Entry {
   readonly isFencingPending: boolean
 }
 
-/** Everything that the records of the config topic said up to an offset. */
+/** The state after replaying the config topic up to an offset. */
 export interface FoldedConfig {
   readonly offset: number
   readonly sessionKey: SessionKey | null
@@ -62,8 +62,8 @@ interface Step {
 }
 
 /**
- * What one more record of the config topic makes of what was known (Java's KafkaConfigBackingStore). The offset is
- * that of the record; a value that cannot be read is ignored as a Java worker ignores it, so that all agree.
+ * Applies one config topic record (Java's KafkaConfigBackingStore). Malformed records are ignored
+ * exactly as a Java worker ignores them, so that all workers reach the same state.
  */
 export function foldConfig(
   folded: FoldedConfig,
@@ -71,7 +71,7 @@ export function foldConfig(
 ): Step {
   const { key } = record
   const value = valueOf(record.value)
-  // Not even the offset moves, as in Java: workers compare it.
+  // As in Java, the offset does not advance. Workers compare their offsets.
   if (value === undefined) return ignored(folded, key, 'it is no JSON')
   const next = { ...folded, offset: record.offset + 1 }
   for (const [prefix, fold] of FOLDS) {
@@ -81,10 +81,9 @@ export function foldConfig(
   return ignored(next, key, 'no worker writes such a key')
 }
 
-/** What was made of entries, which never change: of a hundred connectors a record changes one. */
+/** Entries are immutable and a record changes only one, so their derived states are cached. */
 const made = new WeakMap<Entry, ConnectorState>()
 
-/** The state as the herder sees it. */
 export function configStateOf({ offset, sessionKey, entries }: FoldedConfig): ConfigState {
   const connectors = new Map<string, ConnectorState>()
   for (const [name, entry] of entries) {
@@ -117,7 +116,7 @@ function connectorStateOf(entry: Entry): ConnectorState | null {
 
 type Fold = (folded: FoldedConfig, name: string, value: Json, key: string) => Step
 
-/** In Kafka's order: a connector may be called `x-1`, and a task's key begins like no other. */
+/** The prefixes are tested in the same order as in Kafka. */
 const FOLDS: readonly (readonly [string, Fold])[] = [
   [ConfigPrefix.TARGET, foldTarget],
   [ConfigPrefix.CONNECTOR, foldConnector],
@@ -130,7 +129,7 @@ const FOLDS: readonly (readonly [string, Fold])[] = [
 
 function foldTarget(folded: FoldedConfig, name: string, value: Json, key: string): Step {
   const entry = folded.entries.get(name) ?? NEW_ENTRY
-  // Nobody is told: it goes with its connector.
+  // This tombstone accompanies the connector's, so it needs no notification.
   if (value === null) return { folded: withEntry(folded, name, { target: null }), change: null }
   const state = isJsonObject(value) ? (value['state.v2'] ?? value.state) : undefined
   if (typeof state !== 'string' || !TARGETS.has(state)) return ignored(folded, key, 'no state')
@@ -169,7 +168,7 @@ function foldTask(folded: FoldedConfig, _rest: string, value: Json, key: string)
 
 function foldCommit(folded: FoldedConfig, name: string, value: Json, key: string): Step {
   const entry = folded.entries.get(name) ?? NEW_ENTRY
-  // Deleted long ago: compaction has removed all but the tasks, which have no tombstones.
+  // The connector was deleted and compacted away. Task and commit records have no tombstones.
   if (entry.properties === null) return { folded: without(folded, name), change: null }
   const taskCount = isJsonObject(value) ? value.tasks : undefined
   if (typeof taskCount !== 'number') return ignored(folded, key, 'no number of tasks')
@@ -225,7 +224,9 @@ function foldSessionKey(folded: FoldedConfig, value: Json): Step {
   return { folded: { ...folded, sessionKey: key }, change: { kind: 'session-key', key } }
 }
 
-/** Without the connector; a target state has a tombstone of its own, and zombies must stay known. */
+/**
+ * Removes a connector. The target state has its own tombstone, and fencing needs the task count.
+ */
 function without(folded: FoldedConfig, name: string): FoldedConfig {
   const entry = folded.entries.get(name)
   if (entry === undefined) return folded
@@ -248,7 +249,7 @@ function ignored(folded: FoldedConfig, key: string, why: string): Step {
   return { folded, change: { kind: 'ignored', why: `the record ${key} is ignored: ${why}` } }
 }
 
-/** Undefined: it cannot be read. */
+/** Returns undefined for malformed JSON. */
 function valueOf(bytes: Buffer | null): Json | undefined {
   if (bytes === null) return null
   try {

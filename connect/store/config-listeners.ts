@@ -2,7 +2,6 @@ import { unreachable } from '../../src/base/assert.ts'
 import type { ConfigListener } from './config-store.ts'
 import type { ConfigChange } from './config-fold.ts'
 
-/** Calls the method of the listener that is about the change. */
 export function tellListener(
   listener: ConfigListener,
   change: ConfigChange,

@@ -5,7 +5,6 @@ import type { RestartRequest, SessionKey } from './config-store.ts'
 import type { TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
 
-/** What the keys of the config topic begin with. */
 export const ConfigPrefix = {
   TARGET: 'target-state-',
   CONNECTOR: 'connector-',
@@ -17,27 +16,26 @@ export const ConfigPrefix = {
 } as const
 export const SESSION_KEY = 'session-key'
 
-/** A record of the config topic, as it is written. */
 export interface ConfigRecord {
   readonly key: string
-  /** JSON; null takes it away. */
+  /** JSON, or null for a tombstone. */
   readonly value: string | null
 }
 
-/** The records of the config topic, in Kafka's format: a Java worker reads them. */
+/** Builds config topic records in Kafka's format, so that Java workers can read them. */
 export const configRecords = {
   connector: (name: string, properties: GivenValues | null): ConfigRecord =>
     record(ConfigPrefix.CONNECTOR + name, properties === null ? null : { properties }),
 
-  /** Waits for the commit of its connector. */
+  /** Takes effect only with the connector's next commit record. */
   task: ({ connector, task }: TaskId, properties: Properties): ConfigRecord =>
     record(`${ConfigPrefix.TASK}${connector}-${task}`, { properties }),
 
-  /** Makes the task records before it effective, as one set. */
+  /** Applies the preceding task records atomically. */
   commit: (name: string, tasks: number): ConfigRecord =>
     record(ConfigPrefix.COMMIT + name, { tasks }),
 
-  /** Workers before 3.5 read `state` and know no STOPPED. */
+  /** Workers before Kafka 3.5 read `state` and do not support STOPPED. */
   target: (name: string, target: TargetState | null): ConfigRecord =>
     record(
       ConfigPrefix.TARGET + name,

@@ -2,37 +2,36 @@ import type { GivenValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 
-/** What the worker group has agreed on, as of one offset of the config topic. Never changes; a new one takes its place. */
+/** An immutable snapshot of the config topic (Java's ClusterConfigState). */
 export interface ConfigState {
-  /** The offset after the last record that is in it; -1: nothing was read. Workers compare it. */
+  /** The offset after the last applied record, or -1 if there is none. Workers compare it. */
   readonly offset: number
   readonly sessionKey: SessionKey | null
-  /** By name, in the order they were first written. */
+  /** Keyed by name, in order of creation. */
   readonly connectors: ReadonlyMap<string, ConnectorState>
 }
 
 export interface ConnectorState {
-  /** As the user wrote them: references to config providers are not resolved. */
+  /** Config provider references are unresolved. */
   readonly properties: Properties
   /** Settings that were submitted as null and are therefore missing from `properties`. */
   readonly nullKeys?: readonly string[]
   /** Tasks of earlier generations that no longer run but whose configs are still stored. */
   readonly retiredTasks?: readonly number[]
   readonly target: TargetState
-  /** By task number; empty while the set is incomplete (`isInconsistent`). */
+  /** Indexed by task number. Empty while the set is incomplete (`isInconsistent`). */
   readonly taskConfigs: readonly Properties[]
-  /** The number of the last complete set of task configs, from 0; null: there was none. */
+  /** The zero-based generation of the last complete set of task configs, if any. */
   readonly taskGeneration: number | null
-  /** The connector's properties at the time of the last complete set; null: none. */
+  /** The connector config from which the last complete set was generated, if any. */
   readonly appliedProperties: Properties | null
   readonly isInconsistent: boolean
-  /** Producers of how many tasks may be alive (exactly-once sources); null: not recorded. */
+  /** How many task producers of an exactly-once source may be alive, if recorded. */
   readonly taskCountRecord: number | null
-  /** A new set of tasks has to fence the producers of the last one first. */
+  /** Whether the previous generation's producers must be fenced before tasks start. */
   readonly isFencingPending: boolean
 }
 
-/** Signs requests between workers (KIP-507). */
 export interface SessionKey {
   readonly key: Buffer
   /** Java's name, such as `HmacSHA256`. */
@@ -46,9 +45,9 @@ export interface RestartRequest {
   readonly includeTasks: boolean
 }
 
-/** Told of every change, this worker's own too, that comes after what `start` has read. */
+/** Receives every change after the initial read, including this worker's own writes. */
 export interface ConfigListener {
-  /** New, changed or null: removed. */
+  /** `properties` is null if the connector was deleted. */
   onConnector(name: string, properties: Properties | null): void
   onTaskConfigs(name: string): void
   onTarget(name: string): void
@@ -58,19 +57,18 @@ export interface ConfigListener {
 }
 
 /**
- * Where connectors, their task configs and target states are kept (Java's ConfigBackingStore): the config topic,
- * or the memory of a standalone worker. Each change resolves when it is in `state()`, and rejects with `ConnectError`.
+ * Stores connector configs, task configs and target states (Java's ConfigBackingStore). A write
+ * resolves once it is visible in `state()`, and rejects with `ConnectError`.
  */
 export interface ConfigStore {
-  /** Reads what is there. */
   start(listener: ConfigListener): Promise<void>
   stop(): Promise<void>
   state(): ConfigState
-  /** Reads to the end. Rejects when that takes longer. */
+  /** Reads to the end of the topic. Rejects after `timeoutMs`. */
   refresh(timeoutMs: number): Promise<void>
-  /** `target` null: as it is, or STARTED for a new one. */
+  /** A null `target` keeps the current state, or means STARTED for a new connector. */
   putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void>
-  /** With its target state and its tasks. */
+  /** Also removes the connector's target state and tasks. */
   removeConnector(name: string): Promise<void>
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void>
   putTarget(name: string, target: TargetState): Promise<void>

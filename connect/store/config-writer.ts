@@ -5,23 +5,24 @@ import type { ConfigRecord } from './config-records.ts'
 
 const CLOSE_MS = 0
 
-/** Writes what only the leader of a worker group may write. */
+/** Writes the config records that only the leader may write. */
 export interface LeaderWriter {
-  /** Shuts out earlier leaders. */
+  /** Fences previous leaders. */
   claim(): Promise<void>
-  /** False: nothing can be written before the next `claim`. */
+  /** If false, writes fail until the next `claim`. */
   readonly isClaimed: boolean
-  /** All or none. */
+  /** Writes the records atomically. */
   write(records: readonly ConfigRecord[]): Promise<void>
   close(): Promise<void>
 }
 
-/** The right to write was lost to another leader, or is not sure: `claim` again, if this worker still leads. */
+/** This writer may have been fenced. Call `claim` again if this worker is still the leader. */
 export class LostClaimError extends ConnectError {}
 
 /**
- * One transaction a write, under an id that all leaders of the group share: who claims it fences the one before
- * (KIP-618). Needed while exactly-once sources are, or are going to be, supported.
+ * Writes in transactions, under a transactional ID that all leaders of the group share, so that a
+ * new leader fences the previous one (KIP-618). Used unless `exactly.once.source.support` is
+ * `disabled`.
  */
 export class FencingWriter implements LeaderWriter {
   readonly #topic: string
@@ -54,7 +55,7 @@ export class FencingWriter implements LeaderWriter {
     this.#producer = producer
   }
 
-  /** One transaction after the other. */
+  /** Transactions run one at a time. */
   write(records: readonly ConfigRecord[]): Promise<void> {
     const written = this.#last.then(() => this.#write(records))
     this.#last = written.catch(() => undefined)

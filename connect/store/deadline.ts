@@ -1,7 +1,7 @@
 import { TimeoutError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 
-/** The promise's own outcome, or `TimeoutError` when it has none within `ms`. */
+/** Settles like `promise`, or rejects with `TimeoutError` after `ms`. */
 export function within<T>(clock: Clock, ms: number, what: string, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = clock.after(Math.max(0, ms), 'connect.within', () => {
@@ -14,7 +14,7 @@ export function within<T>(clock: Clock, ms: number, what: string, promise: Promi
       },
       (error: unknown) => {
         clock.cancel(timer)
-        // oxlint-disable-next-line prefer-promise-reject-errors -- it is handed on as it is
+        // oxlint-disable-next-line prefer-promise-reject-errors -- passed on unchanged
         reject(error)
       },
     )

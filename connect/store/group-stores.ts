@@ -17,14 +17,13 @@ import { KafkaTopicLog, type OpenTopicLog } from './topic-log.ts'
 
 const TOPIC_TIMEOUT_MS = 60_000
 
-/** What a worker group shares, in the internal topics of its settings. */
+/** The stores of a distributed worker, backed by its three internal topics. */
 export interface GroupStores {
   readonly configs: KafkaConfigStore
   readonly statuses: KafkaStatusStore
   readonly offsets: KafkaOffsetStore
-  /** For the tasks of the worker. */
   readonly group: GroupOffsets
-  /** After the stores were stopped. */
+  /** Call this after stopping the stores. */
   close(): Promise<void>
 }
 
@@ -36,7 +35,7 @@ const PURPOSES: Readonly<
   status: { client: 'statuses', holds: 'connector and task statuses' },
 }
 
-/** Opens no connection yet. */
+/** Does not connect until a store is started. */
 export function createGroupStores(
   worker: WorkerConfig,
   ports: ClientPorts,
@@ -48,7 +47,7 @@ export function createGroupStores(
   const support = config.string('exactly.once.source.support').toLowerCase()
   const isExactlyOnce = support === 'enabled'
   const onProblem = (message: string): void => voice.tell('warning', 'warn', message)
-  // What exactly-once workers wait for has to be committed, not only written.
+  // With exactly-once support, workers must ignore uncommitted and aborted records.
   const isolation = isExactlyOnce ? 'read_committed' : 'read_uncommitted'
   const logOf = (storage: StorageTopic): OpenTopicLog => {
     const { client } = PURPOSES[storage]
@@ -86,7 +85,7 @@ export function createGroupStores(
   }
 }
 
-/** What the tasks of a worker have to know of the offsets of their group. Opens no connection. */
+/** Returns the offset storage for a distributed worker's tasks, without connecting. */
 export function groupOffsets(
   worker: WorkerConfig,
   ports: ClientPorts,
@@ -114,7 +113,7 @@ function internalTopic(worker: WorkerConfig, storage: StorageTopic): InternalTop
   }
 }
 
-/** All leaders of the group have the same transactional id. */
+/** All leaders of the group share one transactional ID. */
 function leaderSettings({ config, properties }: WorkerConfig): Record<string, string> {
   return {
     ...internalProducerSettings(properties, 'configs-leader'),
@@ -123,7 +122,7 @@ function leaderSettings({ config, properties }: WorkerConfig): Record<string, st
   }
 }
 
-/** A topic for the offsets of one connector, maybe in another cluster (KIP-618). */
+/** Creates the store for a connector's own offsets topic, possibly in another cluster (KIP-618). */
 function connectorOffsets(
   worker: WorkerConfig,
   ports: ClientPorts,

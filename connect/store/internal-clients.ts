@@ -1,7 +1,7 @@
 import { clientConfigDefs, type Properties } from '../../src/client/index.ts'
 
 const INT_MAX = '2147483647'
-/** Of the group of workers; the readers of internal topics are in no group. */
+/** These settings apply to the worker group. Consumers of internal topics use no group. */
 const OF_GROUPS = new Set([
   'group.id',
   'group.instance.id',
@@ -12,8 +12,8 @@ const OF_GROUPS = new Set([
 ])
 
 /**
- * Settings of the clients that a worker has for its internal topics: its own settings that have no prefix. Its
- * `client.id` becomes `{group.id}-{client.id}-{purpose}` as in Kafka's worker.
+ * Builds a client config for the internal topics from the worker's unprefixed settings. As in
+ * Kafka, the client ID is `{group.id}-{client.id}-{purpose}`.
  */
 export function internalClientSettings(
   kind: 'admin' | 'producer' | 'consumer',
@@ -27,7 +27,7 @@ export function internalClientSettings(
   return { ...Object.fromEntries(given), 'client.id': internalClientId(worker, purpose) }
 }
 
-/** Of those who write: nothing is given up, and order holds. */
+/** The producer retries indefinitely and preserves ordering. */
 export function internalProducerSettings(worker: Properties, purpose: string): Properties {
   return {
     ...internalClientSettings('producer', worker, purpose),

@@ -13,14 +13,13 @@ const RETRY_MS = 1000
 const CLEANUP = 'cleanup.policy'
 const COMPACT = 'compact'
 
-/** A topic that the workers of a group keep their state in. */
 export interface InternalTopic {
   readonly name: string
-  /** The worker's setting that names it. */
+  /** The worker setting that names the topic. */
   readonly setting: string
-  /** What is in it, for messages: `connector configurations`. */
+  /** The topic's contents for error messages, such as `connector configurations`. */
   readonly holds: string
-  /** -1: the broker's default. */
+  /** -1 selects the broker's default. */
   readonly partitions: number
   readonly replicationFactor: number
   /** The worker setting that `replicationFactor` comes from. */
@@ -28,7 +27,7 @@ export interface InternalTopic {
   readonly configs: Readonly<Record<string, string>>
 }
 
-/** The broker does not let this worker create topics: they exist, or the broker creates them by itself. */
+/** This worker may not create topics, so assume that they exist or will be auto-created. */
 const NOT_FOR_US: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -36,8 +35,9 @@ const NOT_FOR_US: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Creates the topic, compacted, unless it exists. One that exists and is not compacted is refused, as it would lose
- * state some day: `ConfigError`. Tries again while brokers are missing, for at most `timeoutMs` and while it `isWanted`.
+ * Creates a compacted topic unless it exists. An existing topic that is not compacted would
+ * eventually lose state, so it causes a `ConfigError`. Transient failures are retried for up to
+ * `timeoutMs`, while `isWanted` returns true.
  */
 export async function ensureInternalTopic(
   admin: Admin,
@@ -84,7 +84,7 @@ async function createTopic(admin: Admin, topic: InternalTopic): Promise<Error | 
   }
 }
 
-/** Too few brokers for its replicas may be a matter of time. */
+/** Too few brokers counts as transient, because the others may still be starting. */
 function mayPass(problem: Error): boolean {
   return problem instanceof TimeoutError || isRetriableError(problem) || lacksBrokers(problem)
 }
@@ -106,7 +106,7 @@ async function checkCleanup(admin: Admin, topic: InternalTopic): Promise<void> {
     policy =
       (await admin.configs.describe(resource)).find((each) => each.name === CLEANUP)?.value ?? null
   } catch (error) {
-    // Who may not look cannot check.
+    // Skip the check if the broker rejects the request, for example for lack of permission.
     if (error instanceof KafkaError) return
     throw error
   }

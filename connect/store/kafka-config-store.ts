@@ -18,27 +18,27 @@ import { LostClaimError, type LeaderWriter } from './config-writer.ts'
 import { within } from './deadline.ts'
 import type { LogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
 
-/** All steps of one write together (Kafka's fixed limit). */
+/** Kafka's fixed timeout for writing records and reading them back. */
 const WRITE_MS = 30_000
 
 export interface KafkaConfigStoreOptions {
   readonly topic: string
   readonly openLog: OpenTopicLog
-  /** Null: leaders write like everybody else. */
+  /** Null if the leader's writes are not fenced. */
   readonly leaderWriter: LeaderWriter | null
   readonly clock: Clock
-  /** Records that mean nothing to this worker. */
+  /** Called for each malformed or unknown record. */
   readonly onIgnored: (why: string) => void
 }
 
-/** The configs of a worker group in its config topic, which has one partition (Java's KafkaConfigBackingStore). */
+/** Stores configs in the single-partition config topic (Java's KafkaConfigBackingStore). */
 export class KafkaConfigStore implements ConfigStore {
   readonly #options: KafkaConfigStoreOptions
   readonly #log: TopicLog
   #folded: FoldedConfig = NOTHING_READ
-  /** Null: not made since the last record. */
+  /** A cached snapshot, which every record invalidates. */
   #state: ConfigState | null = null
-  /** Null while the store starts: what was there before is told to nobody. */
+  /** Null during the initial read, which produces no notifications. */
   #listener: ConfigListener | null = null
 
   constructor(options: KafkaConfigStoreOptions) {
@@ -71,12 +71,10 @@ export class KafkaConfigStore implements ConfigStore {
     return within(this.#options.clock, timeoutMs, 'reading the config topic', this.#log.readToEnd())
   }
 
-  /** False: this leader has to `claimWrites` before it can change connectors. */
   get canLead(): boolean {
     return this.#options.leaderWriter?.isClaimed ?? true
   }
 
-  /** Before anything that only a leader writes; earlier leaders cannot write any more. */
   async claimWrites(): Promise<void> {
     await this.#options.leaderWriter?.claim()
   }
@@ -98,14 +96,14 @@ export class KafkaConfigStore implements ConfigStore {
 
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void> {
     const tasks = configs.map((each, task) => configRecords.task({ connector: name, task }, each))
-    // In one go, so that no other writer's tasks can come between them and their commit.
+    // One write, so that another writer's task configs cannot come before the commit record.
     return this.#lead('Error writing task configurations to Kafka', [
       ...tasks,
       configRecords.commit(name, configs.length),
     ])
   }
 
-  /** Any worker may, also without the leader's right. */
+  /** Any worker may write a target state. */
   async putTarget(name: string, target: TargetState): Promise<void> {
     const record = configRecords.target(name, target)
     await this.#write('Error writing target state to Kafka', () => this.#log.sendAndRead([record]))

@@ -11,17 +11,17 @@ import type { LogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
 
 interface Known {
   readonly offset: SourceOffset
-  /** The key as it stands in the topic: who writes it in another order of fields makes another key for Java. */
+  /** The key's original bytes. Java treats a different field order as a different key. */
   readonly key: Buffer
 }
 
-/** Source offsets in a compacted topic, which all workers of a group share (Java's KafkaOffsetBackingStore). */
+/** Stores source offsets in a shared, compacted topic (Java's KafkaOffsetBackingStore). */
 export class KafkaOffsetStore implements OffsetStore {
   readonly #log: TopicLog
   readonly #afterClose: () => Promise<void>
   readonly #known = new Map<string, Known>()
 
-  /** `afterClose` ends what was made for this store alone. */
+  /** `afterClose` releases resources that belong only to this store. */
   constructor(openLog: OpenTopicLog, afterClose: () => Promise<void> = () => Promise.resolve()) {
     this.#log = openLog((record) => this.#onRecord(record))
     this.#afterClose = afterClose
@@ -53,7 +53,6 @@ export class KafkaOffsetStore implements OffsetStore {
     return this.#log.send(this.records(offsets))
   }
 
-  /** The records of a write, for a transaction of another producer; they count once they are read. */
   records(offsets: readonly SourceOffset[]): readonly OffsetRecord[] {
     return offsets.map((offset) => {
       const known = this.#known.get(partitionIdentity(offset.connector, offset.partition))
@@ -71,7 +70,7 @@ export class KafkaOffsetStore implements OffsetStore {
   }
 }
 
-/** Equal for equal partitions, in whatever order their fields were written. */
+/** Returns a key that does not depend on the order of the partition's fields. */
 function partitionIdentity(connector: string, partition: SourceMap): string {
   const fields = Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1))
   return jsonText([connector, fields])

@@ -22,14 +22,14 @@ export interface KafkaStatusStoreOptions {
 }
 
 /**
- * What the connectors and tasks of a worker group are doing, in its status topic (Java's KafkaStatusBackingStore).
- * What was put is seen here once it has come back from the topic.
+ * Stores statuses in the status topic (Java's KafkaStatusBackingStore). A write becomes visible
+ * once it has been read back.
  */
 export class KafkaStatusStore implements StatusStore {
   readonly #options: KafkaStatusStoreOptions
   readonly #log: TopicLog
   readonly #table = new StatusTable()
-  /** Number of the last write, by key: an older one is not tried again. */
+  /** The latest write number for each key. Superseded writes are not retried. */
   readonly #writes = new Map<string, number>()
   readonly #underWay = new Set<Promise<void>>()
   #generation = -1
@@ -49,7 +49,7 @@ export class KafkaStatusStore implements StatusStore {
     return this.#log.stop()
   }
 
-  /** Resolves when what was put so far is stored, or given up. */
+  /** Resolves when all writes so far have succeeded or been abandoned. */
   async flush(): Promise<void> {
     await Promise.all(this.#underWay)
   }
@@ -141,7 +141,7 @@ export class KafkaStatusStore implements StatusStore {
   }
 }
 
-/** Nobody else has told something of a later round. */
+/** Returns false if another worker has written a status in a later generation. */
 function isNewer(known: InstanceStatus | null, status: InstanceStatus): boolean {
   return (
     known === null || known.workerId === status.workerId || known.generation <= status.generation
@@ -149,8 +149,8 @@ function isNewer(known: InstanceStatus | null, status: InstanceStatus): boolean 
 }
 
 /**
- * While workers come and go, the farewell of the old owner can come after the new one's greeting. Kafka Connect minds that of
- * tasks only, and a connector that runs is UNASSIGNED there until somebody restarts it.
+ * During a rebalance, the old owner's UNASSIGNED can arrive after the new owner's RUNNING. Java
+ * handles this only for tasks, and shows a running connector as UNASSIGNED until it is restarted.
  */
 function isStale(
   known: InstanceStatus | null,

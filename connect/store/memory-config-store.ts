@@ -13,7 +13,7 @@ import { configStateOf, foldConfig, NOTHING_READ, type FoldedConfig } from './co
 import { tellListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'
 
-/** The configs of a standalone worker: the same records as in the config topic, in memory. */
+/** A standalone worker's config store, which replays config topic records in memory. */
 export class MemoryConfigStore implements ConfigStore {
   #folded: FoldedConfig = NOTHING_READ
   #state: ConfigState = configStateOf(NOTHING_READ)

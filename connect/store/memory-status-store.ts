@@ -2,7 +2,6 @@ import type { InstanceId, InstanceStatus, StatusStore, UsedTopic } from './statu
 import type { TaskId } from '../common/task-id.ts'
 import { StatusTable } from './status-table.ts'
 
-/** What the connectors and tasks of a standalone worker are doing. */
 export class MemoryStatusStore implements StatusStore {
   readonly #table = new StatusTable()
 
@@ -18,7 +17,7 @@ export class MemoryStatusStore implements StatusStore {
     this.#table.set(id, status)
   }
 
-  /** There is no other worker. */
+  /** A standalone worker has no other writer to guard against. */
   putSafe(id: InstanceId, status: InstanceStatus): void {
     this.#table.set(id, status)
   }

@@ -8,25 +8,24 @@ import {
   type Json,
 } from '../converters/json-text.ts'
 
-/** How far one part of a source was copied; a null offset forgets it. */
+/** The offset of one source partition. A null offset deletes it. */
 export interface SourceOffset {
   readonly connector: string
   readonly partition: SourceMap
   readonly offset: SourceMap | null
 }
 
-/** A record of an offsets topic. */
 export interface OffsetRecord {
   readonly key: Buffer
-  /** Null: the offset is forgotten. */
+  /** Null for a tombstone. */
   readonly value: Buffer | null
 }
 
 const MIN_TABLE = 16
 
 /**
- * The identity of a part of a source: the text of its key in an offsets topic, `["connector",{...}]`. A Java worker
- * compares these bytes, so the names stand as its HashMap has them.
+ * Returns a source partition's key in the offsets topic: `["connector",{...}]`. Java workers
+ * compare keys as bytes, so the fields are in Java's HashMap order.
  */
 export function sourceKey(connector: string, partition: SourceMap): string {
   return jsonText([connector, inJavaOrder(partition)])
@@ -39,7 +38,7 @@ export function offsetRecord({ connector, partition, offset }: SourceOffset): Of
   }
 }
 
-/** Null for what is no offset: Kafka skips such records too. */
+/** Returns null for a malformed record, which Kafka also skips. */
 export function readOffsetRecord(key: Buffer | null, value: Buffer | null): SourceOffset | null {
   const parsedKey = parsed(key)
   if (!isJsonArray(parsedKey) || parsedKey.length !== 2) return null
@@ -50,7 +49,7 @@ export function readOffsetRecord(key: Buffer | null, value: Buffer | null): Sour
   return offset === null || isFlat(offset) ? { connector, partition, offset } : null
 }
 
-/** A map with the order in which Java's HashMap, filled one by one, gives its entries. */
+/** Sorts the entries into the iteration order of a default Java HashMap. */
 function inJavaOrder(map: SourceMap): SourceMap {
   const names = Object.keys(map)
   if (names.length < 2) return map

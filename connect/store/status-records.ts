@@ -2,7 +2,7 @@ import { isJsonObject, jsonText, parseJson, type Json } from '../converters/json
 import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
 import type { RunState } from '../common/run-state.ts'
 
-/** What a record of the status topic says; a null status or topic takes it away. */
+/** A parsed status topic record. A null `status` or `used` is a tombstone. */
 export type StatusEntry =
   | { readonly kind: 'status'; readonly id: InstanceId; readonly status: InstanceStatus | null }
   | {
@@ -30,7 +30,7 @@ export function statusKey({ connector, task }: InstanceId): string {
   return task === null ? CONNECTOR + connector : `${TASK}${connector}-${task}`
 }
 
-/** In the order of fields of a Java worker. */
+/** Uses the same field order as a Java worker. */
 export function statusValue(status: InstanceStatus): string {
   const { state, trace, workerId, generation, version = null } = status
   return jsonText({ state, trace, worker_id: workerId, generation, version })
@@ -44,7 +44,7 @@ export function topicValue({ topic, connector, task, discoveredMs }: UsedTopic):
   return jsonText({ topic: { name: topic, connector, task, discoverTimestamp: discoveredMs } })
 }
 
-/** Null for what no worker writes. */
+/** Returns null for a malformed or unknown record. */
 export function parseStatusRecord(key: string, value: Buffer | null): StatusEntry | null {
   const json = value === null ? null : parsed(value)
   if (json === undefined) return null

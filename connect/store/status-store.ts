@@ -1,16 +1,15 @@
 import type { RunState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
 
-/** How a connector or task is, and who says so. */
 export interface InstanceStatus {
   readonly state: RunState
-  /** Why it failed; null otherwise. */
+  /** The failure trace, or null unless the state is FAILED. */
   readonly trace: string | null
-  /** `host:port` of the worker's REST address. */
+  /** The worker's advertised REST address, as `host:port`. */
   readonly workerId: string
   /** Generation of the worker group. */
   readonly generation: number
-  /** Of the connector or task class; null or left out: it is not known, because it was never made. */
+  /** The plugin version. Null or absent if the plugin was never instantiated. */
   readonly version?: string | null
 }
 
@@ -22,29 +21,27 @@ export interface UsedTopic {
   readonly discoveredMs: number
 }
 
-/** A connector when `task` is null. */
+/** Identifies a task, or the connector itself if `task` is null. */
 export interface InstanceId {
   readonly connector: string
   readonly task: number | null
 }
 
 /**
- * What connectors and tasks are doing (Java's StatusBackingStore): the status topic, or a standalone worker's memory.
- * Writes go on in the background, and none is given up while its generation is the present one.
+ * Stores connector and task statuses (Java's StatusBackingStore). Writes happen in the background,
+ * and are retried for as long as their generation is current.
  */
 export interface StatusStore {
   start(): Promise<void>
   stop(): Promise<void>
   put(id: InstanceId, status: InstanceStatus): void
-  /** As `put`, unless another worker has told something newer (of a higher generation). */
+  /** Like `put`, unless another worker has written a status in a later generation. */
   putSafe(id: InstanceId, status: InstanceStatus): void
-  /** Forgets it. */
   remove(id: InstanceId): void
   connector(name: string): InstanceStatus | null
   task(id: TaskId): InstanceStatus | null
-  /** Of all tasks that a status is known of, by number. */
+  /** Keyed and sorted by task number. */
   tasks(connector: string): ReadonlyMap<number, InstanceStatus>
-  /** All connectors that a status is known of. */
   connectors(): readonly string[]
   putTopic(used: UsedTopic): void
   topics(connector: string): readonly UsedTopic[]

@@ -1,7 +1,7 @@
 import type { InstanceId, InstanceStatus, UsedTopic } from './status-store.ts'
 import type { TaskId } from '../common/task-id.ts'
 
-/** Statuses of connectors and tasks and the topics they use, as this worker knows them now. */
+/** This worker's in-memory view of statuses and active topics. */
 export class StatusTable {
   readonly #connectors = new Map<string, InstanceStatus>()
   readonly #tasks = new Map<string, Map<number, InstanceStatus>>()
@@ -12,7 +12,6 @@ export class StatusTable {
     return this.#tasks.get(connector)?.get(task) ?? null
   }
 
-  /** Null takes it away. */
   set({ connector, task }: InstanceId, status: InstanceStatus | null): void {
     if (task === null) {
       if (status === null) this.#connectors.delete(connector)
@@ -39,7 +38,7 @@ export class StatusTable {
     return new Map([...tasks].sort(([a], [b]) => a - b))
   }
 
-  /** Also those that only tasks are known of. */
+  /** Includes connectors for which only task statuses exist. */
   connectors(): readonly string[] {
     return [...new Set([...this.#connectors.keys(), ...this.#tasks.keys()])]
   }

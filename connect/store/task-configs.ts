@@ -5,8 +5,8 @@ import type { ConnectorState } from './config-store.ts'
 const REFERENCE = /\$\{[^}:]+:[^}]*\}/
 
 /**
- * What a connector made of its settings, as it is stored and shown: with the class of its tasks, a sink's topics, and
- * references to config providers put back where the connector copied a value (Java's reverseTransform).
+ * Converts generated task configs to their stored form. It adds `task.class` and a sink's topics,
+ * and restores config provider references in copied values (Java's reverseTransform).
  */
 export function storedTaskConfigs(
   plugin: ConnectorPlugin,
@@ -27,7 +27,9 @@ export function storedTaskConfigs(
   })
 }
 
-/** Whether new task configs have to be written, and the tasks started anew (Java's taskConfigsChanged). */
+/**
+ * Whether the task configs must be rewritten and the tasks restarted (Java's taskConfigsChanged).
+ */
 export function needsNewTasks(state: ConnectorState, configs: readonly Properties[]): boolean {
   const { taskConfigs, appliedProperties, properties } = state
   return (

@@ -12,12 +12,11 @@ import {
 } from '../../src/client/index.ts'
 import { ConnectError } from '../api/errors.ts'
 
-/** A poll that only passes control records returns nothing before this. */
+/** Kept short, because a poll that only skips control records waits for its full timeout. */
 const CATCH_UP_POLL_MS = 50
 const RETRY_MS = 250
 const CLOSE_MS = 5000
 
-/** What a reader of a topic log is given, per partition in order. */
 export type LogRecord = Pick<
   ConsumerRecord,
   'partition' | 'offset' | 'timestampMs' | 'key' | 'value'
@@ -25,47 +24,47 @@ export type LogRecord = Pick<
 
 export interface NewLogRecord {
   readonly key: string | Buffer
-  /** Null: a tombstone. */
+  /** Null for a tombstone. */
   readonly value: string | Buffer | null
-  /** Left out: by the key. */
+  /** Default: chosen from the key. */
   readonly partition?: number
 }
 
-/** A topic whose whole content a worker holds in memory, kept up to date by reading on (Java's KafkaBasedLog). */
+/** A topic that is read continuously into memory (Java's KafkaBasedLog). */
 export interface TopicLog {
-  /** Resolves when everything that is there was given to the reader. */
+  /** Resolves when all existing records have been passed to `onRecord`. */
   start(): Promise<void>
-  /** Resolves when everything that is there now, also what this log has sent, was given to the reader. */
+  /** Resolves after reading to the current end, including this log's own earlier sends. */
   readToEnd(): Promise<void>
-  /** Resolves when the records are stored. */
+  /** Resolves when the records are acknowledged. */
   send(records: readonly NewLogRecord[]): Promise<void>
-  /** Resolves when the records, and so all before them, were given to the reader. Quicker than to read to the end. */
+  /** Resolves when the records have been read back, which is faster than `readToEnd`. */
   sendAndRead(records: readonly NewLogRecord[]): Promise<void>
   /** Waits for the topic's metadata. */
   partitionCount(): Promise<number>
   stop(): Promise<void>
 }
 
-/** Makes a log whose records go to `onRecord`: the stores' way to Kafka, a port of its own for their tests. */
+/** Creates a topic log. Store tests substitute an in-memory implementation. */
 export type OpenTopicLog = (onRecord: (record: LogRecord) => void) => TopicLog
 
 export interface KafkaTopicLogOptions {
   readonly topic: string
   readonly ports: ClientPorts
-  /** Of another, who closes it; it looks up the end, which is after open transactions. */
+  /** Looks up end offsets, which include open transactions. The caller closes it. */
   readonly admin: Admin
   readonly consumer: Properties
-  /** Null: it only reads. */
+  /** Null for a read-only log. */
   readonly producer: Properties | null
-  /** Runs before the first read, to create the topic for instance; it is not wanted once the log was stopped. */
+  /** Runs before the first read, to create the topic. `isWanted` returns false after `stop`. */
   readonly prepare?: (isWanted: () => boolean) => Promise<void>
   /**
-   * The start does not wait for open transactions: their producers may be dead, and who starts is the one to fence them.
-   * Later reads to the end do wait.
+   * If set, the initial read does not wait for open transactions: their producers may be dead, and
+   * this worker may be the one that has to fence them. Later reads to the end do wait.
    */
   readonly startsBeforeOpen?: boolean
   readonly onRecord: (record: LogRecord) => void
-  /** What went wrong in the background; reading goes on. */
+  /** Reports a background error. Reading continues. */
   readonly onProblem: (message: string) => void
 }
 
@@ -80,8 +79,8 @@ interface Expected extends Waiter {
 }
 
 /**
- * Reads all partitions from the beginning, without a group, and goes on until it is stopped. An open transaction
- * holds up `readToEnd` of a consumer that reads committed data only: whoever has come to the end has seen it decided.
+ * Reads all partitions from the beginning, without a consumer group, until it is stopped. With
+ * read_committed, `readToEnd` waits for open transactions to commit or abort.
  */
 export class KafkaTopicLog implements TopicLog {
   readonly #options: KafkaTopicLogOptions
@@ -89,7 +88,7 @@ export class KafkaTopicLog implements TopicLog {
   #producer: Producer | null = null
   #partitions: readonly TopicPartition[] = []
   #waiting: Waiter[] = []
-  /** Offset of the last record that the reader was given, by partition. */
+  /** The offset of the last record read, by partition. */
   readonly #read = new Map<number, number>()
   #expected: Expected[] = []
   #isStopped = false
@@ -194,7 +193,7 @@ export class KafkaTopicLog implements TopicLog {
   }
 
   async #catchUp(consumer: Consumer): Promise<void> {
-    // What was sent before has to be in the end that is asked for now.
+    // Flush first, so that the end offsets include earlier sends.
     await this.#producer?.flush()
     const queries = this.#partitions.map((each) => ({ ...each, timestampMs: OffsetSpec.LATEST }))
     const isFirst = this.#options.startsBeforeOpen === true && !this.#isStarted

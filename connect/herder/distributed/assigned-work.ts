@@ -11,25 +11,25 @@ import { commonWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.
 export interface AssignedWorkOptions {
   readonly worker: Worker
   readonly config: () => ConfigState
-  /** Null: the task needs none. */
+  /** Returns null unless the task is an exactly-once source task. */
   readonly checksOf: (id: TaskId) => ExactlyOnceChecks | null
-  /** A connector runs here (again): its task configs may be others now. */
+  /** Called after every start of a connector, because its task configs may have changed. */
   readonly onConnectorStarted: (name: string) => void
   readonly voice: Voice
 }
 
-/** The connectors and tasks that this worker was given and has begun with. */
+/** Starts, stops and tracks the connectors and tasks that are assigned to this worker. */
 export class AssignedWork {
   readonly #options: AssignedWorkOptions
   #running: Work = NO_WORK
-  /** By connector: it may come back while it is still being stopped. */
+  /** Shutdowns in progress, by connector. A connector may be reassigned while it is stopping. */
   readonly #ending = new Map<string, Promise<void>>()
 
   constructor(options: AssignedWorkOptions) {
     this.#options = options
   }
 
-  /** Also what has failed since. */
+  /** Includes connectors and tasks that have failed. */
   get running(): Work {
     return this.#running
   }
@@ -38,18 +38,17 @@ export class AssignedWork {
     return this.#running.connectors.includes(connector)
   }
 
-  /** Begins with what does not run yet. */
+  /** Starts the connectors and tasks that are not running yet. */
   start(work: Work): void {
     const { connectors, tasks } = withoutWork(work, this.#running)
     this.#running = joinedWork(this.#running, work)
     for (const name of connectors) {
-      // That it could not be started is in its status.
+      // The connector's status reports the failure.
       this.#startConnector(name).catch(() => undefined)
     }
     for (const id of tasks) this.#startTask(id)
   }
 
-  /** What is part of `work` and runs. */
   async stop(work: Work): Promise<void> {
     const stopped = commonWork(this.#running, work)
     this.#running = withoutWork(this.#running, stopped)
@@ -67,13 +66,12 @@ export class AssignedWork {
     await Promise.all(connectors.map((name) => worker.stopConnector(name)))
   }
 
-  /** Before they are started anew with other settings. */
   async stopTasksOf(connectors: ReadonlySet<string>): Promise<void> {
     const tasks = this.#running.tasks.filter(({ connector }) => connectors.has(connector))
     if (tasks.length > 0) await this.stop({ connectors: [], tasks })
   }
 
-  /** Resolves when it runs. Rejects with `ConnectError`; it is FAILED then. */
+  /** Resolves once the connector has started. On failure, marks it FAILED and rejects. */
   startConnector(name: string): Promise<void> {
     this.#running = joinedWork(this.#running, { connectors: [name], tasks: [] })
     return this.#startConnector(name)

@@ -6,13 +6,13 @@ import type {
   SessionKey,
 } from '../../store/config-store.ts'
 
-/** What others have changed, for the herder to do something about in its turn. */
+/** Config changes that the herder applies on its next tick. */
 export interface ConfigChanges {
-  /** Connectors with other properties, or none any more. */
+  /** Connectors that were created, reconfigured or deleted. */
   readonly connectors: ReadonlySet<string>
-  /** Connectors with another set of task configs. */
+  /** Connectors whose task configs changed. */
   readonly tasks: ReadonlySet<string>
-  /** Connectors with another target state. */
+  /** Connectors whose target state changed. */
   readonly targets: ReadonlySet<string>
 }
 
@@ -23,7 +23,7 @@ export interface ConfigInboxOptions {
   readonly onLoggerLevel: (namespace: string, level: string) => void
 }
 
-/** Collects what the config store tells. */
+/** Buffers the config store's notifications until the herder's next tick. */
 export class ConfigInbox implements ConfigListener {
   readonly #options: ConfigInboxOptions
   readonly #known = new Set<string>()
@@ -37,17 +37,16 @@ export class ConfigInbox implements ConfigListener {
     this.#options = options
   }
 
-  /** After the store has read what was there. */
+  /** Call this after the store's initial read. */
   begin(): void {
     for (const name of this.#options.state().connectors.keys()) this.#known.add(name)
   }
 
-  /** Work is to be shared out anew by a config state of at least this offset. */
+  /** The config offset of the latest change that requires a rebalance. */
   get roundOffset(): number {
     return this.#roundOffset
   }
 
-  /** Gives each change once. */
   takeChanges(): ConfigChanges {
     const changes = { connectors: this.#connectors, tasks: this.#tasks, targets: this.#targets }
     this.#connectors = new Set()
@@ -56,7 +55,7 @@ export class ConfigInbox implements ConfigListener {
     return changes
   }
 
-  /** At most one a connector. */
+  /** Returns at most one request per connector. */
   takeRestarts(): readonly RestartRequest[] {
     const restarts = [...this.#restarts.values()]
     this.#restarts = new Map()
@@ -68,7 +67,7 @@ export class ConfigInbox implements ConfigListener {
     const isKnown = this.#known.has(name)
     if (properties === null) this.#known.delete(name)
     else this.#known.add(name)
-    // Who has it can restart one that has only changed.
+    // Only creation and deletion need a rebalance. The owner restarts a reconfigured connector.
     if (isKnown === (properties === null)) this.#needRound()
     this.#options.onChange()
   }
@@ -106,7 +105,7 @@ export class ConfigInbox implements ConfigListener {
   }
 }
 
-/** The more it restarts, the higher. */
+/** A request that restarts more instances has a higher rank. */
 function rankOf({ onlyFailed, includeTasks }: RestartRequest): number {
   return (onlyFailed ? 0 : 2) + (includeTasks ? 1 : 0)
 }

@@ -1,7 +1,7 @@
 import type { ConfigState } from '../../store/config-store.ts'
 import type { Work } from './work.ts'
 
-/** All that should run, by name and number. */
+/** All configured connectors and tasks, sorted by connector name and task number. */
 export function configuredWork({ connectors }: ConfigState): Work {
   const names = [...connectors.keys()].toSorted()
   return {

@@ -25,10 +25,10 @@ import type { Stage } from '../stage.ts'
 import { GroupPart, type DistributedHerderOptions } from './group-part.ts'
 
 const HEALTH_MS = 10_000
-/** By version. */
+/** Indexed by protocol version. */
 const PROTOCOL_NAMES = ['EAGER', 'COMPATIBLE', 'SESSIONED'] as const
 
-/** One of the workers that run connectors together (Java's DistributedHerder). */
+/** The herder of a worker in distributed mode (Java's DistributedHerder). */
 export class DistributedHerder extends AbstractHerder implements Herder {
   readonly #options: DistributedHerderOptions
   readonly #part: GroupPart
@@ -37,7 +37,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   #isStarted = false
   #stopping: Promise<void> | null = null
 
-  /** Throws `ConfigError` for settings that cannot be used. */
+  /** Throws `ConfigError` if the worker config is invalid. */
   constructor(options: DistributedHerderOptions) {
     super(options)
     this.#options = options
@@ -49,7 +49,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     })
   }
 
-  /** Finds the cluster. Rejects with `ConnectError` when no broker answers. */
+  /** Looks up the cluster ID. Rejects with `ConnectError` if no broker responds. */
   async connect(): Promise<void> {
     const { clients, worker } = this.#options
     const settings = internalClientSettings('admin', worker.properties, 'cluster')
@@ -61,7 +61,9 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     }
   }
 
-  /** Reads the internal topics and begins to take part in the group. Rejects with `ConfigError` or `ConnectError`. */
+  /**
+   * Reads the internal topics and joins the group. Rejects with `ConfigError` or `ConnectError`.
+   */
   async start(): Promise<void> {
     const { configs, statuses, offsets } = this.#options
     await this.#part.stages.during('initializing and reading to the end of internal topics', () =>
@@ -70,7 +72,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     this.#part.inbox.begin()
     this.#isBegun = true
     this.#part.life.start()
-    // Whoever is told that the worker is ready can ask it about connectors.
+    // Wait for the request queue to run, so that a started worker can serve requests.
     await this.#part.life.queue.add(() => {
       this.#isStarted = true
     })
@@ -85,7 +87,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     return this.#clusterId
   }
 
-  /** Of the last round that this worker took part in; -1 before. */
+  /** The generation of the last completed rebalance, or -1 before the first. */
   get groupGeneration(): number {
     return this.generation()
   }
@@ -180,7 +182,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
       this.#part.writes.requireLeader(
         'Only the leader can transition connectors to the STOPPED state.',
       )
-      // The tasks first: a connector that is to be stopped and has some would be neither one thing nor the other.
+      // Remove the tasks first, so that a STOPPED connector never has any.
       await this.#part.writes.putTaskConfigs(name, [])
       await this.configs.putTarget(name, target)
     })
@@ -191,7 +193,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
       this.#requireKnown(name)
       if (!this.#part.work.has(name)) throw this.#elsewhere('connector', name, null)
       await this.#part.work.stop({ connectors: [name], tasks: [] })
-      // In an object, because the turn must not wait for it: a connector may take its time.
+      // The promise is wrapped so that a slow connector start does not block the request queue.
       return { started: this.#part.work.startConnector(name) }
     })
     await restart.started
@@ -264,7 +266,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     const { written } = await this.#part.life.queue.add(() => {
       this.#part.writes.requireLeader('Only the leader may write task configurations.')
       this.stateOf(name)
-      // In the order of their turns, but without waiting for each other.
+      // Writes start in queue order, but do not wait for each other.
       return { written: this.#part.writes.putTaskConfigs(name, configs) }
     })
     await written
@@ -296,7 +298,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     await Promise.all([configs.stop(), statuses.stop(), offsets.close()])
   }
 
-  /** What needs to know who has what: refused while that may be about to change. */
+  /** Queues a request that depends on the assignment. It gets a 409 if a rebalance is pending. */
   #inTurn<T>(run: () => T | Promise<T>): Promise<T> {
     return this.#part.life.queue.add(() => {
       if (!this.#part.life.isRoundDue) return run()
@@ -326,7 +328,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     )
   }
 
-  /** The leader knows who has it; others ask the leader. */
+  /** A follower forwards the request to the leader, and the leader forwards it to the owner. */
   #elsewhere(what: 'connector' | 'task', name: string, task: number | null): ForwardError {
     const { writes, membership } = this.#part
     if (!writes.isLeader) {

@@ -2,7 +2,7 @@ import type { ConfigState } from '../../store/config-store.ts'
 import { configuredWork } from './configured-work.ts'
 import { NO_WORK, type Work } from './work.ts'
 
-/** Shares everything out anew, in turn: the connectors, then their tasks (protocol version 0). */
+/** Assigns all connectors, then all tasks, round-robin (protocol version 0). */
 export function assignEagerly(
   config: ConfigState,
   members: readonly string[],

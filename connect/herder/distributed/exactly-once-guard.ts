@@ -24,8 +24,8 @@ export interface ExactlyOnceGuardOptions {
 }
 
 /**
- * Before tasks of an exactly-once source start with new settings, the leader makes sure that no task of the old ones
- * writes any more (KIP-618). One round a connector at a time, whoever asks for it.
+ * Fences the previous generation of an exactly-once source's tasks before the new generation starts
+ * (KIP-618). The leader does the fencing, and concurrent requests for a connector share one round.
  */
 export class ExactlyOnceGuard {
   readonly #options: ExactlyOnceGuardOptions
@@ -35,7 +35,7 @@ export class ExactlyOnceGuard {
     this.#options = options
   }
 
-  /** What a task makes sure of around taking over its transactional id. */
+  /** The checks that a task runs before and after it initializes its transactional producer. */
   checksOf(id: TaskId, generation: number | null): ExactlyOnceChecks {
     const { writes, client, signer } = this.#options
     return {
@@ -73,7 +73,7 @@ export class ExactlyOnceGuard {
   async #run(name: string, state: ConnectorState): Promise<void> {
     const { taskCountRecord, taskConfigs, taskGeneration, properties } = state
     const { worker, life, writes } = this.#options
-    // A single task after a single one takes over the same transactional id, which fences by itself.
+    // A single task that replaces a single task reuses its transactional ID, which fences it.
     const isSingle = taskCountRecord === 1 && taskConfigs.length === 1
     if (taskCountRecord !== null && !isSingle) {
       await worker.fenceZombies(name, properties, taskCountRecord)

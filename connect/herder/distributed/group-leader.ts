@@ -29,11 +29,11 @@ interface Shares {
   readonly delayMs: number
 }
 
-/** Shares out the work of a group in the rounds that this worker leads, and knows who has what since then. */
+/** Computes assignments when this worker is the leader, and remembers the resulting owners. */
 export class GroupLeader {
   readonly #clock: Clock
   readonly #assignor: IncrementalAssignor
-  /** REST address of who has it, by connector and by task name. */
+  /** The owners' REST URLs, by connector name and by task name. */
   #connectorUrls: ReadonlyMap<string, string> = new Map()
   #taskUrls: ReadonlyMap<string, string> = new Map()
 
@@ -42,21 +42,20 @@ export class GroupLeader {
     this.#assignor = new IncrementalAssignor(maxDelayMs)
   }
 
-  /** Null: nobody has it, or this worker does not lead. */
+  /** Returns null if the connector or task is unassigned, or if this worker is not the leader. */
   ownerUrl(connector: string, task: number | null): string | null {
     if (task === null) return this.#connectorUrls.get(connector) ?? null
     return this.#taskUrls.get(taskName({ connector, task })) ?? null
   }
 
-  /** Another round begins: what is known of owners may change. */
   forgetOwners(): void {
     this.#connectorUrls = new Map()
     this.#taskUrls = new Map()
   }
 
   /**
-   * Assignments by member id. All are told of a mismatch when somebody has read more of the config topic than
-   * `config` has. Throws `WireError` for a member that cannot be understood.
+   * Returns the encoded assignments by member ID. If any member has read further in the config
+   * topic than `config`, all get CONFIG_MISMATCH. Throws `WireError` for malformed metadata.
    */
   assign(
     round: AssignmentRound,

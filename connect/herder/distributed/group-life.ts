@@ -18,9 +18,9 @@ import { TurnLimit } from './turn-limit.ts'
 import { Wake } from './wake.ts'
 import { isNoWork, NO_WORK, type Work } from './work.ts'
 
-/** After something went wrong that nobody foresaw. */
+/** The backoff after an unexpected error. */
 const RETRY_MS = 250
-/** Tries to catch up with the config topic before this worker gives up what it runs. */
+/** Attempts to catch up with the config topic before this worker revokes its own assignment. */
 const SYNC_TRIES = 5
 const DELAY_PARTS = 10
 const FLUSH_MS = 5000
@@ -33,28 +33,26 @@ export interface GroupLifeOptions {
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
   readonly work: AssignedWork
-  /** `rebalance.timeout.ms`, also the longest time between two looks at the group */
+  /** Also limits the duration of a tick. */
   readonly rebalanceTimeoutMs: number
-  /** `worker.sync.timeout.ms` */
   readonly syncTimeoutMs: number
-  /** `worker.unsync.backoff.ms`, under the eager protocol */
   readonly unsyncBackoffMs: number
-  /** `scheduled.rebalance.max.delay.ms` */
   readonly maxDelayMs: number
   readonly sampling: Sampling
-  /** A round has ended and what it revoked is stopped. */
+  /** Called after a rebalance, once the revoked work has stopped. */
   readonly onJoined: () => void
-  /** Before others may tell something of what ran here. */
+  /** Flushes the statuses of stopped work before a new owner can write its own. */
   readonly flushStatuses: () => Promise<void>
-  /** Between rounds; gives how long until it has to run again. */
+  /** Performs the leader's duties and returns the milliseconds until they are next due. */
   readonly lead: () => Promise<number>
   readonly changeTargets: (names: ReadonlySet<string>) => void
   readonly restart: (request: RestartRequest) => Promise<void>
 }
 
 /**
- * What a worker does as long as it lives, one thing after the other (the tick of Java's DistributedHerder): be a member
- * of the group, begin with what it was given once it has read the same config as all others, serve requests.
+ * The herder's main loop (`tick` in Java's DistributedHerder). Each tick ensures group membership,
+ * starts the assigned work once this worker has caught up with the leader's config offset, and
+ * serves queued requests.
  */
 export class GroupLife {
   readonly queue: RequestQueue
@@ -69,7 +67,7 @@ export class GroupLife {
   #isRejoinDue = true
   #canReadConfigs = true
   #syncTriesLeft = SYNC_TRIES
-  /** When the leader shares out lost work, by the monotonic clock. */
+  /** Monotonic time of the scheduled rebalance that reassigns lost work. */
   #scheduledMs = Infinity
   #leadAtMs = 0
   #isStopped = false
@@ -85,23 +83,23 @@ export class GroupLife {
     this.queue = new RequestQueue(options.clock, () => this.#wake.wake())
   }
 
-  /** Null before the first round. */
+  /** Null before the first rebalance. */
   get joined(): JoinedWork | null {
     return this.#joined
   }
 
-  /** The state that this worker acts by: work is started by it. */
+  /** The config snapshot from which connectors and tasks are started. */
   get config(): ConfigState {
     return this.#config
   }
 
-  /** Others may soon have what this worker has, or the other way round. */
+  /** Whether the current assignment may be about to change. */
   get isRoundDue(): boolean {
     if (this.#joined === null || this.#isRejoinDue) return true
     return this.#options.inbox.roundOffset > this.#joined.configOffset
   }
 
-  /** For the metadata of a member: all that is known now. */
+  /** Updates the snapshot to the store's current state, without reading from Kafka. */
   freshConfig(): ConfigState {
     this.#config = this.#options.configs.state()
     return this.#config
@@ -111,13 +109,13 @@ export class GroupLife {
     this.#over = this.#run()
   }
 
-  /** Ends between two steps; what is waited for in the group is given up. */
+  /** Stops the loop between two steps, abandoning any rebalance in progress. */
   async stop(): Promise<void> {
     const { membership, work } = this.#options
     this.#isStopped = true
     this.#wake.wake()
     this.#stopping.wake()
-    // A round may wait for others for a long time.
+    // Leaving interrupts a rebalance, which could otherwise wait a long time for other members.
     const left = membership.isJoined ? null : membership.leave('the worker is stopping')
     await this.#over
     await left
@@ -136,16 +134,18 @@ export class GroupLife {
     this.#wake.wake()
   }
 
-  /** Nobody knows whether this worker is a member still: what it has may be run by others soon. */
+  /**
+   * Stops all work because this worker may have lost its membership, and its assignment with it.
+   */
   giveUpWork(): void {
     const { membership, work } = this.#options
     membership.forgetWork()
     this.requestRejoin()
-    // Not in turn: that may be waiting for the very coordinator that is gone.
+    // This bypasses the loop, which may be waiting for the unreachable coordinator.
     void work.stop(work.running)
   }
 
-  /** Reads the config topic to its end; false: not in time, so that this worker is not in step any more. */
+  /** Reads the config topic to its end. Returns false, and marks this worker stale, on timeout. */
   async refresh(): Promise<boolean> {
     const { configs, syncTimeoutMs, voice, stages } = this.#options
     try {
@@ -172,7 +172,7 @@ export class GroupLife {
       } catch (error) {
         if (this.#isStopped) return
         if (this.#joined === null && isFinal(error)) {
-          // Its group does not take it: whoever started it is told so.
+          // The coordinator rejected the first join, so fail the worker's startup.
           const text = `this worker cannot join its group: ${messageOf(error)}`
           return this.queue.close(new ConnectError(text, { cause: error }))
         }
@@ -221,10 +221,10 @@ export class GroupLife {
     this.#isRejoinDue = false
     this.#isWorkBegun = false
     this.rebalances.began()
-    // Under the eager protocol nothing is kept across a round.
+    // The eager protocol revokes everything before a rebalance.
     if (membership.version === 0) await this.#stopWork(work.running)
     let joined: JoinedWork
-    // The coordinator has a limit of its own for a round.
+    // The coordinator enforces its own rebalance timeout.
     this.#limit.end()
     try {
       joined = await stages.during('ensuring membership in the cluster', () => membership.join())
@@ -240,7 +240,10 @@ export class GroupLife {
     onJoined()
   }
 
-  /** Heartbeats go on by themselves: without this, others would wait for a worker that does nothing (Java's poll time-out). */
+  /**
+   * Leaves the group when a tick is stuck, like Java's poll timeout. Heartbeats continue in the
+   * background, so the other members would otherwise wait for a worker that makes no progress.
+   */
   #onStuck(): void {
     const { membership, voice, stages, rebalanceTimeoutMs } = this.#options
     if (!membership.isJoined) return
@@ -250,7 +253,7 @@ export class GroupLife {
     this.giveUpWork()
   }
 
-  /** False: another round has to come first. */
+  /** Returns false if another rebalance is needed first. */
   async #beginWork(): Promise<boolean> {
     const { work, membership } = this.#options
     const joined = this.#joined
@@ -266,12 +269,12 @@ export class GroupLife {
       }
     }
     await this.#applyChanges()
-    // With newer settings than all others have there will be another round at once.
+    // A config change since the assignment triggers another rebalance immediately.
     if (this.isRoundDue) return false
     work.start(joined.work)
     this.#isWorkBegun = true
     if (isNoWork(joined.revoked)) return true
-    // What was revoked can be given to others now.
+    // Rejoin, so that the leader can reassign the revoked work.
     this.#isRejoinDue = true
     return false
   }
@@ -285,7 +288,7 @@ export class GroupLife {
     changeTargets(changes.targets)
   }
 
-  /** Tasks are started again when the round that their change brings about is over. */
+  /** Reconfigured tasks are only stopped here. They start again after the resulting rebalance. */
   async #restartChanged({ connectors, tasks }: ConfigChanges): Promise<void> {
     const { work, stages } = this.#options
     await stages.during(`stopping tasks of ${tasks.size} reconfigured connectors`, () =>
@@ -298,7 +301,7 @@ export class GroupLife {
     }
   }
 
-  /** Waits longer each time; in the end others must be able to take over what this worker has. */
+  /** Backs off for longer each time, and finally stops all work so that others can take it over. */
   async #backOff(): Promise<void> {
     const { membership, work, maxDelayMs, unsyncBackoffMs } = this.#options
     if (membership.version === 0) return await this.#stopping.sleep(unsyncBackoffMs)
@@ -321,7 +324,7 @@ export class GroupLife {
   }
 }
 
-/** The coordinator has refused it, and would again. */
+/** Whether the coordinator would reject another join attempt too. */
 function isFinal(error: unknown): boolean {
   return error instanceof KafkaError && !error.isRetriable
 }

@@ -23,7 +23,7 @@ import {
 } from './group-protocol.ts'
 import { joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
-/** `connect.protocol`, and what a worker with it offers, preferred ones first. */
+/** The protocols offered for each value of `connect.protocol`, in order of preference. */
 const OFFERED: Readonly<Record<string, readonly ProtocolName[]>> = {
   eager: ['default'],
   compatible: ['compatible', 'default'],
@@ -32,7 +32,7 @@ const OFFERED: Readonly<Record<string, readonly ProtocolName[]>> = {
 
 export interface GroupMembershipOptions {
   readonly ports: ClientPorts
-  /** Of the client that speaks to the coordinator. */
+  /** The config of the client that connects to the coordinator. */
   readonly client: Properties
   readonly groupId: string
   readonly sessionTimeoutMs: number
@@ -40,18 +40,16 @@ export interface GroupMembershipOptions {
   readonly heartbeatIntervalMs: number
   /** `eager`, `compatible` or `sessioned`. */
   readonly protocol: string
-  /** `scheduled.rebalance.max.delay.ms` */
   readonly maxDelayMs: number
-  /** Of this worker's REST server, with a slash at the end. */
+  /** This worker's advertised REST URL, with a trailing slash. */
   readonly url: string
   readonly config: () => ConfigState
-  /** `join` is due. */
   readonly onRejoinNeeded: () => void
-  /** The coordinator was not to be reached for a while: others may have this worker's work by now. */
+  /** Called when the coordinator has been unreachable for a heartbeat interval. */
   readonly onUnreachable: () => void
 }
 
-/** What a round has brought. */
+/** The outcome of a rebalance for this worker. */
 export interface JoinedWork {
   readonly generation: number
   readonly memberId: string
@@ -60,21 +58,21 @@ export interface JoinedWork {
   readonly leaderUrl: string
   /** An `AssignmentError`. */
   readonly error: number
-  /** Work may start when this worker has read exactly so far. */
+  /** The config offset that this worker must reach before it starts the work. */
   readonly configOffset: number
-  /** All that this worker is to run. */
+  /** The complete assignment, including work retained from earlier rebalances. */
   readonly work: Work
   readonly revoked: Work
   readonly delayMs: number
 }
 
-/** This worker's part in its group (Java's WorkerGroupMember and WorkerCoordinator). */
+/** This worker's group membership (Java's WorkerGroupMember and WorkerCoordinator). */
 export class GroupMembership {
   readonly #options: GroupMembershipOptions
   readonly #cluster: Cluster
   readonly #member: GroupMember
   readonly #leader: GroupLeader
-  /** As of the last round, with all that was given before and not revoked. */
+  /** The cumulative assignment: everything assigned so far and not revoked. */
   #assignment: Assignment | null = null
   #version: ProtocolVersion
   #lastGeneration = -1
@@ -96,7 +94,7 @@ export class GroupMembership {
         protocols: () => this.#protocols(),
         assign: (round, done) => this.#assign(round, done),
         onRejoinNeeded: options.onRejoinNeeded,
-        // The next round tells what this worker still has.
+        // The next rebalance determines which work this worker keeps.
         onLost: () => undefined,
         onContact: (error) => this.#onContact(error),
       },
@@ -107,17 +105,15 @@ export class GroupMembership {
     return this.#member.state === 'stable'
   }
 
-  /** Of the last round. */
   get version(): ProtocolVersion {
     return this.#version
   }
 
-  /** Null: nobody has it, or this worker does not lead. */
   ownerUrl(connector: string, task: number | null): string | null {
     return this.#leader.ownerUrl(connector, task)
   }
 
-  /** Takes part in a round. Rejects when that is impossible for good, or after `leave` and `close`. */
+  /** Completes one rebalance. Rejects on a fatal error, or after `leave` or `close`. */
   async join(): Promise<JoinedWork> {
     this.#leader.forgetOwners()
     const round = await new Promise<JoinedRound>((resolve, reject) => {
@@ -129,7 +125,7 @@ export class GroupMembership {
     return this.#onJoined(round)
   }
 
-  /** What it had is not its own any more: the next round begins with nothing. */
+  /** Makes the next JoinGroup request report an empty assignment. */
   forgetWork(): void {
     this.#assignment = null
   }

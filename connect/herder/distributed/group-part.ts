@@ -34,20 +34,19 @@ export interface DistributedHerderOptions extends HerderOptions {
   readonly statuses: KafkaStatusStore
   readonly ports: ClientPorts
   readonly client: InterWorkerClient
-  /** Of this worker's REST server as others reach it, with a slash at the end. */
+  /** This worker's advertised REST URL, with a trailing slash. */
   readonly url: string
 }
 
-/** What the herder knows and the parts ask for. */
 export interface GroupPartHooks {
   readonly worker: Worker
   readonly isSource: (state: ConnectorState) => boolean
-  /** Throws `RequestError` when nothing is known of it. */
+  /** Throws `RequestError` if the connector has no status. */
   readonly report: (name: string) => ConnectorReport
   readonly onStatus: (id: InstanceId, state: RunState, trace: string | null) => void
 }
 
-/** This worker's part in its group: everything that it does by itself, without being asked through the REST API. */
+/** Wires together the components that run a distributed herder's background work. */
 export class GroupPart {
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
@@ -62,7 +61,7 @@ export class GroupPart {
   readonly #hooks: GroupPartHooks
   readonly #voice: Voice
 
-  /** Throws `ConfigError` for settings that cannot be used. */
+  /** Throws `ConfigError` if the worker config is invalid. */
   constructor(options: DistributedHerderOptions, hooks: GroupPartHooks) {
     this.#options = options
     this.#hooks = hooks
@@ -111,7 +110,7 @@ export class GroupPart {
     this.life = this.#makeLife()
   }
 
-  /** Whether internal requests have to be signed, as of the last round. */
+  /** Whether the protocol chosen in the last rebalance requires signed internal requests. */
   get isSessioned(): boolean {
     return this.membership.version >= ConnectProtocol.sessioned
   }
@@ -120,13 +119,13 @@ export class GroupPart {
     return this.#options.worker.config.string('exactly.once.source.support') === 'enabled'
   }
 
-  /** For requests to other workers; null: they are not signed. */
+  /** Signs requests to other workers. Null if requests are not signed. */
   get signer(): RequestSigner | null {
     if (!this.isSessioned) return null
     return this.keys.signer(this.#options.configs.state().sessionKey)
   }
 
-  /** Gives the names of the loggers that follow; none for a level that is none. */
+  /** Returns the loggers that changed. An unknown level changes nothing. */
   setLoggerLevel(namespace: string, level: string): readonly string[] {
     const known = parseLogLevel(level)
     return known === undefined ? [] : this.#options.loggers.setLevel(namespace, known)
@@ -192,7 +191,8 @@ export class GroupPart {
       if (!this.writes.isLeader) return { leaderUrl: this.writes.leaderUrl, written: null }
       return { leaderUrl: null, written: this.writes.putTaskConfigs(name, made) }
     })
-    // Neither is waited for in turn: many connectors have new tasks at once, and the leader may wait for this worker to join.
+    // Both waits are outside the request queue: many connectors may publish concurrently, and the
+    // leader may be waiting for this worker to rejoin.
     await written
     if (leaderUrl !== null) {
       await this.#options.client.putTaskConfigs(leaderUrl, name, made, this.signer)
@@ -205,7 +205,7 @@ export class GroupPart {
       if (state === undefined) continue
       const changed = this.#hooks.worker.setTarget(name, state.target)
       changed.then(
-        // What was changed while it was paused comes into force.
+        // Apply any config changes that were made while the connector was paused.
         () => (this.#hasTasks(name) ? this.publisher.order(name) : undefined),
         (error: unknown) => {
           const text = `Failed to transition connector ${name} to target state: ${messageOf(error)}`
@@ -215,7 +215,7 @@ export class GroupPart {
     }
   }
 
-  /** What of it runs here. */
+  /** Restarts the requested instances that run on this worker. */
   async #restart(request: RestartRequest): Promise<void> {
     const { connector } = request
     if (this.#options.statuses.connector(connector) === null) return

@@ -4,14 +4,14 @@ import { Writer } from '../../../src/wire/writer.ts'
 import type { TaskId } from '../../common/task-id.ts'
 import { NO_WORK, type Work } from './work.ts'
 
-/** Stands for the connector itself among the numbers of its tasks. */
+/** The task number that represents the connector itself. */
 const CONNECTOR = -1
-/** An empty name and no tasks. */
+/** The size of an entry with an empty name and no tasks. */
 const MIN_ENTRY_BYTES = 6
 
 /**
- * The protocols of a group of workers, by what JoinGroup calls them: 0 is eager, 1 incremental, 2 is 1 with signed
- * requests between workers.
+ * Protocol versions by their name in JoinGroup. Version 0 is eager, 1 is incremental cooperative,
+ * and 2 adds signed requests between workers.
  */
 export const ConnectProtocol = { default: 0, compatible: 1, sessioned: 2 } as const
 
@@ -20,28 +20,28 @@ export type ProtocolVersion = (typeof ConnectProtocol)[ProtocolName]
 
 export const AssignmentError = { NONE: 0, CONFIG_MISMATCH: 1 } as const
 
-/** What a worker is told when a round ends. */
+/** The assignment that a worker receives in SyncGroup. */
 export interface Assignment {
   /** An `AssignmentError`. */
   readonly error: number
-  /** Member id. */
+  /** The leader's member ID. */
   readonly leader: string
   readonly leaderUrl: string
-  /** Of the config state that was shared out. */
+  /** The config offset on which the assignment is based. */
   readonly configOffset: number
-  /** In version 0 all, later what is new. */
+  /** The complete assignment in version 0; only newly assigned work in later versions. */
   readonly assigned: Work
   readonly revoked: Work
-  /** After it the leader shares out again what was lost; 0: nothing is pending. */
+  /** The delay until the leader reassigns lost work, or 0 if no rebalance is scheduled. */
   readonly delayMs: number
 }
 
-/** What a worker tells when it joins. */
+/** The metadata that a worker sends in JoinGroup. */
 export interface WorkerMetadata {
-  /** Of its REST server. */
+  /** The worker's advertised REST URL. */
   readonly url: string
   readonly configOffset: number
-  /** What it runs now, with the fields of the last round; not in version 0. */
+  /** The worker's current assignment. Version 0 omits it. */
   readonly assignment: Assignment | null
 }
 
@@ -83,7 +83,7 @@ export function encodeAssignment(version: ProtocolVersion, assignment: Assignmen
   return writer.toBuffer()
 }
 
-/** Reads what it knows of a newer version. Throws `WireError`. */
+/** Ignores fields added by newer versions. Throws `WireError`. */
 export function decodeAssignment(bytes: Buffer): Assignment {
   const reader = new Reader(bytes)
   const version = versionOf(reader)
@@ -104,7 +104,7 @@ function versionOf(reader: Reader): number {
   return version
 }
 
-/** One entry a connector: itself before its tasks. */
+/** Writes one entry per connector, with the connector before its tasks. */
 function writeWork(writer: Writer, { connectors, tasks }: Work): void {
   const numbers = new Map<string, number[]>(connectors.map((name) => [name, [CONNECTOR]]))
   for (const { connector, task } of tasks) {
@@ -120,7 +120,7 @@ function writeWork(writer: Writer, { connectors, tasks }: Work): void {
   }
 }
 
-/** Fields at the end may be missing or null. */
+/** Trailing fields may be missing or null. */
 function readWork(reader: Reader): Work {
   if (reader.remaining === 0) return NO_WORK
   const connectors: string[] = []

@@ -3,53 +3,51 @@ import type { TaskId } from '../../common/task-id.ts'
 import { balanceRevocations, deal, type Load } from './work-balance.ts'
 import { commonWork, isNoWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
-/** Successive rounds that revoke are this factor further apart each time. */
+/** The base of the exponential backoff between consecutive revoking rebalances. */
 const BACKOFF_FACTOR = 40
 
-/** What one member gets and gives up in a round. */
 export interface Share {
   readonly assigned: Work
   readonly revoked: Work
 }
 
 export interface IncrementalRound {
-  /** Of this round. */
   readonly generation: number
-  /** Of the last round that ended for this member. */
+  /** The last generation that the leader completed as a member. */
   readonly lastGeneration: number
-  /** All that should run. */
   readonly configured: Work
-  /** What each member says it runs, by member id. */
+  /** The work that each member reports as running, by member ID. */
   readonly members: ReadonlyMap<string, Work>
   readonly nowMs: number
 }
 
 export interface IncrementalShares {
   readonly shares: ReadonlyMap<string, Share>
-  /** Everything of everybody after the round. */
+  /** Each member's complete assignment after the rebalance. */
   readonly owners: ReadonlyMap<string, Work>
-  /** When to share out again; 0: nothing is pending. */
+  /** The delay until the next rebalance, or 0 if none is scheduled. */
   readonly delayMs: number
 }
 
 /**
- * Shares out work without stopping what runs (KIP-415). Moving something takes two rounds: it is revoked in one
- * and given in the next. Work of a member that is gone waits for `scheduled.rebalance.max.delay.ms`, so that a
- * worker that was only restarted gets its own back.
+ * Incremental cooperative assignment (KIP-415). Moving work takes two rebalances: the first revokes
+ * it and the second assigns it. A departed member's work stays unassigned for
+ * `scheduled.rebalance.max.delay.ms`, so that a restarted worker gets it back.
  *
- * It remembers earlier rounds; a new leader begins without memory, and takes what nobody runs as new.
+ * The assignor remembers earlier rebalances. A new leader has no such history and treats all
+ * unassigned work as new.
  */
 export class IncrementalAssignor {
   readonly #maxDelayMs: number
-  /** What was shared out or waits since the last round. */
+  /** The work that was assigned, or was waiting for reassignment, after the last rebalance. */
   #previous: Work = NO_WORK
   #previousRevoked: Work = NO_WORK
   #previousMembers: readonly string[] = []
   #previousGeneration = -1
-  /** When lost work is shared out; 0: nothing waits. */
+  /** When lost work is due for reassignment, or 0 if none is waiting. */
   #scheduledMs = 0
   #delayMs = 0
-  /** Members that came without work while some was lost: it may have been theirs. */
+  /** Members that joined without work during the delay, and so may be the previous owners. */
   #candidates = new Set<string>()
   #hasRevoked = false
   #successiveRevocations = 0
@@ -62,7 +60,7 @@ export class IncrementalAssignor {
     const { configured, members, generation } = round
     if (round.lastGeneration !== this.#previousGeneration) this.#previous = NO_WORK
     const active = joinedWork(...members.values())
-    // Who was told to give something up has not heard of it.
+    // A member missed its revocation, so start again from what the members report.
     if (!isNoWork(commonWork(this.#previousRevoked, active))) this.#previous = active
     const deleted = withoutWork(joinedWork(this.#previous, active), configured)
     const lost = withoutWork(this.#previous, active, deleted)
@@ -102,14 +100,14 @@ export class IncrementalAssignor {
     return { shares: new Map(shares), owners, delayMs: this.#delayMs }
   }
 
-  /** What of the lost work is shared out now like new work. Some may go straight to who lost it. */
+  /** Returns the lost work to assign like new work. Work for candidates is added to `loads`. */
   #takeLost(lost: Work, loads: readonly Load[], nowMs: number): Work {
     if (isNoWork(lost) && !this.#hasRevoked) {
       this.#resetDelay()
       return NO_WORK
     }
     const present = new Set(loads.map(({ member }) => member))
-    // Nobody has left: a member did not get what it was given.
+    // If no member has left, the work is lost only because a member missed its assignment.
     const areAllHere = this.#previousMembers.every((member) => present.has(member))
     if (this.#scheduledMs <= 0 && areAllHere) return lost
     if (this.#maxDelayMs === 0) return lost
@@ -129,7 +127,7 @@ export class IncrementalAssignor {
     return NO_WORK
   }
 
-  /** What members must give up so that others get as much; the more often in a row, the longer it waits. */
+  /** Returns the revocations that balance the load. Consecutive revocations back off. */
   #balance(configured: Work, loads: readonly Load[], nowMs: number): ReadonlyMap<string, Work> {
     if (this.#delayMs > 0) {
       this.#hasRevoked = false
@@ -164,7 +162,7 @@ function loadOf(member: string, { connectors, tasks }: Work): Load {
   return { member, connectors: [...connectors], tasks: [...tasks] }
 }
 
-/** What more than one member runs. */
+/** Returns the work that more than one member is running. */
 function duplicates(all: readonly Work[]): Work {
   const connectors = new Set<string>()
   const tasks: TaskId[] = []

@@ -2,8 +2,8 @@ import type { Properties } from '../../api/plugin-types.ts'
 import type { RequestSigner } from './request-signing.ts'
 
 /**
- * A worker's own requests to the leader of its group, over REST. Reject with `RequestError` as the leader answers, with
- * `ConnectError` when it cannot be reached. `signer` null: the group's protocol does not ask for signatures.
+ * Sends internal REST requests to the leader. Methods reject with `RequestError` if the leader
+ * returns an error or is unreachable. A null `signer` leaves the request unsigned.
  */
 export interface InterWorkerClient {
   /** `POST /connectors/{name}/tasks` */

@@ -7,19 +7,19 @@ import { ConnectProtocol } from './group-protocol.ts'
 import type { SessionKeys } from './session-keys.ts'
 
 const CLAIM_RETRY_MS = 250
-/** After each round, for statuses of what was deleted. */
+/** How many times the leader removes obsolete statuses after each rebalance. */
 const LOOKS = 4
 const LOOK_MS = 500
 
-/** The configs of a worker group: only one worker at a time may write most of them. */
+/** The config store of a distributed worker. Only the leader may write most record types. */
 export interface GroupConfigStore extends ConfigStore {
-  /** False: this worker has to `claimWrites` before it can change connectors. */
+  /** False until `claimWrites` succeeds, if the leader's writes are fenced. */
   readonly canLead: boolean
-  /** Shuts out earlier leaders. */
+  /** Fences previous leaders. */
   claimWrites(): Promise<void>
 }
 
-/** What the leader of a worker group does besides sharing out the work. */
+/** The leader's periodic work: claiming writes, rotating session keys and removing statuses. */
 export class LeaderDuties {
   readonly #configs: GroupConfigStore
   readonly #statuses: StatusStore
@@ -34,7 +34,7 @@ export class LeaderDuties {
     this.#voice = voice
   }
 
-  /** Gives how long until there is something to do again. */
+  /** Returns the milliseconds until the next duty is due. */
   async perform(joined: JoinedWork): Promise<number> {
     if (!joined.isLeader) return Infinity
     const dueMs = await this.#keepRights(joined)
@@ -44,7 +44,6 @@ export class LeaderDuties {
     return Math.min(dueMs, LOOK_MS)
   }
 
-  /** A round has ended. */
   onJoined(): void {
     this.#looksLeft = LOOKS
   }
@@ -72,7 +71,7 @@ export class LeaderDuties {
     return this.#keys.dueInMs(this.#configs.state().sessionKey)
   }
 
-  /** What does not exist has no status; the last words of its owners may come some time after the round. */
+  /** Removes the statuses of deleted instances, whose owners may write after the rebalance. */
   #forgetDeleted({ connectors }: ConfigState): void {
     for (const name of this.#statuses.connectors()) {
       const taskCount = connectors.get(name)?.taskConfigs.length ?? 0

@@ -7,7 +7,7 @@ import type { ConfigStore, RestartRequest } from '../../store/config-store.ts'
 import type { JoinedWork } from './group-membership.ts'
 import type { Stages } from './stages.ts'
 
-/** What only the leader of a worker group writes to its configs. To be used in the herder's turn. */
+/** Config topic writes that only the leader may make. Call these from the request queue. */
 export class LeaderWrites {
   readonly #configs: ConfigStore
   readonly #joined: () => JoinedWork | null
@@ -23,13 +23,12 @@ export class LeaderWrites {
     return this.#joined()?.isLeader ?? false
   }
 
-  /** Null: it is not known. */
   get leaderUrl(): string | null {
     const url = this.#joined()?.leaderUrl ?? ''
     return url === '' ? null : url
   }
 
-  /** Throws `ForwardError` on any other worker. */
+  /** Throws `ForwardError` unless this worker is the leader. */
   requireLeader(message: string): void {
     if (!this.isLeader) throw new ForwardError(message, this.leaderUrl)
   }
@@ -46,7 +45,7 @@ export class LeaderWrites {
     )
   }
 
-  /** Rejects with `RequestError` for a connector that is to have no tasks. */
+  /** Rejects with `RequestError` if the connector is stopped and `configs` is not empty. */
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void> {
     const isStopped = this.#configs.state().connectors.get(name)?.target === 'STOPPED'
     if (isStopped && configs.length > 0) {

@@ -6,12 +6,12 @@ interface Request {
   readonly reject: (error: Error) => void
 }
 
-/** What the herder does in turn: each request runs to its end before the next begins, by time, then as they came. */
+/** Runs herder requests one at a time, ordered by due time and then by arrival. */
 export class RequestQueue {
   readonly #clock: Clock
   readonly #onAdded: () => void
   #requests: Request[] = []
-  /** Why nothing is taken any more; null: it is open. */
+  /** The error with which new requests are rejected, or null while the queue is open. */
   #closedBy: Error | null = null
 
   constructor(clock: Clock, onAdded: () => void) {
@@ -19,7 +19,7 @@ export class RequestQueue {
     this.#onAdded = onAdded
   }
 
-  /** The outcome of `run`, which begins after `delayMs` at the earliest. */
+  /** Queues `run` to start after at least `delayMs`, and returns its result. */
   add<T>(run: () => T | Promise<T>, delayMs = 0): Promise<T> {
     if (this.#closedBy !== null) return Promise.reject(this.#closedBy)
     return new Promise((resolve, reject) => {
@@ -29,7 +29,7 @@ export class RequestQueue {
           try {
             resolve(await run())
           } catch (error) {
-            // oxlint-disable-next-line prefer-promise-reject-errors -- it is handed on as it is
+            // oxlint-disable-next-line prefer-promise-reject-errors -- passed on unchanged
             reject(error)
           }
         },
@@ -41,13 +41,13 @@ export class RequestQueue {
     })
   }
 
-  /** How long until one is due; `Infinity` when there is none. */
+  /** The time until the next request is due, or `Infinity` if the queue is empty. */
   get waitMs(): number {
     const first = this.#requests[0]
     return first === undefined ? Infinity : Math.max(0, first.atMs - this.#clock.monoMs())
   }
 
-  /** Runs what is due now, not what comes meanwhile; ends early when `goesOn` says no. */
+  /** Runs the requests that are due now. Requests added in the meantime wait for the next call. */
   async runDue(goesOn: () => boolean): Promise<void> {
     const nowMs = this.#clock.monoMs()
     const due = this.#requests.filter(({ atMs }) => atMs <= nowMs)
@@ -58,7 +58,7 @@ export class RequestQueue {
     }
   }
 
-  /** Refuses what waits and what comes. */
+  /** Rejects all pending and future requests. */
   close(why: Error): void {
     this.#closedBy ??= why
     for (const { reject } of this.#requests.splice(0)) reject(this.#closedBy)

@@ -3,14 +3,14 @@ import { RequestError } from '../../api/errors.ts'
 import type { SessionKey } from '../../store/config-store.ts'
 import type { RequestSignature } from '../herder.ts'
 
-/** What a worker signs its requests to another with (KIP-507). */
+/** The key and algorithm that sign requests between workers (KIP-507). */
 export interface RequestSigner {
   readonly key: Buffer
   /** Java's name, such as `HmacSHA256`. */
   readonly algorithm: string
 }
 
-/** Java's names of the algorithms, with Node's and the length of a key that is made without a wish. */
+/** Node's hash name and the default key size for each Java algorithm name. */
 const ALGORITHMS: Readonly<Record<string, { readonly hash: string; readonly keyBytes: number }>> = {
   HMACMD5: { hash: 'md5', keyBytes: 64 },
   HMACSHA1: { hash: 'sha1', keyBytes: 64 },
@@ -20,12 +20,11 @@ const ALGORITHMS: Readonly<Record<string, { readonly hash: string; readonly keyB
   HMACSHA512: { hash: 'sha512', keyBytes: 64 },
 }
 
-/** Null for an algorithm that is not known. */
 export function defaultKeyBytes(algorithm: string): number | null {
   return ALGORITHMS[algorithm.toUpperCase()]?.keyBytes ?? null
 }
 
-/** Base64 of the code for a request's body, which is empty when there is none. */
+/** Returns the Base64 HMAC of a request body. A request without a body signs an empty buffer. */
 export function signatureOf({ key, algorithm }: RequestSigner, body: Buffer): string {
   const hash = ALGORITHMS[algorithm.toUpperCase()]?.hash
   if (hash === undefined) {
@@ -34,7 +33,7 @@ export function signatureOf({ key, algorithm }: RequestSigner, body: Buffer): st
   return createHmac(hash, key).update(body).digest('base64')
 }
 
-/** Throws `RequestError` unless the request comes from a worker of the group. */
+/** Throws `RequestError` unless the request was signed with the group's session key. */
 export function verifySignature(
   { algorithm, signature, body }: RequestSignature,
   sessionKey: SessionKey | null,

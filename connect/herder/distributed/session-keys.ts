@@ -8,7 +8,7 @@ import { defaultKeyBytes, verifySignature, type RequestSigner } from './request-
 
 const BITS = 8
 
-/** When the leader makes a new key, and what this worker signs and accepts (KIP-507). */
+/** Session key rotation, request signing and verification (KIP-507). */
 export class SessionKeys {
   readonly #clock: Clock
   readonly #random: Random
@@ -18,7 +18,7 @@ export class SessionKeys {
   readonly #signatureAlgorithm: string
   readonly #allowed: readonly string[]
 
-  /** Throws `ConfigError` for algorithms that are not known or not allowed. */
+  /** Throws `ConfigError` if the key generation algorithm is not supported. */
   constructor({ config }: WorkerConfig, clock: Clock, random: Random) {
     this.#clock = clock
     this.#random = random
@@ -36,7 +36,7 @@ export class SessionKeys {
     this.#keyBytes = bits === null ? bytes : Math.ceil(bits / BITS)
   }
 
-  /** How long until a leader has to make a new one; 0: now, `Infinity`: never. */
+  /** The time until the leader must rotate the key, or `Infinity` if it never expires. */
   dueInMs(key: SessionKey | null): number {
     if (key === null || key.algorithm !== this.#algorithm) return 0
     if (key.key.length !== this.#keyBytes) return 0
@@ -52,12 +52,11 @@ export class SessionKeys {
     }
   }
 
-  /** Null before there is a key. */
   signer(key: SessionKey | null): RequestSigner | null {
     return key === null ? null : { key: key.key, algorithm: this.#signatureAlgorithm }
   }
 
-  /** Throws `RequestError` for a request that comes from no worker of the group. */
+  /** Throws `RequestError` if the signature is missing or invalid. */
   verify(signature: RequestSignature, key: SessionKey | null): void {
     verifySignature(signature, key, this.#allowed)
   }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Stage } from '../stage.ts'
 
-/** What the herder is doing in its turn, in the words of Kafka Connect's answers to requests that took too long. */
+/** Tracks the herder's current stage, which REST timeout errors report. */
 export class Stages {
   readonly #clock: Clock
   #stage: Stage
@@ -15,7 +15,7 @@ export class Stages {
     return this.#stage
   }
 
-  /** `description` goes on from "The worker is currently". */
+  /** `description` completes the sentence "The worker is currently ...". */
   async during<T>(description: string, work: () => T | Promise<T>): Promise<T> {
     const stage = this.#begun(description)
     this.#stage = stage

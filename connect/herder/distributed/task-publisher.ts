@@ -6,29 +6,28 @@ import type { Voice } from '../../common/worker-event.ts'
 
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 60_000
-/** A leader that refuses a signature so soon may have got a new key that is not here yet. */
+/** For this long, a 403 is not logged: this worker may not have read the new session key yet. */
 const NEW_KEY_MS = 60_000
 const FORBIDDEN = 403
 
 export interface TaskPublisherOptions {
   readonly clock: Clock
   readonly voice: Voice
-  /** What the running connector makes of its settings. */
   readonly taskConfigs: (name: string) => Promise<readonly Properties[]>
-  /** Has them written by whoever leads, if they are others than before. */
+  /** Writes the task configs through the leader, if they have changed. */
   readonly publish: (name: string, configs: readonly Properties[]) => Promise<void>
-  /** The connector runs here and is to have tasks. */
+  /** Whether the connector runs on this worker and its target state is STARTED. */
   readonly isDue: (name: string) => boolean
   readonly onTooManyTasks: (name: string, error: Error) => void
 }
 
 /**
- * Sees to it that the tasks of the connectors here are as their connector wants them. What fails is tried again as long
- * as the connector is here: a connector whose tasks were never written would do nothing for ever.
+ * Publishes the task configs of this worker's connectors. Failures are retried for as long as the
+ * connector stays on this worker, because a connector without task configs would never do anything.
  */
 export class TaskPublisher {
   readonly #options: TaskPublisherOptions
-  /** Number of the last order, by connector: an older one ends. */
+  /** The latest request number for each connector. A newer request cancels an older one. */
   readonly #orders = new Map<string, number>()
   #orderCount = 0
   #isClosed = false
@@ -37,7 +36,7 @@ export class TaskPublisher {
     this.#options = options
   }
 
-  /** Returns at once. */
+  /** Publishes the connector's task configs in the background. */
   order(name: string): void {
     this.#orderCount += 1
     const number = this.#orderCount

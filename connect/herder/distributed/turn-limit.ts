@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 
-/** Notices that a turn takes too long, once for each. */
+/** Calls `onExceeded`, once per tick, when a herder tick exceeds its time limit. */
 export class TurnLimit {
   readonly #clock: Clock
   readonly #limitMs: number
@@ -13,7 +13,7 @@ export class TurnLimit {
     this.#onExceeded = onExceeded
   }
 
-  /** A turn begins now, also when the last has not ended. */
+  /** Starts or restarts the timer. */
   begin(): void {
     this.end()
     this.#timer = this.#clock.after(this.#limitMs, 'connect.herder.turn-limit', () => {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../src/ports/clock.ts'
 
-/** Lets a loop sleep until there is something to do. */
+/** An interruptible sleep. */
 export class Wake {
   readonly #clock: Clock
   #isWoken = false
@@ -10,13 +10,12 @@ export class Wake {
     this.#clock = clock
   }
 
-  /** Ends the sleep, or the next one before it begins. */
+  /** Ends the current sleep, or skips the next one. */
   wake(): void {
     this.#isWoken = true
     this.#end?.()
   }
 
-  /** Resolves after `ms` or when woken. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#clock.after(this.#isWoken ? 0 : ms, 'connect.herder.tick', () => end())

@@ -1,7 +1,7 @@
 import type { TaskId } from '../../common/task-id.ts'
 import { joinedWork, NO_WORK, type Work } from './work.ts'
 
-/** What a member has while work is shared out. */
+/** A member's work while the assignment is being computed. */
 export interface Load {
   readonly member: string
   readonly connectors: string[]
@@ -10,7 +10,7 @@ export interface Load {
 
 type Kind = 'connectors' | 'tasks'
 
-/** Gives each to one of those with the least, the first by name, until nothing is left. */
+/** Assigns each item to the least loaded member, breaking ties by member ID. */
 export function deal(loads: readonly Load[], kind: 'connectors', items: readonly string[]): void
 export function deal(loads: readonly Load[], kind: 'tasks', items: readonly TaskId[]): void
 export function deal(
@@ -33,7 +33,7 @@ export function deal(
   }
 }
 
-/** What members with more than their share give up, by member; connectors and tasks are balanced apart. */
+/** Returns the work to revoke from each member. Connectors and tasks are balanced separately. */
 export function balanceRevocations(
   configured: Work,
   loads: readonly Load[],
@@ -51,7 +51,7 @@ export function balanceRevocations(
   return revoked
 }
 
-/** A fair share is `floor`; the first few who have more may keep one more. */
+/** Each member keeps `floor` items, and the first few overloaded members keep one more. */
 function surplus<T>(
   loads: readonly Load[],
   listOf: (load: Load) => readonly T[],

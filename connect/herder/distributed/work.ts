@@ -1,6 +1,6 @@
 import { taskName, type TaskId } from '../../common/task-id.ts'
 
-/** Connectors and tasks, by name and id: what a worker has, is given or gives up. */
+/** A set of connectors and tasks (Java's ConnectorsAndTasks). */
 export interface Work {
   readonly connectors: readonly string[]
   readonly tasks: readonly TaskId[]
@@ -8,7 +8,7 @@ export interface Work {
 
 export const NO_WORK: Work = { connectors: [], tasks: [] }
 
-/** Everything of `work` that is not in any of the others. */
+/** Returns the set difference of `work` and all the others. */
 export function withoutWork(work: Work, ...others: readonly Work[]): Work {
   const connectors = new Set(others.flatMap((other) => other.connectors))
   const tasks = new Set(others.flatMap((other) => other.tasks.map(taskName)))
@@ -18,14 +18,13 @@ export function withoutWork(work: Work, ...others: readonly Work[]): Work {
   }
 }
 
-/** All of them once, in the order of their first place. */
+/** Returns the union, in order of first occurrence. */
 export function joinedWork(...all: readonly Work[]): Work {
   const connectors = new Set(all.flatMap((work) => work.connectors))
   const tasks = new Map(all.flatMap((work) => work.tasks.map((id) => [taskName(id), id] as const)))
   return { connectors: [...connectors], tasks: [...tasks.values()] }
 }
 
-/** What is in both. */
 export function commonWork(work: Work, other: Work): Work {
   return withoutWork(work, withoutWork(work, other))
 }

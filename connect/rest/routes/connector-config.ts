@@ -5,7 +5,6 @@ import { withName } from './connectors.ts'
 
 const PATH = '/connectors/:connector/config'
 
-/** The settings of a connector. */
 export const connectorConfigRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
@@ -34,7 +33,7 @@ export const connectorConfigRoutes: readonly RestRoute[] = [
       const name = param(request, 'connector')
       const changes = request.body.textMap()
       if (changes === null) {
-        // A connector that is not there is told first.
+        // A 404 for an unknown connector takes precedence.
         await request.herder.info(name)
         throw missingBody('java.util.Map.forEach(java.util.function.BiConsumer)', 'patch')
       }

@@ -5,7 +5,7 @@ import { ok, param, type RestRoute } from '../rest-route.ts'
 
 const PATH = '/connectors/:connector/offsets'
 
-/** How far a connector is, and how to change that (KIP-875). */
+/** Reads, alters and resets a connector's offsets (KIP-875). */
 export const connectorOffsetRoutes: readonly RestRoute[] = [
   {
     method: 'GET',

@@ -10,7 +10,6 @@ import {
   type RestRoute,
 } from '../rest-route.ts'
 
-/** How a connector is doing, and what it is to do. */
 export const connectorStateRoutes: readonly RestRoute[] = [
   {
     method: 'GET',

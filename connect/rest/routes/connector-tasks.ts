@@ -3,7 +3,6 @@ import type { TaskId } from '../../common/task-id.ts'
 import { taskReportJson } from '../entities.ts'
 import { NO_CONTENT, ok, param, type RestRequest, type RestRoute } from '../rest-route.ts'
 
-/** The tasks of a connector. */
 export const connectorTaskRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
@@ -28,7 +27,7 @@ export const connectorTaskRoutes: readonly RestRoute[] = [
   },
 ]
 
-/** Throws `RequestError` 404 when the path has no number. */
+/** Throws a 404 `RequestError` if the task in the path is not a number. */
 function taskOf(request: RestRequest): TaskId {
   const task = param(request, 'task')
   if (!/^[+-]?\d{1,10}$/.test(task)) throw new RequestError(404, 'HTTP 404 Not Found')

@@ -13,7 +13,6 @@ const INITIAL_STATES: Readonly<Record<string, TargetState>> = {
   STOPPED: 'STOPPED',
 }
 
-/** Connectors: all of them, making one, one as a whole. */
 export const connectorRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
@@ -61,7 +60,9 @@ export const connectorRoutes: readonly RestRoute[] = [
   },
 ]
 
-/** The settings with the name of the path in them. Throws `RequestError` when they have another. */
+/**
+ * Adds the connector name to a config. Throws `RequestError` if the config has a different name.
+ */
 export function withName(name: string, config: GivenProperties | null): GivenProperties {
   if (config === null) throw missingBody('java.util.Map.get(Object)', 'connectorConfig')
   const included = config.name ?? null
@@ -73,7 +74,7 @@ export function withName(name: string, config: GivenProperties | null): GivenPro
   )
 }
 
-/** Null: it was removed meanwhile. */
+/** Returns null if the connector was deleted in the meantime. */
 async function expand(
   herder: Herder,
   name: string,

@@ -1,7 +1,7 @@
 import type { RequestSignature } from '../../herder/herder.ts'
 import { NO_CONTENT, param, type RestRequest, type RestRoute } from '../rest-route.ts'
 
-/** Between workers only: signed with the key of the group (KIP-507). */
+/** Internal requests between workers, signed with the session key (KIP-507). */
 export const internalRoutes: readonly RestRoute[] = [
   {
     method: 'POST',

@@ -3,7 +3,7 @@ import { parseLogLevel, type LoggerLevel } from '../../common/loggers.ts'
 import { missingBody } from '../missing-body.ts'
 import { NO_CONTENT, ok, param, type RestRoute } from '../rest-route.ts'
 
-/** What is logged (KIP-495, KIP-976). */
+/** Dynamic log levels (KIP-495, KIP-976). */
 export const loggerRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
@@ -37,7 +37,7 @@ export const loggerRoutes: readonly RestRoute[] = [
       if (parseLogLevel(level) === undefined) {
         throw new RequestError(404, `invalid log level '${level}'.`)
       }
-      // An unknown scope means this worker, as none does.
+      // A missing or unknown scope means this worker.
       const isCluster = request.query.get('scope')?.toLowerCase() === 'cluster'
       const scope = isCluster ? 'cluster' : 'worker'
       const changed = await request.herder.setLoggerLevel(param(request, 'logger'), level, scope)

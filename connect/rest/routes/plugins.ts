@@ -5,7 +5,6 @@ import { ok, param, type RestRoute } from '../rest-route.ts'
 
 const SUFFIX = 'Connector'
 
-/** What there is to run, its settings, and whether given settings will do. */
 export const pluginRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
@@ -52,7 +51,7 @@ function shortName(name: string): string {
   return name.endsWith(SUFFIX) && name !== SUFFIX ? name.slice(0, -SUFFIX.length) : name
 }
 
-/** Here alone every failure becomes a 500 that names the class of Java's exception. */
+/** Only this endpoint turns every failure into a 500 that names the Java exception class. */
 function wrapped(error: unknown): unknown {
   if (error instanceof RequestError) {
     const name = 'org.apache.kafka.connect.runtime.rest.errors.BadRequestException'

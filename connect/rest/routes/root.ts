@@ -1,11 +1,10 @@
 import { CONNECT_VERSION } from '../../api/plugin-facts.ts'
 import { ok, type RestRoute } from '../rest-route.ts'
 
-/** Of the release whose answers these are. */
+/** The commit ID of the Kafka release that this API reproduces. */
 const COMMIT = '26b251a451ce941d'
 const HEALTH_STATUS = { healthy: 200, starting: 503, unhealthy: 500 } as const
 
-/** The worker itself. */
 export const rootRoutes: readonly RestRoute[] = [
   {
     method: 'GET',

@@ -23,14 +23,16 @@ export interface DeadLetterQueueOptions {
   readonly settings: DeadLetterSettings
   readonly id: TaskId
   readonly producer: ConnectProducer
-  /** Made for the moment in which the topic is looked for. */
+  /** Creates a short-lived admin client for checking and creating the topic. */
   readonly admin: () => ConnectAdmin
   readonly traceOf: TraceOf
   readonly voice: Voice
   readonly metrics: TaskMetrics
 }
 
-/** Keeps the records that a sink could not use, as they were read, with the reason in their headers (KIP-298). */
+/**
+ * Writes a sink's failed records, as consumed, to a topic, with optional error headers (KIP-298).
+ */
 export class DeadLetterQueue implements ErrorReporter {
   readonly #options: DeadLetterQueueOptions
 
@@ -38,7 +40,7 @@ export class DeadLetterQueue implements ErrorReporter {
     this.#options = options
   }
 
-  /** Makes the topic, with one partition, when it is missing. Rejects with `ConnectError`. */
+  /** Creates the topic with one partition if it is missing. Rejects with `ConnectError`. */
   async open(): Promise<void> {
     const { topic: name, replicationFactor } = this.#options.settings
     const admin = this.#options.admin()
@@ -87,7 +89,7 @@ export class DeadLetterQueue implements ErrorReporter {
     })
   }
 
-  /** Waits for what is on its way, unless the task was given up. */
+  /** Waits for in-flight records unless the task was cancelled. */
   close(isCancelled: boolean): Promise<void> {
     return this.#options.producer.close({ timeoutMs: isCancelled ? 0 : CLOSE_MS })
   }

@@ -8,8 +8,8 @@ import type { TaskOptions } from '../task-options.ts'
 const SINK_TASK = 'org.apache.kafka.connect.sink.SinkTask'
 
 /**
- * Reports of records that the task itself found unusable (KIP-610). It remembers which bytes a record came from as long
- * as the task holds the record; one that the task made itself is converted back.
+ * The errant record reporter for sink tasks (KIP-610). It remembers a record's original bytes for
+ * as long as the task holds the record. Records that the task created are serialized instead.
  */
 export class ErrantRecords implements ErrantRecordReporter {
   readonly #operator: ErrorOperator
@@ -26,14 +26,13 @@ export class ErrantRecords implements ErrantRecordReporter {
   }
 
   /**
-   * What fails the task although its put went well: a report when errors are not tolerated, or one that was lost. The offsets
-   * of the task must not pass that record.
+   * Set when a report was not tolerated or could not be written. It fails the task even if `put`
+   * succeeded, because committed offsets must not pass the record.
    */
   get failure(): Error | null {
     return this.#failure
   }
 
-  /** A record that the task gets. */
   note(record: SinkRecord, raw: ConsumerRecord): void {
     this.#raws.set(record, raw)
   }
@@ -47,7 +46,7 @@ export class ErrantRecords implements ErrantRecordReporter {
       raw,
       describe: () => describeRaw(raw),
     })
-    // The task may leave the promise alone.
+    // The task may ignore the promise.
     reported?.catch((lost: unknown) => {
       const text = 'a record did not get into the dead letter queue'
       this.#failure ??= new ConnectError(text, { cause: lost })

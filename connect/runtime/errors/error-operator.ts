@@ -12,12 +12,12 @@ const MAX_DOUBLINGS = 20
 
 /** The `errors.*` settings of a connector. */
 export interface ErrorSettings {
-  /** Default 0: no second try. `Infinity`: for ever. */
+  /** `errors.retry.timeout`: 0 (the default) disables retries, and `Infinity` retries forever. */
   readonly retryTimeoutMs: number
   readonly retryDelayMaxMs: number
   readonly tolerance: 'none' | 'all'
   readonly isLogged: boolean
-  /** Whether the record is told too. */
+  /** `errors.log.include.messages` */
   readonly logsMessages: boolean
 }
 
@@ -30,19 +30,19 @@ export interface ErrorOperatorOptions {
   readonly metrics: TaskMetrics
 }
 
-/** How reports name the record that is worked on. */
+/** Describes the record being processed, for error reports. */
 export interface Subject<Work> {
   describe(work: Work): string
   raw(work: Work): ConsumerRecord | null
 }
 
 /**
- * Runs the steps of a record with `errors.*`: tries retriable failures again, reports, then skips the record
- * (tolerance all) or fails the task (none). KIP-298.
+ * Runs a record's stages under the `errors.*` settings (KIP-298; Java's
+ * RetryWithToleranceOperator). It retries retriable failures, reports the error, and then skips the
+ * record or fails the task.
  */
 export class ErrorOperator {
   readonly #options: ErrorOperatorOptions
-  /** Reports that are on their way. */
   readonly #pending = new Set<Promise<void>>()
 
   constructor(options: ErrorOperatorOptions) {
@@ -53,7 +53,10 @@ export class ErrorOperator {
     return this.#options.settings.tolerance === 'all'
   }
 
-  /** False: the record was dropped or skipped. A promise only when something failed; it rejects with `ConnectError`. */
+  /**
+   * Returns false if the record was filtered or skipped. Returns a promise only after a failure; it
+   * rejects with `ConnectError` if the failure is not tolerated.
+   */
   run<Work>(
     stages: readonly Stage<Work>[],
     work: Work,
@@ -63,7 +66,7 @@ export class ErrorOperator {
     return outcome instanceof StageFailure ? this.#recover(outcome, work, subject) : outcome
   }
 
-  /** Tells all reporters. Null when all are done; else it resolves when they are. */
+  /** Calls all reporters. Returns null if they all finished synchronously. */
   report(failure: RecordFailure): Promise<void> | null {
     const { reporters, metrics } = this.#options
     metrics.count('total-record-errors')
@@ -76,7 +79,7 @@ export class ErrorOperator {
     return reported
   }
 
-  /** Resolves when no report is on its way: until then offsets must not pass the records. */
+  /** Resolves when no report is in flight. Offsets must not be committed before then. */
   async settled(): Promise<void> {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending)
   }
@@ -103,7 +106,7 @@ export class ErrorOperator {
     const { name, className } = stage
     const raw = subject.raw(work)
     const describe = (): string => subject.describe(work)
-    // A report that is lost is told by the reporter itself.
+    // A reporter logs its own failures.
     this.report({ stage: name, className, error, raw, describe })?.catch(() => undefined)
     if (this.toleratesAll) {
       metrics.count('total-records-skipped')
@@ -115,7 +118,9 @@ export class ErrorOperator {
     )
   }
 
-  /** False: it is not retriable, the time is over, or the task is to stop. */
+  /**
+   * Returns false if the error is not retriable, the deadline has passed or the task is stopping.
+   */
   async #waitsForRetry(error: Error, attempt: number, deadlineMs: number): Promise<boolean> {
     const { clock, signal } = this.#options
     const leftMs = deadlineMs - clock.monoMs()

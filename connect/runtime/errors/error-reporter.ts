@@ -3,36 +3,33 @@ import type { Voice } from '../../common/worker-event.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
 import type { StageName } from '../stages.ts'
 
-/** A step that went wrong with a record. */
 export interface RecordFailure {
   readonly stage: StageName
-  /** Class that did the work. */
+  /** The class of the plugin that failed. */
   readonly className: string
   readonly error: Error
-  /** The record as it was consumed; null in a source. */
+  /** The consumed record, or null in a source task. */
   readonly raw: ConsumerRecord | null
-  /** The record, for people: `consumed record is {topic='t', ...}`. */
+  /** Describes the record for the log: `consumed record is {topic='t', ...}`. */
   readonly describe: () => string
 }
 
-/** Gets to know of records that a task could not use. */
 export interface ErrorReporter {
-  /** Null: done. Else it resolves when the report is safe, and rejects when it is lost. */
+  /** Returns null if the report is complete, or else a promise that settles with its write. */
   report(failure: RecordFailure): Promise<void> | null
 }
 
-/** Tells failures as events, in the words of Kafka Connect's log (`errors.log.enable`). */
+/** Logs failed records in Kafka Connect's wording (`errors.log.enable`). */
 export class ErrorLog implements ErrorReporter {
   readonly #voice: Voice
   readonly #metrics: TaskMetrics
   readonly #task: string
   readonly #showsRecords: boolean
 
-  /** `showsRecords`: `errors.log.include.messages` */
   constructor(options: {
     readonly voice: Voice
     readonly metrics: TaskMetrics
-    /** `connector-0` */
+    /** The task name, such as `connector-0`. */
     readonly task: string
     readonly showsRecords: boolean
   }) {

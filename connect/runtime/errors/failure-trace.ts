@@ -10,10 +10,10 @@ import { ConnectError, DataError, RetriableConnectError } from '../../api/errors
 
 const MAX_CAUSES = 10
 
-/** Makes the `trace` of a failed connector or task. */
+/** Formats the `trace` of a failed connector or task. */
 export type TraceOf = (error: unknown) => string
 
-/** The error and its causes, a line each: the same text on every machine, so that simulated runs stay equal. */
+/** One line per cause, without stack frames, so that simulated runs match on every machine. */
 export function causesOf(error: unknown): string {
   return chainOf(error).map(lineOf).join('\nCaused by: ')
 }
@@ -27,12 +27,14 @@ export function describeFailure(error: unknown): string {
     )
 }
 
-/** With the places in the code, for people. */
+/** The error and its causes, with stack frames. */
 export function stacksOf(error: unknown): string {
   return chainOf(error).map(stackOf).join('\nCaused by: ')
 }
 
-/** The class that such an error has in Kafka Connect, which scripts look for; the error's own name when it has none there. */
+/**
+ * Returns the equivalent Java exception class, which scripts match on, or else the error's name.
+ */
 export function javaClassOf(error: unknown): string {
   if (error instanceof KafkaError) {
     const words = error.code.toLowerCase().split('_')
@@ -64,7 +66,7 @@ function lineOf(error: unknown): string {
   return `${javaClassOf(error)}: ${messageOf(error)}`
 }
 
-/** Java's form: the class and the message, then a tab before each place. */
+/** Uses Java's format: the class and message, then one tab-indented line per frame. */
 function stackOf(error: unknown): string {
   const places = isError(error) ? (error.stack ?? '').split(/\n[ \t]+(?=at )/).slice(1) : []
   return [lineOf(error), ...places].join('\n\t')

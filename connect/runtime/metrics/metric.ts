@@ -1,4 +1,4 @@
-/** One figure, with the names that it has in JMX under the domain `kafka.connect`. */
+/** A metric value, named as in the JMX domain `kafka.connect`. */
 export interface Metric {
   /** The `type` of its MBean, such as `source-task-metrics`. */
   readonly group: string
@@ -8,7 +8,6 @@ export interface Metric {
   readonly value: number | string
 }
 
-/** Makes the metrics of one group with shared tags. */
 export function metricsOf(
   group: string,
   tags: Metric['tags'],

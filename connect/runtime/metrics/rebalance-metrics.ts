@@ -2,21 +2,19 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import { metricsOf, type Metric } from './metric.ts'
 import { SampledStat, type Sampling } from './sampled-stat.ts'
 
-/** What a worker knows of the last round of its group. */
 export interface RoundSummary {
   readonly generation: number
   readonly leaderUrl: string
-  /** As `connect.protocol` names it. */
+  /** The protocol's name, such as `SESSIONED`. */
   readonly protocol: string
   readonly connectors: number
   readonly tasks: number
 }
 
-/** Counts the rounds in which a worker group shares out its work, as one of its workers sees them. */
 export class RebalanceMetrics {
   readonly #clock: Clock
   readonly #tookMs: SampledStat
-  /** Null: none goes on. */
+  /** The start of the rebalance in progress, or null if there is none. */
   #sinceMs: number | null = null
   #endedMs: number | null = null
   #count = 0
@@ -26,7 +24,7 @@ export class RebalanceMetrics {
     this.#tookMs = new SampledStat(sampling)
   }
 
-  /** Also after one that failed: it is the same one, tried again. */
+  /** A retry after a failed join counts as the same rebalance. */
   began(): void {
     this.#sinceMs ??= this.#clock.monoMs()
   }
@@ -39,7 +37,7 @@ export class RebalanceMetrics {
     this.#count += 1
   }
 
-  /** `last` null: there was none. */
+  /** `last` is null before the first rebalance. */
   all(last: RoundSummary | null): readonly Metric[] {
     const nowMs = this.#clock.monoMs()
     return [

@@ -1,4 +1,3 @@
-/** How long and in how many parts the past counts. */
 export interface Sampling {
   /** `metrics.sample.window.ms` */
   readonly windowMs: number
@@ -13,7 +12,7 @@ interface Sample {
   max: number
 }
 
-/** Numbers recorded in the last windows of time, kept as Kafka's metrics keep them: a few sums, never the numbers. */
+/** A windowed statistic. As in Kafka, it keeps aggregates for each window, not the values. */
 export class SampledStat {
   readonly #sampling: Sampling
   #samples: Sample[] = []
@@ -23,7 +22,7 @@ export class SampledStat {
     this.#sampling = sampling
   }
 
-  /** `value` once, at monotonic time `nowMs`. */
+  /** `nowMs` is monotonic time. */
   record(value: number, nowMs: number): void {
     this.#total += value
     const last = this.#samples.at(-1)
@@ -37,12 +36,12 @@ export class SampledStat {
     if (this.#samples.length > this.#sampling.samples) this.#samples.shift()
   }
 
-  /** Of everything that was ever recorded. */
+  /** The sum of all values ever recorded. */
   get total(): number {
     return this.#total
   }
 
-  /** The sum a second. A short past counts as one that is all windows but one long. */
+  /** As in Kafka's Rate, the elapsed time counts as at least `samples - 1` full windows. */
   perSecond(nowMs: number): number {
     const recent = this.#recent(nowMs)
     const { windowMs, samples } = this.#sampling
@@ -52,7 +51,7 @@ export class SampledStat {
     return (sum * 1000) / Math.max(sinceMs, leastMs)
   }
 
-  /** NaN when nothing was recorded lately. */
+  /** Returns NaN if the current windows are empty. */
   average(nowMs: number): number {
     const recent = this.#recent(nowMs)
     const count = recent.reduce((all, each) => all + each.count, 0)

@@ -10,7 +10,6 @@ export interface TaskMetricsOptions {
   readonly sampling: Sampling
 }
 
-/** What a task counts of errors, by Kafka's names. */
 export type ErrorCount =
   | 'total-record-failures'
   | 'total-record-errors'
@@ -30,7 +29,7 @@ const ERROR_COUNTS: readonly ErrorCount[] = [
   'deadletterqueue-produce-failures',
 ]
 
-/** What every task measures: its states, batches, commits and errors. Subclasses add what sources or sinks do. */
+/** The state, batch, commit and error metrics that source and sink tasks share. */
 export abstract class TaskMetrics {
   protected readonly clock: Clock
   protected readonly sampling: Sampling
@@ -69,7 +68,7 @@ export abstract class TaskMetrics {
     this.#batches.record(records, this.clock.monoMs())
   }
 
-  /** `sinceMs`: when it was begun, by the monotonic clock. */
+  /** `sinceMs` is the monotonic time at which the commit started. */
   commit(isDone: boolean, sinceMs: number): void {
     const nowMs = this.clock.monoMs()
     this.#commits.record(isDone ? 1 : 0, nowMs)
@@ -130,7 +129,7 @@ export class SourceTaskMetrics extends TaskMetrics {
   readonly #underWay = this.stat()
   readonly #transactions = this.stat()
   #active = 0
-  /** Not in `#written` yet: looking at the clock for each record would cost more than counting it. */
+  /** Added to `#written` in batches, because reading the clock for each record is expensive. */
   #justWritten = 0
 
   polled(records: number, sinceMs: number): void {
@@ -143,7 +142,7 @@ export class SourceTaskMetrics extends TaskMetrics {
     this.batch(records)
   }
 
-  /** A record is in Kafka, or was dropped. */
+  /** Counts a record that was acknowledged or dropped. */
   ended(isWritten: boolean): void {
     this.#active -= 1
     if (isWritten) this.#justWritten += 1
@@ -187,7 +186,7 @@ export class SinkTaskMetrics extends TaskMetrics {
   #sequence = 0
   #uncommitted = 0
 
-  /** `sent`: how many of the records came through converters and transforms. */
+  /** `sent` is the number of records left after conversion and transformation. */
   consumed(read: number, sent: number): void {
     const nowMs = this.clock.monoMs()
     this.#read.record(read, nowMs)
@@ -210,7 +209,7 @@ export class SinkTaskMetrics extends TaskMetrics {
     this.#sequence = sequence
   }
 
-  /** `isLate`: its outcome counts for nothing any more. */
+  /** A late commit has timed out or been superseded, and counts as skipped. */
   committed(isLate: boolean): void {
     const nowMs = this.clock.monoMs()
     if (isLate) return this.#skipped.record(1, nowMs)

@@ -8,14 +8,13 @@ const STATES: readonly RunState[] = ['RUNNING', 'PAUSED', 'FAILED', 'UNASSIGNED'
 
 type Kind = 'connector' | 'task'
 
-/** Counts what a worker has started, and sums up what it runs. */
 export class WorkerMetrics {
   readonly #starts = {
     connector: { succeeded: 0, failed: 0 },
     task: { succeeded: 0, failed: 0 },
   }
 
-  /** The first thing that became of a connector or task. */
+  /** Counts the outcome of a connector's or task's first start. */
   started(kind: Kind, isRunning: boolean): void {
     this.#starts[kind][isRunning ? 'succeeded' : 'failed'] += 1
   }

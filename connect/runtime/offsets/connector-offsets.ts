@@ -10,16 +10,18 @@ import type { Voice } from '../../common/worker-event.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 
 export interface ConnectorOffsetsOptions {
-  /** Of the connector alone (`offsets.storage.topic`); null: it has none. Opened and closed here. */
+  /**
+   * The connector's own store (`offsets.storage.topic`), if any. This class opens and closes it.
+   */
   readonly own: OffsetStore | null
-  /** The worker's, which others use too. */
+  /** The worker's global store. */
   readonly shared: OffsetStore
   readonly voice: Voice
 }
 
 /**
- * The source offsets of one connector: its own ones before the worker's, which keep a copy (Java's
- * ConnectorOffsetBackingStore).
+ * A connector's source offsets (Java's ConnectorOffsetBackingStore). The connector's own store
+ * takes precedence, and the worker's global store keeps a copy.
  */
 export class ConnectorOffsets implements OffsetStore {
   readonly #options: ConnectorOffsetsOptions
@@ -53,7 +55,7 @@ export class ConnectorOffsets implements OffsetStore {
     return [...new Map(all.map((each) => [sourceKey(connector, each), each])).values()]
   }
 
-  /** What is forgotten must be gone from the worker's store first, or it would come back from there. */
+  /** Tombstones go to the global store first, or reads would fall back to its old offsets. */
   async write(offsets: readonly SourceOffset[]): Promise<void> {
     const { own, shared, voice } = this.#options
     if (own === null) return await shared.write(offsets)

@@ -17,7 +17,7 @@ export interface OffsetCommitterOptions {
   readonly afterCommit: () => void | Promise<void> | undefined
 }
 
-/** Stores a source task's offsets, one commit after the other; what could not be stored stays for the next. */
+/** Commits a source task's offsets serially. Offsets from a failed commit go into the next one. */
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions
   readonly #unstored = new Map<string, SourceOffset>()
@@ -27,7 +27,7 @@ export class OffsetCommitter {
     this.#options = options
   }
 
-  /** Never rejects; a failure is told. */
+  /** Logs failures and never rejects. */
   commit(): Promise<void> {
     this.#last = this.#last.then(() => this.#commit())
     return this.#last

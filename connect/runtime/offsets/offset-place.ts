@@ -10,16 +10,16 @@ import type { Voice } from '../../common/worker-event.ts'
 import { ConnectorOffsets } from './connector-offsets.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 
-/** An offsets topic and the settings of those who read and write it. */
+/** An offsets topic and the configs of its clients. */
 export interface OffsetTopic {
   readonly topic: string
   readonly consumer: Properties
   readonly admin: Properties
-  /** Null: it is only read. */
+  /** Null if the topic is only read. */
   readonly producer: Properties | null
 }
 
-/** What tasks of a distributed worker have beyond those of a worker that is alone. */
+/** The offset storage that is available to tasks in distributed mode. */
 export interface GroupOffsets {
   /** `group.id` */
   readonly id: string
@@ -27,22 +27,22 @@ export interface GroupOffsets {
   readonly offsetsTopic: string
   /** `exactly.once.source.support=enabled` */
   readonly isExactlyOnce: boolean
-  /** Makes the topic when it is missing, and a store over it. */
+  /** Returns a store that creates the topic, if it is missing, when it is opened. */
   openOffsets(topic: OffsetTopic): OffsetStore
 }
 
-/** Where the offsets of a source connector are. */
 export interface OffsetPlace {
   readonly offsets: ConnectorOffsets
-  /** The topic that transactions write them to; null in a standalone worker. */
+  /** The topic to which transactions write offsets, or null in standalone mode. */
   readonly topic: string | null
-  /** Whether the worker's own store has only copies. */
+  /** Whether the connector has its own store, so that the global store holds only copies. */
   readonly isOwn: boolean
 }
 
 /**
- * The store of a connector's offsets: the worker's, unless it names a topic of its own or writes to another cluster.
- * `isWritten` false: transactions write them, or nobody does.
+ * Selects a connector's offset store. It is the worker's unless the connector sets its own topic
+ * or, with exactly-once support, uses another cluster. `isWritten` is false if the store is only
+ * read, or is written only through transactions.
  */
 export function offsetPlace(
   parts: {

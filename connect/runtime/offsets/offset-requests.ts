@@ -26,7 +26,7 @@ import { offsetPlace, type OffsetPlace } from './offset-place.ts'
 
 const CLOSE_MS = 5000
 
-/** The offsets endpoints of the REST API (KIP-875), and the fencing of producers (KIP-618). */
+/** Implements the REST offset endpoints (KIP-875) and zombie fencing (KIP-618). */
 export class OffsetRequests {
   readonly #options: TaskFactoryOptions
 
@@ -69,7 +69,7 @@ export class OffsetRequests {
       : `The Connect framework-managed offsets for this connector have been ${done} successfully. However, if this connector manages offsets externally, they will need to be manually ${done} in the system that the connector uses.`
   }
 
-  /** Takes the place of the producers of tasks 0 to `taskCount` - 1. Rejects with `ConnectError`. */
+  /** Fences the producers of tasks 0 to `taskCount - 1`. Rejects with `ConnectError`. */
   async fence(config: ConnectorConfig, taskCount: number): Promise<void> {
     const { group = null } = this.#options
     const what = `Failed to fence producers of connector ${config.name}`
@@ -81,13 +81,13 @@ export class OffsetRequests {
     })
   }
 
-  /** Of a sink's group, in whose offsets nobody else has a say while it is a member. Never rejects. */
+  /** Removes a terminated sink task's consumer from its group. Never rejects. */
   async removeMember(config: ConnectorConfig, member: string): Promise<void> {
     const what = `Failed to remove the consumer of an ended task from the group of ${config.name}`
     const remove = this.#withAdmin(config, what, (admin) =>
       admin.groups.removeMember(this.#groupOf(config), member, 'its thread was ended'),
     )
-    // Without it the group waits for the end of the session.
+    // If this fails, the group waits for the member's session timeout.
     await settlesWithin(this.#options.clock, CLOSE_MS, remove)
   }
 
@@ -109,7 +109,7 @@ export class OffsetRequests {
       const altered = asked.alterOffsets?.(properties, wanted) ?? false
       const isKnown = await this.#answered(altered, 'source', connector)
       const offsets = wanted
-        // Users may name no part at all, which Kafka Connect lets them forget.
+        // Kafka Connect accepts a null partition, for which nothing is stored.
         .filter(({ partition }) => (partition as SourceMap | null) !== null)
         .map(({ partition, offset }) => ({ connector, partition, offset }))
       if (offsets.length === 0) return isKnown
@@ -119,7 +119,7 @@ export class OffsetRequests {
     })
   }
 
-  /** As the first task would: a task that is still there is fenced, and does not overwrite what is set here. */
+  /** Uses task 0's transactional ID, so that a zombie of that task cannot overwrite the offsets. */
   async #commit(
     config: ConnectorConfig,
     { topic, isOwn, offsets: store }: OffsetPlace,
@@ -267,7 +267,7 @@ async function reset(admin: ConnectAdmin, group: string, name: string): Promise<
   }
 }
 
-/** Kafka's words, which scripts look for. */
+/** Matches Kafka's message, which scripts depend on. */
 function stillRunning(text: string, verb: string): string {
   return `${text} either because its tasks haven't stopped completely yet or the connector was resumed before the request to ${verb} its offsets could be successfully completed. If the connector is in a stopped state, this operation can be safely retried. If it doesn't eventually succeed, the Connect cluster may need to be restarted to get rid of the zombie sink tasks.`
 }
@@ -276,7 +276,7 @@ function isCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof KafkaError && codes.includes(error.errorCode)
 }
 
-/** Users may send what no offset can hold. */
+/** Rejects nested values, which REST requests can contain but offsets cannot. */
 function checkFlat(map: SourceMap | null): void {
   for (const [name, value] of Object.entries(map ?? {}) as readonly [string, unknown][]) {
     if (typeof value !== 'object' || value === null) continue

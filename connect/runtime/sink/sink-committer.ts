@@ -14,7 +14,7 @@ export interface SinkCommitterOptions {
   readonly task: SinkTask
   readonly consumer: Pick<ConnectConsumer, 'commitAsync' | 'commitSync' | 'seek'>
   readonly offsets: SinkOffsets
-  /** A commit waits for the reports of records that could not be used. */
+  /** A commit waits for pending error reports. */
   readonly operator: Pick<ErrorOperator, 'settled'>
   readonly errant: Pick<ErrantRecords, 'failure'> | null
   readonly metrics: SinkTaskMetrics
@@ -24,12 +24,12 @@ export interface SinkCommitterOptions {
   readonly timeoutMs: number
 }
 
-/** Commits a sink task's offsets: in the background while it works, and for good before partitions go. */
+/** Commits a sink task's offsets: asynchronously while it runs, and synchronously on revocation. */
 export class SinkCommitter {
   readonly #options: SinkCommitterOptions
-  /** Number of the newest commit; the outcome of an older one counts for nothing. */
+  /** The latest commit's sequence number. Results of older commits are ignored. */
   #sequence = 0
-  /** When the commit that runs was begun; null: none runs. */
+  /** The start time of the commit in progress, or null if there is none. */
   #sinceMs: number | null = null
 
   constructor(options: SinkCommitterOptions) {
@@ -40,7 +40,7 @@ export class SinkCommitter {
     return this.#sinceMs !== null
   }
 
-  /** A commit that takes longer than `offset.flush.timeout.ms` is not waited for; the next one may begin. */
+  /** Abandons a commit that has exceeded `offset.flush.timeout.ms`, so that the next can start. */
   giveUpLate(): void {
     const { clock, timeoutMs, voice, metrics } = this.#options
     if (this.#sinceMs === null || clock.monoMs() < this.#sinceMs + timeoutMs) return
@@ -51,8 +51,8 @@ export class SinkCommitter {
   }
 
   /**
-   * Begins a commit. When the task cannot make its records durable, everything since the last one is read again.
-   * Rejects when a record that the task reported is lost.
+   * Starts an asynchronous commit. If `preCommit` or `flush` fails, rewinds to the last committed
+   * offsets. Rejects if an errant record could not be reported.
    */
   async commit(): Promise<void> {
     const { task, offsets, voice, consumer, clock, metrics } = this.#options
@@ -89,7 +89,7 @@ export class SinkCommitter {
     })
   }
 
-  /** The last commit of these partitions, waited for. Never rejects. */
+  /** Makes the final, synchronous commit for these partitions. Never rejects. */
   async commitLast(partitions: readonly TopicPartition[]): Promise<void> {
     const { task, offsets, voice, consumer, clock, timeoutMs } = this.#options
     this.#sequence += 1
@@ -114,7 +114,7 @@ export class SinkCommitter {
     }
   }
 
-  /** False: a report takes too long, which was told. Rejects when one is lost. */
+  /** Waits for pending error reports. Returns false on timeout, and rejects if a report failed. */
   async #isReported(): Promise<boolean> {
     const { operator, errant, clock, timeoutMs, voice } = this.#options
     if (!(await settlesWithin(clock, timeoutMs, operator.settled()))) {

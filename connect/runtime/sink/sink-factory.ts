@@ -17,7 +17,7 @@ import {
 } from '../task-parts.ts'
 import type { TaskOptions } from '../task-options.ts'
 
-/** The client id of Kafka's worker, which leaves the task out here. */
+/** Kafka's worker also omits the task ID from this client ID. */
 const DLQ_ADMIN_ID = 'connector-dlq-adminclient-'
 
 export function createSinkTask(

@@ -8,7 +8,7 @@ const TOPIC = 'kafka_topic'
 const PARTITION = 'kafka_partition'
 const OFFSET = 'kafka_offset'
 
-/** An offset that a sink's group is to have; null: none. */
+/** An offset to set for a sink's consumer group. Null deletes the committed offset. */
 export interface WantedOffset extends TopicPartition {
   readonly offset: number | null
 }
@@ -18,10 +18,10 @@ export function sinkOffset({ topic, partition, offset }: TopicOffset): Connector
   return { partition: { [PARTITION]: partition, [TOPIC]: topic }, offset: { [OFFSET]: offset } }
 }
 
-/** Throws `RequestError` in Kafka's words. Numbers may be given as text. */
+/** Accepts numbers as strings too. Throws `RequestError` with Kafka's messages. */
 export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly WantedOffset[] {
   return offsets.map(({ partition: given, offset }) => {
-    // What the REST API hands on may lack anything.
+    // The REST layer does not validate the partition.
     const partition = given as SourceMap | null | undefined
     if (partition === null || partition === undefined) {
       throw bad('The partition for a sink connector offset cannot be null or missing')

@@ -1,12 +1,12 @@
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { TopicOffset } from '../../api/plugin-types.ts'
 
-/** How far a sink task is in each of its partitions. */
+/** A sink task's current and committed offsets for each assigned partition. */
 export class SinkOffsets {
-  /** Everything before these was put. */
+  /** All records before these offsets have been delivered to the task. */
   readonly #current = new Map<string, TopicOffset>()
   readonly #committed = new Map<string, TopicOffset>()
-  /** Seen in the batch that is being put; current once that went well. */
+  /** The offsets of the batch being delivered. They become current when `put` succeeds. */
   readonly #pending = new Map<string, TopicOffset>()
 
   get partitions(): readonly TopicPartition[] {
@@ -17,7 +17,7 @@ export class SinkOffsets {
     return this.#current.has(topicPartitionKey(topic, partition))
   }
 
-  /** A partition was assigned, or read again from another offset. */
+  /** Sets a partition's position after an assignment or a seek. */
   place(at: TopicOffset): void {
     const key = topicPartitionKey(at.topic, at.partition)
     this.#current.set(key, at)
@@ -30,12 +30,12 @@ export class SinkOffsets {
     for (const map of [this.#current, this.#committed, this.#pending]) map.delete(key)
   }
 
-  /** `next` is the offset after a record of the batch. */
+  /** `next` is the offset that follows a record in the batch. */
   note(topic: string, partition: number, next: number): void {
     this.#pending.set(topicPartitionKey(topic, partition), { topic, partition, offset: next })
   }
 
-  /** The batch was put. */
+  /** Advances the current offsets after a successful `put`. */
   settle(): void {
     for (const [key, offset] of this.#pending) {
       if (this.#current.has(key)) this.#current.set(key, offset)
@@ -43,7 +43,7 @@ export class SinkOffsets {
     this.#pending.clear()
   }
 
-  /** What may be committed at most, of these partitions. */
+  /** The highest offsets that may be committed for these partitions. */
   currentOf(partitions: readonly TopicPartition[]): readonly TopicOffset[] {
     return partitions.flatMap(({ topic, partition }) => {
       const offset = this.#current.get(topicPartitionKey(topic, partition))
@@ -51,7 +51,7 @@ export class SinkOffsets {
     })
   }
 
-  /** Those of `wanted` that are assigned, not ahead of what was put, and not committed already. */
+  /** Keeps the offsets that are assigned, already delivered and not yet committed. */
   committable(wanted: readonly TopicOffset[]): readonly TopicOffset[] {
     return wanted.filter(({ topic, partition, offset }) => {
       const key = topicPartitionKey(topic, partition)
@@ -68,7 +68,7 @@ export class SinkOffsets {
     }
   }
 
-  /** Goes back to what was committed, and returns it. */
+  /** Resets the current offsets to the committed ones, and returns them. */
   rewind(): readonly TopicOffset[] {
     this.#pending.clear()
     for (const [key, offset] of this.#committed) this.#current.set(key, offset)

@@ -6,15 +6,15 @@ import type { Subject } from '../errors/error-operator.ts'
 import type { Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
-/** A consumed record on its way to a sink. */
+/** A consumed record as it passes through the converters and transforms. */
 export interface SinkWork {
   readonly raw: ConsumerRecord
   key: SchemaAndValue
   value: SchemaAndValue
   headers: SinkRecord['headers']
-  /** Set once the bytes were read; null again when a transform drops it. */
+  /** Set after conversion, and reset to null if a transform drops the record. */
   record: SinkRecord | null
-  /** The converters could read it. */
+  /** Whether conversion succeeded. */
   isRead: boolean
 }
 
@@ -31,7 +31,7 @@ export function sinkWork(raw: ConsumerRecord): SinkWork {
   }
 }
 
-/** The words of Kafka Connect's log. */
+/** Matches Kafka Connect's log format. */
 export function describeRaw(raw: ConsumerRecord): string {
   const { topic, partition, offset, timestampMs, timestampType } = raw
   return `consumed record is {topic='${topic}', partition=${partition}, offset=${offset}, timestamp=${timestampMs}, timestampType=${timestampType}}`
@@ -42,7 +42,7 @@ export const sinkSubject: Subject<SinkWork> = {
   raw: ({ raw }) => raw,
 }
 
-/** Key, value and headers from bytes, then the transforms in their order: Kafka's order. */
+/** Returns the stages in Kafka's order: key, value and header converters, then transforms. */
 export function sinkStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
 ): readonly Stage<SinkWork>[] {

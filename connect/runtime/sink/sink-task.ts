@@ -13,25 +13,24 @@ import { sinkStages, sinkSubject, sinkWork } from './sink-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
 import { sleep } from '../waiting.ts'
 
-/** Between two polls when the cluster cannot be reached. */
+/** The backoff after a retriable poll error. */
 const POLL_BACKOFF_MS = 100
-/** How long a poll may last while a commit is due that the one before it still holds up. */
+/** The minimum poll timeout during a commit, so that an overdue next commit does not busy-loop. */
 const COMMIT_WAIT_MS = 100
 
 export interface SinkTaskOptions extends TaskOptions {
   readonly task: SinkTask
   readonly consumer: ConnectConsumer
-  /** Topics by name or by pattern. */
   readonly subscription: readonly string[] | Pick<RegExp, 'test'>
-  /** Time that the last commit and leaving the group may take. */
+  /** The timeout for closing the consumer, which includes leaving the group. */
   readonly closeTimeoutMs: number
   readonly operator: ErrorOperator
   readonly metrics: SinkTaskMetrics
 }
 
 /**
- * Runs one sink task: read as a member of the connector's group, convert, transform, put; commit what was put.
- * At least once (reference: Kafka's WorkerSinkTask).
+ * Runs a sink task with at-least-once delivery (Java's WorkerSinkTask). It polls, converts,
+ * transforms and calls `put`, and commits only delivered offsets.
  */
 export class RunningSinkTask implements RunningTask {
   readonly #options: SinkTaskOptions
@@ -39,16 +38,16 @@ export class RunningSinkTask implements RunningTask {
   readonly #offsets = new SinkOffsets()
   readonly #committer: SinkCommitter
   readonly #errant: ErrantRecords | null
-  /** All partitions wait, as the connector is paused. */
+  /** Whether all partitions are paused because the connector is. */
   #isPaused = false
   #isStarted = false
   readonly #pausedByTask = new Set<string>()
   #batch: readonly SinkRecord[] = []
-  /** All partitions wait until the batch, which the task could not take, is put. */
+  /** Whether all partitions are paused until a retried `put` succeeds. */
   #isRedelivering = false
   #isCommitRequested = false
   #nextCommitMs: number
-  /** The task's wish for the next wait; null: none. */
+  /** The timeout that the task requested for the next poll, if any. */
   #timeoutMs: number | null = null
   #rewinds: readonly TopicOffset[] = []
 
@@ -72,7 +71,7 @@ export class RunningSinkTask implements RunningTask {
     })
     life.onChange(() => consumer.wakeup())
     life.cancelSignal.addEventListener('abort', () => {
-      // Its partitions go to those who still work.
+      // Leave the group, so that the partitions move to the remaining tasks.
       void consumer.close({ timeoutMs: 0 })
       void options.deadLetters?.close(true)
     })
@@ -119,7 +118,7 @@ export class RunningSinkTask implements RunningTask {
     await this.#put()
   }
 
-  /** Paused, it stays in its group, and the task's put is called without records; as in Java. */
+  /** As in Java, a paused task stays in its group and receives empty `put` calls. */
   #turn(): void {
     const { consumer, onState } = this.#options
     this.#isPaused = !this.#isPaused
@@ -213,11 +212,11 @@ export class RunningSinkTask implements RunningTask {
     this.#rewind()
   }
 
-  /** Before the partitions go to another member, or because they have gone. */
+  /** Closes partitions that are being revoked or have been lost. */
   async #giveUp(partitions: readonly TopicPartition[], commits: boolean): Promise<void> {
     const { task, voice, life, metrics } = this.#options
     const mine = partitions.filter((each) => this.#offsets.has(each))
-    // A task that was given up is still inside one of its methods.
+    // A cancelled task is still stuck in one of its methods.
     if (mine.length === 0 || life.isCancelled) return
     if (commits) await this.#committer.commitLast(mine)
     try {

@@ -29,7 +29,7 @@ export interface AtLeastOnceOptions {
   readonly commitTimeoutMs: number
 }
 
-/** Stores an offset only after the records before it were acknowledged, so that none is lost (Java's WorkerSourceTask). */
+/** Commits an offset only after all earlier records are acknowledged (Java's WorkerSourceTask). */
 export class AtLeastOnce implements SourceDelivery {
   readonly transactions = null
   readonly #options: AtLeastOnceOptions
@@ -93,7 +93,7 @@ export class AtLeastOnce implements SourceDelivery {
     return Promise.resolve()
   }
 
-  /** What is on its way may still arrive; then the last offsets are stored, also after a failure. */
+  /** Waits for in-flight records and commits the final offsets, even after a failure. */
   async end(): Promise<void> {
     const { clock, commitTimeoutMs, output } = this.#options
     if (this.#timer !== null) clock.cancel(this.#timer)
@@ -111,7 +111,7 @@ export class AtLeastOnce implements SourceDelivery {
     return undefined
   }
 
-  /** False: the task fails for it, unless it is over. */
+  /** Returns false if the error is not tolerated, which fails the task unless it has ended. */
   #tolerates(work: SourceWork, error: Error): boolean {
     if (this.#isOver) return false
     const { operator, className, output } = this.#options

@@ -23,11 +23,11 @@ import type { TaskLife } from '../task-life.ts'
 import type { TransactionBoundary, Verdict } from './transaction-boundary.ts'
 import { aborted, settlesWithin } from '../waiting.ts'
 
-/** What the herder makes sure of around the moment in which a task takes over its transactional id (KIP-618). */
+/** The herder's checks before and after a task initializes its transactional producer (KIP-618). */
 export interface ExactlyOnceChecks {
-  /** The producers of earlier tasks are fenced. Rejects when that cannot be. */
+  /** Fences the producers of the previous task generation. Rejects if that fails. */
   beforeProducer(): Promise<void>
-  /** The task is still to run here, with these settings. Rejects when it is not. */
+  /** Rejects if the task has been revoked or reconfigured in the meantime. */
   afterProducer(): Promise<void>
 }
 
@@ -36,10 +36,10 @@ export interface ExactlyOnceOptions {
   readonly task: SourceTask
   readonly producer: ConnectProducer
   readonly output: SourceOutput
-  /** Where the offsets go, in the same transactions as the records. */
+  /** Offsets are written to this topic in the same transaction as their records. */
   readonly offsetsTopic: string
   readonly records: (offsets: readonly SourceOffset[]) => readonly OffsetRecord[]
-  /** Gets a copy of what was committed, as good as that is possible; null: none is kept. */
+  /** Receives a best-effort copy of committed offsets, if set. */
   readonly copy: OffsetStore | null
   readonly boundary: TransactionBoundary
   readonly transactions: TransactionContext | null
@@ -48,23 +48,23 @@ export interface ExactlyOnceOptions {
   readonly metrics: SourceTaskMetrics
   readonly clock: Clock
   readonly voice: Voice
-  /** How long ending a transaction may hold up the end of a task that has failed. */
+  /** How long shutdown waits for an open transaction to abort. */
   readonly abortTimeoutMs: number
 }
 
-/** Writes records and their offsets in the same transactions (KIP-618; Java's ExactlyOnceWorkerSourceTask). */
+/** Writes records and their offsets atomically (KIP-618; Java's ExactlyOnceWorkerSourceTask). */
 export class ExactlyOnce implements SourceDelivery {
   readonly transactions: TransactionContext | null
   readonly #options: ExactlyOnceOptions
   #isOpen = false
-  /** Offsets of the open transaction by part of the source. */
+  /** The offsets of the open transaction, by source partition. */
   #offsets = new Map<string, SourceOffset>()
   readonly #committed = new Map<string, SourceMap | null>()
-  /** Records whose outcome the task is told after the commit. */
+  /** The records for which `commitRecord` is called after the commit. */
   #ended: (readonly [SourceRecord, StoredAt | null])[] = []
   #size = 0
   #failure: Error | null = null
-  /** What is refused now is meant to be. */
+  /** Send errors are expected during an abort. */
   #isAborting = false
 
   constructor(options: ExactlyOnceOptions) {
@@ -78,10 +78,10 @@ export class ExactlyOnce implements SourceDelivery {
 
   async prepare(): Promise<void> {
     const { checks, producer, life } = this.#options
-    // Both ask a herder, which may be in the very rebalance that waits for this task to stop.
+    // Both checks need a herder, which may be in a rebalance that waits for this task to stop.
     const stopped = aborted(life.signal)
     await Promise.race([checks?.beforeProducer(), stopped])
-    // A task that is over already could fence its successor.
+    // A stopped task must not initialize its producer, which could fence its successor.
     if (life.isStopping) return
     await producer.initTransactions()
     await Promise.race([checks?.afterProducer(), stopped])
@@ -94,7 +94,7 @@ export class ExactlyOnce implements SourceDelivery {
   send(original: SourceRecord, work: SourceWork): Promise<void> | null {
     const { output, offsetsTopic, boundary, id } = this.#options
     if (work.record.topic === offsetsTopic) {
-      // The next look at the offsets would wait for this very transaction.
+      // The next offset read would block on this task's own open transaction.
       throw new ConnectError(
         'Source tasks may not produce to their own offsets topics when exactly-once support is enabled',
       )
@@ -130,13 +130,13 @@ export class ExactlyOnce implements SourceDelivery {
     try {
       if (!hasFailed) await this.#obey(boundary.atEnd())
     } finally {
-      // Readers of committed data wait for whatever is left open.
+      // An open transaction blocks read_committed consumers.
       if (this.#isOpen) await settlesWithin(clock, abortTimeoutMs, this.#abortOpen())
     }
   }
 
   cancel(): void {
-    // The producer is closed, and its open transaction is ended by the one that takes its place.
+    // The producer is closed, and its successor aborts the open transaction.
   }
 
   offset(partition: SourceMap): SourceMap | null | undefined {
@@ -160,7 +160,7 @@ export class ExactlyOnce implements SourceDelivery {
     return this.#isOpen || this.#offsets.size > 0 ? this.#commit() : null
   }
 
-  /** The records are dropped, but not read again: their offsets go into a transaction of their own. */
+  /** Aborted records are not polled again: their offsets are committed in a new transaction. */
   async #abort(): Promise<void> {
     const { voice } = this.#options
     voice.tell('transaction.aborted', 'info', 'a transaction was aborted, as the connector wanted')
@@ -187,7 +187,7 @@ export class ExactlyOnce implements SourceDelivery {
           if (error !== null) this.#fail(error)
         })
       }
-      // A record that was refused must not be missing from a committed transaction.
+      // Wait for all acknowledgements, so that a failed send prevents the commit.
       await output.whenEmpty()
       if (this.#failure !== null) throw this.#failure
       await producer.commitTransaction()

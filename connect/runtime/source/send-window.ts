@@ -1,10 +1,10 @@
 /**
- * Records on their way at once, however small they are. More would make no task quicker, but live long enough to be moved
- * into the old part of the heap: with 50,000 a worker took a third more memory and processor time.
+ * The limit on in-flight records, whatever their size. A higher limit adds no throughput, but
+ * records then survive into V8's old generation: at 50,000, memory and CPU use rose by a third.
  */
 const MAX_RECORDS = 4000
 
-/** Bounds what a source task has on its way to Kafka. One waits for room at a time. */
+/** Limits a source task's in-flight records and bytes. */
 export class SendWindow {
   readonly #maxBytes: number
   readonly #signal: AbortSignal
@@ -34,20 +34,19 @@ export class SendWindow {
     if (this.#waiters.length > 0 && hasDrained && this.#records <= MAX_RECORDS / 2) this.wake()
   }
 
-  /** Lets all who wait look again. */
+  /** Makes all waiters recheck their condition. */
   wake(): void {
     const waiters = this.#waiters
     this.#waiters = []
     for (const waiter of waiters) waiter()
   }
 
-  /** True when there is room or a reason to look; false when the task is to stop and there is none. */
+  /** Waits for room or for `wake`. Returns false if the window is full and the task is stopping. */
   async waitForRoom(): Promise<boolean> {
     if (this.isFull && !this.#signal.aborted) await this.#wait()
     return !this.isFull || !this.#signal.aborted
   }
 
-  /** Resolves when nothing is on its way. */
   async whenEmpty(): Promise<void> {
     while (this.#records > 0) await this.#wait()
   }

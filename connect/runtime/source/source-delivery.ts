@@ -1,27 +1,27 @@
 import type { SourceMap, SourceRecord, TransactionContext } from '../../api/plugin-types.ts'
 import type { SourceWork } from './source-pipeline.ts'
 
-/** How the records and offsets of a source task get to Kafka. What it rejects with fails the task. */
+/** The delivery guarantee for a source task's records and offsets. A rejection fails the task. */
 export interface SourceDelivery {
-  /** For the task, when it decides where transactions end. */
+  /** Set if the connector defines the transaction boundaries. */
   readonly transactions: TransactionContext | null
-  /** Before the task starts. */
+  /** Called before the task starts. */
   prepare(): Promise<void>
-  /** The task runs now, or again after a pause. */
+  /** Called when the task starts or resumes. */
   enter(): void
-  /** Why the task cannot go on, because of something that was sent earlier. */
+  /** The error from an earlier send that must fail the task. */
   readonly failure: Error | null
-  /** `work` is what became of `original`. Null: done. */
+  /** `work` is the converted `original`. Returns null if there is nothing to await. */
   send(original: SourceRecord, work: SourceWork): Promise<void> | null
-  /** A record that is not sent. */
+  /** Called for a record that was filtered or skipped. */
   drop(original: SourceRecord): Promise<void> | null
-  /** All records of a poll were sent or dropped; also after a poll without records. */
+  /** Called after every poll, even an empty one, once its records have been sent or dropped. */
   endBatch(): Promise<void> | null
   pause(): Promise<void>
-  /** Stores the last offsets, if the task started. It may have failed before. */
+  /** Commits the final offsets. Called only if the task was started. */
   end(hasFailed: boolean): Promise<void>
-  /** The task is given up: nothing may be written any more. */
+  /** Prevents further writes when the task is cancelled. */
   cancel(): void
-  /** An offset that was stored here and that the offset store may not have seen yet; undefined: none. */
+  /** Returns an offset that this task committed and the store may not have read yet. */
   offset(partition: SourceMap): SourceMap | null | undefined
 }

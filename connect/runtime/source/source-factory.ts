@@ -31,7 +31,6 @@ import { offsetPlace, type OffsetPlace, type GroupOffsets } from '../offsets/off
 
 const DEFAULT_BUFFER_BYTES = 33_554_432
 
-/** What a delivery is made of. */
 interface Pieces {
   readonly shared: TaskFactoryOptions
   readonly made: NewTask
@@ -66,7 +65,7 @@ export function createSourceTask(
   const output = new SourceOutput({
     producer,
     windowBytes: Number(settings['buffer.memory'] ?? DEFAULT_BUFFER_BYTES) / 2,
-    // A batch that belongs to a transaction is sent wholly, also when the task is to end.
+    // A transactional batch is sent completely, even if the task is stopping.
     signal: isExactlyOnce ? life.cancelSignal : life.signal,
     onTopicUsed: options.onTopicUsed,
   })
@@ -89,7 +88,7 @@ export function createSourceTask(
   return { running, metrics }
 }
 
-/** The id that fences a task's producer, by the rule of Kafka's workers. */
+/** Builds a task's transactional ID, in the same format as a Java worker. */
 export function transactionalIdOf(
   group: GroupOffsets | null,
   connector: string,

@@ -3,25 +3,25 @@ import type { ConnectProducer } from '../kafka-clients.ts'
 import { SendWindow } from './send-window.ts'
 import type { SourceWork } from './source-pipeline.ts'
 
-/** What a record needs besides its key and value, roughly. */
+/** An estimate of a record's size beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 100
 
 export type Sent = (error: Error | null, stored: RecordMetadata | null) => void
 
 export interface SourceOutputOptions {
   readonly producer: ConnectProducer
-  /** At most this many bytes are on their way at once. */
+  /** The limit on in-flight bytes. */
   readonly windowBytes: number
-  /** Ends waiting for room. */
+  /** Interrupts `waitForRoom`. */
   readonly signal: AbortSignal
   readonly onTopicUsed: (topic: string) => void
 }
 
-/** A source task's way to Kafka: its producer, and how much is on the way. */
+/** A source task's producer, with backpressure and topic tracking. */
 export class SourceOutput {
   readonly #options: SourceOutputOptions
   readonly #window: SendWindow
-  /** Told since the last batch, and the last of them. */
+  /** The topics already reported during this batch. */
   readonly #topics = new Set<string>()
   #lastTopic: string | null = null
 
@@ -34,17 +34,14 @@ export class SourceOutput {
     return this.#window.isFull
   }
 
-  /** True when there is room or a reason to look; false when waiting was ended and there is none. */
   waitForRoom(): Promise<boolean> {
     return this.#window.waitForRoom()
   }
 
-  /** Resolves when nothing is on its way. */
   whenEmpty(): Promise<void> {
     return this.#window.whenEmpty()
   }
 
-  /** Lets whoever waits look again. */
   wake(): void {
     this.#window.wake()
   }
@@ -60,7 +57,7 @@ export class SourceOutput {
     this.#send({ topic, partition, key, value, headers, ...timestamp }, topic, done)
   }
 
-  /** Something that is not the task's own record. */
+  /** Sends a framework record, such as an offset, without tracking its topic. */
   send(record: ProducerRecord, done: Sent): void {
     this.#send(record, null, done)
   }

@@ -6,9 +6,9 @@ import type { Subject } from '../errors/error-operator.ts'
 import type { Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
-/** A source record on its way to bytes. */
+/** A source record as it passes through the transforms and converters. */
 export interface SourceWork {
-  /** As it is now; transforms replace it. */
+  /** Each transform replaces this record. */
   record: SourceRecord
   headers: readonly ProducerHeader[]
   key: Buffer | null
@@ -27,7 +27,7 @@ export const sourceSubject: Subject<SourceWork> = {
   raw: () => null,
 }
 
-/** Transforms in their order, then headers, key and value to bytes: Kafka's order. */
+/** Returns the stages in Kafka's order: transforms, then header, key and value converters. */
 export function sourceStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
 ): readonly Stage<SourceWork>[] {

@@ -19,13 +19,13 @@ export interface SourceTaskOptions extends TaskOptions {
   readonly delivery: SourceDelivery
   readonly operator: ErrorOperator
   readonly metrics: SourceTaskMetrics
-  /** Null: missing topics are the brokers' business. */
+  /** Null unless topic creation is configured for the connector. */
   readonly topics: TopicCreator | null
 }
 
 /**
- * Runs one source task: poll, transform, convert, send. What is promised about its records and offsets is up to the
- * delivery (reference: Kafka's AbstractWorkerSourceTask).
+ * Runs a source task (Java's AbstractWorkerSourceTask). It polls, transforms, converts and sends;
+ * `delivery` provides the at-least-once or exactly-once guarantee.
  */
 export class RunningSourceTask implements RunningTask {
   readonly #options: SourceTaskOptions
@@ -110,7 +110,7 @@ export class RunningSourceTask implements RunningTask {
     }
   }
 
-  /** False when the task is to end and the rest of the batch has no room. */
+  /** Returns false if the task was stopped while waiting to send the rest of the batch. */
   async #send(records: readonly SourceRecord[]): Promise<boolean> {
     const { operator, output, delivery, topics } = this.#options
     output.beginBatch()

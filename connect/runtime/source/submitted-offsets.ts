@@ -3,12 +3,12 @@ import type { SourceMap } from '../../api/plugin-types.ts'
 import { sourceKey, type SourceOffset } from '../../store/offset-records.ts'
 
 /**
- * So often the acknowledged front of a queue is dropped. Until the next commit there may be millions of records, and all that lives so long
- * costs the garbage collector time too.
+ * A queue drops its acknowledged prefix after this many records. Otherwise millions of records
+ * could accumulate between commits and slow down garbage collection.
  */
 const FOLD_EVERY = 1024
 
-/** One record that was sent; `isAcked` is set once Kafka has it. */
+/** A sent record. `isAcked` is set when Kafka acknowledges it. */
 export interface Submitted {
   readonly offset: SourceMap
   isAcked: boolean
@@ -17,13 +17,13 @@ export interface Submitted {
 interface Queue {
   readonly partition: SourceMap
   records: Submitted[]
-  /** That may be committed: of the last record before `records`. */
+  /** The offset of the last acknowledged record before `records`. */
   committable: SourceMap | null
 }
 
 /**
- * The records of a task that were sent, in order, by part of the source. The offset that may be committed is that
- * of the last record before the first one that Kafka has not acknowledged (Java's SubmittedRecords).
+ * A task's sent records, in order, by source partition (Java's SubmittedRecords). The committable
+ * offset is that of the last record before the first unacknowledged one.
  */
 export class SubmittedOffsets {
   readonly #connector: string
@@ -43,7 +43,7 @@ export class SubmittedOffsets {
     return submitted
   }
 
-  /** Takes what may be committed now, one offset a part at most. */
+  /** Removes and returns the committable offsets, at most one per source partition. */
   takeCommittable(): readonly SourceOffset[] {
     const taken: SourceOffset[] = []
     for (const [key, queue] of this.#queues) {
@@ -59,7 +59,7 @@ export class SubmittedOffsets {
   }
 
   #queueOf(partition: SourceMap): Queue {
-    // Tasks mostly give the same object again and again; its text need not be made each time.
+    // Tasks usually reuse one partition object, so avoid serializing it for every record.
     if (partition === this.#lastPartition) return present(this.#lastQueue, 'the last queue')
     const key = sourceKey(this.#connector, partition)
     const queue = this.#queues.get(key) ?? { partition, records: [], committable: null }
@@ -70,7 +70,7 @@ export class SubmittedOffsets {
   }
 }
 
-/** Keeps of the acknowledged front only its last offset. */
+/** Drops the acknowledged prefix of a queue, keeping only its last offset. */
 function fold(queue: Queue): void {
   const open = queue.records.findIndex(({ isAcked }) => !isAcked)
   const acked = open === -1 ? queue.records.length : open

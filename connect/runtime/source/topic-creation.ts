@@ -15,14 +15,14 @@ import { sleep } from '../waiting.ts'
 const PREFIX = 'topic.creation.'
 const DEFAULT_GROUP = 'default'
 const RETRY_MS = 100
-/** The broker does not let this task create topics. */
+/** The errors which mean that the broker does not allow this task to create topics. */
 const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION,
 ])
 
-/** How topics are made whose names match. */
+/** The settings for new topics whose names match. */
 interface CreationGroup {
   readonly include: JavaPattern
   readonly exclude: JavaPattern | null
@@ -31,7 +31,10 @@ interface CreationGroup {
   readonly configs: Readonly<Record<string, string>>
 }
 
-/** The rules of `topic.creation.*`, the default one last (KIP-158); null when the connector has none. Throws `ConfigError`. */
+/**
+ * Parses the `topic.creation.*` groups, with the default group last (KIP-158). Returns null if
+ * there are none. Throws `ConfigError`.
+ */
 export function creationGroups(connector: Properties): readonly CreationGroup[] | null {
   const given = withPrefix(connector, PREFIX)
   if (Object.keys(given).length === 0) return null
@@ -85,7 +88,7 @@ export interface TopicCreatorOptions {
   readonly life: TaskLife
 }
 
-/** Makes the topics that a source task is about to write to, when they are missing. */
+/** Creates missing topics before a source task writes to them. */
 export class TopicCreator {
   readonly #options: TopicCreatorOptions
   readonly #known = new Set<string>()
@@ -94,7 +97,10 @@ export class TopicCreator {
     this.#options = options
   }
 
-  /** Null: it is there. Else resolves when it is; false when the task is to end before. Rejects with `ConnectError`. */
+  /**
+   * Returns null if the topic is known to exist. Otherwise resolves to true once it exists, or to
+   * false if the task stops first. Rejects with `ConnectError`.
+   */
   ensure(topic: string): Promise<boolean> | null {
     return this.#known.has(topic) ? null : this.#ensure(topic)
   }

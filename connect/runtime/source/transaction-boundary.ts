@@ -2,20 +2,20 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import type { SourceRecord, TransactionContext } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
 
-/** What is to be done with the open transaction; null: it goes on. */
+/** The action to take on the open transaction. Null leaves it open. */
 export type Verdict = 'commit' | 'abort' | null
 
-/** Where the transactions of an exactly-once source end (`transaction.boundary`). */
+/** Decides where an exactly-once source's transactions end (`transaction.boundary`). */
 export interface TransactionBoundary {
-  /** The task runs now, or again after a pause. */
+  /** Called when the task starts or resumes. */
   enter(): void
   afterRecord(record: SourceRecord): Verdict
   afterBatch(): Verdict
-  /** Before a pause and at the end of a task that has not failed. */
+  /** Called before a pause and on a clean shutdown. */
   atEnd(): Verdict
 }
 
-/** After every batch of records. */
+/** Commits after every batch. */
 export const pollBoundary: TransactionBoundary = {
   enter: () => undefined,
   afterRecord: () => null,
@@ -23,7 +23,7 @@ export const pollBoundary: TransactionBoundary = {
   atEnd: () => 'commit',
 }
 
-/** After the first batch that ends when the interval is over. */
+/** Commits after the first batch that ends once the interval has elapsed. */
 export class IntervalBoundary implements TransactionBoundary {
   readonly #clock: Clock
   readonly #intervalMs: number
@@ -55,7 +55,7 @@ export class IntervalBoundary implements TransactionBoundary {
   }
 }
 
-/** Where the task says so (Java's WorkerTransactionContext). */
+/** Commits or aborts when the task requests it (Java's WorkerTransactionContext). */
 export class ConnectorBoundary implements TransactionBoundary, TransactionContext {
   readonly #commits = new Set<SourceRecord>()
   readonly #aborts = new Set<SourceRecord>()
@@ -73,7 +73,7 @@ export class ConnectorBoundary implements TransactionBoundary, TransactionContex
   }
 
   enter(): void {
-    // Only the task knows when a transaction is whole.
+    // The task defines the boundaries, so there is no interval to restart.
   }
 
   afterRecord(record: SourceRecord): Verdict {
