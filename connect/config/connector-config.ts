@@ -3,7 +3,6 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
-import type { ErrorSettings } from '../runtime/errors/error-operator.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { Voice } from '../common/worker-event.ts'
 import { connectorSettings } from './connector-settings.ts'
@@ -21,6 +20,17 @@ const FREE_PREFIXES = [
   // Of this worker, not of Kafka's.
   'task.isolation',
 ]
+
+/** The `errors.*` settings of a connector. */
+export interface ErrorSettings {
+  /** `errors.retry.timeout`: 0 (the default) disables retries, and `Infinity` retries forever. */
+  readonly retryTimeoutMs: number
+  readonly retryDelayMaxMs: number
+  readonly tolerance: 'none' | 'all'
+  readonly isLogged: boolean
+  /** `errors.log.include.messages` */
+  readonly logsMessages: boolean
+}
 
 /** A connector's settings, checked. */
 export interface ConnectorConfig {

@@ -1,5 +1,5 @@
+import type { Config } from '../../src/base/config-def.ts'
 import { ConfigError } from '../../src/base/errors.ts'
-import type { WorkerConfig } from './worker-config.ts'
 
 const PRINCIPAL_NAMES = new Set(['sasl.jaas.config', 'sasl.mechanism', 'security.protocol'])
 const SUFFIX = 'ConnectorClientConfigOverridePolicy'
@@ -11,7 +11,7 @@ export interface OverridePolicy {
 }
 
 /** The policy of `connector.client.config.override.policy`. Throws `ConfigError`. */
-export function overridePolicy({ config }: WorkerConfig): OverridePolicy {
+export function overridePolicy({ config }: { readonly config: Config }): OverridePolicy {
   const given = config.string('connector.client.config.override.policy')
   const name = given.slice(given.lastIndexOf('.') + 1).replace(SUFFIX, '')
   switch (name) {

@@ -1,17 +1,19 @@
-import type { Properties, SourceMap } from '../api/plugin-types.ts'
+import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { Properties } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
 import type { LoggerLevel } from '../common/loggers.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { RestartRequest } from '../store/config-store.ts'
 import type { Stage } from './stage.ts'
+import type { ConnectorOffset } from '../store/offset-records.ts'
 
 /** `unknown` means that the connector class is not installed on this worker. */
 export type ConnectorType = 'source' | 'sink' | 'unknown'
 
 export interface ConnectorInfo {
   readonly name: string
-  readonly properties: GivenProperties
+  readonly properties: GivenValues
   readonly tasks: readonly TaskId[]
   readonly type: ConnectorType
 }
@@ -23,9 +25,6 @@ export interface InstanceReport {
   readonly version: string | null
   readonly trace: string | null
 }
-
-/** A config as submitted in JSON, where values may be null. */
-export type GivenProperties = Readonly<Record<string, string | null>>
 
 export interface TaskReport extends InstanceReport {
   readonly task: number
@@ -42,12 +41,6 @@ export interface ConnectorReport {
 export interface TaskConfig {
   readonly id: TaskId
   readonly properties: Properties
-}
-
-/** An offset in the REST API. Sinks use `kafka_topic`, `kafka_partition` and `kafka_offset`. */
-export interface ConnectorOffset {
-  readonly partition: SourceMap
-  readonly offset: SourceMap | null
 }
 
 /** Authenticates a request between workers (KIP-507). */
@@ -88,16 +81,16 @@ export interface Herder {
   /** `version` is a Maven version range, or null for any version. Throws `RequestError`. */
   pluginConfig(plugin: string, version: string | null): readonly SettingDefinition[]
   /** Validation errors are part of the result; they do not reject the promise. */
-  validate(properties: GivenProperties): Promise<ConfigInfos>
+  validate(properties: GivenValues): Promise<ConfigInfos>
 
   /** Validates and stores a config. Rejects with 409 if it exists and `replaces` is false. */
   put(
     name: string,
-    properties: GivenProperties,
+    properties: GivenValues,
     options: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }>
   /** A null value removes the setting (KIP-477). */
-  patch(name: string, changes: GivenProperties): Promise<ConnectorInfo>
+  patch(name: string, changes: GivenValues): Promise<ConnectorInfo>
   remove(name: string): Promise<void>
   setTarget(name: string, target: TargetState): Promise<void>
 

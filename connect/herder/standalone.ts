@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { workerAdminSettings } from '../config/client-settings.ts'
@@ -12,20 +13,13 @@ import { taskName, type TaskId } from '../common/task-id.ts'
 import { voiceOf } from '../common/worker-event.ts'
 import { AbstractHerder, refuseErrors, type HerderOptions } from './abstract-herder.ts'
 import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
-import type {
-  ConnectorInfo,
-  ConnectorOffset,
-  ConnectorReport,
-  GivenProperties,
-  Health,
-  Herder,
-  TaskConfig,
-} from './herder.ts'
+import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
 import { restartPlan } from './restart-plan.ts'
 import { SerialWork } from './serial-work.ts'
 import type { Stage } from './stage.ts'
 import type { InstanceId } from '../store/status-store.ts'
 import { needsNewTasks } from '../store/task-configs.ts'
+import type { ConnectorOffset } from '../store/offset-records.ts'
 
 /** A herder that is blocked for this long is unhealthy (KIP-1017). */
 const HEALTH_TIMEOUT_MS = 10_000
@@ -115,7 +109,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async put(
     name: string,
-    given: GivenProperties,
+    given: GivenValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
     refuseErrors(await this.validate(given))
@@ -133,7 +127,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     return { isCreated: written.isCreated, info: this.infoOf(name) }
   }
 
-  async patch(name: string, changes: GivenProperties): Promise<ConnectorInfo> {
+  async patch(name: string, changes: GivenValues): Promise<ConnectorInfo> {
     const properties = withoutNulls({ ...this.stateOf(name).properties, ...changes })
     return (await this.put(name, properties, { replaces: true, target: null })).info
   }

@@ -7,7 +7,6 @@ import type {
   PluginIsolation,
   RunnableConnector,
 } from '../runtime/plugin-isolation.ts'
-import type { CreatedTask } from '../runtime/task-parts.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
 import { ThreadConnector } from './thread-connector.ts'
 import {
@@ -19,6 +18,7 @@ import {
   type Wish,
 } from './thread-messages.ts'
 import { WatchedThread } from './watched-thread.ts'
+import type { CreatedTask } from '../runtime/task-options.ts'
 
 const SILENCE = 'task.shutdown.graceful.timeout.ms'
 

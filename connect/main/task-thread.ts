@@ -13,7 +13,6 @@ import { stacksOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createTask } from '../runtime/task-factory.ts'
 import { TaskLife } from '../runtime/task-life.ts'
-import type { CreatedTask } from '../runtime/task-parts.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
 import { groupOffsets } from '../store/group-stores.ts'
 import { voiceOf, type Tell } from '../common/worker-event.ts'
@@ -28,6 +27,7 @@ import {
 import { ThreadOffsets } from './thread-offsets.ts'
 import { pluginsIn } from './thread-plugins.ts'
 import { PULSE_MS } from './watched-thread.ts'
+import type { CreatedTask } from '../runtime/task-options.ts'
 
 // The entry point of a thread that runs one task. Ports cannot cross threads, so it creates its
 // own.

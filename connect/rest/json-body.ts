@@ -1,8 +1,9 @@
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
-import type { ConnectorOffset, GivenProperties } from '../herder/herder.ts'
+import type { ConnectorOffset } from '../store/offset-records.ts'
 
 const ENTITIES = 'org.apache.kafka.connect.runtime.rest.entities'
 const TEXT_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.String>'
@@ -27,7 +28,7 @@ type Json =
 
 export interface CreateRequest {
   readonly name: string | null
-  readonly config: GivenProperties | null
+  readonly config: GivenValues | null
   readonly initialState: string | null
 }
 
@@ -43,7 +44,7 @@ export class JsonBody {
     this.#text = text.replace(/^\uFEFF/, '')
   }
 
-  textMap(): GivenProperties | null {
+  textMap(): GivenValues | null {
     const json = this.#parse()
     return json === null ? null : textMapOf(json, '')
   }
@@ -144,7 +145,7 @@ function plain(json: Json): unknown {
   return isWhole && !Number.isSafeInteger(number) ? BigInt(json.source) : number
 }
 
-function textMapOf(json: Json, at: string): GivenProperties {
+function textMapOf(json: Json, at: string): GivenValues {
   const entries = Object.entries(objectOf(json, 'java.util.LinkedHashMap', TEXT_MAP, at))
   const prefix = at === '' ? '' : `${at}->`
   return Object.fromEntries(

@@ -5,8 +5,8 @@ import { voiceOf, type Tell } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { Metric } from './metrics/metric.ts'
 import { TaskLife } from './task-life.ts'
-import type { CreatedTask } from './task-parts.ts'
 import { settlesWithin } from './waiting.ts'
+import type { CreatedTask } from './task-options.ts'
 
 export interface ManagedTaskOptions {
   readonly id: TaskId

@@ -12,11 +12,9 @@ import type { WorkerConfig } from '../config/worker-config.ts'
 import type { TaskId } from '../common/task-id.ts'
 import type { Tell } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
-import type { GroupOffsets } from './offsets/offset-place.ts'
-import type { OffsetStore } from '../store/offset-store.ts'
+import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
 import type { TaskLife } from './task-life.ts'
-import type { TaskOptions } from './task-options.ts'
-import type { CreatedTask, TaskFactoryOptions } from './task-parts.ts'
+import type { CreatedTask, TaskOptions } from './task-options.ts'
 
 const SETTING = 'task.isolation'
 
@@ -61,9 +59,15 @@ export interface PluginIsolation {
   ): RunnableConnector
 }
 
+interface IsolationOptions {
+  readonly worker: WorkerConfig
+  readonly clock: Clock
+  readonly isolation?: PluginIsolation
+}
+
 /** Creates a connector instance for `validate` or `alterOffsets`, which need no `start`. */
 export function unstartedConnector(
-  options: Pick<TaskFactoryOptions, 'worker' | 'isolation' | 'clock'>,
+  options: IsolationOptions,
   plugin: ConnectorPlugin,
   properties: Properties,
 ): RunnableConnector {
@@ -77,7 +81,7 @@ export function unstartedConnector(
 
 /** Returns null if the connector runs on the worker's event loop. Throws `ConfigError`. */
 export function isolationOf(
-  { worker, isolation }: Pick<TaskFactoryOptions, 'worker' | 'isolation'>,
+  { worker, isolation }: IsolationOptions,
   connector: Properties,
 ): PluginIsolation | null {
   const wanted = connector[SETTING]?.trim() ?? worker.config.string(SETTING)

@@ -2,8 +2,8 @@ import { voiceOf } from '../common/worker-event.ts'
 import { parts } from './connector-parts.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
 import { createSourceTask } from './source/source-factory.ts'
-import type { TaskOptions } from './task-options.ts'
-import type { CreatedTask, NewTask, TaskFactoryOptions } from './task-parts.ts'
+import type { CreatedTask, TaskOptions } from './task-options.ts'
+import type { NewTask, TaskFactoryOptions } from './task-parts.ts'
 
 /** Creates a task with its converters, transforms and clients. Throws `ConfigError`. */
 export function createTask(shared: TaskFactoryOptions, made: NewTask): CreatedTask {

@@ -4,8 +4,15 @@ import type { Converter, HeaderConverter, Properties, Transform } from '../api/p
 import type { TaskId } from '../common/task-id.ts'
 import type { Voice } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
-import type { ErrorSettings } from './errors/error-operator.ts'
 import type { TaskLife } from './task-life.ts'
+import type { ErrorSettings } from '../config/connector-config.ts'
+import type { RunState } from '../common/run-state.ts'
+import type { Metric } from './metrics/metric.ts'
+
+export interface CreatedTask {
+  readonly running: RunningTask
+  readonly metrics: { enter(state: RunState): void; all(): readonly Metric[] }
+}
 
 /** A plugin instance with its Java class name, for error reports. */
 export interface Named<T> {

@@ -4,7 +4,6 @@ import type { Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { Plugins } from '../plugins/plugins.ts'
-import type { RunState } from '../common/run-state.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import type { Tell, Voice } from '../common/worker-event.ts'
 import { ErrorOperator } from './errors/error-operator.ts'
@@ -12,14 +11,12 @@ import { ErrorLog, type ErrorReporter } from './errors/error-reporter.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import type { TraceOf } from './errors/failure-trace.ts'
 import type { KafkaClients } from './kafka-clients.ts'
-import type { Metric } from './metrics/metric.ts'
 import type { Sampling } from './metrics/sampled-stat.ts'
 import type { TaskMetrics } from './metrics/task-metrics.ts'
-import type { OffsetStore } from '../store/offset-store.ts'
+import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
 import type { PluginIsolation } from './plugin-isolation.ts'
 import type { TaskLife } from './task-life.ts'
-import type { RunningTask, TaskOptions } from './task-options.ts'
-import type { GroupOffsets } from './offsets/offset-place.ts'
+import type { TaskOptions } from './task-options.ts'
 
 /** The dependencies that all tasks of a worker share. */
 export interface TaskFactoryOptions {
@@ -45,11 +42,6 @@ export interface NewTask {
   readonly checks: ExactlyOnceChecks | null
   readonly onState: TaskOptions['onState']
   readonly onTopicUsed: TaskOptions['onTopicUsed']
-}
-
-export interface CreatedTask {
-  readonly running: RunningTask
-  readonly metrics: { enter(state: RunState): void; all(): readonly Metric[] }
 }
 
 export function samplingOf({ config }: WorkerConfig): Sampling {

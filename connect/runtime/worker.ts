@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { checkOverrides } from '../config/client-settings.ts'
 import { warnAboutIgnoredSettings } from '../config/ignored-settings.ts'
@@ -5,7 +6,6 @@ import { missingConnector } from '../config/missing-connector.ts'
 import { parseConnectorConfig, type ConnectorConfig } from '../config/connector-config.ts'
 import { requireNonNull, withoutNulls } from '../config/null-values.ts'
 import { ConnectError } from '../api/errors.ts'
-import type { ConnectorOffset, GivenProperties } from '../herder/herder.ts'
 import { storedTaskConfigs } from '../store/task-configs.ts'
 import { ConfigResolver } from '../plugins/config-resolver.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
@@ -20,7 +20,9 @@ import { OffsetRequests } from './offsets/offset-requests.ts'
 import { RunningConnector, tooManyTasks } from './running-connector.ts'
 import { createTask } from './task-factory.ts'
 import { isolationOf } from './plugin-isolation.ts'
-import type { CreatedTask, TaskFactoryOptions } from './task-parts.ts'
+import type { TaskFactoryOptions } from './task-parts.ts'
+import type { ConnectorOffset } from '../store/offset-records.ts'
+import type { CreatedTask } from './task-options.ts'
 
 export interface WorkerListener {
   /** `trace` is null unless the state is FAILED. */
@@ -96,7 +98,7 @@ export class Worker {
   }
 
   /** If the start fails, marks the connector FAILED and rejects. */
-  async startConnector(name: string, given: GivenProperties, target: TargetState): Promise<void> {
+  async startConnector(name: string, given: GivenValues, target: TargetState): Promise<void> {
     if (this.#connectors.has(name)) throw new ConnectError(`connector "${name}" runs already`)
     const { tell, clock, traceOf, worker } = this.#options
     const voice = voiceOf(tell, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')

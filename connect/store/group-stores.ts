@@ -1,7 +1,6 @@
 import { Admin, type ClientPorts } from '../../src/client/index.ts'
 import { storageTopicConfigs, type StorageTopic } from '../config/storage-topics.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { GroupOffsets, OffsetTopic } from '../runtime/offsets/offset-place.ts'
 import type { Voice } from '../common/worker-event.ts'
 import { FencingWriter } from './config-writer.ts'
 import {
@@ -14,6 +13,7 @@ import { KafkaConfigStore } from './kafka-config-store.ts'
 import { KafkaOffsetStore } from './kafka-offset-store.ts'
 import { KafkaStatusStore } from './kafka-status-store.ts'
 import { KafkaTopicLog, type OpenTopicLog } from './topic-log.ts'
+import type { GroupOffsets, OffsetTopic } from './offset-store.ts'
 
 const TOPIC_TIMEOUT_MS = 60_000
 

@@ -1,4 +1,4 @@
-import { ConfigError, TimeoutError } from '../../src/base/errors.ts'
+import { ConfigError, hasErrorCode, TimeoutError } from '../../src/base/errors.ts'
 import {
   ConfigResourceType,
   isRetriableError,
@@ -6,7 +6,6 @@ import {
   type Admin,
 } from '../../src/client/index.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { ConnectError } from '../api/errors.ts'
 
 const RETRY_MS = 1000
@@ -28,11 +27,11 @@ export interface InternalTopic {
 }
 
 /** This worker may not create topics, so assume that they exist or will be auto-created. */
-const NOT_FOR_US: ReadonlySet<number> = new Set([
-  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-  ErrorCode.UNSUPPORTED_VERSION,
-])
+const NOT_ALLOWED = [
+  'TOPIC_AUTHORIZATION_FAILED',
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'UNSUPPORTED_VERSION',
+]
 
 /**
  * Creates a compacted topic unless it exists. An existing topic that is not compacted would
@@ -78,9 +77,7 @@ async function createTopic(admin: Admin, topic: InternalTopic): Promise<Error | 
     return null
   } catch (error) {
     if (!(error instanceof Error)) throw error
-    if (!(error instanceof KafkaError)) return error
-    if (error.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return 'exists'
-    return NOT_FOR_US.has(error.errorCode) ? 'exists' : error
+    return hasErrorCode(error, 'TOPIC_ALREADY_EXISTS', ...NOT_ALLOWED) ? 'exists' : error
   }
 }
 
@@ -95,7 +92,7 @@ function explain(problem: Error, { replicationSetting, replicationFactor }: Inte
 }
 
 function lacksBrokers(problem: Error): boolean {
-  return problem instanceof KafkaError && problem.errorCode === ErrorCode.INVALID_REPLICATION_FACTOR
+  return hasErrorCode(problem, 'INVALID_REPLICATION_FACTOR')
 }
 
 async function checkCleanup(admin: Admin, topic: InternalTopic): Promise<void> {

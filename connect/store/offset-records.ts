@@ -8,6 +8,12 @@ import {
   type Json,
 } from '../converters/json-text.ts'
 
+/** An offset in the REST API. Sinks use `kafka_topic`, `kafka_partition` and `kafka_offset`. */
+export interface ConnectorOffset {
+  readonly partition: SourceMap
+  readonly offset: SourceMap | null
+}
+
 /** The offset of one source partition. A null offset deletes it. */
 export interface SourceOffset {
   readonly connector: string

@@ -1,5 +1,26 @@
-import type { SourceMap } from '../api/plugin-types.ts'
+import type { Properties, SourceMap } from '../api/plugin-types.ts'
 import type { OffsetRecord, SourceOffset } from './offset-records.ts'
+
+/** An offsets topic and the configs of its clients. */
+export interface OffsetTopic {
+  readonly topic: string
+  readonly consumer: Properties
+  readonly admin: Properties
+  /** Null if the topic is only read. */
+  readonly producer: Properties | null
+}
+
+/** The offset storage that is available to tasks in distributed mode. */
+export interface GroupOffsets {
+  /** `group.id` */
+  readonly id: string
+  /** `offset.storage.topic` */
+  readonly offsetsTopic: string
+  /** `exactly.once.source.support=enabled` */
+  readonly isExactlyOnce: boolean
+  /** Returns a store that creates the topic, if it is missing, when it is opened. */
+  openOffsets(topic: OffsetTopic): OffsetStore
+}
 
 /** Persists source offsets across worker restarts (Java's OffsetBackingStore). */
 export interface OffsetStore {

@@ -6,7 +6,7 @@ import { parseStandaloneConfig, type WorkerConfig } from '../config/worker-confi
 import type { Schema } from '../api/data/schema.ts'
 import type { Value } from '../api/data/value.ts'
 import { ConnectError } from '../api/errors.ts'
-import type { ConnectorOffset, ConnectorReport } from '../herder/herder.ts'
+import type { ConnectorReport } from '../herder/herder.ts'
 import { StandaloneHerder } from '../herder/standalone.ts'
 import { Loggers } from '../common/loggers.ts'
 import { builtinPlugins } from '../main/builtin-plugins.ts'
@@ -21,6 +21,7 @@ import { MemoryOffsets } from './memory-offsets.ts'
 import { partitionKey } from './partition-key.ts'
 import { plainOf, propertiesOf, valueOf, type Plain, type TestSettings } from './plain-data.ts'
 import { VirtualTime, type VirtualClock } from './virtual-time.ts'
+import type { ConnectorOffset } from '../store/offset-records.ts'
 
 const LIMIT_MS = 60_000
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'

@@ -1,3 +1,4 @@
+import type { GivenValues } from '../../../src/base/config-validation.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { withNulls } from '../../config/null-values.ts'
@@ -12,9 +13,7 @@ import { AbstractHerder, refuseErrors } from '../abstract-herder.ts'
 import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
 import type {
   ConnectorInfo,
-  ConnectorOffset,
   ConnectorReport,
-  GivenProperties,
   Health,
   Herder,
   RequestSignature,
@@ -23,6 +22,7 @@ import type {
 import { restartPlan } from '../restart-plan.ts'
 import type { Stage } from '../stage.ts'
 import { GroupPart, type DistributedHerderOptions } from './group-part.ts'
+import type { ConnectorOffset } from '../../store/offset-records.ts'
 
 const HEALTH_MS = 10_000
 /** Indexed by protocol version. */
@@ -136,7 +136,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
 
   async put(
     name: string,
-    properties: GivenProperties,
+    properties: GivenValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
     refuseErrors(await this.validate(properties))
@@ -153,7 +153,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     })
   }
 
-  async patch(name: string, changes: GivenProperties): Promise<ConnectorInfo> {
+  async patch(name: string, changes: GivenValues): Promise<ConnectorInfo> {
     const properties = await this.#part.life.queue.add(() => {
       this.#part.writes.requireLeader('Only the leader can set connector configs.')
       return withNulls(this.stateOf(name))

@@ -1,5 +1,6 @@
+import type { GivenValues } from '../../../src/base/config-validation.ts'
 import { RequestError } from '../../api/errors.ts'
-import type { GivenProperties, Herder } from '../../herder/herder.ts'
+import type { Herder } from '../../herder/herder.ts'
 import type { TargetState } from '../../common/run-state.ts'
 import { infoJson, reportJson } from '../entities.ts'
 import { missingBody } from '../missing-body.ts'
@@ -63,7 +64,7 @@ export const connectorRoutes: readonly RestRoute[] = [
 /**
  * Adds the connector name to a config. Throws `RequestError` if the config has a different name.
  */
-export function withName(name: string, config: GivenProperties | null): GivenProperties {
+export function withName(name: string, config: GivenValues | null): GivenValues {
   if (config === null) throw missingBody('java.util.Map.get(Object)', 'connectorConfig')
   const included = config.name ?? null
   if (included === null) return { ...config, name }

@@ -1,6 +1,5 @@
-import { messageOf } from '../../../src/base/errors.ts'
-import { KafkaError, type ProducerHeader } from '../../../src/client/index.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { hasErrorCode, messageOf } from '../../../src/base/errors.ts'
+import { type ProducerHeader } from '../../../src/client/index.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { TaskId } from '../../common/task-id.ts'
 import type { Voice } from '../../common/worker-event.ts'
@@ -49,7 +48,7 @@ export class DeadLetterQueue implements ErrorReporter {
         await admin.createTopics([{ name, partitions: 1, replicationFactor }])
       }
     } catch (error) {
-      if (isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return
+      if (hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')) return
       const text = `Could not initialize dead letter queue with topic=${name}`
       throw new ConnectError(text, { cause: error })
     } finally {
@@ -117,11 +116,7 @@ async function isMissing(admin: ConnectAdmin, topic: string): Promise<boolean> {
     await admin.describeTopics([topic])
     return false
   } catch (error) {
-    if (isCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return true
+    if (hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return true
     throw error
   }
-}
-
-function isCode(error: unknown, errorCode: number): boolean {
-  return error instanceof KafkaError && error.errorCode === errorCode
 }

@@ -6,20 +6,10 @@ import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
 import { runStages, StageFailure, type Stage } from '../stages.ts'
 import { sleep } from '../waiting.ts'
+import type { ErrorSettings } from '../../config/connector-config.ts'
 
 const FIRST_DELAY_MS = 300
 const MAX_DOUBLINGS = 20
-
-/** The `errors.*` settings of a connector. */
-export interface ErrorSettings {
-  /** `errors.retry.timeout`: 0 (the default) disables retries, and `Infinity` retries forever. */
-  readonly retryTimeoutMs: number
-  readonly retryDelayMaxMs: number
-  readonly tolerance: 'none' | 'all'
-  readonly isLogged: boolean
-  /** `errors.log.include.messages` */
-  readonly logsMessages: boolean
-}
 
 export interface ErrorOperatorOptions {
   readonly settings: ErrorSettings

@@ -1,4 +1,3 @@
-import type { Properties } from '../../api/plugin-types.ts'
 import {
   consumerSettings,
   adminSettings,
@@ -8,28 +7,7 @@ import type { ConnectorConfig } from '../../config/connector-config.ts'
 import type { WorkerConfig } from '../../config/worker-config.ts'
 import type { Voice } from '../../common/worker-event.ts'
 import { ConnectorOffsets } from './connector-offsets.ts'
-import type { OffsetStore } from '../../store/offset-store.ts'
-
-/** An offsets topic and the configs of its clients. */
-export interface OffsetTopic {
-  readonly topic: string
-  readonly consumer: Properties
-  readonly admin: Properties
-  /** Null if the topic is only read. */
-  readonly producer: Properties | null
-}
-
-/** The offset storage that is available to tasks in distributed mode. */
-export interface GroupOffsets {
-  /** `group.id` */
-  readonly id: string
-  /** `offset.storage.topic` */
-  readonly offsetsTopic: string
-  /** `exactly.once.source.support=enabled` */
-  readonly isExactlyOnce: boolean
-  /** Returns a store that creates the topic, if it is missing, when it is opened. */
-  openOffsets(topic: OffsetTopic): OffsetStore
-}
+import type { GroupOffsets, OffsetStore } from '../../store/offset-store.ts'
 
 export interface OffsetPlace {
   readonly offsets: ConnectorOffsets

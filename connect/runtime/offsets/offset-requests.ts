@@ -1,5 +1,4 @@
-import { KafkaError } from '../../../src/client/index.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
+import { hasErrorCode } from '../../../src/base/errors.ts'
 import type {
   SinkConnectorPlugin,
   SourceConnectorPlugin,
@@ -12,8 +11,7 @@ import {
 } from '../../config/client-settings.ts'
 import type { ConnectorConfig } from '../../config/connector-config.ts'
 import { ConnectError, DataError } from '../../api/errors.ts'
-import type { ConnectorOffset } from '../../herder/herder.ts'
-import type { SourceOffset } from '../../store/offset-records.ts'
+import type { ConnectorOffset, SourceOffset } from '../../store/offset-records.ts'
 import { voiceOf } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
 import { unstartedConnector } from '../plugin-isolation.ts'
@@ -248,7 +246,7 @@ async function alter(
     if (kept.length > 0) await admin.groups.alterOffsets(group, kept)
     if (forgotten.length > 0) await admin.groups.deleteOffsets(group, forgotten)
   } catch (error) {
-    const isBusy = isCode(error, ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC)
+    const isBusy = hasErrorCode(error, 'UNKNOWN_MEMBER_ID', 'GROUP_SUBSCRIBED_TO_TOPIC')
     const text = `Failed to alter consumer group offsets for connector ${name}`
     throw new ConnectError(isBusy ? stillRunning(text, 'alter') : text, { cause: error })
   }
@@ -258,8 +256,8 @@ async function reset(admin: ConnectAdmin, group: string, name: string): Promise<
   try {
     await admin.groups.delete(group)
   } catch (error) {
-    if (isCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) return
-    const isBusy = isCode(error, ErrorCode.NON_EMPTY_GROUP)
+    if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return
+    const isBusy = hasErrorCode(error, 'NON_EMPTY_GROUP')
     const text = isBusy
       ? stillRunning(`Failed to reset consumer group offsets for connector ${name}`, 'reset')
       : `Failed to reset consumer group offsets for sink connector ${name}`
@@ -270,10 +268,6 @@ async function reset(admin: ConnectAdmin, group: string, name: string): Promise<
 /** Matches Kafka's message, which scripts depend on. */
 function stillRunning(text: string, verb: string): string {
   return `${text} either because its tasks haven't stopped completely yet or the connector was resumed before the request to ${verb} its offsets could be successfully completed. If the connector is in a stopped state, this operation can be safely retried. If it doesn't eventually succeed, the Connect cluster may need to be restarted to get rid of the zombie sink tasks.`
-}
-
-function isCode(error: unknown, ...codes: readonly number[]): boolean {
-  return error instanceof KafkaError && codes.includes(error.errorCode)
 }
 
 /** Rejects nested values, which REST requests can contain but offsets cannot. */

@@ -11,11 +11,10 @@ import {
   operatorOf,
   samplingOf,
   warnOfNames,
-  type CreatedTask,
   type NewTask,
   type TaskFactoryOptions,
 } from '../task-parts.ts'
-import type { TaskOptions } from '../task-options.ts'
+import type { CreatedTask, TaskOptions } from '../task-options.ts'
 
 /** Kafka's worker also omits the task ID from this client ID. */
 const DLQ_ADMIN_ID = 'connector-dlq-adminclient-'

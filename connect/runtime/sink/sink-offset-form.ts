@@ -2,7 +2,7 @@ import type { TopicPartition } from '../../../src/base/topic-partition.ts'
 import type { SourceMap, TopicOffset } from '../../api/plugin-types.ts'
 import { parseInteger } from '../../api/data/java-number.ts'
 import { RequestError } from '../../api/errors.ts'
-import type { ConnectorOffset } from '../../herder/herder.ts'
+import type { ConnectorOffset } from '../../store/offset-records.ts'
 
 const TOPIC = 'kafka_topic'
 const PARTITION = 'kafka_partition'

@@ -1,7 +1,5 @@
-import { messageOf } from '../../../src/base/errors.ts'
-import { KafkaError } from '../../../src/client/index.ts'
+import { hasErrorCode, messageOf } from '../../../src/base/errors.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type {
   SourceMap,
   SourceRecord,
@@ -235,8 +233,7 @@ export class ExactlyOnce implements SourceDelivery {
   #explained(error: unknown): Error {
     if (error instanceof ConnectError) return error
     const name = taskName(this.#options.id)
-    const isExpired =
-      error instanceof KafkaError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH
+    const isExpired = hasErrorCode(error, 'INVALID_PRODUCER_EPOCH')
     const text = isExpired
       ? `The task ${name} was unable to finish writing records to Kafka before its producer transaction expired. Shorter transactions (transaction.boundary, transaction.boundary.interval.ms) or a longer producer.override.transaction.timeout.ms may help.`
       : `Failed to flush offsets and/or records for task ${name}: ${messageOf(error)}`

@@ -15,11 +15,10 @@ import {
   operatorOf,
   samplingOf,
   warnOfNames,
-  type CreatedTask,
   type NewTask,
   type TaskFactoryOptions,
 } from '../task-parts.ts'
-import type { TaskOptions } from '../task-options.ts'
+import type { CreatedTask, TaskOptions } from '../task-options.ts'
 import { creationGroups, TopicCreator } from './topic-creation.ts'
 import {
   ConnectorBoundary,
@@ -27,7 +26,8 @@ import {
   pollBoundary,
   type TransactionBoundary,
 } from './transaction-boundary.ts'
-import { offsetPlace, type OffsetPlace, type GroupOffsets } from '../offsets/offset-place.ts'
+import { offsetPlace, type OffsetPlace } from '../offsets/offset-place.ts'
+import type { GroupOffsets } from '../../store/offset-store.ts'
 
 const DEFAULT_BUFFER_BYTES = 33_554_432
 

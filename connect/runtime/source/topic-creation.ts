@@ -1,10 +1,9 @@
 import { withPrefix } from '../../../src/base/with-prefix.ts'
-import { ConfigError } from '../../../src/base/errors.ts'
+import { ConfigError, hasErrorCode } from '../../../src/base/errors.ts'
 import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../../src/base/patterns/pattern-error.ts'
 import { isRetriableError, KafkaError, type NewTopic } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
-import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { Voice } from '../../common/worker-event.ts'
@@ -16,11 +15,11 @@ const PREFIX = 'topic.creation.'
 const DEFAULT_GROUP = 'default'
 const RETRY_MS = 100
 /** The errors which mean that the broker does not allow this task to create topics. */
-const REFUSED: ReadonlySet<number> = new Set([
-  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-  ErrorCode.UNSUPPORTED_VERSION,
-])
+const NOT_ALLOWED = [
+  'TOPIC_AUTHORIZATION_FAILED',
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'UNSUPPORTED_VERSION',
+]
 
 /** The settings for new topics whose names match. */
 interface CreationGroup {
@@ -130,7 +129,7 @@ export class TopicCreator {
       await this.#options.admin.describeTopics([topic])
       return true
     } catch (error) {
-      if (isCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false
+      if (hasErrorCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return false
       throw error
     }
   }
@@ -144,16 +143,12 @@ export class TopicCreator {
     try {
       await admin.createTopics([topic])
     } catch (error) {
-      if (isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return
+      if (hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')) return
       if (!(error instanceof KafkaError) || error.isRetriable) throw error
-      const text = REFUSED.has(error.errorCode)
+      const text = hasErrorCode(error, ...NOT_ALLOWED)
         ? `Task failed to create new topic ${name}. Ensure that the task is authorized to create topics or that the topic exists and restart the task`
         : `Unable to create topic(s) '${name}': ${error.message}`
       throw new ConnectError(text, { cause: error })
     }
   }
-}
-
-function isCode(error: unknown, errorCode: number): boolean {
-  return error instanceof KafkaError && error.errorCode === errorCode
 }

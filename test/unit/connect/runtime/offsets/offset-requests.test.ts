@@ -1,7 +1,9 @@
 // Goal: offsets are shown and changed as Kafka Connect does it, with its answers (KIP-875).
 import { describe, expect, it } from 'vitest'
-import type { ConnectorOffset } from '../../../../../connect/herder/herder.ts'
-import { readOffsetRecord } from '../../../../../connect/store/offset-records.ts'
+import {
+  readOffsetRecord,
+  type ConnectorOffset,
+} from '../../../../../connect/store/offset-records.ts'
 import { scriptedSink, scriptedSource } from '../../../../support/connect/connect-scripts.ts'
 import { WorkerFixture } from '../../../../support/connect/connect-worker.ts'
 

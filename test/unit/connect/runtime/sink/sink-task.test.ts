@@ -11,7 +11,6 @@ import { jsonConverterPlugin } from '../../../../../connect/converters/json-conv
 import { SimpleHeaderConverter } from '../../../../../connect/converters/simple-header-converter.ts'
 import { StringConverter } from '../../../../../connect/converters/string-converter.ts'
 import { RetriableConnectError } from '../../../../../connect/api/errors.ts'
-import type { ErrorSettings } from '../../../../../connect/runtime/errors/error-operator.ts'
 import { SinkTaskMetrics } from '../../../../../connect/runtime/metrics/task-metrics.ts'
 import { RunningSinkTask } from '../../../../../connect/runtime/sink/sink-task.ts'
 import { TaskLife } from '../../../../../connect/runtime/task-life.ts'
@@ -22,6 +21,7 @@ import { ConnectionError } from '../../../../../src/base/errors.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../../../connect/testing/memory-kafka.ts'
 import { settle, settleFor } from '../../../../support/sim/sim-promise.ts'
+import type { ErrorSettings } from '../../../../../connect/config/connector-config.ts'
 
 const ERRORS: ErrorSettings = {
   retryTimeoutMs: 0,

@@ -2,7 +2,6 @@
 // (KIP-618). Method: scripted tasks over a Kafka in memory that shows what was committed.
 import { describe, expect, it } from 'vitest'
 import type { SourceRecord, SourceTaskContext } from '../../../../../connect/api/plugin-types.ts'
-import type { GroupOffsets } from '../../../../../connect/runtime/offsets/offset-place.ts'
 import { readOffsetRecord } from '../../../../../connect/store/offset-records.ts'
 import { KafkaError } from '../../../../../src/client/index.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -13,6 +12,7 @@ import {
 } from '../../../../support/connect/connect-scripts.ts'
 import { MemoryOffsets } from '../../../../../connect/testing/memory-offsets.ts'
 import { WorkerFixture } from '../../../../support/connect/connect-worker.ts'
+import type { GroupOffsets } from '../../../../../connect/store/offset-store.ts'
 
 const SOURCE = { 'connector.class': 'Scripted' }
 const OWN = new MemoryOffsets()

@@ -11,7 +11,6 @@ import { StringConverter } from '../../../../../connect/converters/string-conver
 import { SimpleHeaderConverter } from '../../../../../connect/converters/simple-header-converter.ts'
 import { DataError, RetriableConnectError } from '../../../../../connect/api/errors.ts'
 import { AtLeastOnce } from '../../../../../connect/runtime/source/at-least-once.ts'
-import type { ErrorSettings } from '../../../../../connect/runtime/errors/error-operator.ts'
 import type { OffsetStore } from '../../../../../connect/store/offset-store.ts'
 import { SourceTaskMetrics } from '../../../../../connect/runtime/metrics/task-metrics.ts'
 import { SourceOutput } from '../../../../../connect/runtime/source/source-output.ts'
@@ -24,6 +23,7 @@ import { voiceOf, type WorkerEvent } from '../../../../../connect/common/worker-
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../../../connect/testing/memory-kafka.ts'
 import { settle, settleFor } from '../../../../support/sim/sim-promise.ts'
+import type { ErrorSettings } from '../../../../../connect/config/connector-config.ts'
 
 const NO_TOLERANCE: ErrorSettings = {
   retryTimeoutMs: 0,
