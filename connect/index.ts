@@ -94,30 +94,30 @@ export interface StandaloneWorker {
 export async function startStandalone(options: StartStandaloneOptions): Promise<StandaloneWorker> {
   const { ports, workerProperties, rest } = options
   const loggers = new Loggers(ports.clock, options.logLevel)
-  const tell = loggers.filter(options.onEvent ?? (() => undefined))
+  const emit = loggers.filter(options.onEvent ?? (() => undefined))
   options.onPhase?.('worker')
-  const loaded = await loadPlugins(workerProperties, tell)
+  const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseStandaloneConfig(resolved, voiceOf(tell, null))
+  const worker = parseStandaloneConfig(resolved, voiceOf(emit, null))
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()
   const statuses = new MemoryStatusStore()
-  const address = (await rest?.listen(worker, tell)) ?? null
+  const address = (await rest?.listen(worker, emit)) ?? null
   const herder = new StandaloneHerder({
     worker,
     plugins,
     configs,
     statuses,
     loggers,
-    workerId: address?.workerId ?? silentWorkerId(worker),
+    workerId: address?.workerId ?? defaultWorkerId(worker),
     clients: kafkaClients(ports),
     offsets:
       options.offsets ?? new OffsetFile(worker.config.string('offset.storage.file.filename')),
     clock: ports.clock,
     random: ports.random,
-    tell,
+    emit,
     traceOf: options.traceOf ?? causesOf,
     isolation: new PluginThreads(loaded.modules),
   })
@@ -149,7 +149,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
 }
 
 /** The ID of a worker that has no REST server. */
-function silentWorkerId({ config }: WorkerConfig): string {
+function defaultWorkerId({ config }: WorkerConfig): string {
   const host = config.nullableString('rest.advertised.host.name') ?? 'localhost'
   return `${host}:${config.nullableNumber('rest.advertised.port') ?? 8083}`
 }

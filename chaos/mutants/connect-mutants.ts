@@ -58,8 +58,8 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
     invariants: ['C5', 'C3'],
     profile: 'connect',
     file: 'connect/herder/distributed/incremental-assignor.ts',
-    find: 'const given = joinedWork(created, reassigned)',
-    replace: 'const given = joinedWork(created, reassigned, ...revoked.values())',
+    find: 'const toAssign = mergeWork(created, reassigned)',
+    replace: 'const toAssign = mergeWork(created, reassigned, ...revoked.values())',
     maxSeeds: 1000,
   },
   {
@@ -128,10 +128,10 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
     find: 'this.#listener.onTask(id, state, trace)',
     replace: `this.#listener.onTask(id, state, trace)
         if (state === 'FAILED') {
-          const lives = [...this.#tasks.values()].map((each) => each.managed.life)
-          for (const life of lives) life.setTarget('PAUSED')
+          const lifecycles = [...this.#tasks.values()].map((each) => each.managed.lifecycle)
+          for (const each of lifecycles) each.setTarget('PAUSED')
           clock.after(4000, 'planted', () => {
-            for (const life of lives) life.setTarget('STARTED')
+            for (const each of lifecycles) each.setTarget('STARTED')
           })
         }`,
     maxSeeds: 1000,

@@ -1,5 +1,5 @@
 import type { Clock } from '../../src/ports/clock.ts'
-import type { Tell, WorkerEvent } from './worker-event.ts'
+import type { WorkerEventListener, WorkerEvent } from './worker-event.ts'
 
 /** The log4j levels, from most to least verbose. */
 const LOG_LEVELS = ['ALL', 'TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
@@ -45,25 +45,25 @@ export class Loggers {
   /** Sets the level of every logger with this prefix. Returns those that changed, sorted. */
   setLevel(namespace: string, level: LogLevel): readonly string[] {
     const name = isRoot(namespace) ? ROOT : namespace
-    const isMeant = (each: string): boolean => name === ROOT || each.startsWith(name)
+    const matches = (each: string): boolean => name === ROOT || each.startsWith(name)
     if (!this.#levels.has(name))
       this.#levels.set(name, { level: this.#effective(name), modifiedMs: null })
     const changed = [...this.#levels.keys()].filter(
-      (each) => isMeant(each) && this.#effective(each) !== level,
+      (each) => matches(each) && this.#effective(each) !== level,
     )
     for (const each of changed) this.#levels.set(each, { level, modifiedMs: this.#clock.wallMs() })
     return changed.sort()
   }
 
   /** Passes on only the events that their logger's level enables. */
-  filter(tell: Tell, onSuppressed?: Tell): Tell {
+  filter(emit: WorkerEventListener, onSuppressed?: WorkerEventListener): WorkerEventListener {
     return (event) => {
-      if (this.#isTold(event)) tell(event)
+      if (this.#isEnabled(event)) emit(event)
       else onSuppressed?.(event)
     }
   }
 
-  #isTold({ level, logger = WORKER }: WorkerEvent): boolean {
+  #isEnabled({ level, logger = WORKER }: WorkerEvent): boolean {
     const own = LOG_LEVELS.findIndex((each) => each.toLowerCase() === level)
     return own >= LOG_LEVELS.indexOf(this.#effective(logger))
   }

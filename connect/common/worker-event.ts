@@ -27,7 +27,7 @@ export interface WorkerEvent {
   readonly message: string
 }
 
-export type Tell = (event: WorkerEvent) => void
+export type WorkerEventListener = (event: WorkerEvent) => void
 
 export interface Voice {
   tell(kind: WorkerEvent['kind'], level: WorkerEvent['level'], message: string): void
@@ -35,7 +35,7 @@ export interface Voice {
 
 /** Returns a logger that adds the connector, task and logger name to every event. */
 export function voiceOf(
-  tell: Tell,
+  emit: WorkerEventListener,
   connector: string | null,
   task: number | null = null,
   logger?: string,
@@ -44,7 +44,7 @@ export function voiceOf(
   return {
     tell: (kind, level, message) => {
       const text = `${who}${message.replace(/(?<!\s)\s*\n\s*/g, ' ')}`
-      tell({ kind, level, connector, task, message: text, ...(logger && { logger }) })
+      emit({ kind, level, connector, task, message: text, ...(logger && { logger }) })
     },
   }
 }

@@ -99,8 +99,8 @@ export abstract class AbstractHerder {
       worker,
       plugins,
       distributed: this.distributedChecks(),
-      create: (plugin, given) => unstartedConnector(this.options, plugin, given),
-      resolve: async (given) => ({ ...given, ...(await this.worker.resolve(withoutNulls(given))) }),
+      create: (plugin, input) => unstartedConnector(this.options, plugin, input),
+      resolve: async (input) => ({ ...input, ...(await this.worker.resolve(withoutNulls(input))) }),
     })
   }
 
@@ -118,8 +118,8 @@ export abstract class AbstractHerder {
   }
 
   /** Returns the loggers that changed on this worker. An unknown level changes nothing. */
-  protected changeLoggerLevel(namespace: string, given: string): readonly string[] {
-    const level = parseLogLevel(given)
+  protected changeLoggerLevel(namespace: string, input: string): readonly string[] {
+    const level = parseLogLevel(input)
     return level === undefined ? [] : this.options.loggers.setLevel(namespace, level)
   }
 
@@ -185,7 +185,7 @@ export abstract class AbstractHerder {
 }
 
 /** Throws a 400 `RequestError` that lists every validation error, in Kafka Connect's wording. */
-export function refuseErrors({ error_count: count, configs }: ConfigInfos): void {
+export function requireValidConfig({ error_count: count, configs }: ConfigInfos): void {
   if (count === 0) return
   const errors = configs.flatMap(({ value }) => value.errors)
   const lines = [

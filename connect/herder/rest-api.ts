@@ -1,5 +1,5 @@
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { Tell } from '../common/worker-event.ts'
+import type { WorkerEventListener } from '../common/worker-event.ts'
 import type { Herder } from './herder.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { Herder } from './herder.ts'
  */
 export interface RestApi {
   /** Emits an event per response. Rejects with `ConfigError` or `ConnectError`. */
-  listen(worker: WorkerConfig, tell?: Tell): Promise<RestAddress>
+  listen(worker: WorkerConfig, emit?: WorkerEventListener): Promise<RestAddress>
   serve(herder: Herder): void
   close(): Promise<void>
 }

@@ -11,9 +11,9 @@ export interface RestartPlan {
 
 export function restartPlan(request: RestartRequest, report: ConnectorReport): RestartPlan {
   const { onlyFailed, includeTasks } = request
-  const isMeant = ({ state }: InstanceReport): boolean => !onlyFailed || state === 'FAILED'
-  const restartsConnector = isMeant(report.connector)
-  const tasks = report.tasks.filter((task) => includeTasks && isMeant(task))
+  const shouldRestart = ({ state }: InstanceReport): boolean => !onlyFailed || state === 'FAILED'
+  const restartsConnector = shouldRestart(report.connector)
+  const tasks = report.tasks.filter((task) => includeTasks && shouldRestart(task))
   return {
     restartsConnector,
     tasks: tasks.map(({ task }) => task),

@@ -2,7 +2,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { Stage } from './stage.ts'
 
 /** Runs asynchronous operations one at a time, in submission order. */
-export class SerialWork {
+export class SerialQueue {
   readonly #clock: Clock
   #last: Promise<unknown> = Promise.resolve()
   #stage: Stage | null = null

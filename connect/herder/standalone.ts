@@ -11,11 +11,11 @@ import { checkConverters } from '../runtime/connector-parts.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import { voiceOf } from '../common/worker-event.ts'
-import { AbstractHerder, refuseErrors, type HerderOptions } from './abstract-herder.ts'
+import { AbstractHerder, requireValidConfig, type HerderOptions } from './abstract-herder.ts'
 import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
 import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
 import { restartPlan } from './restart-plan.ts'
-import { SerialWork } from './serial-work.ts'
+import { SerialQueue } from './serial-work.ts'
 import type { Stage } from './stage.ts'
 import type { InstanceId } from '../store/status-store.ts'
 import { needsNewTasks } from '../store/task-configs.ts'
@@ -29,14 +29,14 @@ const HEALTH_TIMEOUT_MS = 10_000
  * memory, and only source offsets are persisted. Changes are applied one at a time.
  */
 export class StandaloneHerder extends AbstractHerder implements Herder {
-  readonly #work: SerialWork
+  readonly #queue: SerialQueue
   #clusterId: string | null = null
   #isReady = false
 
   /** Throws `ConfigError` if the worker's default converters cannot be created. */
   constructor(options: HerderOptions) {
     super(options)
-    this.#work = new SerialWork(options.clock)
+    this.#queue = new SerialQueue(options.clock)
     checkConverters(options.worker, options.plugins)
   }
 
@@ -66,7 +66,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async stop(): Promise<void> {
     this.#isReady = false
-    await this.#work.run('shutting down', () => this.worker.stop())
+    await this.#queue.run('shutting down', () => this.worker.stop())
     await this.configs.stop()
     await this.statuses.stop()
     await this.options.offsets.close()
@@ -85,12 +85,12 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   stage(): Stage | null {
-    return this.#work.stage
+    return this.#queue.stage
   }
 
   async health(): Promise<Health> {
     if (!this.#isReady) return { status: 'starting', message: 'Worker is still starting up.' }
-    if (await settlesWithin(this.options.clock, HEALTH_TIMEOUT_MS, this.#work.idle())) {
+    if (await settlesWithin(this.options.clock, HEALTH_TIMEOUT_MS, this.#queue.idle())) {
       const message = 'Worker has completed startup and is ready to handle requests.'
       return { status: 'healthy', message }
     }
@@ -100,23 +100,23 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async info(name: string): Promise<ConnectorInfo> {
-    return await this.#work.run('describing a connector', () => this.infoOf(name))
+    return await this.#queue.run('describing a connector', () => this.infoOf(name))
   }
 
   async taskConfigs(name: string): Promise<readonly TaskConfig[]> {
-    return await this.#work.run('listing tasks', () => this.taskConfigsOf(name))
+    return await this.#queue.run('listing tasks', () => this.taskConfigsOf(name))
   }
 
   async put(
     name: string,
-    given: GivenValues,
+    submitted: GivenValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
-    refuseErrors(await this.validate(given))
-    const problem = describeNullValue(given)
+    requireValidConfig(await this.validate(submitted))
+    const problem = describeNullValue(submitted)
     if (problem !== null) throw new RequestError(500, problem)
-    const properties = withoutNulls(given)
-    const written = await this.#work.run(`writing the config of connector ${name}`, async () => {
+    const properties = withoutNulls(submitted)
+    const written = await this.#queue.run(`writing the config of connector ${name}`, async () => {
       const isCreated = !this.configs.state().connectors.has(name)
       if (!isCreated && !replaces) throw new RequestError(409, `Connector ${name} already exists`)
       await this.worker.stopConnector(name)
@@ -133,7 +133,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#work.run(`removing connector ${name}`, async () => {
+    await this.#queue.run(`removing connector ${name}`, async () => {
       this.stateOf(name)
       await this.#removeTasks(name)
       await this.worker.stopConnector(name)
@@ -148,7 +148,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   /** Resolves once the state is stored and, for STOPPED, the tasks are removed. */
   async setTarget(name: string, target: TargetState): Promise<void> {
-    await this.#work.run(`changing the target state of connector ${name}`, async () => {
+    await this.#queue.run(`changing the target state of connector ${name}`, async () => {
       if (!this.configs.state().connectors.has(name)) {
         throw target === 'STOPPED'
           ? new RequestError(500, `No connector \`${name}\` configured`)
@@ -160,7 +160,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async restartConnector(name: string): Promise<void> {
-    const started = await this.#work.run(`restarting connector ${name}`, async () => {
+    const started = await this.#queue.run(`restarting connector ${name}`, async () => {
       this.stateOf(name)
       await this.worker.stopConnector(name)
       return { promise: this.#startConnector(name) }
@@ -169,7 +169,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async restartTask(id: TaskId): Promise<void> {
-    await this.#work.run(`restarting task ${taskName(id)}`, async () => {
+    await this.#queue.run(`restarting task ${taskName(id)}`, async () => {
       if (this.stateOf(id.connector).taskConfigs[id.task] === undefined) {
         throw new RequestError(404, `Task ${taskName(id)} not found`)
       }
@@ -180,7 +180,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async restart(request: RestartRequest): Promise<ConnectorReport> {
     const { connector } = request
-    return await this.#work.run(`restarting connector ${connector}`, async () => {
+    return await this.#queue.run(`restarting connector ${connector}`, async () => {
       if (!this.configs.state().connectors.has(connector)) {
         throw new RequestError(404, `Unknown connector: ${connector}`)
       }
@@ -206,7 +206,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   async alterOffsets(name: string, offsets: readonly ConnectorOffset[] | null): Promise<string> {
-    return await this.#work.run(`changing the offsets of connector ${name}`, async () => {
+    return await this.#queue.run(`changing the offsets of connector ${name}`, async () => {
       const { properties, target, taskConfigs } = this.stateOf(name)
       if (target !== 'STOPPED' || taskConfigs.length > 0) {
         throw new RequestError(
@@ -241,7 +241,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   protected override onStatus(id: InstanceId, state: RunState, trace: string | null): void {
     super.onStatus(id, state, trace)
-    if (id.task !== null && state === 'RUNNING') this.#tellWhenAllRun(id.connector)
+    if (id.task !== null && state === 'RUNNING') this.#logIfAllTasksRunning(id.connector)
   }
 
   protected generation(): number {
@@ -253,7 +253,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   protected onReconfiguration(name: string): void {
-    this.#orderTasks(name).catch((error: unknown) => this.#tellFailure(name, error))
+    this.#updateTasks(name).catch((error: unknown) => this.#logFailure(name, error))
   }
 
   /** This herder is the only writer, so it listens only for target states, which apply later. */
@@ -266,32 +266,32 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       onRestart: nothing,
       onLoggerLevel: nothing,
       onTarget: (name) => {
-        this.#followTarget(name).catch((error: unknown) => this.#tellFailure(name, error))
+        this.#applyTarget(name).catch((error: unknown) => this.#logFailure(name, error))
       },
     }
   }
 
-  async #followTarget(name: string): Promise<void> {
+  async #applyTarget(name: string): Promise<void> {
     const target = this.configs.state().connectors.get(name)?.target
     if (target === undefined) return
     await this.worker.setTarget(name, target)
-    await this.#orderTasks(name)
+    await this.#updateTasks(name)
   }
 
   /** Await this outside the queue, so that a connector that hangs does not block the others. */
   async #startConnector(name: string): Promise<void> {
     const { properties, target } = this.stateOf(name)
     await this.worker.startConnector(name, properties, target)
-    await this.#orderTasks(name)
+    await this.#updateTasks(name)
   }
 
   /** Regenerates a running connector's task configs, and restarts its tasks if they changed. */
-  async #orderTasks(name: string): Promise<void> {
+  async #updateTasks(name: string): Promise<void> {
     const state = this.configs.state().connectors.get(name)
     const isRunning = this.statuses.connector(name)?.state === 'RUNNING'
     if (state === undefined || state.target !== 'STARTED' || !isRunning) return
     const configs = await this.worker.taskConfigs(name)
-    await this.#work.run(`updating the tasks of connector ${name}`, async () => {
+    await this.#queue.run(`updating the tasks of connector ${name}`, async () => {
       const now = this.configs.state().connectors.get(name)
       // If the connector was changed or deleted in the meantime, that operation updates the tasks.
       if (now?.properties !== state.properties || now.target !== 'STARTED') return
@@ -300,7 +300,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       await this.configs.putTaskConfigs(name, configs)
       this.#startTasks(name, [...configs.keys()])
       if (configs.length > 0) return
-      voiceOf(this.options.tell, name).tell('warning', 'warn', 'it has no tasks')
+      voiceOf(this.options.emit, name).tell('warning', 'warn', 'it has no tasks')
     })
   }
 
@@ -325,16 +325,16 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     }
   }
 
-  #tellWhenAllRun(connector: string): void {
+  #logIfAllTasksRunning(connector: string): void {
     const tasks = this.configs.state().connectors.get(connector)?.taskConfigs ?? []
     const states = this.statuses.tasks(connector)
     if ([...tasks.keys()].some((task) => states.get(task)?.state !== 'RUNNING')) return
     const noun = tasks.length === 1 ? 'task' : 'tasks'
     const message = `connector ${connector}: ${tasks.length} ${noun} running`
-    this.options.tell({ kind: 'connector.running', level: 'info', connector, task: null, message })
+    this.options.emit({ kind: 'connector.running', level: 'info', connector, task: null, message })
   }
 
-  #tellFailure(name: string, error: unknown): void {
-    voiceOf(this.options.tell, name).tell('warning', 'error', messageOf(error))
+  #logFailure(name: string, error: unknown): void {
+    voiceOf(this.options.emit, name).tell('warning', 'error', messageOf(error))
   }
 }

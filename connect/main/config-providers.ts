@@ -83,8 +83,8 @@ class AllowedPaths {
   readonly #paths: readonly string[] | null
 
   constructor(properties: Properties) {
-    const given = (properties[ALLOWED_PATHS] ?? '').split(',').map((path) => path.trim())
-    const paths = given.filter((path) => path !== '')
+    const entries = (properties[ALLOWED_PATHS] ?? '').split(',').map((path) => path.trim())
+    const paths = entries.filter((path) => path !== '')
     for (const path of paths) {
       if (!isAbsolute(path)) throw new ConfigError(`Path ${path} is not absolute`)
       if (!existsSync(path)) throw new ConfigError(`Path ${path} does not exist`)

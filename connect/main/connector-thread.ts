@@ -3,43 +3,43 @@ import { present } from '../../src/base/assert.ts'
 import type { ConnectorContext } from '../api/plugin-types.ts'
 import type { RunnableConnector } from '../runtime/plugin-isolation.ts'
 import type {
-  ConnectorAnswer,
+  ConnectorResult,
   ConnectorCall,
   ConnectorThreadData,
   FromConnector,
   ToConnector,
 } from './thread-connector.ts'
-import { plainError } from './thread-messages.ts'
-import { connectorIn } from './thread-plugins.ts'
-import { PULSE_MS } from './watched-thread.ts'
+import { serializeError } from './thread-messages.ts'
+import { loadThreadConnector } from './thread-plugins.ts'
+import { HEARTBEAT_MS } from './watched-thread.ts'
 
 // The entry point of a thread that runs one connector instance. Tasks have their own threads.
 
 const port = present(parentPort, 'the port to the worker')
 const { className, connector, modules } = workerData as ConnectorThreadData
-const instance = (await connectorIn(modules, className)).create()
+const instance = (await loadThreadConnector(modules, className)).create()
 /** The worker has already checked that the offsets match the connector's type. */
 const alterOffsets: RunnableConnector['alterOffsets'] = instance.alterOffsets
 const context: ConnectorContext = {
   connector,
   requestTaskReconfiguration: () => post({ kind: 'reconfiguration' }),
-  raiseError: (error) => post({ kind: 'failure', error: plainError(error) }),
+  raiseError: (error) => post({ kind: 'failure', error: serializeError(error) }),
   warn: (message) => post({ kind: 'warning', message }),
 }
 
-port.on('message', (message: ToConnector) => void answer(message))
-post({ kind: 'alive' })
-setInterval(() => post({ kind: 'alive' }), PULSE_MS)
+port.on('message', (message: ToConnector) => void respond(message))
+post({ kind: 'heartbeat' })
+setInterval(() => post({ kind: 'heartbeat' }), HEARTBEAT_MS)
 
-async function answer({ number, call }: ToConnector): Promise<void> {
+async function respond({ number, call }: ToConnector): Promise<void> {
   try {
-    post({ kind: 'answer', number, answer: await carryOut(call) })
+    post({ kind: 'response', number, result: await invoke(call) })
   } catch (error) {
-    post({ kind: 'refusal', number, error: plainError(error) })
+    post({ kind: 'error', number, error: serializeError(error) })
   }
 }
 
-async function carryOut(call: ConnectorCall): Promise<ConnectorAnswer> {
+async function invoke(call: ConnectorCall): Promise<ConnectorResult> {
   switch (call.kind) {
     case 'start':
       await instance.start?.(call.properties, context)

@@ -27,15 +27,15 @@ const JAVA_MAGIC = Buffer.from([0xac, 0xed, 0x00, 0x05])
  * rejected and left unchanged.
  */
 export class OffsetFile implements OffsetStore {
-  readonly #given: string
+  readonly #configuredPath: string
   /** The path with symbolic links resolved. */
   #path: string
   readonly #offsets = new Map<string, SourceOffset>()
   #last: Promise<void> = Promise.resolve()
 
   constructor(path: string) {
-    this.#given = resolve(path)
-    this.#path = this.#given
+    this.#configuredPath = resolve(path)
+    this.#path = this.#configuredPath
   }
 
   async open(): Promise<void> {
@@ -43,7 +43,7 @@ export class OffsetFile implements OffsetStore {
     this.#offsets.clear()
     if (bytes.length === 0) return
     if (bytes.subarray(0, JAVA_MAGIC.length).equals(JAVA_MAGIC)) {
-      throw this.#problem(
+      throw this.#error(
         'it was written by a Java worker, whose format is not read; name another file',
       )
     }
@@ -84,12 +84,12 @@ export class OffsetFile implements OffsetStore {
 
   async #bytes(): Promise<Buffer> {
     try {
-      const { found, path } = await find(this.#given)
+      const { found, path } = await find(this.#configuredPath)
       this.#path = path
       await access(dirname(path), constants.W_OK)
       return found ? await readFile(path) : Buffer.alloc(0)
     } catch (error) {
-      throw this.#problem(messageOf(error))
+      throw this.#error(messageOf(error))
     }
   }
 
@@ -98,17 +98,17 @@ export class OffsetFile implements OffsetStore {
     try {
       json = parseJson(bytes)
     } catch (error) {
-      throw this.#problem(messageOf(error))
+      throw this.#error(messageOf(error))
     }
     if (!isJsonObject(json) || json.format !== FORMAT || !isJsonArray(json.offsets)) {
-      throw this.#problem(`it is no offset file of this worker ("format":"${FORMAT}" is missing)`)
+      throw this.#error(`it is no offset file of this worker ("format":"${FORMAT}" is missing)`)
     }
     if (json.version !== VERSION) {
-      throw this.#problem(`it has version ${jsonText(json.version ?? null)}, expected ${VERSION}`)
+      throw this.#error(`it has version ${jsonText(json.version ?? null)}, expected ${VERSION}`)
     }
     return json.offsets.map((entry) => {
       if (isOffset(entry)) return entry
-      throw this.#problem(`it has an entry that is no offset: ${jsonText(entry).slice(0, 100)}`)
+      throw this.#error(`it has an entry that is no offset: ${jsonText(entry).slice(0, 100)}`)
     })
   }
 
@@ -129,19 +129,23 @@ export class OffsetFile implements OffsetStore {
     await syncDirectory(dirname(this.#path))
   }
 
-  #problem(why: string): ConnectError {
-    return new ConnectError(`offset.storage.file.filename ${this.#given} cannot be used: ${why}`)
+  #error(reason: string): ConnectError {
+    return new ConnectError(
+      `offset.storage.file.filename ${this.#configuredPath} cannot be used: ${reason}`,
+    )
   }
 }
 
-async function find(given: string): Promise<{ readonly found: boolean; readonly path: string }> {
+async function find(
+  configured: string,
+): Promise<{ readonly found: boolean; readonly path: string }> {
   try {
-    const path = await realpath(given)
+    const path = await realpath(configured)
     if (!(await stat(path)).isFile()) throw new ConnectError('it is no regular file')
     return { found: true, path }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-    return { found: false, path: given }
+    return { found: false, path: configured }
   }
 }
 

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Plugin, Properties } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
-import { voiceOf, type Tell } from '../common/worker-event.ts'
+import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
 
 const MODULES = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
 const NOT_LOADED = /\.(test|spec|config|d)\.[cm]?[jt]s$/
@@ -23,33 +23,36 @@ export interface LoadedPlugins {
  * directories of plugins. Never rejects: a load failure is logged, and connectors that need the
  * plugin fail later.
  */
-export async function loadPlugins(worker: Properties, tell: Tell): Promise<LoadedPlugins> {
-  const voice = voiceOf(tell, null)
+export async function loadPlugins(
+  worker: Properties,
+  emit: WorkerEventListener,
+): Promise<LoadedPlugins> {
+  const log = voiceOf(emit, null)
   const plugins: Plugin[] = []
   const modules: string[] = []
   const entries = (worker['plugin.path'] ?? '').split(',').map((entry) => entry.trim())
   for (const entry of entries.filter((each) => each !== '')) {
     const { files, problem } = filesOf(entry)
-    if (problem !== null) voice.tell('warning', 'warn', `plugin.path: ${problem}`)
+    if (problem !== null) log.tell('warning', 'warn', `plugin.path: ${problem}`)
     let found = 0
     for (const file of files) {
       const url = pathToFileURL(file).href
       try {
         const loaded = pluginsOfModule((await import(url)) as Readonly<Record<string, unknown>>)
         for (const each of loaded.problems) {
-          voice.tell('warning', 'error', `plugin.path: ${file}: ${each}`)
+          log.tell('warning', 'error', `plugin.path: ${file}: ${each}`)
         }
         found += loaded.plugins.length + loaded.problems.length
         if (loaded.plugins.length > 0) modules.push(url)
         plugins.push(...loaded.plugins)
       } catch (error) {
         found += 1
-        voice.tell('warning', 'error', `plugin.path: cannot load ${file}: ${messageOf(error)}`)
+        log.tell('warning', 'error', `plugin.path: cannot load ${file}: ${messageOf(error)}`)
       }
     }
     if (files.length > 0 && found === 0) {
       const text = `plugin.path: ${entry} exports no plugin, an object with kind and className`
-      voice.tell('warning', 'warn', text)
+      log.tell('warning', 'warn', text)
     }
   }
   return { plugins, modules }
@@ -62,13 +65,13 @@ interface FoundFiles {
 
 function filesOf(entry: string): FoundFiles {
   const path = resolve(entry)
-  const isThere = existsSync(path)
-  if (isThere && !statSync(path).isDirectory()) {
+  const exists = existsSync(path)
+  if (exists && !statSync(path).isDirectory()) {
     return extname(path).toLowerCase() === '.jar'
       ? noModules(entry)
       : { files: [path], problem: null }
   }
-  const folder = isThere ? path : PACKAGE_NAME.test(entry) ? packageFolder(entry) : null
+  const folder = exists ? path : PACKAGE_NAME.test(entry) ? packageFolder(entry) : null
   if (folder === null) {
     return { files: [], problem: `${entry} is neither a file, a folder nor an installed package` }
   }

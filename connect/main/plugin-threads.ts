@@ -10,17 +10,17 @@ import type {
 import type { SourceOffset } from '../store/offset-records.ts'
 import { ThreadConnector } from './thread-connector.ts'
 import {
-  errorOf,
-  plainError,
+  deserializeError,
+  serializeError,
   type FromThread,
   type ThreadData,
   type ToThread,
-  type Wish,
+  type ThreadRequest,
 } from './thread-messages.ts'
 import { WatchedThread } from './watched-thread.ts'
 import type { CreatedTask } from '../runtime/task-options.ts'
 
-const SILENCE = 'task.shutdown.graceful.timeout.ms'
+const BLOCK_TIMEOUT_SETTING = 'task.shutdown.graceful.timeout.ms'
 
 /** Runs each connector and task in its own thread, with its converters, transforms and clients. */
 export class PluginThreads implements PluginIsolation {
@@ -46,7 +46,7 @@ export class PluginThreads implements PluginIsolation {
   ): RunnableConnector {
     const { className } = plugin
     const data = { className, connector: name, modules: this.#modules }
-    return new ThreadConnector(data, clock, config.long(SILENCE))
+    return new ThreadConnector(data, clock, config.long(BLOCK_TIMEOUT_SETTING))
   }
 }
 
@@ -65,71 +65,71 @@ class TaskThread {
   }
 
   async run(): Promise<void> {
-    const { life } = this.#task
-    if (life.isStopping) return
-    life.onChange(() => {
-      this.#post({ kind: 'target', target: life.isPaused ? 'PAUSED' : 'STARTED' })
-      if (life.isStopping) this.#post({ kind: 'stop' })
+    const { lifecycle } = this.#task
+    if (lifecycle.isStopping) return
+    lifecycle.onChange(() => {
+      this.#post({ kind: 'target', target: lifecycle.isPaused ? 'PAUSED' : 'STARTED' })
+      if (lifecycle.isStopping) this.#post({ kind: 'stop' })
     })
-    life.cancelSignal.addEventListener('abort', () => void this.#thread?.end())
+    lifecycle.cancelSignal.addEventListener('abort', () => void this.#thread?.terminate())
     try {
-      await new Promise<void>((resolve, reject) => this.#begin(resolve, reject))
+      await new Promise<void>((resolve, reject) => this.#start(resolve, reject))
     } finally {
-      await this.#thread?.end()
+      await this.#thread?.terminate()
       this.#thread = null
       if (this.#member !== null) await this.#task.removeMember(this.#member)
     }
   }
 
-  #begin(resolve: () => void, reject: (error: Error) => void): void {
+  #start(resolve: () => void, reject: (error: Error) => void): void {
     const { clock, worker } = this.#task
     this.#thread = new WatchedThread({
       entry: 'task-thread',
       data: this.#data(),
       clock,
-      silenceMs: worker.config.long(SILENCE),
+      blockTimeoutMs: worker.config.long(BLOCK_TIMEOUT_SETTING),
       onLost: reject,
       onMessage: (message) => {
-        if (message.kind !== 'over') this.#onMessage(message)
+        if (message.kind !== 'exit') this.#onMessage(message)
         else if (message.error === null) resolve()
-        else reject(errorOf(message.error))
+        else reject(deserializeError(message.error))
       },
     })
   }
 
-  #onMessage(message: Exclude<FromThread, { readonly kind: 'over' }>): void {
-    const { onState, onTopicUsed, tell } = this.#task
+  #onMessage(message: Exclude<FromThread, { readonly kind: 'exit' }>): void {
+    const { onState, onTopicUsed, emit } = this.#task
     switch (message.kind) {
       case 'state':
         return onState(message.state)
       case 'topic':
         return onTopicUsed(message.topic)
       case 'event':
-        return tell(message.event)
+        return emit(message.event)
       case 'member':
         this.#member = message.member
         return
-      case 'alive':
+      case 'heartbeat':
         this.metrics = message.metrics
         return
-      case 'wish':
-        return void this.#answer(message.number, message.wish)
+      case 'request':
+        return void this.#respond(message.number, message.request)
     }
   }
 
-  async #answer(number: number, wish: Wish): Promise<void> {
+  async #respond(number: number, request: ThreadRequest): Promise<void> {
     try {
-      this.#post({ kind: 'answer', number, offsets: await this.#grant(wish) })
+      this.#post({ kind: 'response', number, offsets: await this.#handle(request) })
     } catch (error) {
-      this.#post({ kind: 'refusal', number, error: plainError(error) })
+      this.#post({ kind: 'error', number, error: serializeError(error) })
     }
   }
 
-  async #grant(wish: Wish): Promise<readonly SourceOffset[]> {
+  async #handle(request: ThreadRequest): Promise<readonly SourceOffset[]> {
     const { offsets, checks, id } = this.#task
     const { connector } = id
-    if (wish.what === 'write') await offsets.write(wish.offsets)
-    else if (wish.what !== 'refresh') await checks?.[wish.what]()
+    if (request.operation === 'write') await offsets.write(request.offsets)
+    else if (request.operation !== 'refresh') await checks?.[request.operation]()
     else {
       await offsets.refresh()
       return offsets.partitions(connector).map((partition) => ({
@@ -146,13 +146,13 @@ class TaskThread {
   }
 
   #data(): ThreadData {
-    const { id, worker, connectorProperties, taskProperties, life, group, checks } = this.#task
+    const { id, worker, connectorProperties, taskProperties, lifecycle, group, checks } = this.#task
     return {
       id,
       workerProperties: worker.properties,
       connectorProperties,
       taskProperties,
-      target: life.isPaused ? 'PAUSED' : 'STARTED',
+      target: lifecycle.isPaused ? 'PAUSED' : 'STARTED',
       modules: this.#modules,
       isDistributed: group !== null,
       hasChecks: checks !== null,

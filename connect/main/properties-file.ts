@@ -31,9 +31,9 @@ export function readConnectorFile(path: string): ConnectorFile {
   if (!text.trimStart().startsWith('{')) {
     const properties = parsePropertiesText(text)
     // Almost any text parses as properties, which would hide a JSON syntax error.
-    const isMeantAsJson =
+    const looksLikeJson =
       /\.json$/i.test(path) || Object.keys(properties).some((name) => name.startsWith('{'))
-    if (!isMeantAsJson || 'connector.class' in properties) return { properties, target: 'STARTED' }
+    if (!looksLikeJson || 'connector.class' in properties) return { properties, target: 'STARTED' }
   }
   try {
     return settingsOf(parseObject(text))
@@ -79,9 +79,9 @@ function textOf(path: string): string {
 function settingsOf(json: object): ConnectorFile {
   const { name, config, initial_state: state } = json as Readonly<Record<string, unknown>>
   if (typeof config !== 'object' || config === null) {
-    return { properties: texts(json), target: 'STARTED' }
+    return { properties: toProperties(json), target: 'STARTED' }
   }
-  const settings = texts(config)
+  const settings = toProperties(config)
   const target = INITIAL_STATES[typeof state === 'string' ? state.toUpperCase() : 'RUNNING']
   if (target === undefined) {
     throw new ConfigError(
@@ -95,7 +95,7 @@ function settingsOf(json: object): ConnectorFile {
   return { properties: { ...settings, name }, target }
 }
 
-function texts(json: object): Properties {
+function toProperties(json: object): Properties {
   return Object.fromEntries(
     Object.entries(json).map(([name, value]) => {
       if (typeof value === 'string') return [name, value]

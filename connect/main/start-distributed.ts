@@ -61,14 +61,14 @@ export async function startDistributed(
   const { ports, rest, client, workerProperties, onPhase } = options
   onPhase?.('worker')
   const loggers = new Loggers(ports.clock, options.logLevel)
-  const tell = loggers.filter(options.onEvent ?? (() => undefined), options.onSuppressedEvent)
-  const loaded = await loadPlugins(workerProperties, tell)
+  const emit = loggers.filter(options.onEvent ?? (() => undefined), options.onSuppressedEvent)
+  const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseDistributedConfig(resolved, voiceOf(tell, null))
+  const worker = parseDistributedConfig(resolved, voiceOf(emit, null))
   checkConverters(worker, plugins)
-  const { advertisedUrl, workerId } = await rest.listen(worker, tell)
-  const stores = createGroupStores(worker, ports, voiceOf(tell, null))
+  const { advertisedUrl, workerId } = await rest.listen(worker, emit)
+  const stores = createGroupStores(worker, ports, voiceOf(emit, null))
   const herder = new DistributedHerder({
     worker,
     plugins,
@@ -80,7 +80,7 @@ export async function startDistributed(
     loggers,
     clock: ports.clock,
     random: ports.random,
-    tell,
+    emit,
     traceOf: options.traceOf ?? causesOf,
     workerId,
     url: advertisedUrl,

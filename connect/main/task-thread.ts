@@ -12,21 +12,21 @@ import type { ExactlyOnceChecks } from '../runtime/source/exactly-once.ts'
 import { stacksOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createTask } from '../runtime/task-factory.ts'
-import { TaskLife } from '../runtime/task-life.ts'
+import { TaskLifecycle } from '../runtime/task-life.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
 import { groupOffsets } from '../store/group-stores.ts'
-import { voiceOf, type Tell } from '../common/worker-event.ts'
+import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
 import {
-  errorOf,
-  plainError,
+  deserializeError,
+  serializeError,
   type FromThread,
   type ThreadData,
   type ToThread,
-  type Wish,
+  type ThreadRequest,
 } from './thread-messages.ts'
 import { ThreadOffsets } from './thread-offsets.ts'
-import { pluginsIn } from './thread-plugins.ts'
-import { PULSE_MS } from './watched-thread.ts'
+import { loadThreadPlugins } from './thread-plugins.ts'
+import { HEARTBEAT_MS } from './watched-thread.ts'
 import type { CreatedTask } from '../runtime/task-options.ts'
 
 // The entry point of a thread that runs one task. Ports cannot cross threads, so it creates its
@@ -40,65 +40,68 @@ const ports = {
   random: new NodeRandom(),
   events: { emit: onClientEvent },
 }
-const life = new TaskLife(data.target)
+const lifecycle = new TaskLifecycle(data.target)
 const checks: ExactlyOnceChecks = {
-  beforeProducer: async () => void (await ask({ what: 'beforeProducer' })),
-  afterProducer: async () => void (await ask({ what: 'afterProducer' })),
+  beforeProducer: async () => void (await callWorker({ operation: 'beforeProducer' })),
+  afterProducer: async () => void (await callWorker({ operation: 'afterProducer' })),
 }
 /** Requests that await a response from the worker, by request number. */
-const wishes = new Map<
+const pending = new Map<
   number,
   { resolve: (offsets: readonly SourceOffset[]) => void; reject: (error: Error) => void }
 >()
-let lastWish = 0
+let lastRequest = 0
 
 port.on('message', (message: ToThread) => {
   switch (message.kind) {
     case 'target':
-      return life.setTarget(message.target)
+      return lifecycle.setTarget(message.target)
     case 'stop':
-      return life.stop()
-    case 'answer':
-      wishes.get(message.number)?.resolve(message.offsets)
-      return void wishes.delete(message.number)
-    case 'refusal':
-      wishes.get(message.number)?.reject(errorOf(message.error))
-      return void wishes.delete(message.number)
+      return lifecycle.stop()
+    case 'response':
+      pending.get(message.number)?.resolve(message.offsets)
+      return void pending.delete(message.number)
+    case 'error':
+      pending.get(message.number)?.reject(deserializeError(message.error))
+      return void pending.delete(message.number)
   }
 })
 
 try {
   const { running, metrics } = await create()
-  const tellAlive = (): void => {
-    post({ kind: 'alive', metrics: metrics.all() })
-    ports.clock.after(PULSE_MS, 'connect.thread.pulse', tellAlive)
+  const sendHeartbeat = (): void => {
+    post({ kind: 'heartbeat', metrics: metrics.all() })
+    ports.clock.after(HEARTBEAT_MS, 'connect.thread.pulse', sendHeartbeat)
   }
-  tellAlive()
+  sendHeartbeat()
   await running.run()
-  post({ kind: 'alive', metrics: metrics.all() })
-  post({ kind: 'over', error: null })
+  post({ kind: 'heartbeat', metrics: metrics.all() })
+  post({ kind: 'exit', error: null })
 } catch (error) {
-  post({ kind: 'over', error: plainError(error) })
+  post({ kind: 'exit', error: serializeError(error) })
 }
 
 async function create(): Promise<CreatedTask> {
   const { id, connectorProperties, taskProperties, workerProperties, hasChecks } = data
   const quiet = voiceOf(() => undefined, null)
   const className = connectorProperties['connector.class']?.trim() ?? ''
-  const plugins = new Plugins([...builtinPlugins, ...(await pluginsIn(data.modules, className))])
+  const plugins = new Plugins([
+    ...builtinPlugins,
+    ...(await loadThreadPlugins(data.modules, className)),
+  ])
   const parse = data.isDistributed ? parseDistributedConfig : parseStandaloneConfig
   const worker = parse(workerProperties, quiet)
-  const tell: Tell = (event) => post({ kind: 'event', event })
+  const emit: WorkerEventListener = (event) => post({ kind: 'event', event })
   const warn = (message: string): void =>
-    voiceOf(tell, id.connector).tell('warning', 'warn', message)
+    voiceOf(emit, id.connector).tell('warning', 'warn', message)
   const options = {
     worker,
     plugins,
     clients: kafkaClients(ports),
-    offsets: new ThreadOffsets(ask),
+    offsets: new ThreadOffsets(callWorker),
     clock: ports.clock,
     random: ports.random,
-    tell,
+    emit,
     traceOf: stacksOf,
     ...(data.isDistributed && { group: groupOffsets(worker, ports, warn) }),
   }
@@ -106,7 +109,7 @@ async function create(): Promise<CreatedTask> {
     id,
     config: parseConnectorConfig(connectorProperties, plugins, quiet),
     properties: taskProperties,
-    life,
+    lifecycle,
     checks: hasChecks ? checks : null,
     onState: (state) => {
       created.metrics.enter(state)
@@ -127,11 +130,11 @@ function post(message: FromThread): void {
   port.postMessage(message)
 }
 
-function ask(wish: Wish): Promise<readonly SourceOffset[]> {
-  lastWish += 1
-  const number = lastWish
+function callWorker(request: ThreadRequest): Promise<readonly SourceOffset[]> {
+  lastRequest += 1
+  const number = lastRequest
   return new Promise((resolve, reject) => {
-    wishes.set(number, { resolve, reject })
-    post({ kind: 'wish', number, wish })
+    pending.set(number, { resolve, reject })
+    post({ kind: 'request', number, request })
   })
 }

@@ -8,9 +8,9 @@ import type {
 } from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { RunnableConnector } from '../runtime/plugin-isolation.ts'
-import { ANSWER_MS } from '../runtime/running-connector.ts'
-import { limited } from '../runtime/waiting.ts'
-import { errorOf, type PlainError } from './thread-messages.ts'
+import { CONNECTOR_CALL_TIMEOUT_MS } from '../runtime/running-connector.ts'
+import { withTimeout } from '../runtime/waiting.ts'
+import { deserializeError, type SerializedError } from './thread-messages.ts'
 import { WatchedThread } from './watched-thread.ts'
 
 export interface ConnectorThreadData {
@@ -30,7 +30,7 @@ export type ConnectorCall =
   | { readonly kind: 'stop' }
 
 /** The result type of each call. */
-export interface ConnectorAnswers {
+export interface ConnectorResults {
   readonly start: null
   readonly stop: null
   readonly taskConfigs: readonly Properties[]
@@ -38,7 +38,7 @@ export interface ConnectorAnswers {
   readonly alterOffsets: boolean
 }
 
-export type ConnectorAnswer = ConnectorAnswers[keyof ConnectorAnswers]
+export type ConnectorResult = ConnectorResults[keyof ConnectorResults]
 
 export interface ToConnector {
   readonly number: number
@@ -46,15 +46,15 @@ export interface ToConnector {
 }
 
 export type FromConnector =
-  | { readonly kind: 'alive' }
-  | { readonly kind: 'answer'; readonly number: number; readonly answer: ConnectorAnswer }
-  | { readonly kind: 'refusal'; readonly number: number; readonly error: PlainError }
+  | { readonly kind: 'heartbeat' }
+  | { readonly kind: 'response'; readonly number: number; readonly result: ConnectorResult }
+  | { readonly kind: 'error'; readonly number: number; readonly error: SerializedError }
   | { readonly kind: 'reconfiguration' }
-  | { readonly kind: 'failure'; readonly error: PlainError }
+  | { readonly kind: 'failure'; readonly error: SerializedError }
   | { readonly kind: 'warning'; readonly message: string }
 
 interface Waiter {
-  readonly resolve: (answer: ConnectorAnswer) => void
+  readonly resolve: (result: ConnectorResult) => void
   readonly reject: (error: Error) => void
 }
 
@@ -62,20 +62,20 @@ interface Waiter {
 export class ThreadConnector implements RunnableConnector {
   readonly #data: ConnectorThreadData
   readonly #clock: Clock
-  readonly #silenceMs: number
+  readonly #blockTimeoutMs: number
   #thread: WatchedThread<ToConnector, FromConnector> | null = null
   readonly #waiters = new Map<number, Waiter>()
   #isStarting = false
   #lastNumber = 0
 
-  constructor(data: ConnectorThreadData, clock: Clock, silenceMs: number) {
+  constructor(data: ConnectorThreadData, clock: Clock, blockTimeoutMs: number) {
     this.#data = data
     this.#clock = clock
-    this.#silenceMs = silenceMs
+    this.#blockTimeoutMs = blockTimeoutMs
   }
 
   async start(properties: Properties, context: ConnectorContext): Promise<void> {
-    this.#begin(context)
+    this.#startThread(context)
     this.#isStarting = true
     try {
       await this.#call({ kind: 'start', properties })
@@ -98,61 +98,61 @@ export class ThreadConnector implements RunnableConnector {
   }
 
   validate(properties: Properties): Promise<readonly SettingReport[]> {
-    return this.#askOnce({ kind: 'validate', properties })
+    return this.#callOnce({ kind: 'validate', properties })
   }
 
   alterOffsets(
     properties: Properties,
     offsets: readonly (AlteredSourceOffset | AlteredSinkOffset)[],
   ): Promise<boolean> {
-    return this.#askOnce({ kind: 'alterOffsets', properties, offsets })
+    return this.#callOnce({ kind: 'alterOffsets', properties, offsets })
   }
 
   end(): void {
-    void this.#thread?.end()
+    void this.#thread?.terminate()
     this.#thread = null
-    this.#refuseAll(new ConnectError('the connector was ended'))
+    this.#rejectAll(new ConnectError('the connector was ended'))
   }
 
-  #begin(context: ConnectorContext | null): void {
+  #startThread(context: ConnectorContext | null): void {
     this.#thread = new WatchedThread({
       entry: 'connector-thread',
       data: this.#data,
       clock: this.#clock,
-      silenceMs: this.#silenceMs,
+      blockTimeoutMs: this.#blockTimeoutMs,
       onMessage: (message) => this.#onMessage(message, context),
       onLost: (error) => {
         // During startup, the rejected `start` call reports the error.
         if (!this.#isStarting) context?.raiseError(error)
-        this.#refuseAll(error)
+        this.#rejectAll(error)
       },
     })
   }
 
   /** Calls an unstarted connector in a temporary thread, which ends on response or timeout. */
-  async #askOnce<Call extends ConnectorCall>(call: Call): Promise<ConnectorAnswers[Call['kind']]> {
-    this.#begin(null)
-    const what = `the '${call.kind}' method of connector ${this.#data.connector}`
+  async #callOnce<Call extends ConnectorCall>(call: Call): Promise<ConnectorResults[Call['kind']]> {
+    this.#startThread(null)
+    const operation = `the '${call.kind}' method of connector ${this.#data.connector}`
     try {
-      return await limited(this.#clock, ANSWER_MS, this.#call(call), what)
+      return await withTimeout(this.#clock, CONNECTOR_CALL_TIMEOUT_MS, this.#call(call), operation)
     } finally {
       this.end()
     }
   }
 
-  #call<Call extends ConnectorCall>(call: Call): Promise<ConnectorAnswers[Call['kind']]> {
+  #call<Call extends ConnectorCall>(call: Call): Promise<ConnectorResults[Call['kind']]> {
     this.#lastNumber += 1
     const number = this.#lastNumber
     return new Promise((resolve, reject) => {
       if (this.#thread === null) return reject(new ConnectError('the connector does not run'))
-      const onAnswer = (answer: ConnectorAnswer): void =>
-        resolve(answer as ConnectorAnswers[Call['kind']])
-      this.#waiters.set(number, { resolve: onAnswer, reject })
+      const onResult = (result: ConnectorResult): void =>
+        resolve(result as ConnectorResults[Call['kind']])
+      this.#waiters.set(number, { resolve: onResult, reject })
       this.#thread.post({ number, call })
     })
   }
 
-  #refuseAll(error: Error): void {
+  #rejectAll(error: Error): void {
     const waiters = [...this.#waiters.values()]
     this.#waiters.clear()
     for (const { reject } of waiters) reject(error)
@@ -160,20 +160,20 @@ export class ThreadConnector implements RunnableConnector {
 
   #onMessage(message: FromConnector, context: ConnectorContext | null): void {
     switch (message.kind) {
-      case 'alive':
+      case 'heartbeat':
         return
       case 'reconfiguration':
         return context?.requestTaskReconfiguration()
       case 'failure':
-        return context?.raiseError(errorOf(message.error))
+        return context?.raiseError(deserializeError(message.error))
       case 'warning':
         return context?.warn(message.message)
-      case 'answer':
-      case 'refusal': {
+      case 'response':
+      case 'error': {
         const waiter = this.#waiters.get(message.number)
         this.#waiters.delete(message.number)
-        if (message.kind === 'answer') waiter?.resolve(message.answer)
-        else waiter?.reject(errorOf(message.error))
+        if (message.kind === 'response') waiter?.resolve(message.result)
+        else waiter?.reject(deserializeError(message.error))
       }
     }
   }

@@ -21,13 +21,17 @@ export interface ThreadData {
 export type ToThread =
   | { readonly kind: 'target'; readonly target: TargetState }
   | { readonly kind: 'stop' }
-  | { readonly kind: 'answer'; readonly number: number; readonly offsets: readonly SourceOffset[] }
-  | { readonly kind: 'refusal'; readonly number: number; readonly error: PlainError }
+  | {
+      readonly kind: 'response'
+      readonly number: number
+      readonly offsets: readonly SourceOffset[]
+    }
+  | { readonly kind: 'error'; readonly number: number; readonly error: SerializedError }
 
 /** An operation that the worker performs on behalf of a task thread. */
-export type Wish =
-  | { readonly what: 'refresh' | 'beforeProducer' | 'afterProducer' }
-  | { readonly what: 'write'; readonly offsets: readonly SourceOffset[] }
+export type ThreadRequest =
+  | { readonly operation: 'refresh' | 'beforeProducer' | 'afterProducer' }
+  | { readonly operation: 'write'; readonly offsets: readonly SourceOffset[] }
 
 export type FromThread =
   | { readonly kind: 'state'; readonly state: 'RUNNING' | 'PAUSED' }
@@ -36,33 +40,33 @@ export type FromThread =
   /** The task's consumer has joined its group, or has left it if `member` is null. */
   | { readonly kind: 'member'; readonly member: string | null }
   /** A heartbeat, which stops while the thread's event loop is blocked. */
-  | { readonly kind: 'alive'; readonly metrics: readonly Metric[] }
-  | { readonly kind: 'wish'; readonly number: number; readonly wish: Wish }
-  | { readonly kind: 'over'; readonly error: PlainError | null }
+  | { readonly kind: 'heartbeat'; readonly metrics: readonly Metric[] }
+  | { readonly kind: 'request'; readonly number: number; readonly request: ThreadRequest }
+  | { readonly kind: 'exit'; readonly error: SerializedError | null }
 
 /** An error that can be sent between threads. `name` holds its Java class name. */
-export interface PlainError {
+export interface SerializedError {
   readonly name: string
   readonly message: string
   readonly stack: string | undefined
-  readonly cause: PlainError | null
+  readonly cause: SerializedError | null
 }
 
 const MAX_CAUSES = 10
 
-export function plainError(error: unknown, depth = 0): PlainError {
+export function serializeError(error: unknown, depth = 0): SerializedError {
   const isError = error instanceof Error
   const hasCause = isError && error.cause !== undefined && depth < MAX_CAUSES
   return {
     name: javaClassOf(error),
     message: isError ? error.message : String(error),
     stack: isError ? error.stack : undefined,
-    cause: hasCause ? plainError(error.cause, depth + 1) : null,
+    cause: hasCause ? serializeError(error.cause, depth + 1) : null,
   }
 }
 
-export function errorOf({ name, message, stack, cause }: PlainError): Error {
-  const error = new Error(message, cause === null ? {} : { cause: errorOf(cause) })
+export function deserializeError({ name, message, stack, cause }: SerializedError): Error {
+  const error = new Error(message, cause === null ? {} : { cause: deserializeError(cause) })
   error.name = name
   if (stack !== undefined) error.stack = stack
   return error

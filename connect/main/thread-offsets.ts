@@ -1,15 +1,15 @@
 import type { SourceMap } from '../api/plugin-types.ts'
 import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
-import type { Wish } from './thread-messages.ts'
+import type { ThreadRequest } from './thread-messages.ts'
 
 /** A task thread's cache of its connector's offsets, which writes through to the worker's store. */
 export class ThreadOffsets implements OffsetStore {
-  readonly #ask: (wish: Wish) => Promise<readonly SourceOffset[]>
+  readonly #callWorker: (request: ThreadRequest) => Promise<readonly SourceOffset[]>
   readonly #known = new Map<string, SourceOffset>()
 
-  constructor(ask: (wish: Wish) => Promise<readonly SourceOffset[]>) {
-    this.#ask = ask
+  constructor(callWorker: (request: ThreadRequest) => Promise<readonly SourceOffset[]>) {
+    this.#callWorker = callWorker
   }
 
   open(): Promise<void> {
@@ -17,9 +17,9 @@ export class ThreadOffsets implements OffsetStore {
   }
 
   async refresh(): Promise<void> {
-    const offsets = await this.#ask({ what: 'refresh' })
+    const offsets = await this.#callWorker({ operation: 'refresh' })
     this.#known.clear()
-    this.#note(offsets)
+    this.#cache(offsets)
   }
 
   read(connector: string, partition: SourceMap): SourceMap | null {
@@ -32,15 +32,15 @@ export class ThreadOffsets implements OffsetStore {
   }
 
   async write(offsets: readonly SourceOffset[]): Promise<void> {
-    await this.#ask({ what: 'write', offsets })
-    this.#note(offsets)
+    await this.#callWorker({ operation: 'write', offsets })
+    this.#cache(offsets)
   }
 
   close(): Promise<void> {
     return Promise.resolve()
   }
 
-  #note(offsets: readonly SourceOffset[]): void {
+  #cache(offsets: readonly SourceOffset[]): void {
     for (const each of offsets) {
       const key = sourceKey(each.connector, each.partition)
       if (each.offset === null) this.#known.delete(key)

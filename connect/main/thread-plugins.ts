@@ -7,21 +7,21 @@ import { Plugins } from '../plugins/plugins.ts'
  * Loads the `plugin.path` modules in a thread. Throws `ConfigError` if the connector `className` is
  * neither among them nor built in.
  */
-export async function pluginsIn(
+export async function loadThreadPlugins(
   modules: readonly string[],
   className: string,
 ): Promise<readonly Plugin[]> {
   const plugins = await load(modules)
-  await connectorAmong(plugins, className)
+  await findConnector(plugins, className)
   return plugins
 }
 
 /** Like `loadThreadPlugins`, but returns only the connector. */
-export async function connectorIn(
+export async function loadThreadConnector(
   modules: readonly string[],
   className: string,
 ): Promise<ConnectorPlugin> {
-  return await connectorAmong(await load(modules), className)
+  return await findConnector(await load(modules), className)
 }
 
 async function load(modules: readonly string[]): Promise<readonly Plugin[]> {
@@ -31,7 +31,7 @@ async function load(modules: readonly string[]): Promise<readonly Plugin[]> {
   return loaded.flatMap((module) => pluginsOfModule(module).plugins)
 }
 
-async function connectorAmong(
+async function findConnector(
   plugins: readonly Plugin[],
   className: string,
 ): Promise<ConnectorPlugin> {

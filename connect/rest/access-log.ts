@@ -7,11 +7,11 @@ const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
  */
 export function accessLine(request: FastifyRequest, reply: FastifyReply, nowMs: number): string {
   const { method, url, ip, headers, raw } = request
-  const asked = `"${method} ${url} HTTP/${raw.httpVersion}"`
+  const requestLine = `"${method} ${url} HTTP/${raw.httpVersion}"`
   const bytes = String(reply.getHeader('content-length') ?? 0)
   const tookMs = Math.round(reply.elapsedTime)
   const from = `"${headers.referer ?? '-'}" "${headers['user-agent'] ?? '-'}"`
-  return `${ip} - - [${timeText(nowMs)}] ${asked} ${reply.statusCode} ${bytes} ${from} ${tookMs}`
+  return `${ip} - - [${timeText(nowMs)}] ${requestLine} ${reply.statusCode} ${bytes} ${from} ${tookMs}`
 }
 
 /** `23/Dec/2026:14:05:06 +0000` */

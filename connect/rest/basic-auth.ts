@@ -51,11 +51,11 @@ export class BasicAuth {
     if (this.#users.size === 0) return true
     const [, encoded] = /^Basic\s+(\S+)$/i.exec(authorization ?? '') ?? []
     if (encoded === undefined) return false
-    const given = Buffer.from(encoded, 'base64').toString()
-    const colon = given.indexOf(':')
-    const expected = this.#users.get(given.slice(0, colon))
+    const credentials = Buffer.from(encoded, 'base64').toString()
+    const colon = credentials.indexOf(':')
+    const expected = this.#users.get(credentials.slice(0, colon))
     if (colon < 0 || expected === undefined) return false
-    return timingSafeEqual(digest(given.slice(colon + 1)), expected)
+    return timingSafeEqual(digest(credentials.slice(colon + 1)), expected)
   }
 }
 

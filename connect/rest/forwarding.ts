@@ -1,11 +1,12 @@
 import type { SecureContextOptions } from 'node:tls'
 import { RequestError, type ForwardError } from '../api/errors.ts'
-import { connectorPath, type Method, type RestAnswer } from './rest-route.ts'
+import { connectorPath, type Method, type RestResponse } from './rest-route.ts'
 import { sendToWorker } from './worker-request.ts'
 
 const NO_LEADER =
   'Cannot complete request momentarily due to no known leader URL, likely because a rebalance was underway.'
-const TOO_FAR = 'Cannot complete request because of a conflicting operation (e.g. worker rebalance)'
+const TOO_MANY_HOPS =
+  'Cannot complete request because of a conflicting operation (e.g. worker rebalance)'
 
 export interface ForwardedRequest {
   readonly method: Method
@@ -24,15 +25,15 @@ export async function forward(
   { url }: ForwardError,
   { method, path, query, body, authorization }: ForwardedRequest,
   tls: SecureContextOptions | null,
-): Promise<RestAnswer> {
-  const given = query.get('forward')
-  if (given !== null && given.toLowerCase() !== 'true') throw new RequestError(409, TOO_FAR)
+): Promise<RestResponse> {
+  const flag = query.get('forward')
+  if (flag !== null && flag.toLowerCase() !== 'true') throw new RequestError(409, TOO_MANY_HOPS)
   if (url === null) throw new RequestError(409, NO_LEADER)
-  const onward = new URLSearchParams(query)
-  onward.set('forward', String(given === null))
+  const nextQuery = new URLSearchParams(query)
+  nextQuery.set('forward', String(flag === null))
   const response = await sendToWorker({
     method,
-    url: `${url.replace(/\/$/, '')}${path}?${onward.toString()}`,
+    url: `${url.replace(/\/$/, '')}${path}?${nextQuery.toString()}`,
     body: body.length === 0 ? null : body,
     headers: authorization === null ? {} : { authorization },
     tls,

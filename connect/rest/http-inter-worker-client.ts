@@ -42,8 +42,8 @@ export class HttpInterWorkerClient implements InterWorkerClient {
   }
 }
 
-function urlOf(leaderUrl: string, name: string, what: string): string {
-  return new URL(`connectors/${encodeURIComponent(name)}/${what}`, leaderUrl).href
+function urlOf(leaderUrl: string, name: string, resource: string): string {
+  return new URL(`connectors/${encodeURIComponent(name)}/${resource}`, leaderUrl).href
 }
 
 function signatureHeaders(signer: RequestSigner, body: Buffer): Readonly<Record<string, string>> {

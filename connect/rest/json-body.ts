@@ -6,7 +6,7 @@ import { RequestError } from '../api/errors.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 
 const ENTITIES = 'org.apache.kafka.connect.runtime.rest.entities'
-const TEXT_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.String>'
+const STRING_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.String>'
 const ANY_MAP = 'java.util.LinkedHashMap<java.lang.String,java.lang.Object>'
 
 /** A number's source text. Kafka Connect keeps `1.50` unchanged when it coerces it to a string. */
@@ -44,34 +44,34 @@ export class JsonBody {
     this.#text = text.replace(/^\uFEFF/, '')
   }
 
-  textMap(): GivenValues | null {
+  stringMap(): GivenValues | null {
     const json = this.#parse()
-    return json === null ? null : textMapOf(json, '')
+    return json === null ? null : stringMapOf(json, '')
   }
 
   createRequest(): CreateRequest | null {
     const json = this.#parse()
     if (json === null) return null
     const type = `${ENTITIES}.CreateConnectorRequest`
-    const given = objectOf(json, type, type, '')
-    refuseOthers(given, type, ['config', 'name', 'initial_state'])
+    const input = objectOf(json, type, type, '')
+    rejectUnknownFields(input, type, ['config', 'name', 'initial_state'])
     const at = (name: string): string => `${type}["${name}"]`
-    const { name = null, config = null, initial_state: state = null } = given
+    const { name = null, config = null, initial_state: state = null } = input
     return {
-      name: textOf(name, at('name')),
-      config: config === null ? null : textMapOf(config, at('config')),
-      initialState: textOf(state, at('initial_state')),
+      name: stringOf(name, at('name')),
+      config: config === null ? null : stringMapOf(config, at('config')),
+      initialState: stringOf(state, at('initial_state')),
     }
   }
 
   /** `offsets` is null if the field is missing. */
-  offsets(): { readonly offsets: readonly GivenOffset[] | null } | null {
+  offsets(): { readonly offsets: readonly SubmittedOffset[] | null } | null {
     const json = this.#parse()
     if (json === null) return null
     const type = `${ENTITIES}.ConnectorOffsets`
-    const given = objectOf(json, type, type, '')
-    refuseOthers(given, type, ['offsets'])
-    const { offsets = null } = given
+    const input = objectOf(json, type, type, '')
+    rejectUnknownFields(input, type, ['offsets'])
+    const { offsets = null } = input
     if (offsets === null) return { offsets: null }
     const at = `${type}["offsets"]`
     if (!isArray(offsets))
@@ -86,10 +86,10 @@ export class JsonBody {
   /** Task configs that another worker sends. */
   taskConfigs(): readonly Readonly<Record<string, string>>[] {
     const json = this.#parse()
-    if (!isArray(json)) throw mismatch(`java.util.ArrayList<${TEXT_MAP}>`, json, '')
+    if (!isArray(json)) throw mismatch(`java.util.ArrayList<${STRING_MAP}>`, json, '')
     return json.map((config, index) => {
-      const given = textMapOf(config, `java.util.ArrayList[${index}]`)
-      return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, value ?? '']))
+      const input = stringMapOf(config, `java.util.ArrayList[${index}]`)
+      return Object.fromEntries(Object.entries(input).map(([name, value]) => [name, value ?? '']))
     })
   }
 
@@ -106,25 +106,25 @@ export class JsonBody {
 }
 
 /** An offset as submitted. The herder decides whether a null partition is valid. */
-export interface GivenOffset {
+export interface SubmittedOffset {
   readonly partition: SourceMap | null
   readonly offset: SourceMap | null
 }
 
-export function connectorOffsets(given: readonly GivenOffset[]): readonly ConnectorOffset[] {
-  return given as readonly ConnectorOffset[]
+export function connectorOffsets(input: readonly SubmittedOffset[]): readonly ConnectorOffset[] {
+  return input as readonly ConnectorOffset[]
 }
 
 function withSource(_: string, value: unknown, context?: { readonly source?: string }): unknown {
   return typeof value === 'number' ? new NumberText(context?.source ?? String(value)) : value
 }
 
-function offsetOf(json: Json, at: string): GivenOffset {
+function offsetOf(json: Json, at: string): SubmittedOffset {
   const type = `${ENTITIES}.ConnectorOffset`
   if (json === null) return { partition: null, offset: null }
-  const given = objectOf(json, type, type, at)
-  refuseOthers(given, type, ['partition', 'offset'], at)
-  const { partition = null, offset = null } = given
+  const input = objectOf(json, type, type, at)
+  rejectUnknownFields(input, type, ['partition', 'offset'], at)
+  const { partition = null, offset = null } = input
   return {
     partition: anyMapOf(partition, `${at}->${type}["partition"]`),
     offset: anyMapOf(offset, `${at}->${type}["offset"]`),
@@ -141,22 +141,22 @@ function anyMapOf(json: Json, at: string): SourceMap | null {
 function plain(json: Json): unknown {
   if (!(json instanceof NumberText)) return json
   const number = Number(json.source)
-  const isWhole = /^-?\d+$/.test(json.source)
-  return isWhole && !Number.isSafeInteger(number) ? BigInt(json.source) : number
+  const isInteger = /^-?\d+$/.test(json.source)
+  return isInteger && !Number.isSafeInteger(number) ? BigInt(json.source) : number
 }
 
-function textMapOf(json: Json, at: string): GivenValues {
-  const entries = Object.entries(objectOf(json, 'java.util.LinkedHashMap', TEXT_MAP, at))
+function stringMapOf(json: Json, at: string): GivenValues {
+  const entries = Object.entries(objectOf(json, 'java.util.LinkedHashMap', STRING_MAP, at))
   const prefix = at === '' ? '' : `${at}->`
   return Object.fromEntries(
     entries.map(([name, value]) => [
       name,
-      textOf(value, `${prefix}java.util.LinkedHashMap["${name}"]`),
+      stringOf(value, `${prefix}java.util.LinkedHashMap["${name}"]`),
     ]),
   )
 }
 
-function textOf(json: Json, at: string): string | null {
+function stringOf(json: Json, at: string): string | null {
   if (json === null || typeof json === 'string') return json
   if (typeof json === 'boolean') return String(json)
   if (json instanceof NumberText) return json.source
@@ -171,12 +171,12 @@ function objectOf(
 ): { readonly [name: string]: Json } {
   if (json === null || isArray(json)) throw mismatch(fullType, json, at)
   if (typeof json === 'object' && !(json instanceof NumberText)) return json
-  const given =
+  const input =
     typeof json === 'string'
       ? `String-argument constructor/factory method to deserialize from String value ('${json}')`
       : scalarText(json)
-  throw broken(
-    `Cannot construct instance of \`${type}\` (although at least one Creator exists): no ${given}`,
+  throw mappingError(
+    `Cannot construct instance of \`${type}\` (although at least one Creator exists): no ${input}`,
     at,
   )
 }
@@ -189,30 +189,30 @@ function scalarText(json: boolean | NumberText): string {
   return `${kind}-argument constructor/factory method to deserialize from Number value (${json.source})`
 }
 
-function refuseOthers(
-  given: { readonly [name: string]: Json },
+function rejectUnknownFields(
+  input: { readonly [name: string]: Json },
   type: string,
   known: readonly string[],
   at = '',
 ): void {
-  const other = Object.keys(given).find((name) => !known.includes(name))
+  const other = Object.keys(input).find((name) => !known.includes(name))
   if (other === undefined) return
   const names = known.map((name) => `"${name}"`).join(', ')
   const count = known.length === 1 ? 'one known property' : `${known.length} known properties`
   const text = `Unrecognized field "${other}" (class ${type}), not marked as ignorable (${count}: ${names})`
-  throw broken(text, `${at === '' ? '' : `${at}->`}${type}["${other}"]`)
+  throw mappingError(text, `${at === '' ? '' : `${at}->`}${type}["${other}"]`)
 }
 
 function mismatch(type: string, json: Json, at: string): RequestError {
-  const what = isArray(json) ? 'Array' : 'Object'
-  const token = `JsonToken.START_${what.toUpperCase()}`
-  return broken(
-    `Cannot deserialize value of type \`${type}\` from ${what} value (token \`${token}\`)`,
+  const kind = isArray(json) ? 'Array' : 'Object'
+  const token = `JsonToken.START_${kind.toUpperCase()}`
+  return mappingError(
+    `Cannot deserialize value of type \`${type}\` from ${kind} value (token \`${token}\`)`,
     at,
   )
 }
 
-function broken(text: string, at: string): RequestError {
+function mappingError(text: string, at: string): RequestError {
   return new RequestError(500, at === '' ? text : `${text} (through reference chain: ${at})`)
 }
 

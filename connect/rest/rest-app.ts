@@ -12,7 +12,7 @@ import { accessLine } from './access-log.ts'
 import type { BasicAuth } from './basic-auth.ts'
 import { forward } from './forwarding.ts'
 import { JsonBody } from './json-body.ts'
-import type { Method, RestAnswer, RestRoute } from './rest-route.ts'
+import type { Method, RestResponse, RestRoute } from './rest-route.ts'
 
 const JSON_TYPE = 'application/json'
 /** A placeholder that stops Fastify from adding a content type. It is removed before sending. */
@@ -41,7 +41,7 @@ export interface RestAppOptions {
   readonly allowedMethods: string
   readonly headerRules: string
   /** Receives the access log line of each response. */
-  readonly onAnswered: (line: string) => void
+  readonly onResponse: (line: string) => void
   /** Called when the Origin and Host guard rejects a request. */
   readonly onRejected: (message: string) => void
 }
@@ -73,7 +73,7 @@ export async function createRestApp(options: RestAppOptions): Promise<RestApp> {
     done(null, payload)
   })
   app.addHook('onResponse', (request, reply, done) => {
-    options.onAnswered(accessLine(request, reply, wallClockMs()))
+    options.onResponse(accessLine(request, reply, wallClockMs()))
     done()
   })
   for (const path of new Set(options.routes.map((route) => route.path))) addPath(app, path, options)
@@ -97,7 +97,7 @@ function addPath(app: RestApp, path: string, options: RestAppOptions): void {
     app.route({
       method: route.method,
       url: path,
-      handler: (request, reply) => answer(route, options, request, reply),
+      handler: (request, reply) => handleRequest(route, options, request, reply),
     })
   }
   const has = (method: Method): boolean => routes.some((route) => route.method === method)
@@ -115,7 +115,7 @@ function addPath(app: RestApp, path: string, options: RestAppOptions): void {
   })
 }
 
-async function answer(
+async function handleRequest(
   route: RestRoute,
   options: RestAppOptions,
   request: FastifyRequest,
@@ -128,7 +128,7 @@ async function answer(
   if (herder === null) return sendBare(reply, 404)
   const rawBody = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0)
   const query = queryOf(request)
-  const answered = async (): Promise<RestAnswer> => {
+  const dispatch = async (): Promise<RestResponse> => {
     try {
       return await route.handle({
         herder,
@@ -142,13 +142,13 @@ async function answer(
       if (!(error instanceof ForwardError)) throw error
       const authorization = headerOf(request, 'authorization')
       const path = pathOf(request)
-      const onward = { method: route.method, path, query, body: rawBody, authorization }
+      const forwarded = { method: route.method, path, query, body: rawBody, authorization }
       const tls = error.url?.startsWith('https:') === true ? options.clientTls() : null
-      return await forward(error, onward, tls)
+      return await forward(error, forwarded, tls)
     }
   }
-  const { status, body, json, location } = await inTime(
-    answered(),
+  const { status, body, json, location } = await withTimeout(
+    dispatch(),
     herder,
     options.requestTimeoutMs,
   )
@@ -161,7 +161,7 @@ async function answer(
 }
 
 /** On timeout, rejects with a 500 `RequestError` that describes the herder's current stage. */
-async function inTime<T>(work: Promise<T>, herder: Herder, timeoutMs: number): Promise<T> {
+async function withTimeout<T>(work: Promise<T>, herder: Herder, timeoutMs: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -179,9 +179,9 @@ async function inTime<T>(work: Promise<T>, herder: Herder, timeoutMs: number): P
 
 function sendError(reply: FastifyReply, error: unknown): FastifyReply {
   // Fastify's own errors, such as for an oversized body, carry their status code.
-  const given =
+  const statusCode =
     error instanceof RequestError ? error.status : (error as { statusCode?: number }).statusCode
-  const status = given ?? 500
+  const status = statusCode ?? 500
   return sendJson(
     reply.code(status),
     JSON.stringify({ error_code: status, message: messageOf(error) }),

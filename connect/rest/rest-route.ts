@@ -13,7 +13,7 @@ export interface RestRequest {
   header(name: string): string | null
 }
 
-export interface RestAnswer {
+export interface RestResponse {
   readonly status: number
   /** Serialized as JSON. If omitted, the response is empty. */
   readonly body?: unknown
@@ -29,7 +29,7 @@ export interface RestRoute {
   readonly path: string
   /** Whether the Content-Type header, if present, must be JSON. Default: true. */
   readonly consumesJson?: boolean
-  handle(request: RestRequest): RestAnswer | Promise<RestAnswer>
+  handle(request: RestRequest): RestResponse | Promise<RestResponse>
 }
 
 /** Encodes a connector's path as Kafka Connect does, leaving legal path characters unescaped. */
@@ -38,12 +38,12 @@ export function connectorPath(name: string): string {
   return `/connectors/${encoded}`
 }
 
-export function ok(body: unknown): RestAnswer {
+export function ok(body: unknown): RestResponse {
   return { status: 200, body }
 }
 
-export const ACCEPTED: RestAnswer = { status: 202 }
-export const NO_CONTENT: RestAnswer = { status: 204 }
+export const ACCEPTED: RestResponse = { status: 202 }
+export const NO_CONTENT: RestResponse = { status: 204 }
 
 export function param({ params }: RestRequest, name: string): string {
   return params[name] ?? ''

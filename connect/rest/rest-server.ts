@@ -4,7 +4,7 @@ import type { WorkerConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { Herder } from '../herder/herder.ts'
 import type { RestAddress, RestApi } from '../herder/rest-api.ts'
-import { voiceOf, type Tell, type Voice } from '../common/worker-event.ts'
+import { voiceOf, type WorkerEventListener, type Voice } from '../common/worker-event.ts'
 import { advertisedAddress } from './advertised-address.ts'
 import { BasicAuth } from './basic-auth.ts'
 import { createRestApp, type RestApp, type RestAppOptions } from './rest-app.ts'
@@ -40,14 +40,14 @@ export class RestServer implements RestApi {
   readonly #options: RestServerOptions
   readonly #apps: RestApp[] = []
   #herder: Herder | null = null
-  #voice: Voice | null = null
+  #log: Voice | null = null
 
   constructor(options: RestServerOptions = {}) {
     this.#options = options
   }
 
-  async listen(worker: WorkerConfig, tell?: Tell): Promise<RestAddress> {
-    if (tell !== undefined) this.#voice = voiceOf(tell, null, null, LOGGER)
+  async listen(worker: WorkerConfig, emit?: WorkerEventListener): Promise<RestAddress> {
+    if (emit !== undefined) this.#log = voiceOf(emit, null, null, LOGGER)
     const { config } = worker
     const hasAdmin = config.value('admin.listeners') !== null
     const main = [...mainRoutes(worker), ...(hasAdmin ? [] : loggerRoutes)]
@@ -99,9 +99,9 @@ export class RestServer implements RestApi {
       await listenOn(app, host, port)
     } catch (error) {
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
-      const why = isTaken ? `port ${port} is in use` : messageOf(error)
+      const reason = isTaken ? `port ${port} is in use` : messageOf(error)
       const hint = isTaken ? `; set ${setting}=${protocol}://${host}:0 for any that is free` : ''
-      throw new ConnectError(`${setting}: cannot listen on ${text}: ${why}${hint}`, {
+      throw new ConnectError(`${setting}: cannot listen on ${text}: ${reason}${hint}`, {
         cause: error,
       })
     }
@@ -132,8 +132,8 @@ export class RestServer implements RestApi {
       allowedOrigins: isMain ? config.string('access.control.allow.origin') : '',
       allowedMethods: config.string('access.control.allow.methods'),
       headerRules: isMain ? config.string('response.http.headers.config') : '',
-      onAnswered: (line) => this.#voice?.tell('rest.answered', 'info', line),
-      onRejected: (message) => this.#voice?.tell('rest.rejected', 'warn', message),
+      onResponse: (line) => this.#log?.tell('rest.answered', 'info', line),
+      onRejected: (message) => this.#log?.tell('rest.rejected', 'warn', message),
     }
   }
 }

@@ -59,11 +59,11 @@ function send({ method, url, body, headers, tls }: WorkerRequest): Promise<Worke
   }
   return new Promise((resolve, reject) => {
     const onResponse = (response: IncomingMessage): void => {
-      const parts: Buffer[] = []
-      response.on('data', (part: Buffer) => parts.push(part))
+      const chunks: Buffer[] = []
+      response.on('data', (chunk: Buffer) => chunks.push(chunk))
       response.once('error', reject)
       response.once('end', () => {
-        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(parts) })
+        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) })
       })
     }
     // Importing these modules would also load Node's fetch, which costs each worker 12 MiB.

@@ -12,17 +12,17 @@ import type {
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { versionProblem } from '../config/plugin-settings.ts'
 import type { Plugins } from '../plugins/plugins.ts'
-import type { Named } from './task-options.ts'
+import type { NamedPlugin } from './task-options.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 
 type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
 /** The converters and transforms of a task. Tasks do not share instances. */
 export interface ConnectorParts {
-  readonly keyConverter: Named<Converter>
-  readonly valueConverter: Named<Converter>
-  readonly headerConverter: Named<HeaderConverter>
-  readonly transforms: readonly Named<Transform>[]
+  readonly keyConverter: NamedPlugin<Converter>
+  readonly valueConverter: NamedPlugin<Converter>
+  readonly headerConverter: NamedPlugin<HeaderConverter>
+  readonly transforms: readonly NamedPlugin<Transform>[]
 }
 
 /** Creates a task's converters and transforms. Throws `ConfigError`. */
@@ -54,24 +54,27 @@ function converterOf(
   connector: Properties,
   plugins: Plugins,
   name: ConverterSetting,
-): Named<Converter> {
-  const { className, settings } = chosen(worker, connector, name)
+): NamedPlugin<Converter> {
+  const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['converter'], className, name)
   checkVersion(plugin, settings, name)
   const use = name === 'key.converter' ? 'key' : 'value'
-  return { className: plugin.className, it: named(name, () => plugin.create(settings, use)) }
+  return {
+    className: plugin.className,
+    it: withErrorPrefix(name, () => plugin.create(settings, use)),
+  }
 }
 
 function headerConverterOf(
   worker: WorkerConfig,
   connector: Properties,
   plugins: Plugins,
-): Named<HeaderConverter> {
+): NamedPlugin<HeaderConverter> {
   const name = 'header.converter'
-  const { className, settings } = chosen(worker, connector, name)
+  const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
   checkVersion(plugin, settings, name)
-  const it = named(name, () => plugin.create(settings, 'header'))
+  const it = withErrorPrefix(name, () => plugin.create(settings, 'header'))
   return { className: plugin.className, it }
 }
 
@@ -81,7 +84,7 @@ function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetti
 }
 
 /** A connector that sets its own converter inherits none of the worker's settings for it. */
-function chosen(
+function selectConverter(
   worker: WorkerConfig,
   connector: Properties,
   name: ConverterSetting,
@@ -97,8 +100,8 @@ function aliasesOf(
   name: 'transforms' | 'predicates',
 ): readonly string[] {
   const aliases = connector.config.list(name)
-  const twice = aliases.find((alias, index) => aliases.indexOf(alias) !== index)
-  if (twice !== undefined) throw new ConfigError(`${name} has "${twice}" twice`)
+  const duplicate = aliases.find((alias, index) => aliases.indexOf(alias) !== index)
+  if (duplicate !== undefined) throw new ConfigError(`${name} has "${duplicate}" twice`)
   return aliases
 }
 
@@ -106,14 +109,14 @@ function transformOf(
   alias: string,
   connector: ConnectorConfig,
   plugins: Plugins,
-): Named<Transform> {
+): NamedPlugin<Transform> {
   const prefix = `transforms.${alias}.`
   const { type, predicate, negate, ...settings } = withPrefix(connector.properties, prefix)
   if (type === undefined) {
     throw new ConfigError(`transforms has "${alias}", but ${prefix}type is missing`)
   }
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
-  const transform = named(alias, () => plugin.create(settings))
+  const transform = withErrorPrefix(alias, () => plugin.create(settings))
   if (predicate === undefined) {
     if (negate === undefined) return { className: plugin.className, it: transform }
     throw new ConfigError(`${prefix}negate is set, but ${prefix}predicate is not`)
@@ -140,7 +143,7 @@ function predicateOf(
     throw new ConfigError(`predicates has "${alias}", but ${prefix}type is missing`)
   }
   const plugin = plugins.find(['predicate'], type.trim(), `${prefix}type`)
-  return named(alias, () => plugin.create(settings))
+  return withErrorPrefix(alias, () => plugin.create(settings))
 }
 
 function isTrue(text: string | undefined, settingName: string): boolean {
@@ -172,9 +175,9 @@ class PredicatedTransform implements Transform {
 }
 
 /** Prefixes a `ConfigError` with the name of the plugin being created. */
-function named<T>(name: string, make: () => T): T {
+function withErrorPrefix<T>(name: string, create: () => T): T {
   try {
-    return make()
+    return create()
   } catch (error) {
     if (error instanceof ConfigError) throw new ConfigError(`${name}: ${error.message}`)
     throw error

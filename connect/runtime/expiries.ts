@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 
 /** Timers for connector configs whose config provider values have a TTL. */
-export class Expiries {
+export class ConfigExpiries {
   readonly #clock: Clock
   readonly #onExpired: (connector: string) => void
   readonly #timers = new Map<string, Timer>()

@@ -1,10 +1,10 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
-import { voiceOf, type Tell } from '../common/worker-event.ts'
+import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { Metric } from './metrics/metric.ts'
-import { TaskLife } from './task-life.ts'
+import { TaskLifecycle } from './task-life.ts'
 import { settlesWithin } from './waiting.ts'
 import type { CreatedTask } from './task-options.ts'
 
@@ -14,7 +14,7 @@ export interface ManagedTaskOptions {
   /** Rejects with `ConfigError` or `ConnectError`. */
   readonly create: (task: ManagedTask) => Promise<CreatedTask>
   readonly clock: Clock
-  readonly tell: Tell
+  readonly emit: WorkerEventListener
   readonly traceOf: TraceOf
   readonly onState: (state: RunState, trace: string | null) => void
 }
@@ -22,18 +22,18 @@ export interface ManagedTaskOptions {
 /** Tracks a task from creation to shutdown. A cancelled task emits no events or state changes. */
 export class ManagedTask {
   readonly id: TaskId
-  readonly life: TaskLife
+  readonly lifecycle: TaskLifecycle
   readonly #options: ManagedTaskOptions
-  readonly #over: Promise<void>
-  #isAsked = false
+  readonly #finished: Promise<void>
+  #isStopRequested = false
   #state: RunState = 'UNASSIGNED'
   #created: CreatedTask | null = null
 
   constructor(options: ManagedTaskOptions) {
     this.id = options.id
     this.#options = options
-    this.life = new TaskLife(options.target)
-    this.#over = this.#run()
+    this.lifecycle = new TaskLifecycle(options.target)
+    this.#finished = this.#run()
   }
 
   get state(): RunState {
@@ -45,12 +45,12 @@ export class ManagedTask {
   }
 
   /** Forwards events until the task is cancelled. */
-  readonly tell: Tell = (event) => {
-    if (!this.life.isCancelled) this.#options.tell(event)
+  readonly emit: WorkerEventListener = (event) => {
+    if (!this.lifecycle.isCancelled) this.#options.emit(event)
   }
 
   enter(state: RunState, trace: string | null = null): void {
-    if (this.life.isCancelled) return
+    if (this.lifecycle.isCancelled) return
     this.#state = state
     this.#created?.metrics.enter(state)
     this.#options.onState(state, trace)
@@ -58,32 +58,32 @@ export class ManagedTask {
 
   /** Signals the task to stop, without waiting. */
   stop(): void {
-    this.#isAsked = true
-    this.life.stop()
+    this.#isStopRequested = true
+    this.lifecycle.stop()
   }
 
   /** Waits for the task to stop, and cancels it after `timeoutMs`. */
   async stopped(timeoutMs: number): Promise<void> {
-    const { clock, tell } = this.#options
-    if (await settlesWithin(clock, timeoutMs, this.#over)) return
-    this.life.cancel()
+    const { clock, emit } = this.#options
+    if (await settlesWithin(clock, timeoutMs, this.#finished)) return
+    this.lifecycle.cancel()
     const text = `the task did not stop within ${timeoutMs} ms and is given up`
-    voiceOf(tell, this.id.connector, this.id.task).tell('task.abandoned', 'error', text)
+    voiceOf(emit, this.id.connector, this.id.task).tell('task.abandoned', 'error', text)
   }
 
   async #run(): Promise<void> {
     const { create, traceOf } = this.#options
-    const voice = voiceOf(this.tell, this.id.connector, this.id.task)
+    const log = voiceOf(this.emit, this.id.connector, this.id.task)
     try {
       this.#created = await create(this)
       await this.#created.running.run()
     } catch (error) {
       const text = describeFailure(error)
-      if (!this.#isAsked) {
-        voice.tell('task.failed', 'error', `the task failed: ${text}`)
+      if (!this.#isStopRequested) {
+        log.tell('task.failed', 'error', `the task failed: ${text}`)
         return this.enter('FAILED', traceOf(error))
       }
-      voice.tell('warning', 'warn', `the task failed while it was to end: ${text}`)
+      log.tell('warning', 'warn', `the task failed while it was to end: ${text}`)
     }
     this.enter('UNASSIGNED')
   }

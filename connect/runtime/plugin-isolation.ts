@@ -10,10 +10,10 @@ import type {
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { TaskId } from '../common/task-id.ts'
-import type { Tell } from '../common/worker-event.ts'
+import type { WorkerEventListener } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
-import type { TaskLife } from './task-life.ts'
+import type { TaskLifecycle } from './task-life.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
 
 const SETTING = 'task.isolation'
@@ -27,9 +27,9 @@ export interface IsolatedTask {
   readonly offsets: OffsetStore
   readonly group: GroupOffsets | null
   readonly checks: ExactlyOnceChecks | null
-  readonly life: TaskLife
+  readonly lifecycle: TaskLifecycle
   readonly clock: Clock
-  readonly tell: Tell
+  readonly emit: WorkerEventListener
   readonly onState: TaskOptions['onState']
   readonly onTopicUsed: TaskOptions['onTopicUsed']
   /** Removes the task's consumer from its group when it cannot leave by itself. Never rejects. */

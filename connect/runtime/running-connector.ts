@@ -7,12 +7,12 @@ import type { RunState, TargetState } from '../common/run-state.ts'
 import type { Voice } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { RunnableConnector } from './plugin-isolation.ts'
-import { limited, settlesWithin } from './waiting.ts'
+import { withTimeout, settlesWithin } from './waiting.ts'
 
 /** Kafka's fixed timeout for stopping a connector. */
-const STOP_MS = 5000
+const STOP_TIMEOUT_MS = 5000
 /** The timeout for other connector calls. A REST request has timed out by then. */
-export const ANSWER_MS = 90_000
+export const CONNECTOR_CALL_TIMEOUT_MS = 90_000
 /** Most sinks generate `tasks.max` task configs, so a huge value would exhaust the heap. */
 const MAX_TASKS = 10_000
 
@@ -23,7 +23,7 @@ export interface RunningConnectorOptions {
   /** Throws `ConfigError`. */
   readonly create: (config: ConnectorConfig) => RunnableConnector
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   readonly traceOf: TraceOf
   readonly onState: (state: RunState, trace: string | null) => void
   readonly onReconfiguration: () => void
@@ -56,15 +56,15 @@ export class RunningConnector {
   }
 
   /** If the start fails, marks the connector FAILED and rejects. */
-  moveTo(target: TargetState): Promise<void> {
-    return this.#next('start', () => this.#moveTo(target))
+  transitionTo(target: TargetState): Promise<void> {
+    return this.#enqueue('start', () => this.#transitionTo(target))
   }
 
   /** Restarts a running connector with a freshly resolved config. */
   restart(): Promise<void> {
-    return this.#next('start', async () => {
+    return this.#enqueue('start', async () => {
       if (this.#state !== 'RUNNING') return
-      await this.#halt()
+      await this.#stopInstance()
       this.#state = null
       await this.#start()
     })
@@ -72,13 +72,20 @@ export class RunningConnector {
 
   /** Rejects with `TooManyTasksError` when there are more than `tasks.max`. */
   async taskConfigs(): Promise<readonly Properties[]> {
-    const { clock, name, voice } = this.#options
+    const { clock, name, log } = this.#options
     if (this.#connector === null || this.#config === null) {
       throw new ConnectError(`connector "${name}" was not started`)
     }
     const { maxTasks, config } = this.#config
-    const answer = Promise.resolve(this.#connector.taskConfigs(Math.min(maxTasks, MAX_TASKS + 1)))
-    const configs = await limited(clock, ANSWER_MS, answer, `taskConfigs of connector "${name}"`)
+    const generated = Promise.resolve(
+      this.#connector.taskConfigs(Math.min(maxTasks, MAX_TASKS + 1)),
+    )
+    const configs = await withTimeout(
+      clock,
+      CONNECTOR_CALL_TIMEOUT_MS,
+      generated,
+      `taskConfigs of connector "${name}"`,
+    )
     if (configs.length > MAX_TASKS) {
       throw new TooManyTasksError(
         `The connector ${name} has generated more than ${MAX_TASKS} tasks; lower tasks.max`,
@@ -87,35 +94,44 @@ export class RunningConnector {
     const text = tooManyTasks(name, configs.length, maxTasks)
     if (text === null) return configs
     if (config.boolean('tasks.max.enforce')) throw new TooManyTasksError(text)
-    voice.tell('warning', 'warn', text)
+    log.tell('warning', 'warn', text)
     return configs
   }
 
   /** Shuts the connector down permanently, and abandons it if `stop` times out. */
   async stop(): Promise<void> {
-    const { clock, voice } = this.#options
-    const stopping = this.#last.then(() => this.#halt())
-    if (!(await settlesWithin(clock, STOP_MS, stopping))) {
+    const { clock, log } = this.#options
+    const stopping = this.#last.then(() => this.#stopInstance())
+    if (!(await settlesWithin(clock, STOP_TIMEOUT_MS, stopping))) {
       this.#isAbandoned = true
       this.#connector?.end?.()
-      voice.tell('connector.abandoned', 'error', `the connector did not stop within ${STOP_MS} ms`)
+      log.tell(
+        'connector.abandoned',
+        'error',
+        `the connector did not stop within ${STOP_TIMEOUT_MS} ms`,
+      )
       return
     }
     if (this.#state !== 'FAILED') this.#enter('UNASSIGNED')
   }
 
-  #next(what: string, change: () => Promise<void>): Promise<void> {
+  #enqueue(operation: string, change: () => Promise<void>): Promise<void> {
     const { clock, name } = this.#options
     const changed = this.#last.then(change)
     this.#last = changed.catch(() => undefined)
-    return limited(clock, ANSWER_MS, changed, `the ${what} of connector "${name}"`)
+    return withTimeout(
+      clock,
+      CONNECTOR_CALL_TIMEOUT_MS,
+      changed,
+      `the ${operation} of connector "${name}"`,
+    )
   }
 
-  async #moveTo(target: TargetState): Promise<void> {
+  async #transitionTo(target: TargetState): Promise<void> {
     if (this.#state === 'FAILED' && target !== 'STOPPED') return
     if (target === 'STARTED') return await this.#start()
     if (this.#state === target) return
-    await this.#halt()
+    await this.#stopInstance()
     this.#enter(target)
   }
 
@@ -128,13 +144,13 @@ export class RunningConnector {
       this.#fail(error)
       throw error
     }
-    const { voice, onReconfiguration, name } = this.#options
+    const { log, onReconfiguration, name } = this.#options
     try {
       await this.#connector.start?.(this.#config.properties, {
         connector: name,
         requestTaskReconfiguration: onReconfiguration,
         raiseError: (error) => this.#fail(error),
-        warn: (message) => voice.tell('warning', 'warn', message),
+        warn: (message) => log.tell('warning', 'warn', message),
       })
     } catch (error) {
       this.#fail(error)
@@ -146,21 +162,21 @@ export class RunningConnector {
     if (this.state !== 'FAILED') this.#enter('RUNNING')
   }
 
-  async #halt(): Promise<void> {
+  async #stopInstance(): Promise<void> {
     if (this.#state !== 'RUNNING') return
     try {
       await this.#connector?.stop?.()
     } catch (error) {
       const text = `stopping the connector failed: ${messageOf(error)}`
-      this.#options.voice.tell('warning', 'warn', text)
+      this.#options.log.tell('warning', 'warn', text)
     }
   }
 
   #fail(error: unknown): void {
     if (this.#isAbandoned) return
-    const { voice, traceOf, onState } = this.#options
+    const { log, traceOf, onState } = this.#options
     this.#state = 'FAILED'
-    voice.tell('connector.failed', 'error', `the connector failed: ${describeFailure(error)}`)
+    log.tell('connector.failed', 'error', `the connector failed: ${describeFailure(error)}`)
     onState('FAILED', traceOf(error))
   }
 

@@ -3,12 +3,12 @@ import { parts } from './connector-parts.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
 import { createSourceTask } from './source/source-factory.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
-import type { NewTask, TaskFactoryOptions } from './task-parts.ts'
+import type { TaskSpec, TaskFactoryOptions } from './task-parts.ts'
 
 /** Creates a task with its converters, transforms and clients. Throws `ConfigError`. */
-export function createTask(shared: TaskFactoryOptions, made: NewTask): CreatedTask {
-  const { worker, plugins, clock, random, tell } = shared
-  const { config, properties, id, life, onState, onTopicUsed } = made
+export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedTask {
+  const { worker, plugins, clock, random, emit } = shared
+  const { config, properties, id, lifecycle, onState, onTopicUsed } = spec
   const { plugin } = config
   const logger = `org.apache.kafka.connect.runtime.Worker${plugin.kind === 'sink' ? 'Sink' : 'Source'}Task`
   const options: Omit<TaskOptions, 'deadLetters'> = {
@@ -21,12 +21,12 @@ export function createTask(shared: TaskFactoryOptions, made: NewTask): CreatedTa
     commitTimeoutMs: worker.config.long('offset.flush.timeout.ms'),
     clock,
     random,
-    voice: voiceOf(tell, id.connector, id.task, logger),
-    life,
+    log: voiceOf(emit, id.connector, id.task, logger),
+    lifecycle,
     onState,
     onTopicUsed,
   }
   return plugin.kind === 'source'
-    ? createSourceTask(shared, made, plugin, options)
-    : createSinkTask(shared, made, plugin, options)
+    ? createSourceTask(shared, spec, plugin, options)
+    : createSinkTask(shared, spec, plugin, options)
 }

@@ -1,7 +1,7 @@
 import type { TargetState } from '../common/run-state.ts'
 
 /** Carries the worker's pause, resume, stop and cancel signals to a task. */
-export class TaskLife {
+export class TaskLifecycle {
   readonly #stop = new AbortController()
   readonly #cancel = new AbortController()
   #isPaused: boolean
@@ -42,13 +42,13 @@ export class TaskLife {
   setTarget(target: TargetState): void {
     if (this.isStopping || target === 'STOPPED') return
     this.#isPaused = target === 'PAUSED'
-    this.#tell()
+    this.#notify()
   }
 
   stop(): void {
     if (this.isStopping) return
     this.#stop.abort()
-    this.#tell()
+    this.#notify()
   }
 
   cancel(): void {
@@ -58,7 +58,7 @@ export class TaskLife {
   }
 
   /** Waits while the task is paused. Returns false if it must stop. */
-  async whenWanted(): Promise<boolean> {
+  async awaitUnpause(): Promise<boolean> {
     while (this.#isPaused && !this.isStopping) {
       await new Promise<void>((resolve) => {
         const onChange = (): void => {
@@ -71,7 +71,7 @@ export class TaskLife {
     return !this.isStopping
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of [...this.#listeners]) listener()
   }
 }

@@ -4,7 +4,7 @@ import type { Converter, HeaderConverter, Properties, Transform } from '../api/p
 import type { TaskId } from '../common/task-id.ts'
 import type { Voice } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
-import type { TaskLife } from './task-life.ts'
+import type { TaskLifecycle } from './task-life.ts'
 import type { ErrorSettings } from '../config/connector-config.ts'
 import type { RunState } from '../common/run-state.ts'
 import type { Metric } from './metrics/metric.ts'
@@ -15,7 +15,7 @@ export interface CreatedTask {
 }
 
 /** A plugin instance with its Java class name, for error reports. */
-export interface Named<T> {
+export interface NamedPlugin<T> {
   readonly className: string
   readonly it: T
 }
@@ -25,10 +25,10 @@ export interface TaskOptions {
   readonly className: string
   /** The task config, which is passed to `start`. */
   readonly properties: Properties
-  readonly keyConverter: Named<Converter>
-  readonly valueConverter: Named<Converter>
-  readonly headerConverter: Named<HeaderConverter>
-  readonly transforms: readonly Named<Transform>[]
+  readonly keyConverter: NamedPlugin<Converter>
+  readonly valueConverter: NamedPlugin<Converter>
+  readonly headerConverter: NamedPlugin<HeaderConverter>
+  readonly transforms: readonly NamedPlugin<Transform>[]
   readonly errors: ErrorSettings
   /** Set only for a sink with a dead letter queue. */
   readonly deadLetters: DeadLetterQueue | null
@@ -38,8 +38,8 @@ export interface TaskOptions {
   readonly commitTimeoutMs: number
   readonly clock: Clock
   readonly random: Random
-  readonly voice: Voice
-  readonly life: TaskLife
+  readonly log: Voice
+  readonly lifecycle: TaskLifecycle
   /** Called when the task starts, pauses or resumes. */
   readonly onState: (state: 'RUNNING' | 'PAUSED') => void
   /** Called, repeatedly, for each topic that the task reads or writes. */

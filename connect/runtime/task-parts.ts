@@ -5,7 +5,7 @@ import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
-import type { Tell, Voice } from '../common/worker-event.ts'
+import type { WorkerEventListener, Voice } from '../common/worker-event.ts'
 import { ErrorOperator } from './errors/error-operator.ts'
 import { ErrorLog, type ErrorReporter } from './errors/error-reporter.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
@@ -15,7 +15,7 @@ import type { Sampling } from './metrics/sampled-stat.ts'
 import type { TaskMetrics } from './metrics/task-metrics.ts'
 import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
 import type { PluginIsolation } from './plugin-isolation.ts'
-import type { TaskLife } from './task-life.ts'
+import type { TaskLifecycle } from './task-life.ts'
 import type { TaskOptions } from './task-options.ts'
 
 /** The dependencies that all tasks of a worker share. */
@@ -26,7 +26,7 @@ export interface TaskFactoryOptions {
   readonly offsets: OffsetStore
   readonly clock: Clock
   readonly random: Random
-  readonly tell: Tell
+  readonly emit: WorkerEventListener
   readonly traceOf: TraceOf
   /** Set only in distributed mode. */
   readonly group?: GroupOffsets
@@ -34,11 +34,11 @@ export interface TaskFactoryOptions {
   readonly isolation?: PluginIsolation
 }
 
-export interface NewTask {
+export interface TaskSpec {
   readonly id: TaskId
   readonly config: ConnectorConfig
   readonly properties: Properties
-  readonly life: TaskLife
+  readonly lifecycle: TaskLifecycle
   readonly checks: ExactlyOnceChecks | null
   readonly onState: TaskOptions['onState']
   readonly onTopicUsed: TaskOptions['onTopicUsed']
@@ -52,31 +52,31 @@ export function samplingOf({ config }: WorkerConfig): Sampling {
 }
 
 /** Creates an operator that reports to `others`, and to the log if `errors.log.enable` is set. */
-export function operatorOf(
+export function createErrorOperator(
   options: Omit<TaskOptions, 'deadLetters'>,
   metrics: TaskMetrics,
   others: readonly ErrorReporter[],
 ): ErrorOperator {
-  const { errors, clock, random, voice, id, life } = options
+  const { errors, clock, random, log, id, lifecycle } = options
   const { isLogged, logsMessages: showsRecords } = errors
-  const log = new ErrorLog({ voice, metrics, task: taskName(id), showsRecords })
+  const errorLog = new ErrorLog({ log, metrics, task: taskName(id), showsRecords })
   return new ErrorOperator({
     settings: errors,
     clock,
     random,
-    signal: life.signal,
+    signal: lifecycle.signal,
     metrics,
-    reporters: [...(isLogged ? [log] : []), ...others],
+    reporters: [...(isLogged ? [errorLog] : []), ...others],
   })
 }
 
-export function warnOfNames(
-  voice: Voice,
+export function warnAboutUnknownSettings(
+  log: Voice,
   kind: string,
   names: readonly { readonly name: string; readonly nearest: string | null }[],
 ): void {
   for (const { name, nearest } of names) {
     const near = nearest === null ? '' : ` (did you mean "${nearest}"?)`
-    voice.tell('setting.unknown', 'warn', `unknown ${kind} setting "${name}"${near}`)
+    log.tell('setting.unknown', 'warn', `unknown ${kind} setting "${name}"${near}`)
   }
 }

@@ -24,7 +24,7 @@ export function aborted(signal: AbortSignal): Promise<void> {
 }
 
 /** Yields to the event loop. */
-export function turn(clock: Clock): Promise<void> {
+export function yieldTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     clock.after(0, 'connect.turn', resolve)
   })
@@ -47,12 +47,12 @@ export function settlesWithin(
 }
 
 /** Rejects with `ConnectError` after `ms`. The underlying operation is not cancelled. */
-export async function limited<T>(
+export async function withTimeout<T>(
   clock: Clock,
   ms: number,
   promise: Promise<T>,
-  what: string,
+  operation: string,
 ): Promise<T> {
   if (await settlesWithin(clock, ms, promise)) return await promise
-  throw new ConnectError(`${what} did not return within ${ms} ms`)
+  throw new ConnectError(`${operation} did not return within ${ms} ms`)
 }

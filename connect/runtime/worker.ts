@@ -12,7 +12,7 @@ import type { RunState, TargetState } from '../common/run-state.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
 import { voiceOf } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
-import { Expiries } from './expiries.ts'
+import { ConfigExpiries } from './expiries.ts'
 import { ManagedTask } from './managed-task.ts'
 import type { Metric } from './metrics/metric.ts'
 import { WorkerMetrics } from './metrics/worker-metrics.ts'
@@ -72,7 +72,7 @@ export class Worker {
   readonly #metrics = new WorkerMetrics()
   readonly #connectors = new Map<string, ConnectorEntry>()
   readonly #tasks = new Map<string, TaskEntry>()
-  readonly #expiries: Expiries
+  readonly #expiries: ConfigExpiries
 
   /** Throws `ConfigError` if `config.providers` is invalid. */
   constructor(options: WorkerOptions, listener: WorkerListener) {
@@ -80,7 +80,7 @@ export class Worker {
     this.#listener = listener
     this.#resolver = new ConfigResolver(options.worker.properties, options.plugins)
     this.#offsets = new OffsetRequests(options)
-    this.#expiries = new Expiries(options.clock, (name) => void this.#reload(name))
+    this.#expiries = new ConfigExpiries(options.clock, (name) => void this.#reload(name))
   }
 
   get connectors(): readonly string[] {
@@ -98,19 +98,19 @@ export class Worker {
   }
 
   /** If the start fails, marks the connector FAILED and rejects. */
-  async startConnector(name: string, given: GivenValues, target: TargetState): Promise<void> {
+  async startConnector(name: string, submitted: GivenValues, target: TargetState): Promise<void> {
     if (this.#connectors.has(name)) throw new ConnectError(`connector "${name}" runs already`)
-    const { tell, clock, traceOf, worker } = this.#options
-    const voice = voiceOf(tell, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')
+    const { emit, clock, traceOf, worker } = this.#options
+    const log = voiceOf(emit, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')
     let isCounted = false
     const running = new RunningConnector({
       name,
-      configure: () => this.#configOf(name, requireNonNull(given), tell),
+      configure: () => this.#configOf(name, requireNonNull(submitted), emit),
       create: (config) =>
         isolationOf(this.#options, config.properties)?.createConnector(config, worker, clock) ??
         config.plugin.create(),
       clock,
-      voice,
+      log,
       traceOf,
       onState: (state, trace) => {
         if (!isCounted) this.#metrics.started('connector', state !== 'FAILED')
@@ -119,8 +119,8 @@ export class Worker {
       },
       onReconfiguration: () => this.#listener.onReconfiguration(name),
     })
-    this.#connectors.set(name, { running, properties: withoutNulls(given) })
-    await running.moveTo(target)
+    this.#connectors.set(name, { running, properties: withoutNulls(submitted) })
+    await running.transitionTo(target)
   }
 
   async stopConnector(name: string): Promise<void> {
@@ -135,9 +135,9 @@ export class Worker {
    */
   async setTarget(name: string, target: TargetState): Promise<void> {
     for (const { start, managed } of this.#tasks.values()) {
-      if (start.id.connector === name) managed.life.setTarget(target)
+      if (start.id.connector === name) managed.lifecycle.setTarget(target)
     }
-    await this.#connectors.get(name)?.running.moveTo(target)
+    await this.#connectors.get(name)?.running.transitionTo(target)
   }
 
   /**
@@ -160,13 +160,13 @@ export class Worker {
     if (this.#tasks.has(name)) {
       throw new ConnectError(`Task already exists in this worker: ${name}`)
     }
-    const { clock, tell, traceOf } = this.#options
+    const { clock, emit, traceOf } = this.#options
     let isCounted = false
     const managed = new ManagedTask({
       id,
       target,
       clock,
-      tell,
+      emit,
       traceOf,
       create: (task) => this.#create(start, task),
       onState: (state, trace) => {
@@ -234,11 +234,11 @@ export class Worker {
     const text = tooManyTasks(id.connector, taskCount, config.maxTasks)
     if (text !== null && config.config.boolean('tasks.max.enforce')) throw new ConnectError(text)
     const properties = await this.resolve(taskProperties)
-    const { life, tell } = task
-    const shared = { ...this.#options, tell }
+    const { lifecycle, emit } = task
+    const shared = { ...this.#options, emit }
     const common = {
       id,
-      life,
+      lifecycle,
       checks,
       onState: (state: RunState) => task.enter(state),
       onTopicUsed: this.#topicListener(id, task),
@@ -258,14 +258,14 @@ export class Worker {
   #topicListener(id: TaskId, task: ManagedTask): (topic: string) => void {
     if (!this.#options.worker.config.boolean('topic.tracking.enable')) return () => undefined
     return (topic) => {
-      if (!task.life.isCancelled) this.#listener.onTopicUsed(topic, id)
+      if (!task.lifecycle.isCancelled) this.#listener.onTopicUsed(topic, id)
     }
   }
 
-  async #quietConfigOf(name: string, given: Properties): Promise<ConnectorConfig> {
+  async #quietConfigOf(name: string, submitted: Properties): Promise<ConnectorConfig> {
     const { plugins, worker } = this.#options
     const quiet = voiceOf(() => undefined, name)
-    const config = parseConnectorConfig(await this.resolve(given), plugins, quiet)
+    const config = parseConnectorConfig(await this.resolve(submitted), plugins, quiet)
     checkOverrides(worker, config)
     return config
   }
@@ -273,16 +273,16 @@ export class Worker {
   /** Resolves a config for running, and schedules a reload if a provider value has a TTL. */
   async #configOf(
     name: string,
-    given: Properties,
-    tell: WorkerOptions['tell'],
+    submitted: Properties,
+    emit: WorkerOptions['emit'],
   ): Promise<ConnectorConfig> {
     const { plugins, worker } = this.#options
-    const { properties, ttlMs } = await this.#resolver.resolve(given)
+    const { properties, ttlMs } = await this.#resolver.resolve(submitted)
     // The worker that accepted the config may have a plugin that this one lacks.
     const missing = missingConnector(properties['connector.class'] ?? '', plugins)
     if (missing !== null) throw new ConnectError(missing)
-    const config = parseConnectorConfig(properties, plugins, voiceOf(tell, name))
-    warnAboutIgnoredSettings(config, voiceOf(tell, name))
+    const config = parseConnectorConfig(properties, plugins, voiceOf(emit, name))
+    warnAboutIgnoredSettings(config, voiceOf(emit, name))
     checkOverrides(worker, config)
     const isReloaded = config.config.string('config.action.reload') === 'restart'
     if (ttlMs !== null && isReloaded) this.#expiries.set(name, ttlMs)
@@ -302,7 +302,7 @@ export class Worker {
     for (const { start, managed } of tasks) {
       // The herder may have started the task in the meantime.
       if (managed.state === 'FAILED' || this.#tasks.has(taskName(start.id))) continue
-      this.startTask({ ...start, target: managed.life.isPaused ? 'PAUSED' : 'STARTED' })
+      this.startTask({ ...start, target: managed.lifecycle.isPaused ? 'PAUSED' : 'STARTED' })
     }
     if (this.#connectors.has(name)) this.#listener.onReconfiguration(name)
   }

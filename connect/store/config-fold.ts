@@ -12,7 +12,7 @@ export type ConfigChange =
   | { readonly kind: 'session-key'; readonly key: SessionKey }
   | { readonly kind: 'restart'; readonly request: RestartRequest }
   | { readonly kind: 'logger'; readonly namespace: string; readonly level: string }
-  | { readonly kind: 'ignored'; readonly why: string }
+  | { readonly kind: 'ignored'; readonly reason: string }
 
 /** The state for one connector name. After compaction, its records can appear in any order. */
 interface Entry {
@@ -32,13 +32,13 @@ interface Entry {
 }
 
 /** The state after replaying the config topic up to an offset. */
-export interface FoldedConfig {
+export interface ReplayState {
   readonly offset: number
   readonly sessionKey: SessionKey | null
   readonly entries: ReadonlyMap<string, Entry>
 }
 
-export const NOTHING_READ: FoldedConfig = { offset: -1, sessionKey: null, entries: new Map() }
+export const INITIAL_STATE: ReplayState = { offset: -1, sessionKey: null, entries: new Map() }
 
 const NEW_ENTRY: Entry = {
   properties: null,
@@ -56,8 +56,8 @@ const NEW_ENTRY: Entry = {
 const TARGETS: ReadonlySet<string> = new Set<TargetState>(['STARTED', 'PAUSED', 'STOPPED'])
 const TASK_KEY = /^task-(.+)-(\d+)$/s
 
-interface Step {
-  readonly folded: FoldedConfig
+interface ReplayResult {
+  readonly replayed: ReplayState
   readonly change: ConfigChange | null
 }
 
@@ -65,31 +65,31 @@ interface Step {
  * Applies one config topic record (Java's KafkaConfigBackingStore). Malformed records are ignored
  * exactly as a Java worker ignores them, so that all workers reach the same state.
  */
-export function foldConfig(
-  folded: FoldedConfig,
+export function replayConfigRecord(
+  replayed: ReplayState,
   record: { readonly offset: number; readonly key: string; readonly value: Buffer | null },
-): Step {
+): ReplayResult {
   const { key } = record
   const value = valueOf(record.value)
   // As in Java, the offset does not advance. Workers compare their offsets.
-  if (value === undefined) return ignored(folded, key, 'it is no JSON')
-  const next = { ...folded, offset: record.offset + 1 }
-  for (const [prefix, fold] of FOLDS) {
-    if (key.startsWith(prefix)) return fold(next, key.slice(prefix.length), value, key)
+  if (value === undefined) return ignored(replayed, key, 'it is no JSON')
+  const next = { ...replayed, offset: record.offset + 1 }
+  for (const [prefix, replay] of REPLAY_BY_PREFIX) {
+    if (key.startsWith(prefix)) return replay(next, key.slice(prefix.length), value, key)
   }
-  if (key === SESSION_KEY) return foldSessionKey(next, value)
+  if (key === SESSION_KEY) return replaySessionKey(next, value)
   return ignored(next, key, 'no worker writes such a key')
 }
 
 /** Entries are immutable and a record changes only one, so their derived states are cached. */
-const made = new WeakMap<Entry, ConnectorState>()
+const stateCache = new WeakMap<Entry, ConnectorState>()
 
-export function configStateOf({ offset, sessionKey, entries }: FoldedConfig): ConfigState {
+export function configStateOf({ offset, sessionKey, entries }: ReplayState): ConfigState {
   const connectors = new Map<string, ConnectorState>()
   for (const [name, entry] of entries) {
-    const state = made.get(entry) ?? connectorStateOf(entry)
+    const state = stateCache.get(entry) ?? connectorStateOf(entry)
     if (state === null) continue
-    made.set(entry, state)
+    stateCache.set(entry, state)
     connectors.set(name, state)
   }
   return { offset, sessionKey, connectors }
@@ -114,66 +114,71 @@ function connectorStateOf(entry: Entry): ConnectorState | null {
   }
 }
 
-type Fold = (folded: FoldedConfig, name: string, value: Json, key: string) => Step
+type Replay = (replayed: ReplayState, name: string, value: Json, key: string) => ReplayResult
 
 /** The prefixes are tested in the same order as in Kafka. */
-const FOLDS: readonly (readonly [string, Fold])[] = [
-  [ConfigPrefix.TARGET, foldTarget],
-  [ConfigPrefix.CONNECTOR, foldConnector],
-  [ConfigPrefix.TASK, foldTask],
-  [ConfigPrefix.COMMIT, foldCommit],
-  [ConfigPrefix.RESTART, foldRestart],
-  [ConfigPrefix.FENCING, foldTaskCount],
-  [ConfigPrefix.LOGGER, foldLogger],
+const REPLAY_BY_PREFIX: readonly (readonly [string, Replay])[] = [
+  [ConfigPrefix.TARGET, replayTarget],
+  [ConfigPrefix.CONNECTOR, replayConnector],
+  [ConfigPrefix.TASK, replayTask],
+  [ConfigPrefix.COMMIT, replayCommit],
+  [ConfigPrefix.RESTART, replayRestart],
+  [ConfigPrefix.FENCING, replayTaskCount],
+  [ConfigPrefix.LOGGER, replayLogger],
 ]
 
-function foldTarget(folded: FoldedConfig, name: string, value: Json, key: string): Step {
-  const entry = folded.entries.get(name) ?? NEW_ENTRY
+function replayTarget(replayed: ReplayState, name: string, value: Json, key: string): ReplayResult {
+  const entry = replayed.entries.get(name) ?? NEW_ENTRY
   // This tombstone accompanies the connector's, so it needs no notification.
-  if (value === null) return { folded: withEntry(folded, name, { target: null }), change: null }
+  if (value === null) return { replayed: withEntry(replayed, name, { target: null }), change: null }
   const state = isJsonObject(value) ? (value['state.v2'] ?? value.state) : undefined
-  if (typeof state !== 'string' || !TARGETS.has(state)) return ignored(folded, key, 'no state')
+  if (typeof state !== 'string' || !TARGETS.has(state)) return ignored(replayed, key, 'no state')
   const target = state as TargetState
-  const isOther = (entry.target ?? (entry.properties === null ? null : 'STARTED')) !== target
+  const isChanged = (entry.target ?? (entry.properties === null ? null : 'STARTED')) !== target
   return {
-    folded: withEntry(folded, name, { target }),
-    change: isOther ? { kind: 'target', name } : null,
+    replayed: withEntry(replayed, name, { target }),
+    change: isChanged ? { kind: 'target', name } : null,
   }
 }
 
-function foldConnector(folded: FoldedConfig, name: string, value: Json, key: string): Step {
+function replayConnector(
+  replayed: ReplayState,
+  name: string,
+  value: Json,
+  key: string,
+): ReplayResult {
   if (value === null) {
-    const isKnown = (folded.entries.get(name)?.properties ?? null) !== null
+    const isKnown = (replayed.entries.get(name)?.properties ?? null) !== null
     return {
-      folded: without(folded, name),
+      replayed: withoutConnector(replayed, name),
       change: isKnown ? { kind: 'connector', name, properties: null } : null,
     }
   }
   const properties = propertiesOf(value)
-  if (properties === null) return ignored(folded, key, 'no properties')
+  if (properties === null) return ignored(replayed, key, 'no properties')
   return {
-    folded: withEntry(folded, name, { properties, nullKeys: nullKeysOf(value) }),
+    replayed: withEntry(replayed, name, { properties, nullKeys: nullKeysOf(value) }),
     change: { kind: 'connector', name, properties },
   }
 }
 
-function foldTask(folded: FoldedConfig, _rest: string, value: Json, key: string): Step {
+function replayTask(replayed: ReplayState, _rest: string, value: Json, key: string): ReplayResult {
   const [, name, number] = TASK_KEY.exec(key) ?? []
   const properties = value === null ? null : propertiesOf(value)
-  if (name === undefined || properties === null) return ignored(folded, key, 'no task config')
-  const deferred = new Map(folded.entries.get(name)?.deferred)
+  if (name === undefined || properties === null) return ignored(replayed, key, 'no task config')
+  const deferred = new Map(replayed.entries.get(name)?.deferred)
   deferred.set(Number(number), properties)
-  return { folded: withEntry(folded, name, { deferred }), change: null }
+  return { replayed: withEntry(replayed, name, { deferred }), change: null }
 }
 
-function foldCommit(folded: FoldedConfig, name: string, value: Json, key: string): Step {
-  const entry = folded.entries.get(name) ?? NEW_ENTRY
+function replayCommit(replayed: ReplayState, name: string, value: Json, key: string): ReplayResult {
+  const entry = replayed.entries.get(name) ?? NEW_ENTRY
   // The connector was deleted and compacted away. Task and commit records have no tombstones.
-  if (entry.properties === null) return { folded: without(folded, name), change: null }
+  if (entry.properties === null) return { replayed: withoutConnector(replayed, name), change: null }
   const taskCount = isJsonObject(value) ? value.tasks : undefined
-  if (typeof taskCount !== 'number') return ignored(folded, key, 'no number of tasks')
+  if (typeof taskCount !== 'number') return ignored(replayed, key, 'no number of tasks')
   const deferred = entry.deferred ?? new Map<number, Properties>()
-  const isWhole =
+  const isComplete =
     taskCount <= deferred.size &&
     Array.from({ length: taskCount }, (_, task) => task).every((task) => deferred.has(task))
   const taskGeneration =
@@ -183,54 +188,69 @@ function foldCommit(folded: FoldedConfig, name: string, value: Json, key: string
     taskGeneration,
     appliedProperties: entry.properties,
   }
-  const next = withEntry(folded, name, {
-    ...(isWhole ? applied : {}),
-    isInconsistent: !isWhole,
+  const next = withEntry(replayed, name, {
+    ...(isComplete ? applied : {}),
+    isInconsistent: !isComplete,
     taskCount,
     deferred: entry.deferred === null ? null : new Map(),
     isFencingPending: true,
   })
-  return { folded: next, change: { kind: 'tasks', name } }
+  return { replayed: next, change: { kind: 'tasks', name } }
 }
 
-function foldTaskCount(folded: FoldedConfig, name: string, value: Json, key: string): Step {
+function replayTaskCount(
+  replayed: ReplayState,
+  name: string,
+  value: Json,
+  key: string,
+): ReplayResult {
   const count = isJsonObject(value) ? value['task-count'] : undefined
-  if (typeof count !== 'number') return ignored(folded, key, 'no task count')
-  const next = withEntry(folded, name, { taskCountRecord: count, isFencingPending: false })
-  return { folded: next, change: null }
+  if (typeof count !== 'number') return ignored(replayed, key, 'no task count')
+  const next = withEntry(replayed, name, { taskCountRecord: count, isFencingPending: false })
+  return { replayed: next, change: null }
 }
 
-function foldRestart(folded: FoldedConfig, connector: string, value: Json, key: string): Step {
-  if (!isJsonObject(value)) return ignored(folded, key, 'no restart request')
+function replayRestart(
+  replayed: ReplayState,
+  connector: string,
+  value: Json,
+  key: string,
+): ReplayResult {
+  if (!isJsonObject(value)) return ignored(replayed, key, 'no restart request')
   const onlyFailed = value['only-failed'] === true
   const includeTasks = value['include-tasks'] === true
   const request = { connector, onlyFailed, includeTasks }
-  return { folded, change: { kind: 'restart', request } }
+  return { replayed, change: { kind: 'restart', request } }
 }
 
-function foldLogger(folded: FoldedConfig, namespace: string, value: Json, key: string): Step {
+function replayLogger(
+  replayed: ReplayState,
+  namespace: string,
+  value: Json,
+  key: string,
+): ReplayResult {
   const level = isJsonObject(value) ? value.level : undefined
-  if (typeof level !== 'string') return ignored(folded, key, 'no level')
-  return { folded, change: { kind: 'logger', namespace, level } }
+  if (typeof level !== 'string') return ignored(replayed, key, 'no level')
+  return { replayed, change: { kind: 'logger', namespace, level } }
 }
 
-function foldSessionKey(folded: FoldedConfig, value: Json): Step {
-  if (!isJsonObject(value)) return ignored(folded, SESSION_KEY, 'no key')
+function replaySessionKey(replayed: ReplayState, value: Json): ReplayResult {
+  if (!isJsonObject(value)) return ignored(replayed, SESSION_KEY, 'no key')
   const { key: text, algorithm, 'creation-timestamp': createdMs } = value
   if (typeof text !== 'string' || typeof algorithm !== 'string' || typeof createdMs !== 'number') {
-    return ignored(folded, SESSION_KEY, 'a part of it is missing')
+    return ignored(replayed, SESSION_KEY, 'a part of it is missing')
   }
   const key: SessionKey = { key: Buffer.from(text, 'base64'), algorithm, createdMs }
-  return { folded: { ...folded, sessionKey: key }, change: { kind: 'session-key', key } }
+  return { replayed: { ...replayed, sessionKey: key }, change: { kind: 'session-key', key } }
 }
 
 /**
  * Removes a connector. The target state has its own tombstone, and fencing needs the task count.
  */
-function without(folded: FoldedConfig, name: string): FoldedConfig {
-  const entry = folded.entries.get(name)
-  if (entry === undefined) return folded
-  return withEntry(folded, name, {
+function withoutConnector(replayed: ReplayState, name: string): ReplayState {
+  const entry = replayed.entries.get(name)
+  if (entry === undefined) return replayed
+  return withEntry(replayed, name, {
     properties: null,
     taskCount: 0,
     tasks: new Map(),
@@ -239,14 +259,17 @@ function without(folded: FoldedConfig, name: string): FoldedConfig {
   })
 }
 
-function withEntry(folded: FoldedConfig, name: string, change: Partial<Entry>): FoldedConfig {
-  const entries = new Map(folded.entries)
-  entries.set(name, { ...(folded.entries.get(name) ?? NEW_ENTRY), ...change })
-  return { ...folded, entries }
+function withEntry(replayed: ReplayState, name: string, change: Partial<Entry>): ReplayState {
+  const entries = new Map(replayed.entries)
+  entries.set(name, { ...(replayed.entries.get(name) ?? NEW_ENTRY), ...change })
+  return { ...replayed, entries }
 }
 
-function ignored(folded: FoldedConfig, key: string, why: string): Step {
-  return { folded, change: { kind: 'ignored', why: `the record ${key} is ignored: ${why}` } }
+function ignored(replayed: ReplayState, key: string, reason: string): ReplayResult {
+  return {
+    replayed,
+    change: { kind: 'ignored', reason: `the record ${key} is ignored: ${reason}` },
+  }
 }
 
 /** Returns undefined for malformed JSON. */

@@ -2,10 +2,10 @@ import { unreachable } from '../../src/base/assert.ts'
 import type { ConfigListener } from './config-store.ts'
 import type { ConfigChange } from './config-fold.ts'
 
-export function tellListener(
+export function notifyListener(
   listener: ConfigListener,
   change: ConfigChange,
-  onIgnored: (why: string) => void,
+  onIgnored: (reason: string) => void,
 ): void {
   switch (change.kind) {
     case 'connector':
@@ -21,7 +21,7 @@ export function tellListener(
     case 'logger':
       return listener.onLoggerLevel(change.namespace, change.level)
     case 'ignored':
-      return onIgnored(change.why)
+      return onIgnored(change.reason)
     default:
       return unreachable(change)
   }

@@ -2,10 +2,15 @@ import { TimeoutError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 
 /** Settles like `promise`, or rejects with `TimeoutError` after `ms`. */
-export function within<T>(clock: Clock, ms: number, what: string, promise: Promise<T>): Promise<T> {
+export function within<T>(
+  clock: Clock,
+  ms: number,
+  operation: string,
+  promise: Promise<T>,
+): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = clock.after(Math.max(0, ms), 'connect.within', () => {
-      reject(new TimeoutError(`${what} took longer than ${ms} ms`))
+      reject(new TimeoutError(`${operation} took longer than ${ms} ms`))
     })
     promise.then(
       (value) => {

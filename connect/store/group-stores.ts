@@ -28,25 +28,25 @@ export interface GroupStores {
 }
 
 const PURPOSES: Readonly<
-  Record<StorageTopic, { readonly client: string; readonly holds: string }>
+  Record<StorageTopic, { readonly client: string; readonly contents: string }>
 > = {
-  config: { client: 'configs', holds: 'connector configurations' },
-  offset: { client: 'offsets', holds: 'source connector offsets' },
-  status: { client: 'statuses', holds: 'connector and task statuses' },
+  config: { client: 'configs', contents: 'connector configurations' },
+  offset: { client: 'offsets', contents: 'source connector offsets' },
+  status: { client: 'statuses', contents: 'connector and task statuses' },
 }
 
 /** Does not connect until a store is started. */
 export function createGroupStores(
   worker: WorkerConfig,
   ports: ClientPorts,
-  voice: Voice,
+  log: Voice,
 ): GroupStores {
   const { config, properties } = worker
   const { clock } = ports
   const admin = new Admin(internalClientSettings('admin', properties, 'shared-admin'), ports)
   const support = config.string('exactly.once.source.support').toLowerCase()
   const isExactlyOnce = support === 'enabled'
-  const onProblem = (message: string): void => voice.tell('warning', 'warn', message)
+  const onProblem = (message: string): void => log.tell('warning', 'warn', message)
   // With exactly-once support, workers must ignore uncommitted and aborted records.
   const isolation = isExactlyOnce ? 'read_committed' : 'read_uncommitted'
   const logOf = (storage: StorageTopic): OpenTopicLog => {
@@ -61,7 +61,7 @@ export function createGroupStores(
         producer: internalProducerSettings(properties, client),
         prepare: (isWanted) =>
           ensureInternalTopic(admin, clock, topic, TOPIC_TIMEOUT_MS, isWanted, onProblem),
-        startsBeforeOpen: storage === 'offset',
+        skipsOpenTransactionsOnStart: storage === 'offset',
         onRecord,
         onProblem,
       })
@@ -105,7 +105,7 @@ function internalTopic(worker: WorkerConfig, storage: StorageTopic): InternalTop
   return {
     name: config.string(`${storage}.storage.topic`),
     setting: `${storage}.storage.topic`,
-    holds: PURPOSES[storage].holds,
+    contents: PURPOSES[storage].contents,
     partitions: storage === 'config' ? 1 : config.int(`${storage}.storage.partitions`),
     replicationFactor: config.int(`${storage}.storage.replication.factor`),
     replicationSetting: `${storage}.storage.replication.factor`,
@@ -146,7 +146,7 @@ function connectorOffsets(
         producer,
         prepare: (isWanted) =>
           ensureInternalTopic(admin, ports.clock, described, TOPIC_TIMEOUT_MS, isWanted, onProblem),
-        startsBeforeOpen: true,
+        skipsOpenTransactionsOnStart: true,
         onRecord,
         onProblem,
       }),

@@ -2,7 +2,7 @@ import { clientConfigDefs, type Properties } from '../../src/client/index.ts'
 
 const INT_MAX = '2147483647'
 /** These settings apply to the worker group. Consumers of internal topics use no group. */
-const OF_GROUPS = new Set([
+const GROUP_SETTINGS = new Set([
   'group.id',
   'group.instance.id',
   'group.protocol',
@@ -20,11 +20,11 @@ export function internalClientSettings(
   worker: Properties,
   purpose: string,
 ): Properties {
-  const given = [...clientConfigDefs[kind].keys.keys()].flatMap((name) => {
+  const inherited = [...clientConfigDefs[kind].keys.keys()].flatMap((name) => {
     const value = worker[name]
-    return value === undefined || OF_GROUPS.has(name) ? [] : [[name, value] as const]
+    return value === undefined || GROUP_SETTINGS.has(name) ? [] : [[name, value] as const]
   })
-  return { ...Object.fromEntries(given), 'client.id': internalClientId(worker, purpose) }
+  return { ...Object.fromEntries(inherited), 'client.id': internalClientId(worker, purpose) }
 }
 
 /** The producer retries indefinitely and preserves ordering. */

@@ -17,7 +17,7 @@ export interface InternalTopic {
   /** The worker setting that names the topic. */
   readonly setting: string
   /** The topic's contents for error messages, such as `connector configurations`. */
-  readonly holds: string
+  readonly contents: string
   /** -1 selects the broker's default. */
   readonly partitions: number
   readonly replicationFactor: number
@@ -53,7 +53,7 @@ export async function ensureInternalTopic(
     if (problem === null) return
     if (problem === 'exists') return checkCleanup(admin, topic)
     const reason = explain(problem, topic)
-    if (!mayPass(problem) || clock.monoMs() >= untilMs) {
+    if (!isTransient(problem) || clock.monoMs() >= untilMs) {
       throw new ConnectError(
         `Error while attempting to create/find topic(s) '${topic.name}': ${reason}`,
         { cause: problem },
@@ -82,7 +82,7 @@ async function createTopic(admin: Admin, topic: InternalTopic): Promise<Error | 
 }
 
 /** Too few brokers counts as transient, because the others may still be starting. */
-function mayPass(problem: Error): boolean {
+function isTransient(problem: Error): boolean {
   return problem instanceof TimeoutError || isRetriableError(problem) || lacksBrokers(problem)
 }
 
@@ -96,7 +96,7 @@ function lacksBrokers(problem: Error): boolean {
 }
 
 async function checkCleanup(admin: Admin, topic: InternalTopic): Promise<void> {
-  const { name, setting, holds } = topic
+  const { name, setting, contents } = topic
   let policy: string | null
   try {
     const resource = { type: ConfigResourceType.TOPIC, name }
@@ -109,6 +109,6 @@ async function checkCleanup(admin: Admin, topic: InternalTopic): Promise<void> {
   }
   if (policy === null || policy === COMPACT) return
   throw new ConfigError(
-    `Topic '${name}' supplied via the '${setting}' property is required to have '${CLEANUP}=${COMPACT}' to guarantee consistency and durability of ${holds}, but found the topic currently has '${CLEANUP}=${policy}'. Continuing would likely result in eventually losing ${holds} and problems restarting this Connect cluster in the future. Change the '${setting}' property in the Connect worker configurations to use a topic with '${CLEANUP}=${COMPACT}'.`,
+    `Topic '${name}' supplied via the '${setting}' property is required to have '${CLEANUP}=${COMPACT}' to guarantee consistency and durability of ${contents}, but found the topic currently has '${CLEANUP}=${policy}'. Continuing would likely result in eventually losing ${contents} and problems restarting this Connect cluster in the future. Change the '${setting}' property in the Connect worker configurations to use a topic with '${CLEANUP}=${COMPACT}'.`,
   )
 }

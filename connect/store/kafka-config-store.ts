@@ -11,8 +11,13 @@ import type {
   SessionKey,
 } from './config-store.ts'
 import type { TargetState } from '../common/run-state.ts'
-import { configStateOf, foldConfig, NOTHING_READ, type FoldedConfig } from './config-fold.ts'
-import { tellListener } from './config-listeners.ts'
+import {
+  configStateOf,
+  replayConfigRecord,
+  INITIAL_STATE,
+  type ReplayState,
+} from './config-fold.ts'
+import { notifyListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'
 import { LostClaimError, type LeaderWriter } from './config-writer.ts'
 import { within } from './deadline.ts'
@@ -28,14 +33,14 @@ export interface KafkaConfigStoreOptions {
   readonly leaderWriter: LeaderWriter | null
   readonly clock: Clock
   /** Called for each malformed or unknown record. */
-  readonly onIgnored: (why: string) => void
+  readonly onIgnored: (reason: string) => void
 }
 
 /** Stores configs in the single-partition config topic (Java's KafkaConfigBackingStore). */
 export class KafkaConfigStore implements ConfigStore {
   readonly #options: KafkaConfigStoreOptions
   readonly #log: TopicLog
-  #folded: FoldedConfig = NOTHING_READ
+  #replayed: ReplayState = INITIAL_STATE
   /** A cached snapshot, which every record invalidates. */
   #state: ConfigState | null = null
   /** Null during the initial read, which produces no notifications. */
@@ -63,7 +68,7 @@ export class KafkaConfigStore implements ConfigStore {
   }
 
   state(): ConfigState {
-    this.#state ??= configStateOf(this.#folded)
+    this.#state ??= configStateOf(this.#replayed)
     return this.#state
   }
 
@@ -71,7 +76,7 @@ export class KafkaConfigStore implements ConfigStore {
     return within(this.#options.clock, timeoutMs, 'reading the config topic', this.#log.readToEnd())
   }
 
-  get canLead(): boolean {
+  get hasWritePrivileges(): boolean {
     return this.#options.leaderWriter?.isClaimed ?? true
   }
 
@@ -81,14 +86,14 @@ export class KafkaConfigStore implements ConfigStore {
 
   putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
     const first = target === null ? [] : [configRecords.target(name, target)]
-    return this.#lead('Error writing connector configuration to Kafka', [
+    return this.#writeAsLeader('Error writing connector configuration to Kafka', [
       ...first,
       configRecords.connector(name, properties),
     ])
   }
 
   removeConnector(name: string): Promise<void> {
-    return this.#lead('Error removing connector configuration from Kafka', [
+    return this.#writeAsLeader('Error removing connector configuration from Kafka', [
       configRecords.connector(name, null),
       configRecords.target(name, null),
     ])
@@ -97,7 +102,7 @@ export class KafkaConfigStore implements ConfigStore {
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void> {
     const tasks = configs.map((each, task) => configRecords.task({ connector: name, task }, each))
     // One write, so that another writer's task configs cannot come before the commit record.
-    return this.#lead('Error writing task configurations to Kafka', [
+    return this.#writeAsLeader('Error writing task configurations to Kafka', [
       ...tasks,
       configRecords.commit(name, configs.length),
     ])
@@ -110,18 +115,20 @@ export class KafkaConfigStore implements ConfigStore {
   }
 
   putTaskCountRecord(name: string, taskCount: number): Promise<void> {
-    return this.#lead('Error writing task count record to Kafka', [
+    return this.#writeAsLeader('Error writing task count record to Kafka', [
       configRecords.taskCount(name, taskCount),
     ])
   }
 
   putSessionKey(key: SessionKey): Promise<void> {
-    return this.#lead('Error writing session key to Kafka', [configRecords.sessionKey(key)])
+    return this.#writeAsLeader('Error writing session key to Kafka', [
+      configRecords.sessionKey(key),
+    ])
   }
 
   putRestart(request: RestartRequest): Promise<void> {
     const record = configRecords.restart(request)
-    return this.#lead(`Error writing ${record.key} to Kafka`, [record])
+    return this.#writeAsLeader(`Error writing ${record.key} to Kafka`, [record])
   }
 
   async putLoggerLevel(namespace: string, level: string): Promise<void> {
@@ -129,7 +136,7 @@ export class KafkaConfigStore implements ConfigStore {
     await this.#write('Error writing logger level to Kafka', () => this.#log.sendAndRead([record]))
   }
 
-  #lead(problem: string, records: readonly ConfigRecord[]): Promise<void> {
+  #writeAsLeader(problem: string, records: readonly ConfigRecord[]): Promise<void> {
     const { leaderWriter } = this.#options
     if (leaderWriter === null) return this.#write(problem, () => this.#log.sendAndRead(records))
     return this.#write(problem, async () => {
@@ -149,12 +156,12 @@ export class KafkaConfigStore implements ConfigStore {
 
   #onRecord({ offset, key, value }: LogRecord): void {
     const record = { offset, key: key?.toString() ?? '', value }
-    const { folded, change } = foldConfig(this.#folded, record)
-    this.#folded = folded
+    const { replayed, change } = replayConfigRecord(this.#replayed, record)
+    this.#replayed = replayed
     this.#state = null
     const listener = this.#listener
     if (change === null) return
-    if (listener !== null) tellListener(listener, change, this.#options.onIgnored)
-    else if (change.kind === 'ignored') this.#options.onIgnored(change.why)
+    if (listener !== null) notifyListener(listener, change, this.#options.onIgnored)
+    else if (change.kind === 'ignored') this.#options.onIgnored(change.reason)
   }
 }

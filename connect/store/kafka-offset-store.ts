@@ -9,7 +9,7 @@ import {
 } from './offset-records.ts'
 import type { LogRecord, OpenTopicLog, TopicLog } from './topic-log.ts'
 
-interface Known {
+interface StoredOffset {
   readonly offset: SourceOffset
   /** The key's original bytes. Java treats a different field order as a different key. */
   readonly key: Buffer
@@ -19,7 +19,7 @@ interface Known {
 export class KafkaOffsetStore implements OffsetStore {
   readonly #log: TopicLog
   readonly #afterClose: () => Promise<void>
-  readonly #known = new Map<string, Known>()
+  readonly #known = new Map<string, StoredOffset>()
 
   /** `afterClose` releases resources that belong only to this store. */
   constructor(openLog: OpenTopicLog, afterClose: () => Promise<void> = () => Promise.resolve()) {

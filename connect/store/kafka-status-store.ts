@@ -31,7 +31,7 @@ export class KafkaStatusStore implements StatusStore {
   readonly #table = new StatusTable()
   /** The latest write number for each key. Superseded writes are not retried. */
   readonly #writes = new Map<string, number>()
-  readonly #underWay = new Set<Promise<void>>()
+  readonly #inFlight = new Set<Promise<void>>()
   #generation = -1
   #isStopped = false
 
@@ -51,7 +51,7 @@ export class KafkaStatusStore implements StatusStore {
 
   /** Resolves when all writes so far have succeeded or been abandoned. */
   async flush(): Promise<void> {
-    await Promise.all(this.#underWay)
+    await Promise.all(this.#inFlight)
   }
 
   put(id: InstanceId, status: InstanceStatus): void {
@@ -63,7 +63,7 @@ export class KafkaStatusStore implements StatusStore {
 
   putSafe(id: InstanceId, status: InstanceStatus): void {
     this.#generation = status.generation
-    const isSafe = (): boolean => isNewer(this.#table.get(id), status)
+    const isSafe = (): boolean => isSafeToWrite(this.#table.get(id), status)
     if (!isSafe()) return
     this.#send({ key: statusKey(id), value: statusValue(status) }, () => {
       return status.generation === this.#generation && isSafe()
@@ -108,8 +108,8 @@ export class KafkaStatusStore implements StatusStore {
     const sent = this.#sendUntilDone(record, () => {
       return this.#writes.get(record.key) === number && isDue()
     })
-    this.#underWay.add(sent)
-    void sent.then(() => this.#underWay.delete(sent))
+    this.#inFlight.add(sent)
+    void sent.then(() => this.#inFlight.delete(sent))
   }
 
   async #sendUntilDone(record: NewLogRecord, isDue: () => boolean): Promise<void> {
@@ -119,9 +119,10 @@ export class KafkaStatusStore implements StatusStore {
         return
       } catch (error) {
         if (this.#isStopped) return
-        const mayPass = error instanceof Error && isRetriableError(error)
-        if (!mayPass) this.#options.onProblem(`Failed to write status update: ${messageOf(error)}`)
-        if (!mayPass || !isDue()) return
+        const isRetriable = error instanceof Error && isRetriableError(error)
+        if (!isRetriable)
+          this.#options.onProblem(`Failed to write status update: ${messageOf(error)}`)
+        if (!isRetriable || !isDue()) return
       }
       await new Promise<void>((resolve) => {
         this.#options.clock.after(RETRY_MS, 'connect.status.retry', resolve)
@@ -136,13 +137,13 @@ export class KafkaStatusStore implements StatusStore {
       this.#options.onProblem(`a record of the status topic is ignored: ${key?.toString()}`)
     } else if (entry.kind === 'status') {
       if (!isStale(this.#table.get(entry.id), entry)) this.#table.set(entry.id, entry.status)
-    } else if (entry.used === null) this.#table.forgetTopic(entry.connector, entry.topic)
-    else this.#table.useTopic(entry.used)
+    } else if (entry.used === null) this.#table.removeTopic(entry.connector, entry.topic)
+    else this.#table.putTopic(entry.used)
   }
 }
 
 /** Returns false if another worker has written a status in a later generation. */
-function isNewer(known: InstanceStatus | null, status: InstanceStatus): boolean {
+function isSafeToWrite(known: InstanceStatus | null, status: InstanceStatus): boolean {
   return (
     known === null || known.workerId === status.workerId || known.generation <= status.generation
   )

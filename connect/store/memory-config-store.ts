@@ -9,14 +9,19 @@ import type {
   SessionKey,
 } from './config-store.ts'
 import type { TargetState } from '../common/run-state.ts'
-import { configStateOf, foldConfig, NOTHING_READ, type FoldedConfig } from './config-fold.ts'
-import { tellListener } from './config-listeners.ts'
+import {
+  configStateOf,
+  replayConfigRecord,
+  INITIAL_STATE,
+  type ReplayState,
+} from './config-fold.ts'
+import { notifyListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'
 
 /** A standalone worker's config store, which replays config topic records in memory. */
 export class MemoryConfigStore implements ConfigStore {
-  #folded: FoldedConfig = NOTHING_READ
-  #state: ConfigState = configStateOf(NOTHING_READ)
+  #replayed: ReplayState = INITIAL_STATE
+  #state: ConfigState = configStateOf(INITIAL_STATE)
   #listener: ConfigListener | null = null
 
   start(listener: ConfigListener): Promise<void> {
@@ -76,14 +81,14 @@ export class MemoryConfigStore implements ConfigStore {
     const listener = present(this.#listener, 'the listener of a started store')
     for (const { key, value } of records) {
       const record = {
-        offset: Math.max(0, this.#folded.offset),
+        offset: Math.max(0, this.#replayed.offset),
         key,
         value: value === null ? null : Buffer.from(value),
       }
-      const { folded, change } = foldConfig(this.#folded, record)
-      this.#folded = folded
-      this.#state = configStateOf(folded)
-      if (change !== null) tellListener(listener, change, () => undefined)
+      const { replayed, change } = replayConfigRecord(this.#replayed, record)
+      this.#replayed = replayed
+      this.#state = configStateOf(replayed)
+      if (change !== null) notifyListener(listener, change, () => undefined)
     }
     return Promise.resolve()
   }

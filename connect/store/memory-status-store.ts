@@ -43,7 +43,7 @@ export class MemoryStatusStore implements StatusStore {
   }
 
   putTopic(used: UsedTopic): void {
-    this.#table.useTopic(used)
+    this.#table.putTopic(used)
   }
 
   topics(connector: string): readonly UsedTopic[] {
@@ -51,6 +51,6 @@ export class MemoryStatusStore implements StatusStore {
   }
 
   removeTopic(connector: string, topic: string): void {
-    this.#table.forgetTopic(connector, topic)
+    this.#table.removeTopic(connector, topic)
   }
 }

@@ -65,12 +65,12 @@ function idOf(key: string): InstanceId | null {
 function statusOf(json: Json): InstanceStatus | null {
   if (!isJsonObject(json)) return null
   const { state, trace, worker_id: workerId, generation, version } = json
-  const isWhole =
+  const isValid =
     typeof state === 'string' &&
     STATES.has(state) &&
     typeof workerId === 'string' &&
     typeof generation === 'number'
-  if (!isWhole) return null
+  if (!isValid) return null
   return {
     state: state as RunState,
     trace: typeof trace === 'string' ? trace : null,

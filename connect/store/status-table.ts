@@ -43,13 +43,13 @@ export class StatusTable {
     return [...new Set([...this.#connectors.keys(), ...this.#tasks.keys()])]
   }
 
-  useTopic(used: UsedTopic): void {
+  putTopic(used: UsedTopic): void {
     const topics = this.#topics.get(used.connector) ?? new Map<string, UsedTopic>()
     topics.set(used.topic, used)
     this.#topics.set(used.connector, topics)
   }
 
-  forgetTopic(connector: string, topic: string): void {
+  removeTopic(connector: string, topic: string): void {
     this.#topics.get(connector)?.delete(topic)
   }
 

@@ -11,7 +11,7 @@ const REFERENCE = /\$\{[^}:]+:[^}]*\}/
 export function storedTaskConfigs(
   plugin: ConnectorPlugin,
   properties: Properties,
-  made: readonly Properties[],
+  generated: readonly Properties[],
 ): readonly Properties[] {
   const common: Record<string, string> = { 'task.class': taskClassOf(plugin) }
   const topics = plugin.kind === 'sink' ? ['topics', 'topics.regex'] : []
@@ -20,7 +20,7 @@ export function storedTaskConfigs(
     if (value !== undefined) common[name] = value
   }
   const references = Object.entries(properties).filter(([, value]) => REFERENCE.test(value))
-  return made.map((config) => {
+  return generated.map((config) => {
     const stored: Record<string, string> = { ...config, ...common }
     for (const [name, value] of references) if (name in stored) stored[name] = value
     return stored

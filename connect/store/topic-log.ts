@@ -62,7 +62,7 @@ export interface KafkaTopicLogOptions {
    * If set, the initial read does not wait for open transactions: their producers may be dead, and
    * this worker may be the one that has to fence them. Later reads to the end do wait.
    */
-  readonly startsBeforeOpen?: boolean
+  readonly skipsOpenTransactionsOnStart?: boolean
   readonly onRecord: (record: LogRecord) => void
   /** Reports a background error. Reading continues. */
   readonly onProblem: (message: string) => void
@@ -196,7 +196,7 @@ export class KafkaTopicLog implements TopicLog {
     // Flush first, so that the end offsets include earlier sends.
     await this.#producer?.flush()
     const queries = this.#partitions.map((each) => ({ ...each, timestampMs: OffsetSpec.LATEST }))
-    const isFirst = this.#options.startsBeforeOpen === true && !this.#isStarted
+    const isFirst = this.#options.skipsOpenTransactionsOnStart === true && !this.#isStarted
     const isolation = isFirst ? 'read_committed' : 'read_uncommitted'
     const ends = await this.#options.admin.listOffsets(queries, { isolation })
     for (const each of this.#partitions) {

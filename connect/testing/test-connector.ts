@@ -278,7 +278,7 @@ export class TestConnector implements AsyncDisposable {
       offsets: this.#offsets.of(() => life.isOver),
       clock,
       random: this.#random,
-      tell: (event) => {
+      emit: (event) => {
         if (!life.isOver) this.events.push(event)
       },
       traceOf: causesOf,

@@ -6,7 +6,7 @@ import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
 import type { Voice } from '../../common/worker-event.ts'
 import type { ConfigState } from '../../store/config-store.ts'
-import { commonWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
+import { commonWork, mergeWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
 export interface AssignedWorkOptions {
   readonly worker: Worker
@@ -15,7 +15,7 @@ export interface AssignedWorkOptions {
   readonly checksOf: (id: TaskId) => ExactlyOnceChecks | null
   /** Called after every start of a connector, because its task configs may have changed. */
   readonly onConnectorStarted: (name: string) => void
-  readonly voice: Voice
+  readonly log: Voice
 }
 
 /** Starts, stops and tracks the connectors and tasks that are assigned to this worker. */
@@ -23,7 +23,7 @@ export class AssignedWork {
   readonly #options: AssignedWorkOptions
   #running: Work = NO_WORK
   /** Shutdowns in progress, by connector. A connector may be reassigned while it is stopping. */
-  readonly #ending = new Map<string, Promise<void>>()
+  readonly #stopping = new Map<string, Promise<void>>()
 
   constructor(options: AssignedWorkOptions) {
     this.#options = options
@@ -41,7 +41,7 @@ export class AssignedWork {
   /** Starts the connectors and tasks that are not running yet. */
   start(work: Work): void {
     const { connectors, tasks } = withoutWork(work, this.#running)
-    this.#running = joinedWork(this.#running, work)
+    this.#running = mergeWork(this.#running, work)
     for (const name of connectors) {
       // The connector's status reports the failure.
       this.#startConnector(name).catch(() => undefined)
@@ -52,15 +52,15 @@ export class AssignedWork {
   async stop(work: Work): Promise<void> {
     const stopped = commonWork(this.#running, work)
     this.#running = withoutWork(this.#running, stopped)
-    const ended = this.#end(stopped)
-    for (const name of stopped.connectors) this.#ending.set(name, ended)
-    await ended
+    const shutdown = this.#shutDown(stopped)
+    for (const name of stopped.connectors) this.#stopping.set(name, shutdown)
+    await shutdown
     for (const name of stopped.connectors) {
-      if (this.#ending.get(name) === ended) this.#ending.delete(name)
+      if (this.#stopping.get(name) === shutdown) this.#stopping.delete(name)
     }
   }
 
-  async #end({ connectors, tasks }: Work): Promise<void> {
+  async #shutDown({ connectors, tasks }: Work): Promise<void> {
     const { worker } = this.#options
     await worker.stopTasks(tasks)
     await Promise.all(connectors.map((name) => worker.stopConnector(name)))
@@ -73,13 +73,13 @@ export class AssignedWork {
 
   /** Resolves once the connector has started. On failure, marks it FAILED and rejects. */
   startConnector(name: string): Promise<void> {
-    this.#running = joinedWork(this.#running, { connectors: [name], tasks: [] })
+    this.#running = mergeWork(this.#running, { connectors: [name], tasks: [] })
     return this.#startConnector(name)
   }
 
   async #startConnector(name: string): Promise<void> {
     const { worker, config, onConnectorStarted } = this.#options
-    await this.#ending.get(name)
+    await this.#stopping.get(name)
     const state = config().connectors.get(name)
     if (state === undefined || !this.has(name)) return
     try {
@@ -101,7 +101,7 @@ export class AssignedWork {
   }
 
   #startTask(id: TaskId): void {
-    const { worker, config, checksOf, voice } = this.#options
+    const { worker, config, checksOf, log } = this.#options
     const state = config().connectors.get(id.connector)
     const taskProperties = state?.taskConfigs[id.task]
     if (state === undefined || taskProperties === undefined) return
@@ -116,7 +116,7 @@ export class AssignedWork {
         ...(checks !== null && { checks }),
       })
     } catch (error) {
-      voice.tell(
+      log.tell(
         'warning',
         'error',
         `task ${taskName(id)} was not started: ${describeFailure(error)}`,

@@ -31,20 +31,20 @@ export class ConfigInbox implements ConfigListener {
   #tasks = new Set<string>()
   #targets = new Set<string>()
   #restarts = new Map<string, RestartRequest>()
-  #roundOffset = -1
+  #rebalanceOffset = -1
 
   constructor(options: ConfigInboxOptions) {
     this.#options = options
   }
 
   /** Call this after the store's initial read. */
-  begin(): void {
+  start(): void {
     for (const name of this.#options.state().connectors.keys()) this.#known.add(name)
   }
 
   /** The config offset of the latest change that requires a rebalance. */
-  get roundOffset(): number {
-    return this.#roundOffset
+  get rebalanceOffset(): number {
+    return this.#rebalanceOffset
   }
 
   takeChanges(): ConfigChanges {
@@ -68,13 +68,13 @@ export class ConfigInbox implements ConfigListener {
     if (properties === null) this.#known.delete(name)
     else this.#known.add(name)
     // Only creation and deletion need a rebalance. The owner restarts a reconfigured connector.
-    if (isKnown === (properties === null)) this.#needRound()
+    if (isKnown === (properties === null)) this.#requestRebalance()
     this.#options.onChange()
   }
 
   onTaskConfigs(name: string): void {
     this.#tasks.add(name)
-    this.#needRound()
+    this.#requestRebalance()
     this.#options.onChange()
   }
 
@@ -100,8 +100,8 @@ export class ConfigInbox implements ConfigListener {
     this.#options.onLoggerLevel(namespace, level)
   }
 
-  #needRound(): void {
-    this.#roundOffset = this.#options.state().offset
+  #requestRebalance(): void {
+    this.#rebalanceOffset = this.#options.state().offset
   }
 }
 

@@ -9,7 +9,7 @@ import type { Metric } from '../../runtime/metrics/metric.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import { AbstractHerder, refuseErrors } from '../abstract-herder.ts'
+import { AbstractHerder, requireValidConfig } from '../abstract-herder.ts'
 import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
 import type {
   ConnectorInfo,
@@ -21,19 +21,19 @@ import type {
 } from '../herder.ts'
 import { restartPlan } from '../restart-plan.ts'
 import type { Stage } from '../stage.ts'
-import { GroupPart, type DistributedHerderOptions } from './group-part.ts'
+import { HerderComponents, type DistributedHerderOptions } from './group-part.ts'
 import type { ConnectorOffset } from '../../store/offset-records.ts'
 
-const HEALTH_MS = 10_000
+const HEALTH_TIMEOUT_MS = 10_000
 /** Indexed by protocol version. */
 const PROTOCOL_NAMES = ['EAGER', 'COMPATIBLE', 'SESSIONED'] as const
 
 /** The herder of a worker in distributed mode (Java's DistributedHerder). */
 export class DistributedHerder extends AbstractHerder implements Herder {
   readonly #options: DistributedHerderOptions
-  readonly #part: GroupPart
+  readonly #components: HerderComponents
   #clusterId: string | null = null
-  #isBegun = false
+  #isLoopStarted = false
   #isStarted = false
   #stopping: Promise<void> | null = null
 
@@ -41,7 +41,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   constructor(options: DistributedHerderOptions) {
     super(options)
     this.#options = options
-    this.#part = new GroupPart(options, {
+    this.#components = new HerderComponents(options, {
       worker: this.worker,
       isSource: ({ properties }) => this.typeOf(properties) === 'source',
       report: (name) => this.report(name),
@@ -66,14 +66,15 @@ export class DistributedHerder extends AbstractHerder implements Herder {
    */
   async start(): Promise<void> {
     const { configs, statuses, offsets } = this.#options
-    await this.#part.stages.during('initializing and reading to the end of internal topics', () =>
-      Promise.all([offsets.open(), statuses.start(), configs.start(this.#part.inbox)]),
+    await this.#components.stages.during(
+      'initializing and reading to the end of internal topics',
+      () => Promise.all([offsets.open(), statuses.start(), configs.start(this.#components.inbox)]),
     )
-    this.#part.inbox.begin()
-    this.#isBegun = true
-    this.#part.life.start()
+    this.#components.inbox.start()
+    this.#isLoopStarted = true
+    this.#components.loop.start()
     // Wait for the request queue to run, so that a started worker can serve requests.
-    await this.#part.life.queue.add(() => {
+    await this.#components.loop.queue.add(() => {
       this.#isStarted = true
     })
   }
@@ -93,11 +94,11 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   get isLeader(): boolean {
-    return this.#part.writes.isLeader
+    return this.#components.writes.isLeader
   }
 
   override metrics(): readonly Metric[] {
-    const { rebalances, joined } = this.#part.life
+    const { rebalances, joined } = this.#components.loop
     if (joined === null) return [...super.metrics(), ...rebalances.all(null)]
     const { generation, leaderUrl, version, work } = joined
     const last = {
@@ -111,13 +112,13 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   stage(): Stage {
-    return this.#part.stages.current
+    return this.#components.stages.current
   }
 
   async health(): Promise<Health> {
     if (!this.#isStarted) return { status: 'starting', message: 'Worker is still starting up.' }
-    const answer = this.#part.life.queue.add(() => undefined)
-    if (await settlesWithin(this.#options.clock, HEALTH_MS, answer)) {
+    const probe = this.#components.loop.queue.add(() => undefined)
+    if (await settlesWithin(this.#options.clock, HEALTH_TIMEOUT_MS, probe)) {
       const message = 'Worker has completed startup and is ready to handle requests.'
       return { status: 'healthy', message }
     }
@@ -127,11 +128,11 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   info(name: string): Promise<ConnectorInfo> {
-    return this.#inTurn(() => this.infoOf(name))
+    return this.#enqueueIfStable(() => this.infoOf(name))
   }
 
   taskConfigs(name: string): Promise<readonly TaskConfig[]> {
-    return this.#inTurn(() => this.taskConfigsOf(name))
+    return this.#enqueueIfStable(() => this.taskConfigsOf(name))
   }
 
   async put(
@@ -139,14 +140,14 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     properties: GivenValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
-    refuseErrors(await this.validate(properties))
-    return this.#part.life.queue.add(async () => {
-      this.#part.writes.requireLeader('Only the leader can set connector configs.')
+    requireValidConfig(await this.validate(properties))
+    return this.#components.loop.queue.add(async () => {
+      this.#components.writes.requireLeader('Only the leader can set connector configs.')
       const known = this.configs.state().connectors.get(name)
       if (known !== undefined && !replaces) {
         throw new RequestError(409, `Connector ${name} already exists`)
       }
-      await this.#part.writes.putConnector(name, properties, target)
+      await this.#components.writes.putConnector(name, properties, target)
       const tasks = (known?.taskConfigs ?? []).map((_, task) => ({ connector: name, task }))
       const info = { name, properties, tasks, type: this.typeOf(properties) }
       return { isCreated: known === undefined, info }
@@ -154,8 +155,8 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   async patch(name: string, changes: GivenValues): Promise<ConnectorInfo> {
-    const properties = await this.#part.life.queue.add(() => {
-      this.#part.writes.requireLeader('Only the leader can set connector configs.')
+    const properties = await this.#components.loop.queue.add(() => {
+      this.#components.writes.requireLeader('Only the leader can set connector configs.')
       return withNulls(this.stateOf(name))
     })
     const patched = Object.entries({ ...properties, ...changes }).filter(
@@ -166,10 +167,10 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   remove(name: string): Promise<void> {
-    return this.#part.life.queue.add(async () => {
-      this.#part.writes.requireLeader('Only the leader can delete connector configs.')
+    return this.#components.loop.queue.add(async () => {
+      this.#components.writes.requireLeader('Only the leader can delete connector configs.')
       this.stateOf(name)
-      await this.#part.writes.removeConnector(name)
+      await this.#components.writes.removeConnector(name)
     })
   }
 
@@ -178,67 +179,69 @@ export class DistributedHerder extends AbstractHerder implements Herder {
       throw new RequestError(404, `Unknown connector ${name}`)
     }
     if (target !== 'STOPPED') return await this.configs.putTarget(name, target)
-    await this.#part.life.queue.add(async () => {
-      this.#part.writes.requireLeader(
+    await this.#components.loop.queue.add(async () => {
+      this.#components.writes.requireLeader(
         'Only the leader can transition connectors to the STOPPED state.',
       )
       // Remove the tasks first, so that a STOPPED connector never has any.
-      await this.#part.writes.putTaskConfigs(name, [])
+      await this.#components.writes.putTaskConfigs(name, [])
       await this.configs.putTarget(name, target)
     })
   }
 
   async restartConnector(name: string): Promise<void> {
-    const restart = await this.#inTurn(async () => {
+    const restart = await this.#enqueueIfStable(async () => {
       this.#requireKnown(name)
-      if (!this.#part.work.has(name)) throw this.#elsewhere('connector', name, null)
-      await this.#part.work.stop({ connectors: [name], tasks: [] })
+      if (!this.#components.work.has(name)) throw this.#forwardToOwner('connector', name, null)
+      await this.#components.work.stop({ connectors: [name], tasks: [] })
       // The promise is wrapped so that a slow connector start does not block the request queue.
-      return { started: this.#part.work.startConnector(name) }
+      return { started: this.#components.work.startConnector(name) }
     })
     await restart.started
   }
 
   restartTask(id: TaskId): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueueIfStable(async () => {
       const state = this.#requireKnown(id.connector)
       // Kafka still knows the tasks of a stopped connector. They have no owner, which gives a 409.
       if (state.taskConfigs[id.task] === undefined && !state.retiredTasks?.includes(id.task)) {
         throw new RequestError(404, `Unknown task: ${taskName(id)}`)
       }
-      const isHere = this.#part.work.running.tasks.some((each) => taskName(each) === taskName(id))
-      if (!isHere) throw this.#elsewhere('task', id.connector, id.task)
-      await this.#part.work.restartTasks([id])
+      const isHere = this.#components.work.running.tasks.some(
+        (each) => taskName(each) === taskName(id),
+      )
+      if (!isHere) throw this.#forwardToOwner('task', id.connector, id.task)
+      await this.#components.work.restartTasks([id])
     })
   }
 
   restart(request: RestartRequest): Promise<ConnectorReport> {
-    return this.#inTurn(async () => {
+    return this.#enqueueIfStable(async () => {
       this.#requireKnown(request.connector)
-      this.#part.writes.requireLeader('Only the leader can process restart requests.')
+      this.#components.writes.requireLeader('Only the leader can process restart requests.')
       if (this.statuses.connector(request.connector) === null) {
         throw new RequestError(404, `Status for connector ${request.connector} not found`)
       }
       const { report } = restartPlan(request, this.report(request.connector))
-      await this.#part.writes.putRestart(request)
+      await this.#components.writes.putRestart(request)
       return report
     })
   }
 
   async offsets(name: string): Promise<readonly ConnectorOffset[]> {
-    const { properties } = await this.#part.life.queue.add(() => this.stateOf(name))
+    const { properties } = await this.#components.loop.queue.add(() => this.stateOf(name))
     return await this.worker.offsets(name, properties)
   }
 
   async alterOffsets(name: string, offsets: readonly ConnectorOffset[] | null): Promise<string> {
-    const check = (): Promise<Properties> => this.#inTurn(() => this.#requireStopped(name))
+    const check = (): Promise<Properties> => this.#enqueueIfStable(() => this.#requireStopped(name))
     const properties = await check()
     const isSource = this.pluginOf(properties)?.kind === 'source'
-    if (!isSource || !this.#part.isExactlyOnce) {
+    if (!isSource || !this.#components.isExactlyOnce) {
       return await this.worker.alterOffsets(name, properties, offsets)
     }
     try {
-      await this.#part.guard.fence(name)
+      await this.#components.fencer.fence(name)
     } catch (error) {
       const text =
         'Failed to perform zombie fencing for source connector prior to modifying offsets'
@@ -252,7 +255,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     level: string,
     scope: 'worker' | 'cluster',
   ): Promise<readonly string[] | null> {
-    if (scope === 'worker') return this.#part.setLoggerLevel(namespace, level)
+    if (scope === 'worker') return this.#components.setLoggerLevel(namespace, level)
     await this.configs.putLoggerLevel(namespace, level.toUpperCase())
     return null
   }
@@ -263,45 +266,45 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     signature: RequestSignature,
   ): Promise<void> {
     this.#verify(signature)
-    const { written } = await this.#part.life.queue.add(() => {
-      this.#part.writes.requireLeader('Only the leader may write task configurations.')
+    const { written } = await this.#components.loop.queue.add(() => {
+      this.#components.writes.requireLeader('Only the leader may write task configurations.')
       this.stateOf(name)
       // Writes start in queue order, but do not wait for each other.
-      return { written: this.#part.writes.putTaskConfigs(name, configs) }
+      return { written: this.#components.writes.putTaskConfigs(name, configs) }
     })
     await written
   }
 
   async fenceZombies(name: string, signature: RequestSignature): Promise<void> {
     this.#verify(signature)
-    await this.#part.guard.fence(name)
+    await this.#components.fencer.fence(name)
   }
 
   protected generation(): number {
-    return this.#part.life.joined?.generation ?? -1
+    return this.#components.loop.joined?.generation ?? -1
   }
 
   protected distributedChecks(): DistributedChecks {
     const { config } = this.#options.worker
-    return { workerGroup: config.string('group.id'), isExactlyOnce: this.#part.isExactlyOnce }
+    return { workerGroup: config.string('group.id'), isExactlyOnce: this.#components.isExactlyOnce }
   }
 
   protected onReconfiguration(name: string): void {
-    this.#part.publisher.order(name)
+    this.#components.publisher.request(name)
   }
 
   async #stop(): Promise<void> {
     const { configs, statuses, offsets } = this.#options
-    this.#part.publisher.close()
-    if (this.#isBegun) await this.#part.life.stop()
+    this.#components.publisher.close()
+    if (this.#isLoopStarted) await this.#components.loop.stop()
     await this.worker.stop()
     await Promise.all([configs.stop(), statuses.stop(), offsets.close()])
   }
 
   /** Queues a request that depends on the assignment. It gets a 409 if a rebalance is pending. */
-  #inTurn<T>(run: () => T | Promise<T>): Promise<T> {
-    return this.#part.life.queue.add(() => {
-      if (!this.#part.life.isRoundDue) return run()
+  #enqueueIfStable<T>(run: () => T | Promise<T>): Promise<T> {
+    return this.#components.loop.queue.add(() => {
+      if (!this.#components.loop.isRebalanceDue) return run()
       throw new RequestError(409, 'Request cannot be completed because a rebalance is expected')
     })
   }
@@ -313,9 +316,9 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   async #requireStopped(name: string): Promise<Properties> {
-    const { writes, life } = this.#part
+    const { writes, loop } = this.#components
     writes.requireLeader('Only the leader can process external offsets modification requests')
-    if (!(await life.refresh())) {
+    if (!(await loop.refresh())) {
       throw new ConnectError(
         'Failed to read to end of config topic before modifying connector offsets',
       )
@@ -329,17 +332,17 @@ export class DistributedHerder extends AbstractHerder implements Herder {
   }
 
   /** A follower forwards the request to the leader, and the leader forwards it to the owner. */
-  #elsewhere(what: 'connector' | 'task', name: string, task: number | null): ForwardError {
-    const { writes, membership } = this.#part
+  #forwardToOwner(kind: 'connector' | 'task', name: string, task: number | null): ForwardError {
+    const { writes, membership } = this.#components
     if (!writes.isLeader) {
       return new ForwardError('Only the leader can process restart requests.', writes.leaderUrl)
     }
-    const text = `Cannot restart ${what} since it is not assigned to this member`
+    const text = `Cannot restart ${kind} since it is not assigned to this member`
     return new ForwardError(text, membership.ownerUrl(name, task))
   }
 
   #verify(signature: RequestSignature): void {
-    if (!this.#part.isSessioned) return
-    this.#part.keys.verify(signature, this.configs.state().sessionKey)
+    if (!this.#components.isSessioned) return
+    this.#components.keys.verify(signature, this.configs.state().sessionKey)
   }
 }

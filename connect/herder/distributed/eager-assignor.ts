@@ -8,19 +8,19 @@ export function assignEagerly(
   members: readonly string[],
 ): ReadonlyMap<string, Work> {
   const { connectors, tasks } = configuredWork(config)
-  const shares = new Map(members.toSorted().map((member) => [member, NO_WORK]))
-  const order = [...shares.keys()]
-  let turn = 0
-  const give = (more: Partial<Work>): void => {
-    const member = order[turn % order.length] ?? ''
-    turn += 1
-    const share = shares.get(member) ?? NO_WORK
-    shares.set(member, {
-      connectors: [...share.connectors, ...(more.connectors ?? [])],
-      tasks: [...share.tasks, ...(more.tasks ?? [])],
+  const assignments = new Map(members.toSorted().map((member) => [member, NO_WORK]))
+  const order = [...assignments.keys()]
+  let index = 0
+  const assignNext = (more: Partial<Work>): void => {
+    const member = order[index % order.length] ?? ''
+    index += 1
+    const current = assignments.get(member) ?? NO_WORK
+    assignments.set(member, {
+      connectors: [...current.connectors, ...(more.connectors ?? [])],
+      tasks: [...current.tasks, ...(more.tasks ?? [])],
     })
   }
-  for (const name of connectors) give({ connectors: [name] })
-  for (const id of tasks) give({ tasks: [id] })
-  return shares
+  for (const name of connectors) assignNext({ connectors: [name] })
+  for (const id of tasks) assignNext({ tasks: [id] })
+  return assignments
 }

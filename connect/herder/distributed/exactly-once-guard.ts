@@ -4,7 +4,7 @@ import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
 import type { ConfigStore, ConnectorState } from '../../store/config-store.ts'
 import type { AssignedWork } from './assigned-work.ts'
-import type { GroupLife } from './group-life.ts'
+import type { HerderLoop } from './group-life.ts'
 import type { InterWorkerClient } from './inter-worker-client.ts'
 import type { LeaderWrites } from './leader-writes.ts'
 import type { RequestSigner } from './request-signing.ts'
@@ -12,12 +12,12 @@ import type { RequestSigner } from './request-signing.ts'
 const NEWER_CONFIGS =
   'Fencing failed because new task configurations were generated for the connector'
 
-export interface ExactlyOnceGuardOptions {
+export interface ZombieFencerOptions {
   readonly configs: ConfigStore
   readonly worker: Worker
   readonly writes: LeaderWrites
   readonly client: InterWorkerClient
-  readonly life: () => GroupLife
+  readonly loop: () => HerderLoop
   readonly work: () => AssignedWork
   readonly isSource: (state: ConnectorState) => boolean
   readonly signer: () => RequestSigner | null
@@ -27,11 +27,11 @@ export interface ExactlyOnceGuardOptions {
  * Fences the previous generation of an exactly-once source's tasks before the new generation starts
  * (KIP-618). The leader does the fencing, and concurrent requests for a connector share one round.
  */
-export class ExactlyOnceGuard {
-  readonly #options: ExactlyOnceGuardOptions
+export class ZombieFencer {
+  readonly #options: ZombieFencerOptions
   readonly #rounds = new Map<string, Promise<void>>()
 
-  constructor(options: ExactlyOnceGuardOptions) {
+  constructor(options: ZombieFencerOptions) {
     this.#options = options
   }
 
@@ -51,15 +51,15 @@ export class ExactlyOnceGuard {
 
   /** Rejects with `ForwardError` on any worker but the leader. */
   async fence(name: string): Promise<void> {
-    const { life, writes } = this.#options
-    await life().queue.add(async () => {
+    const { loop, writes } = this.#options
+    await loop().queue.add(async () => {
       writes.requireLeader('Only the leader may perform zombie fencing.')
-      if (await life().refresh()) return
+      if (await loop().refresh()) return
       throw new ConnectError(
         'Failed to read to end of config topic before performing zombie fencing',
       )
     })
-    const state = this.#sourceOf(name)
+    const state = this.#requireSource(name)
     if (!state.isFencingPending) return
     const round = this.#rounds.get(name) ?? this.#run(name, state)
     this.#rounds.set(name, round)
@@ -72,26 +72,26 @@ export class ExactlyOnceGuard {
 
   async #run(name: string, state: ConnectorState): Promise<void> {
     const { taskCountRecord, taskConfigs, taskGeneration, properties } = state
-    const { worker, life, writes } = this.#options
+    const { worker, loop, writes } = this.#options
     // A single task that replaces a single task reuses its transactional ID, which fences it.
     const isSingle = taskCountRecord === 1 && taskConfigs.length === 1
     if (taskCountRecord !== null && !isSingle) {
       await worker.fenceZombies(name, properties, taskCountRecord)
     }
-    await life().queue.add(async () => {
-      if (!(await life().refresh())) {
+    await loop().queue.add(async () => {
+      if (!(await loop().refresh())) {
         throw new ConnectError(
           'Failed to read to end of config topic before performing zombie fencing',
         )
       }
-      if (this.#sourceOf(name).taskGeneration !== taskGeneration) {
+      if (this.#requireSource(name).taskGeneration !== taskGeneration) {
         throw new RequestError(409, NEWER_CONFIGS)
       }
       await writes.putTaskCountRecord(name, taskConfigs.length)
     })
   }
 
-  #sourceOf(name: string): ConnectorState {
+  #requireSource(name: string): ConnectorState {
     const { configs, isSource } = this.#options
     const state = configs.state().connectors.get(name)
     if (state === undefined) throw new RequestError(404, `Connector ${name} not found`)
@@ -100,9 +100,9 @@ export class ExactlyOnceGuard {
   }
 
   #requireCurrent(id: TaskId, generation: number | null): Promise<void> {
-    const { life, configs, work } = this.#options
-    return life().queue.add(async () => {
-      if (!(await life().refresh())) throw new ConnectError('Failed to read to end of config topic')
+    const { loop, configs, work } = this.#options
+    return loop().queue.add(async () => {
+      if (!(await loop().refresh())) throw new ConnectError('Failed to read to end of config topic')
       const name = taskName(id)
       if (configs.state().connectors.get(id.connector)?.taskGeneration !== generation) {
         throw new ConnectError(

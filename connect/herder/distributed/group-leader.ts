@@ -14,17 +14,17 @@ import {
   type ProtocolName,
   type WorkerMetadata,
 } from './group-protocol.ts'
-import { IncrementalAssignor, type Share } from './incremental-assignor.ts'
+import { IncrementalAssignor, type MemberAssignment } from './incremental-assignor.ts'
 import { NO_WORK, type Work } from './work.ts'
 
-interface Round {
+interface Rebalance {
   readonly leader: string
   readonly generation: number
   readonly members: ReadonlyMap<string, WorkerMetadata>
 }
 
-interface Shares {
-  readonly shares: ReadonlyMap<string, Share>
+interface GroupAssignment {
+  readonly assignments: ReadonlyMap<string, MemberAssignment>
   readonly owners: ReadonlyMap<string, Work>
   readonly delayMs: number
 }
@@ -48,7 +48,7 @@ export class GroupLeader {
     return this.#taskUrls.get(taskName({ connector, task })) ?? null
   }
 
-  forgetOwners(): void {
+  clearOwners(): void {
     this.#connectorUrls = new Map()
     this.#taskUrls = new Map()
   }
@@ -69,15 +69,15 @@ export class GroupLeader {
     const members = new Map(
       round.members.map((each) => [each.memberId, decodeMetadata(each.metadata)] as const),
     )
-    const own = { leader: round.leaderId, generation: round.generation, members }
+    const rebalance = { leader: round.leaderId, generation: round.generation, members }
     const newest = Math.max(...[...members.values()].map(({ configOffset }) => configOffset))
     const isBehind = config.offset < newest
-    const { shares, owners, delayMs } = isBehind
-      ? nothingFor(members)
-      : this.#share(own, config, lastGeneration, version)
-    this.#noteOwners(members, owners)
+    const { assignments, owners, delayMs } = isBehind
+      ? emptyAssignment(members)
+      : this.#computeAssignment(rebalance, config, lastGeneration, version)
+    this.#recordOwners(members, owners)
     const leaderUrl = members.get(round.leaderId)?.url ?? ''
-    const entries = [...shares].map(([member, { assigned, revoked }]) => {
+    const entries = [...assignments].map(([member, { assigned, revoked }]) => {
       const assignment = {
         error: isBehind ? AssignmentError.CONFIG_MISMATCH : AssignmentError.NONE,
         leader: round.leaderId,
@@ -92,14 +92,19 @@ export class GroupLeader {
     return new Map(entries)
   }
 
-  #share(round: Round, config: ConfigState, lastGeneration: number, version: number): Shares {
+  #computeAssignment(
+    round: Rebalance,
+    config: ConfigState,
+    lastGeneration: number,
+    version: number,
+  ): GroupAssignment {
     const { members, generation } = round
     if (version === 0) {
       const owners = assignEagerly(config, [...members.keys()])
-      const shares = [...owners].map(
+      const assignments = [...owners].map(
         ([member, assigned]) => [member, { assigned, revoked: NO_WORK }] as const,
       )
-      return { shares: new Map(shares), owners, delayMs: 0 }
+      return { assignments: new Map(assignments), owners, delayMs: 0 }
     }
     const sorted = [...members].toSorted(([a], [b]) => (a < b ? -1 : 1))
     return this.#assignor.assign({
@@ -113,26 +118,26 @@ export class GroupLeader {
     })
   }
 
-  #noteOwners(
+  #recordOwners(
     members: ReadonlyMap<string, WorkerMetadata>,
     owners: ReadonlyMap<string, Work>,
   ): void {
     const connectorUrls = new Map<string, string>()
     const taskUrls = new Map<string, string>()
-    const noteTask = (id: TaskId, url: string): unknown => taskUrls.set(taskName(id), url)
+    const setTaskUrl = (id: TaskId, url: string): unknown => taskUrls.set(taskName(id), url)
     for (const [member, { connectors, tasks }] of owners) {
       const { url } = present(members.get(member), 'the metadata of a member')
       for (const name of connectors) connectorUrls.set(name, url)
-      for (const id of tasks) noteTask(id, url)
+      for (const id of tasks) setTaskUrl(id, url)
     }
     this.#connectorUrls = connectorUrls
     this.#taskUrls = taskUrls
   }
 }
 
-function nothingFor(members: ReadonlyMap<string, WorkerMetadata>): Shares {
-  const shares = [...members.keys()].map(
+function emptyAssignment(members: ReadonlyMap<string, WorkerMetadata>): GroupAssignment {
+  const assignments = [...members.keys()].map(
     (member) => [member, { assigned: NO_WORK, revoked: NO_WORK }] as const,
   )
-  return { shares: new Map(shares), owners: new Map(), delayMs: 0 }
+  return { assignments: new Map(assignments), owners: new Map(), delayMs: 0 }
 }

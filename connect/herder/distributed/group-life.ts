@@ -10,25 +10,25 @@ import type { ConfigState, ConfigStore, RestartRequest } from '../../store/confi
 import { stageText } from '../stage.ts'
 import type { AssignedWork } from './assigned-work.ts'
 import type { ConfigChanges, ConfigInbox } from './config-inbox.ts'
-import type { GroupMembership, JoinedWork } from './group-membership.ts'
+import type { GroupMembership, RebalanceResult } from './group-membership.ts'
 import { AssignmentError } from './group-protocol.ts'
 import { RequestQueue } from './request-queue.ts'
-import type { Stages } from './stages.ts'
-import { TurnLimit } from './turn-limit.ts'
-import { Wake } from './wake.ts'
+import type { StageTracker } from './stages.ts'
+import { TickWatchdog } from './turn-limit.ts'
+import { Sleeper } from './wake.ts'
 import { isNoWork, NO_WORK, type Work } from './work.ts'
 
 /** The backoff after an unexpected error. */
 const RETRY_MS = 250
 /** Attempts to catch up with the config topic before this worker revokes its own assignment. */
-const SYNC_TRIES = 5
-const DELAY_PARTS = 10
+const SYNC_RETRIES = 5
+const BACKOFF_DIVISOR = 10
 const FLUSH_MS = 5000
 
-export interface GroupLifeOptions {
+export interface HerderLoopOptions {
   readonly clock: Clock
-  readonly stages: Stages
-  readonly voice: Voice
+  readonly stages: StageTracker
+  readonly log: Voice
   readonly configs: ConfigStore
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
@@ -54,37 +54,39 @@ export interface GroupLifeOptions {
  * starts the assigned work once this worker has caught up with the leader's config offset, and
  * serves queued requests.
  */
-export class GroupLife {
+export class HerderLoop {
   readonly queue: RequestQueue
   readonly rebalances: RebalanceMetrics
-  readonly #options: GroupLifeOptions
-  readonly #wake: Wake
-  readonly #stopping: Wake
-  readonly #limit: TurnLimit
+  readonly #options: HerderLoopOptions
+  readonly #idle: Sleeper
+  readonly #stopping: Sleeper
+  readonly #watchdog: TickWatchdog
   #config: ConfigState
-  #joined: JoinedWork | null = null
-  #isWorkBegun = false
+  #joined: RebalanceResult | null = null
+  #isWorkStarted = false
   #isRejoinDue = true
   #canReadConfigs = true
-  #syncTriesLeft = SYNC_TRIES
+  #syncRetriesLeft = SYNC_RETRIES
   /** Monotonic time of the scheduled rebalance that reassigns lost work. */
   #scheduledMs = Infinity
   #leadAtMs = 0
   #isStopped = false
-  #over: Promise<void> = Promise.resolve()
+  #finished: Promise<void> = Promise.resolve()
 
-  constructor(options: GroupLifeOptions) {
+  constructor(options: HerderLoopOptions) {
     this.#options = options
     this.rebalances = new RebalanceMetrics(options.clock, options.sampling)
-    this.#wake = new Wake(options.clock)
-    this.#stopping = new Wake(options.clock)
-    this.#limit = new TurnLimit(options.clock, options.rebalanceTimeoutMs, () => this.#onStuck())
+    this.#idle = new Sleeper(options.clock)
+    this.#stopping = new Sleeper(options.clock)
+    this.#watchdog = new TickWatchdog(options.clock, options.rebalanceTimeoutMs, () =>
+      this.#onStuck(),
+    )
     this.#config = options.configs.state()
-    this.queue = new RequestQueue(options.clock, () => this.#wake.wake())
+    this.queue = new RequestQueue(options.clock, () => this.#idle.wake())
   }
 
   /** Null before the first rebalance. */
-  get joined(): JoinedWork | null {
+  get joined(): RebalanceResult | null {
     return this.#joined
   }
 
@@ -94,30 +96,30 @@ export class GroupLife {
   }
 
   /** Whether the current assignment may be about to change. */
-  get isRoundDue(): boolean {
+  get isRebalanceDue(): boolean {
     if (this.#joined === null || this.#isRejoinDue) return true
-    return this.#options.inbox.roundOffset > this.#joined.configOffset
+    return this.#options.inbox.rebalanceOffset > this.#joined.configOffset
   }
 
   /** Updates the snapshot to the store's current state, without reading from Kafka. */
-  freshConfig(): ConfigState {
+  updateSnapshot(): ConfigState {
     this.#config = this.#options.configs.state()
     return this.#config
   }
 
   start(): void {
-    this.#over = this.#run()
+    this.#finished = this.#run()
   }
 
   /** Stops the loop between two steps, abandoning any rebalance in progress. */
   async stop(): Promise<void> {
     const { membership, work } = this.#options
     this.#isStopped = true
-    this.#wake.wake()
+    this.#idle.wake()
     this.#stopping.wake()
     // Leaving interrupts a rebalance, which could otherwise wait a long time for other members.
     const left = membership.isJoined ? null : membership.leave('the worker is stopping')
-    await this.#over
+    await this.#finished
     await left
     await this.#stopWork(work.running)
     await membership.leave('the worker is stopping')
@@ -126,20 +128,20 @@ export class GroupLife {
   }
 
   wake(): void {
-    this.#wake.wake()
+    this.#idle.wake()
   }
 
   requestRejoin(): void {
     this.#isRejoinDue = true
-    this.#wake.wake()
+    this.#idle.wake()
   }
 
   /**
    * Stops all work because this worker may have lost its membership, and its assignment with it.
    */
-  giveUpWork(): void {
+  revokeAllWork(): void {
     const { membership, work } = this.#options
-    membership.forgetWork()
+    membership.clearAssignment()
     this.requestRejoin()
     // This bypasses the loop, which may be waiting for the unreachable coordinator.
     void work.stop(work.running)
@@ -147,46 +149,42 @@ export class GroupLife {
 
   /** Reads the config topic to its end. Returns false, and marks this worker stale, on timeout. */
   async refresh(): Promise<boolean> {
-    const { configs, syncTimeoutMs, voice, stages } = this.#options
+    const { configs, syncTimeoutMs, log, stages } = this.#options
     try {
       await stages.during('reading to the end of the config topic', () =>
         configs.refresh(syncTimeoutMs),
       )
     } catch (error) {
       const text = `Didn't reach end of config log quickly enough: ${messageOf(error)}`
-      voice.tell('warning', 'warn', text)
+      log.tell('warning', 'warn', text)
       this.#canReadConfigs = false
       return false
     }
     this.#canReadConfigs = true
-    this.#syncTriesLeft = SYNC_TRIES
-    this.freshConfig()
+    this.#syncRetriesLeft = SYNC_RETRIES
+    this.updateSnapshot()
     return true
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      this.#limit.begin()
+      this.#watchdog.start()
       try {
         await this.#tick()
       } catch (error) {
         if (this.#isStopped) return
-        if (this.#joined === null && isFinal(error)) {
+        if (this.#joined === null && isFatal(error)) {
           // The coordinator rejected the first join, so fail the worker's startup.
           const text = `this worker cannot join its group: ${messageOf(error)}`
           return this.queue.close(new ConnectError(text, { cause: error }))
         }
-        this.#options.voice.tell(
-          'warning',
-          'error',
-          `the herder goes on after: ${messageOf(error)}`,
-        )
+        this.#options.log.tell('warning', 'error', `the herder goes on after: ${messageOf(error)}`)
         await this.#stopping.sleep(RETRY_MS)
         continue
       } finally {
-        this.#limit.end()
+        this.#watchdog.stop()
       }
-      if (!this.#isStopped) await this.#wake.sleep(this.#idleMs())
+      if (!this.#isStopped) await this.#idle.sleep(this.#idleMs())
     }
   }
 
@@ -195,8 +193,8 @@ export class GroupLife {
     if (!this.#canReadConfigs && !(await this.refresh())) return await this.#backOff()
     await this.#applyChanges()
     if (clock.monoMs() >= this.#scheduledMs) this.#isRejoinDue = true
-    if (this.isRoundDue) await this.#join()
-    if (this.#isStopped || !(await this.#beginWork())) return
+    if (this.isRebalanceDue) await this.#join()
+    if (this.#isStopped || !(await this.#startWork())) return
     await this.#lead()
     await this.queue.runDue(() => !this.#isStopped)
     for (const request of inbox.takeRestarts()) {
@@ -205,7 +203,7 @@ export class GroupLife {
   }
 
   #idleMs(): number {
-    if (this.isRoundDue || !this.#canReadConfigs) return 0
+    if (this.isRebalanceDue || !this.#canReadConfigs) return 0
     const nowMs = this.#options.clock.monoMs()
     const dueMs = Math.min(this.#scheduledMs, this.#leadAtMs) - nowMs
     return Math.max(0, Math.min(this.queue.waitMs, dueMs))
@@ -219,20 +217,20 @@ export class GroupLife {
   async #join(): Promise<void> {
     const { membership, work, onJoined, clock, stages } = this.#options
     this.#isRejoinDue = false
-    this.#isWorkBegun = false
-    this.rebalances.began()
+    this.#isWorkStarted = false
+    this.rebalances.started()
     // The eager protocol revokes everything before a rebalance.
     if (membership.version === 0) await this.#stopWork(work.running)
-    let joined: JoinedWork
+    let joined: RebalanceResult
     // The coordinator enforces its own rebalance timeout.
-    this.#limit.end()
+    this.#watchdog.stop()
     try {
       joined = await stages.during('ensuring membership in the cluster', () => membership.join())
     } catch (error) {
       this.#isRejoinDue = true
       throw error
     }
-    this.#limit.begin()
+    this.#watchdog.start()
     await this.#stopWork(joined.revoked)
     this.#joined = joined
     this.#scheduledMs = joined.delayMs > 0 ? clock.monoMs() + joined.delayMs : Infinity
@@ -245,20 +243,20 @@ export class GroupLife {
    * background, so the other members would otherwise wait for a worker that makes no progress.
    */
   #onStuck(): void {
-    const { membership, voice, stages, rebalanceTimeoutMs } = this.#options
+    const { membership, log, stages, rebalanceTimeoutMs } = this.#options
     if (!membership.isJoined) return
     const text = `This worker leaves its group: its herder did not come back to it within rebalance.timeout.ms ${rebalanceTimeoutMs}.`
-    voice.tell('warning', 'warn', `${text} ${stageText(stages.current)}`)
+    log.tell('warning', 'warn', `${text} ${stageText(stages.current)}`)
     void membership.leave('worker poll timeout has expired.')
-    this.giveUpWork()
+    this.revokeAllWork()
   }
 
   /** Returns false if another rebalance is needed first. */
-  async #beginWork(): Promise<boolean> {
+  async #startWork(): Promise<boolean> {
     const { work, membership } = this.#options
     const joined = this.#joined
     if (joined === null) return false
-    if (this.#isWorkBegun) return true
+    if (this.#isWorkStarted) return true
     const isBehind = this.#config.offset < joined.configOffset
     if (joined.error !== AssignmentError.NONE || isBehind) {
       this.#isRejoinDue = joined.error !== AssignmentError.NONE
@@ -270,9 +268,9 @@ export class GroupLife {
     }
     await this.#applyChanges()
     // A config change since the assignment triggers another rebalance immediately.
-    if (this.isRoundDue) return false
+    if (this.isRebalanceDue) return false
     work.start(joined.work)
-    this.#isWorkBegun = true
+    this.#isWorkStarted = true
     if (isNoWork(joined.revoked)) return true
     // Rejoin, so that the leader can reassign the revoked work.
     this.#isRejoinDue = true
@@ -283,7 +281,7 @@ export class GroupLife {
     const { inbox, changeTargets } = this.#options
     const changes = inbox.takeChanges()
     if (changes.connectors.size + changes.tasks.size + changes.targets.size === 0) return
-    this.freshConfig()
+    this.updateSnapshot()
     await this.#restartChanged(changes)
     changeTargets(changes.targets)
   }
@@ -305,14 +303,14 @@ export class GroupLife {
   async #backOff(): Promise<void> {
     const { membership, work, maxDelayMs, unsyncBackoffMs } = this.#options
     if (membership.version === 0) return await this.#stopping.sleep(unsyncBackoffMs)
-    if (this.#syncTriesLeft > 0) {
-      await this.#stopping.sleep(maxDelayMs / DELAY_PARTS / this.#syncTriesLeft)
-      this.#syncTriesLeft -= 1
+    if (this.#syncRetriesLeft > 0) {
+      await this.#stopping.sleep(maxDelayMs / BACKOFF_DIVISOR / this.#syncRetriesLeft)
+      this.#syncRetriesLeft -= 1
       return
     }
     await this.#stopWork(work.running)
-    membership.forgetWork()
-    this.#syncTriesLeft = SYNC_TRIES
+    membership.clearAssignment()
+    this.#syncRetriesLeft = SYNC_RETRIES
   }
 
   async #stopWork(stopped: Work): Promise<void> {
@@ -325,6 +323,6 @@ export class GroupLife {
 }
 
 /** Whether the coordinator would reject another join attempt too. */
-function isFinal(error: unknown): boolean {
+function isFatal(error: unknown): boolean {
   return error instanceof KafkaError && !error.isRetriable
 }

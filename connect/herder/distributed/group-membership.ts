@@ -21,7 +21,7 @@ import {
   type ProtocolName,
   type ProtocolVersion,
 } from './group-protocol.ts'
-import { joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
+import { mergeWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
 /** The protocols offered for each value of `connect.protocol`, in order of preference. */
 const OFFERED: Readonly<Record<string, readonly ProtocolName[]>> = {
@@ -50,7 +50,7 @@ export interface GroupMembershipOptions {
 }
 
 /** The outcome of a rebalance for this worker. */
-export interface JoinedWork {
+export interface RebalanceResult {
   readonly generation: number
   readonly memberId: string
   readonly isLeader: boolean
@@ -76,7 +76,7 @@ export class GroupMembership {
   #assignment: Assignment | null = null
   #version: ProtocolVersion
   #lastGeneration = -1
-  #unreachable: Timer | null = null
+  #unreachableTimer: Timer | null = null
 
   constructor(options: GroupMembershipOptions) {
     const { ports, client, groupId, protocol } = options
@@ -114,8 +114,8 @@ export class GroupMembership {
   }
 
   /** Completes one rebalance. Rejects on a fatal error, or after `leave` or `close`. */
-  async join(): Promise<JoinedWork> {
-    this.#leader.forgetOwners()
+  async join(): Promise<RebalanceResult> {
+    this.#leader.clearOwners()
     const round = await new Promise<JoinedRound>((resolve, reject) => {
       this.#member.join((error, joined) => {
         if (joined !== null) resolve(joined)
@@ -126,7 +126,7 @@ export class GroupMembership {
   }
 
   /** Makes the next JoinGroup request report an empty assignment. */
-  forgetWork(): void {
+  clearAssignment(): void {
     this.#assignment = null
   }
 
@@ -137,7 +137,7 @@ export class GroupMembership {
   }
 
   close(): void {
-    this.#stopWaiting()
+    this.#cancelUnreachableTimer()
     this.#member.close()
     this.#cluster.close()
   }
@@ -165,16 +165,16 @@ export class GroupMembership {
     done(null, assignments)
   }
 
-  #onJoined(round: JoinedRound): JoinedWork {
+  #onJoined(round: JoinedRound): RebalanceResult {
     const { generation, memberId, isLeader, protocol } = round
     const version = ConnectProtocol[protocol as ProtocolName]
-    const given = decodeAssignment(round.assignment)
+    const received = decodeAssignment(round.assignment)
     const kept = version === 0 ? NO_WORK : (this.#assignment?.assigned ?? NO_WORK)
-    const work = joinedWork(withoutWork(kept, given.revoked), given.assigned)
-    this.#assignment = { ...given, assigned: work, revoked: NO_WORK }
+    const work = mergeWork(withoutWork(kept, received.revoked), received.assigned)
+    this.#assignment = { ...received, assigned: work, revoked: NO_WORK }
     this.#version = version
     this.#lastGeneration = generation
-    const { leaderUrl, error, configOffset, revoked, delayMs } = given
+    const { leaderUrl, error, configOffset, revoked, delayMs } = received
     return {
       generation,
       memberId,
@@ -190,18 +190,18 @@ export class GroupMembership {
   }
 
   #onContact(error: Error | null): void {
-    if (error === null) return this.#stopWaiting()
-    if (this.#unreachable !== null) return
+    if (error === null) return this.#cancelUnreachableTimer()
+    if (this.#unreachableTimer !== null) return
     const { ports, heartbeatIntervalMs, onUnreachable } = this.#options
-    this.#unreachable = ports.clock.after(heartbeatIntervalMs, 'connect.unreachable', () => {
-      this.#unreachable = null
+    this.#unreachableTimer = ports.clock.after(heartbeatIntervalMs, 'connect.unreachable', () => {
+      this.#unreachableTimer = null
       onUnreachable()
     })
   }
 
-  #stopWaiting(): void {
-    if (this.#unreachable !== null) this.#options.ports.clock.cancel(this.#unreachable)
-    this.#unreachable = null
+  #cancelUnreachableTimer(): void {
+    if (this.#unreachableTimer !== null) this.#options.ports.clock.cancel(this.#unreachableTimer)
+    this.#unreachableTimer = null
   }
 }
 

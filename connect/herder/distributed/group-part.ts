@@ -17,8 +17,8 @@ import type { InstanceId } from '../../store/status-store.ts'
 import { needsNewTasks } from '../../store/task-configs.ts'
 import { AssignedWork } from './assigned-work.ts'
 import { ConfigInbox } from './config-inbox.ts'
-import { ExactlyOnceGuard } from './exactly-once-guard.ts'
-import { GroupLife } from './group-life.ts'
+import { ZombieFencer } from './exactly-once-guard.ts'
+import { HerderLoop } from './group-life.ts'
 import { GroupMembership } from './group-membership.ts'
 import { ConnectProtocol } from './group-protocol.ts'
 import type { InterWorkerClient } from './inter-worker-client.ts'
@@ -26,7 +26,7 @@ import { LeaderDuties, type GroupConfigStore } from './leader-duties.ts'
 import { LeaderWrites } from './leader-writes.ts'
 import type { RequestSigner } from './request-signing.ts'
 import { SessionKeys } from './session-keys.ts'
-import { Stages } from './stages.ts'
+import { StageTracker } from './stages.ts'
 import { TaskPublisher } from './task-publisher.ts'
 
 export interface DistributedHerderOptions extends HerderOptions {
@@ -38,7 +38,7 @@ export interface DistributedHerderOptions extends HerderOptions {
   readonly url: string
 }
 
-export interface GroupPartHooks {
+export interface HerderHooks {
   readonly worker: Worker
   readonly isSource: (state: ConnectorState) => boolean
   /** Throws `RequestError` if the connector has no status. */
@@ -47,67 +47,67 @@ export interface GroupPartHooks {
 }
 
 /** Wires together the components that run a distributed herder's background work. */
-export class GroupPart {
+export class HerderComponents {
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
   readonly work: AssignedWork
   readonly writes: LeaderWrites
-  readonly guard: ExactlyOnceGuard
+  readonly fencer: ZombieFencer
   readonly publisher: TaskPublisher
   readonly keys: SessionKeys
-  readonly life: GroupLife
-  readonly stages: Stages
+  readonly loop: HerderLoop
+  readonly stages: StageTracker
   readonly #options: DistributedHerderOptions
-  readonly #hooks: GroupPartHooks
-  readonly #voice: Voice
+  readonly #hooks: HerderHooks
+  readonly #log: Voice
 
   /** Throws `ConfigError` if the worker config is invalid. */
-  constructor(options: DistributedHerderOptions, hooks: GroupPartHooks) {
+  constructor(options: DistributedHerderOptions, hooks: HerderHooks) {
     this.#options = options
     this.#hooks = hooks
-    const { worker: settings, clock, random, tell, configs, client } = options
+    const { worker: settings, clock, random, emit, configs, client } = options
     const { worker, isSource } = hooks
-    this.#voice = voiceOf(tell, null)
-    this.stages = new Stages(clock)
+    this.#log = voiceOf(emit, null)
+    this.stages = new StageTracker(clock)
     this.keys = new SessionKeys(settings, clock, random)
     this.inbox = new ConfigInbox({
       state: () => configs.state(),
-      onChange: () => this.life.wake(),
+      onChange: () => this.loop.wake(),
       onSessionKey: () => undefined,
       onLoggerLevel: (namespace, level) => void this.setLoggerLevel(namespace, level),
     })
-    this.membership = this.#makeMembership()
-    this.writes = new LeaderWrites(configs, () => this.life.joined, this.stages)
-    this.guard = new ExactlyOnceGuard({
+    this.membership = this.#createMembership()
+    this.writes = new LeaderWrites(configs, () => this.loop.joined, this.stages)
+    this.fencer = new ZombieFencer({
       configs,
       worker,
       isSource,
       client,
       writes: this.writes,
-      life: () => this.life,
+      loop: () => this.loop,
       work: () => this.work,
       signer: () => this.signer,
     })
     this.publisher = new TaskPublisher({
       clock,
-      voice: this.#voice,
+      log: this.#log,
       taskConfigs: (name) => worker.taskConfigs(name),
-      publish: (name, made) => this.#publish(name, made),
-      isDue: (name) => this.#hasTasks(name),
+      publish: (name, generated) => this.#publish(name, generated),
+      isDue: (name) => this.#needsTasks(name),
       onTooManyTasks: (name, error) => {
         const text = `the connector failed: ${error.message}`
-        voiceOf(tell, name).tell('connector.failed', 'error', text)
+        voiceOf(emit, name).tell('connector.failed', 'error', text)
         hooks.onStatus({ connector: name, task: null }, 'FAILED', options.traceOf(error))
       },
     })
     this.work = new AssignedWork({
       worker,
-      config: () => this.life.config,
+      config: () => this.loop.config,
       checksOf: (id) => this.#checksOf(id),
-      onConnectorStarted: (name) => this.publisher.order(name),
-      voice: this.#voice,
+      onConnectorStarted: (name) => this.publisher.request(name),
+      log: this.#log,
     })
-    this.life = this.#makeLife()
+    this.loop = this.#createLoop()
   }
 
   /** Whether the protocol chosen in the last rebalance requires signed internal requests. */
@@ -131,7 +131,7 @@ export class GroupPart {
     return known === undefined ? [] : this.#options.loggers.setLevel(namespace, known)
   }
 
-  #makeMembership(): GroupMembership {
+  #createMembership(): GroupMembership {
     const { ports, url } = this.#options
     const { config, properties } = this.#options.worker
     return new GroupMembership({
@@ -144,19 +144,19 @@ export class GroupPart {
       protocol: config.string('connect.protocol'),
       maxDelayMs: config.int('scheduled.rebalance.max.delay.ms'),
       url,
-      config: () => this.life.freshConfig(),
-      onRejoinNeeded: () => this.life.requestRejoin(),
-      onUnreachable: () => this.life.giveUpWork(),
+      config: () => this.loop.updateSnapshot(),
+      onRejoinNeeded: () => this.loop.requestRejoin(),
+      onUnreachable: () => this.loop.revokeAllWork(),
     })
   }
 
-  #makeLife(): GroupLife {
+  #createLoop(): HerderLoop {
     const { clock, configs, statuses, worker } = this.#options
-    const duties = new LeaderDuties(configs, statuses, this.keys, this.#voice)
-    return new GroupLife({
+    const duties = new LeaderDuties(configs, statuses, this.keys, this.#log)
+    return new HerderLoop({
       clock,
       stages: this.stages,
-      voice: this.#voice,
+      log: this.#log,
       configs,
       inbox: this.inbox,
       membership: this.membership,
@@ -169,7 +169,7 @@ export class GroupPart {
       onJoined: () => duties.onJoined(),
       flushStatuses: () => statuses.flush(),
       lead: async () => {
-        const { joined } = this.life
+        const { joined } = this.loop
         return joined === null ? Infinity : await duties.perform(joined)
       },
       changeTargets: (names) => this.#changeTargets(names),
@@ -177,39 +177,39 @@ export class GroupPart {
     })
   }
 
-  #hasTasks(name: string): boolean {
+  #needsTasks(name: string): boolean {
     const target = this.#options.configs.state().connectors.get(name)?.target
     return this.work.has(name) && target === 'STARTED'
   }
 
-  async #publish(name: string, made: readonly Properties[]): Promise<void> {
-    const { leaderUrl, written } = await this.life.queue.add(() => {
+  async #publish(name: string, generated: readonly Properties[]): Promise<void> {
+    const { leaderUrl, written } = await this.loop.queue.add(() => {
       const state = this.#options.configs.state().connectors.get(name)
-      if (state === undefined || !this.#hasTasks(name) || !needsNewTasks(state, made)) {
+      if (state === undefined || !this.#needsTasks(name) || !needsNewTasks(state, generated)) {
         return { leaderUrl: null, written: null }
       }
       if (!this.writes.isLeader) return { leaderUrl: this.writes.leaderUrl, written: null }
-      return { leaderUrl: null, written: this.writes.putTaskConfigs(name, made) }
+      return { leaderUrl: null, written: this.writes.putTaskConfigs(name, generated) }
     })
     // Both waits are outside the request queue: many connectors may publish concurrently, and the
     // leader may be waiting for this worker to rejoin.
     await written
     if (leaderUrl !== null) {
-      await this.#options.client.putTaskConfigs(leaderUrl, name, made, this.signer)
+      await this.#options.client.putTaskConfigs(leaderUrl, name, generated, this.signer)
     }
   }
 
   #changeTargets(names: ReadonlySet<string>): void {
     for (const name of names) {
-      const state = this.life.config.connectors.get(name)
+      const state = this.loop.config.connectors.get(name)
       if (state === undefined) continue
       const changed = this.#hooks.worker.setTarget(name, state.target)
       changed.then(
         // Apply any config changes that were made while the connector was paused.
-        () => (this.#hasTasks(name) ? this.publisher.order(name) : undefined),
+        () => (this.#needsTasks(name) ? this.publisher.request(name) : undefined),
         (error: unknown) => {
           const text = `Failed to transition connector ${name} to target state: ${messageOf(error)}`
-          this.#voice.tell('warning', 'error', text)
+          this.#log.tell('warning', 'error', text)
         },
       )
     }
@@ -233,9 +233,9 @@ export class GroupPart {
     this.work.start({ connectors, tasks })
   }
 
-  #checksOf(id: TaskId): ReturnType<ExactlyOnceGuard['checksOf']> | null {
-    const state = this.life.config.connectors.get(id.connector)
+  #checksOf(id: TaskId): ReturnType<ZombieFencer['checksOf']> | null {
+    const state = this.loop.config.connectors.get(id.connector)
     if (!this.isExactlyOnce || state === undefined || !this.#hooks.isSource(state)) return null
-    return this.guard.checksOf(id, state.taskGeneration)
+    return this.fencer.checksOf(id, state.taskGeneration)
   }
 }

@@ -1,17 +1,17 @@
 import { present } from '../../../src/base/assert.ts'
 import type { TaskId } from '../../common/task-id.ts'
-import { balanceRevocations, deal, type Load } from './work-balance.ts'
-import { commonWork, isNoWork, joinedWork, NO_WORK, withoutWork, type Work } from './work.ts'
+import { balanceRevocations, assignToLeastLoaded, type WorkerLoad } from './work-balance.ts'
+import { commonWork, isNoWork, mergeWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
 /** The base of the exponential backoff between consecutive revoking rebalances. */
 const BACKOFF_FACTOR = 40
 
-export interface Share {
+export interface MemberAssignment {
   readonly assigned: Work
   readonly revoked: Work
 }
 
-export interface IncrementalRound {
+export interface IncrementalRebalance {
   readonly generation: number
   /** The last generation that the leader completed as a member. */
   readonly lastGeneration: number
@@ -21,8 +21,8 @@ export interface IncrementalRound {
   readonly nowMs: number
 }
 
-export interface IncrementalShares {
-  readonly shares: ReadonlyMap<string, Share>
+export interface IncrementalAssignment {
+  readonly assignments: ReadonlyMap<string, MemberAssignment>
   /** Each member's complete assignment after the rebalance. */
   readonly owners: ReadonlyMap<string, Work>
   /** The delay until the next rebalance, or 0 if none is scheduled. */
@@ -56,52 +56,52 @@ export class IncrementalAssignor {
     this.#maxDelayMs = maxDelayMs
   }
 
-  assign(round: IncrementalRound): IncrementalShares {
-    const { configured, members, generation } = round
-    if (round.lastGeneration !== this.#previousGeneration) this.#previous = NO_WORK
-    const active = joinedWork(...members.values())
+  assign(rebalance: IncrementalRebalance): IncrementalAssignment {
+    const { configured, members, generation } = rebalance
+    if (rebalance.lastGeneration !== this.#previousGeneration) this.#previous = NO_WORK
+    const active = mergeWork(...members.values())
     // A member missed its revocation, so start again from what the members report.
     if (!isNoWork(commonWork(this.#previousRevoked, active))) this.#previous = active
-    const deleted = withoutWork(joinedWork(this.#previous, active), configured)
+    const deleted = withoutWork(mergeWork(this.#previous, active), configured)
     const lost = withoutWork(this.#previous, active, deleted)
     const created = withoutWork(configured, this.#previous, active)
     const duplicated = duplicates([...members.values()])
     const revoked = new Map(
       [...members].map(([member, work]) => [
         member,
-        commonWork(work, joinedWork(deleted, duplicated)),
+        commonWork(work, mergeWork(deleted, duplicated)),
       ]),
     )
     const loads = [...members].map(([member, work]) =>
       loadOf(member, withoutWork(work, deleted, duplicated)),
     )
-    const reassigned = this.#takeLost(lost, loads, round.nowMs)
-    for (const [member, work] of this.#balance(configured, loads, round.nowMs)) {
-      revoked.set(member, joinedWork(present(revoked.get(member), 'a member'), work))
+    const reassigned = this.#handleLostWork(lost, loads, rebalance.nowMs)
+    for (const [member, work] of this.#balance(configured, loads, rebalance.nowMs)) {
+      revoked.set(member, mergeWork(present(revoked.get(member), 'a member'), work))
     }
-    const given = joinedWork(created, reassigned)
-    deal(loads, 'connectors', given.connectors)
-    deal(loads, 'tasks', given.tasks)
+    const toAssign = mergeWork(created, reassigned)
+    assignToLeastLoaded(loads, 'connectors', toAssign.connectors)
+    assignToLeastLoaded(loads, 'tasks', toAssign.tasks)
     const owners = new Map(
       loads.map(({ member, connectors, tasks }) => {
         const own = present(revoked.get(member), 'a member')
         return [member, withoutWork({ connectors, tasks }, own)] as const
       }),
     )
-    const allRevoked = joinedWork(...revoked.values())
+    const allRevoked = mergeWork(...revoked.values())
     this.#previousRevoked = allRevoked
-    this.#previous = joinedWork(...owners.values(), lost)
+    this.#previous = mergeWork(...owners.values(), lost)
     this.#previousMembers = [...members.keys()]
     this.#previousGeneration = generation
-    const shares = [...members].map(([member, work]) => {
+    const assignments = [...members].map(([member, work]) => {
       const assigned = withoutWork(present(owners.get(member), 'a member'), work)
       return [member, { assigned, revoked: present(revoked.get(member), 'a member') }] as const
     })
-    return { shares: new Map(shares), owners, delayMs: this.#delayMs }
+    return { assignments: new Map(assignments), owners, delayMs: this.#delayMs }
   }
 
   /** Returns the lost work to assign like new work. Work for candidates is added to `loads`. */
-  #takeLost(lost: Work, loads: readonly Load[], nowMs: number): Work {
+  #handleLostWork(lost: Work, loads: readonly WorkerLoad[], nowMs: number): Work {
     if (isNoWork(lost) && !this.#hasRevoked) {
       this.#resetDelay()
       return NO_WORK
@@ -116,7 +116,7 @@ export class IncrementalAssignor {
       this.#resetDelay()
       this.#hasRevoked = false
       if (candidates.length === 0) return lost
-      giveInTurn(candidates, lost)
+      assignRoundRobin(candidates, lost)
       return NO_WORK
     }
     for (const { member, connectors, tasks } of loads) {
@@ -128,7 +128,11 @@ export class IncrementalAssignor {
   }
 
   /** Returns the revocations that balance the load. Consecutive revocations back off. */
-  #balance(configured: Work, loads: readonly Load[], nowMs: number): ReadonlyMap<string, Work> {
+  #balance(
+    configured: Work,
+    loads: readonly WorkerLoad[],
+    nowMs: number,
+  ): ReadonlyMap<string, Work> {
     if (this.#delayMs > 0) {
       this.#hasRevoked = false
       return new Map()
@@ -158,7 +162,7 @@ export class IncrementalAssignor {
   }
 }
 
-function loadOf(member: string, { connectors, tasks }: Work): Load {
+function loadOf(member: string, { connectors, tasks }: Work): WorkerLoad {
   return { member, connectors: [...connectors], tasks: [...tasks] }
 }
 
@@ -167,16 +171,17 @@ function duplicates(all: readonly Work[]): Work {
   const connectors = new Set<string>()
   const tasks: TaskId[] = []
   for (const [at, work] of all.entries()) {
-    const others = joinedWork(...all.slice(at + 1))
+    const others = mergeWork(...all.slice(at + 1))
     const common = commonWork(work, others)
     for (const name of common.connectors) connectors.add(name)
     tasks.push(...common.tasks)
   }
-  return joinedWork({ connectors: [...connectors], tasks })
+  return mergeWork({ connectors: [...connectors], tasks })
 }
 
-function giveInTurn(candidates: readonly Load[], { connectors, tasks }: Work): void {
-  const at = (turn: number): Load => present(candidates[turn % candidates.length], 'a candidate')
-  for (const [turn, name] of connectors.entries()) at(turn).connectors.push(name)
-  for (const [turn, id] of tasks.entries()) at(turn).tasks.push(id)
+function assignRoundRobin(candidates: readonly WorkerLoad[], { connectors, tasks }: Work): void {
+  const at = (index: number): WorkerLoad =>
+    present(candidates[index % candidates.length], 'a candidate')
+  for (const [index, name] of connectors.entries()) at(index).connectors.push(name)
+  for (const [index, id] of tasks.entries()) at(index).tasks.push(id)
 }

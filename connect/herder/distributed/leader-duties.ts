@@ -2,19 +2,19 @@ import { messageOf } from '../../../src/base/errors.ts'
 import type { Voice } from '../../common/worker-event.ts'
 import type { ConfigState, ConfigStore } from '../../store/config-store.ts'
 import type { StatusStore } from '../../store/status-store.ts'
-import type { JoinedWork } from './group-membership.ts'
+import type { RebalanceResult } from './group-membership.ts'
 import { ConnectProtocol } from './group-protocol.ts'
 import type { SessionKeys } from './session-keys.ts'
 
 const CLAIM_RETRY_MS = 250
 /** How many times the leader removes obsolete statuses after each rebalance. */
-const LOOKS = 4
-const LOOK_MS = 500
+const STATUS_CLEANUPS = 4
+const STATUS_CLEANUP_INTERVAL_MS = 500
 
 /** The config store of a distributed worker. Only the leader may write most record types. */
 export interface GroupConfigStore extends ConfigStore {
   /** False until `claimWrites` succeeds, if the leader's writes are fenced. */
-  readonly canLead: boolean
+  readonly hasWritePrivileges: boolean
   /** Fences previous leaders. */
   claimWrites(): Promise<void>
 }
@@ -24,37 +24,37 @@ export class LeaderDuties {
   readonly #configs: GroupConfigStore
   readonly #statuses: StatusStore
   readonly #keys: SessionKeys
-  readonly #voice: Voice
-  #looksLeft = 0
+  readonly #log: Voice
+  #cleanupsLeft = 0
 
-  constructor(configs: GroupConfigStore, statuses: StatusStore, keys: SessionKeys, voice: Voice) {
+  constructor(configs: GroupConfigStore, statuses: StatusStore, keys: SessionKeys, log: Voice) {
     this.#configs = configs
     this.#statuses = statuses
     this.#keys = keys
-    this.#voice = voice
+    this.#log = log
   }
 
   /** Returns the milliseconds until the next duty is due. */
-  async perform(joined: JoinedWork): Promise<number> {
+  async perform(joined: RebalanceResult): Promise<number> {
     if (!joined.isLeader) return Infinity
-    const dueMs = await this.#keepRights(joined)
-    if (this.#looksLeft === 0) return dueMs
-    this.#looksLeft -= 1
-    this.#forgetDeleted(this.#configs.state())
-    return Math.min(dueMs, LOOK_MS)
+    const dueMs = await this.#claimWritesAndRotateKey(joined)
+    if (this.#cleanupsLeft === 0) return dueMs
+    this.#cleanupsLeft -= 1
+    this.#removeObsoleteStatuses(this.#configs.state())
+    return Math.min(dueMs, STATUS_CLEANUP_INTERVAL_MS)
   }
 
   onJoined(): void {
-    this.#looksLeft = LOOKS
+    this.#cleanupsLeft = STATUS_CLEANUPS
   }
 
-  async #keepRights({ version }: JoinedWork): Promise<number> {
-    if (!this.#configs.canLead) {
+  async #claimWritesAndRotateKey({ version }: RebalanceResult): Promise<number> {
+    if (!this.#configs.hasWritePrivileges) {
       try {
         await this.#configs.claimWrites()
       } catch (error) {
         const text = `Unable to claim write privileges for config topic, which is tried again: ${messageOf(error)}`
-        this.#voice.tell('warning', 'warn', text)
+        this.#log.tell('warning', 'warn', text)
         return CLAIM_RETRY_MS
       }
     }
@@ -65,14 +65,14 @@ export class LeaderDuties {
       await this.#configs.putSessionKey(this.#keys.create())
     } catch (error) {
       const text = `Failed to write new session key to config topic: ${messageOf(error)}`
-      this.#voice.tell('warning', 'warn', text)
+      this.#log.tell('warning', 'warn', text)
       return CLAIM_RETRY_MS
     }
     return this.#keys.dueInMs(this.#configs.state().sessionKey)
   }
 
   /** Removes the statuses of deleted instances, whose owners may write after the rebalance. */
-  #forgetDeleted({ connectors }: ConfigState): void {
+  #removeObsoleteStatuses({ connectors }: ConfigState): void {
     for (const name of this.#statuses.connectors()) {
       const taskCount = connectors.get(name)?.taskConfigs.length ?? 0
       for (const task of this.#statuses.tasks(name).keys()) {

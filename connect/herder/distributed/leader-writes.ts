@@ -4,16 +4,16 @@ import { ConnectError, ForwardError, RequestError } from '../../api/errors.ts'
 import type { TargetState } from '../../common/run-state.ts'
 import { LostClaimError } from '../../store/config-writer.ts'
 import type { ConfigStore, RestartRequest } from '../../store/config-store.ts'
-import type { JoinedWork } from './group-membership.ts'
-import type { Stages } from './stages.ts'
+import type { RebalanceResult } from './group-membership.ts'
+import type { StageTracker } from './stages.ts'
 
 /** Config topic writes that only the leader may make. Call these from the request queue. */
 export class LeaderWrites {
   readonly #configs: ConfigStore
-  readonly #joined: () => JoinedWork | null
-  readonly #stages: Stages
+  readonly #joined: () => RebalanceResult | null
+  readonly #stages: StageTracker
 
-  constructor(configs: ConfigStore, joined: () => JoinedWork | null, stages: Stages) {
+  constructor(configs: ConfigStore, joined: () => RebalanceResult | null, stages: StageTracker) {
     this.#configs = configs
     this.#joined = joined
     this.#stages = stages
@@ -52,8 +52,8 @@ export class LeaderWrites {
       const text = `Cannot submit non-empty set of task configs for stopped connector ${name}`
       return Promise.reject(new RequestError(400, text))
     }
-    const what = `writing ${configs.length} task configs for connector ${name} to the config topic`
-    return this.#write(what, () => this.#configs.putTaskConfigs(name, configs))
+    const description = `writing ${configs.length} task configs for connector ${name} to the config topic`
+    return this.#write(description, () => this.#configs.putTaskConfigs(name, configs))
   }
 
   putTaskCountRecord(name: string, taskCount: number): Promise<void> {
@@ -64,13 +64,13 @@ export class LeaderWrites {
   }
 
   putRestart(request: RestartRequest): Promise<void> {
-    const what = `writing restart request for connector ${request.connector} to the config topic`
-    return this.#write(what, () => this.#configs.putRestart(request))
+    const description = `writing restart request for connector ${request.connector} to the config topic`
+    return this.#write(description, () => this.#configs.putRestart(request))
   }
 
-  async #write(what: string, write: () => Promise<void>): Promise<void> {
+  async #write(description: string, write: () => Promise<void>): Promise<void> {
     try {
-      await this.#stages.during(what, write)
+      await this.#stages.during(description, write)
     } catch (error) {
       if (!(error instanceof LostClaimError)) throw error
       const text =

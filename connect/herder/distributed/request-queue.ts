@@ -48,19 +48,19 @@ export class RequestQueue {
   }
 
   /** Runs the requests that are due now. Requests added in the meantime wait for the next call. */
-  async runDue(goesOn: () => boolean): Promise<void> {
+  async runDue(shouldContinue: () => boolean): Promise<void> {
     const nowMs = this.#clock.monoMs()
     const due = this.#requests.filter(({ atMs }) => atMs <= nowMs)
     for (const request of due) {
-      if (!goesOn()) return
+      if (!shouldContinue()) return
       this.#requests.shift()
       await request.run()
     }
   }
 
   /** Rejects all pending and future requests. */
-  close(why: Error): void {
-    this.#closedBy ??= why
+  close(reason: Error): void {
+    this.#closedBy ??= reason
     for (const { reject } of this.#requests.splice(0)) reject(this.#closedBy)
   }
 }

@@ -55,8 +55,8 @@ export function verifySignature(
     )
   }
   const expected = Buffer.from(signatureOf({ key: sessionKey.key, algorithm }, body), 'base64')
-  const given = Buffer.from(signature, 'base64')
-  if (given.length !== expected.length || !timingSafeEqual(given, expected)) {
+  const actual = Buffer.from(signature, 'base64')
+  if (actual.length !== expected.length || !timingSafeEqual(actual, expected)) {
     throw new RequestError(403, 'Internal request contained invalid signature.')
   }
 }

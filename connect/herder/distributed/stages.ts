@@ -2,13 +2,13 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import type { Stage } from '../stage.ts'
 
 /** Tracks the herder's current stage, which REST timeout errors report. */
-export class Stages {
+export class StageTracker {
   readonly #clock: Clock
   #stage: Stage
 
   constructor(clock: Clock) {
     this.#clock = clock
-    this.#stage = this.#begun('awaiting startup')
+    this.#stage = this.#newStage('awaiting startup')
   }
 
   get current(): Stage {
@@ -17,7 +17,7 @@ export class Stages {
 
   /** `description` completes the sentence "The worker is currently ...". */
   async during<T>(description: string, work: () => T | Promise<T>): Promise<T> {
-    const stage = this.#begun(description)
+    const stage = this.#newStage(description)
     this.#stage = stage
     try {
       return await work()
@@ -26,7 +26,7 @@ export class Stages {
     }
   }
 
-  #begun(description: string): Stage {
+  #newStage(description: string): Stage {
     return { description, startedMs: this.#clock.wallMs(), completedMs: null }
   }
 }

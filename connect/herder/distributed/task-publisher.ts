@@ -7,12 +7,12 @@ import type { Voice } from '../../common/worker-event.ts'
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 60_000
 /** For this long, a 403 is not logged: this worker may not have read the new session key yet. */
-const NEW_KEY_MS = 60_000
+const KEY_ROTATION_GRACE_MS = 60_000
 const FORBIDDEN = 403
 
 export interface TaskPublisherOptions {
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   readonly taskConfigs: (name: string) => Promise<readonly Properties[]>
   /** Writes the task configs through the leader, if they have changed. */
   readonly publish: (name: string, configs: readonly Properties[]) => Promise<void>
@@ -28,8 +28,8 @@ export interface TaskPublisherOptions {
 export class TaskPublisher {
   readonly #options: TaskPublisherOptions
   /** The latest request number for each connector. A newer request cancels an older one. */
-  readonly #orders = new Map<string, number>()
-  #orderCount = 0
+  readonly #requests = new Map<string, number>()
+  #requestCount = 0
   #isClosed = false
 
   constructor(options: TaskPublisherOptions) {
@@ -37,12 +37,12 @@ export class TaskPublisher {
   }
 
   /** Publishes the connector's task configs in the background. */
-  order(name: string): void {
-    this.#orderCount += 1
-    const number = this.#orderCount
-    this.#orders.set(name, number)
-    void this.#untilDone(name, number).then(() => {
-      if (this.#orders.get(name) === number) this.#orders.delete(name)
+  request(name: string): void {
+    this.#requestCount += 1
+    const number = this.#requestCount
+    this.#requests.set(name, number)
+    void this.#publishWithRetries(name, number).then(() => {
+      if (this.#requests.get(name) === number) this.#requests.delete(name)
     })
   }
 
@@ -50,25 +50,25 @@ export class TaskPublisher {
     this.#isClosed = true
   }
 
-  async #untilDone(name: string, number: number): Promise<void> {
-    const { clock, voice, taskConfigs, publish, isDue, onTooManyTasks } = this.#options
+  async #publishWithRetries(name: string, number: number): Promise<void> {
+    const { clock, log, taskConfigs, publish, isDue, onTooManyTasks } = this.#options
     const startMs = clock.monoMs()
-    const goesOn = (): boolean =>
-      !this.#isClosed && this.#orders.get(name) === number && isDue(name)
-    for (let delayMs = FIRST_RETRY_MS; goesOn(); delayMs = Math.min(2 * delayMs, MAX_RETRY_MS)) {
+    const isCurrent = (): boolean =>
+      !this.#isClosed && this.#requests.get(name) === number && isDue(name)
+    for (let delayMs = FIRST_RETRY_MS; isCurrent(); delayMs = Math.min(2 * delayMs, MAX_RETRY_MS)) {
       try {
         const configs = await taskConfigs(name)
-        if (goesOn()) await publish(name, configs)
+        if (isCurrent()) await publish(name, configs)
         return
       } catch (error) {
-        if (!goesOn()) return
+        if (!isCurrent()) return
         if (error instanceof TooManyTasksError) return onTooManyTasks(name, error)
         const isKeyOld =
           error instanceof RequestError &&
           error.status === FORBIDDEN &&
-          clock.monoMs() - startMs < NEW_KEY_MS
+          clock.monoMs() - startMs < KEY_ROTATION_GRACE_MS
         const text = `the tasks of connector ${name} could not be configured, which is tried again: ${messageOf(error)}`
-        if (!isKeyOld) voice.tell('warning', 'error', text)
+        if (!isKeyOld) log.tell('warning', 'error', text)
       }
       await new Promise<void>((resolve) => {
         clock.after(delayMs, 'connect.tasks.retry', resolve)

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 
 /** Calls `onExceeded`, once per tick, when a herder tick exceeds its time limit. */
-export class TurnLimit {
+export class TickWatchdog {
   readonly #clock: Clock
   readonly #limitMs: number
   readonly #onExceeded: () => void
@@ -14,15 +14,15 @@ export class TurnLimit {
   }
 
   /** Starts or restarts the timer. */
-  begin(): void {
-    this.end()
+  start(): void {
+    this.stop()
     this.#timer = this.#clock.after(this.#limitMs, 'connect.herder.turn-limit', () => {
       this.#timer = null
       this.#onExceeded()
     })
   }
 
-  end(): void {
+  stop(): void {
     if (this.#timer !== null) this.#clock.cancel(this.#timer)
     this.#timer = null
   }

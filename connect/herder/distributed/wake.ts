@@ -1,7 +1,7 @@
 import type { Clock } from '../../../src/ports/clock.ts'
 
 /** An interruptible sleep. */
-export class Wake {
+export class Sleeper {
   readonly #clock: Clock
   #isWoken = false
   #end: (() => void) | null = null

@@ -1,8 +1,8 @@
 import type { TaskId } from '../../common/task-id.ts'
-import { joinedWork, NO_WORK, type Work } from './work.ts'
+import { mergeWork, NO_WORK, type Work } from './work.ts'
 
 /** A member's work while the assignment is being computed. */
-export interface Load {
+export interface WorkerLoad {
   readonly member: string
   readonly connectors: string[]
   readonly tasks: TaskId[]
@@ -11,14 +11,22 @@ export interface Load {
 type Kind = 'connectors' | 'tasks'
 
 /** Assigns each item to the least loaded member, breaking ties by member ID. */
-export function deal(loads: readonly Load[], kind: 'connectors', items: readonly string[]): void
-export function deal(loads: readonly Load[], kind: 'tasks', items: readonly TaskId[]): void
-export function deal(
-  loads: readonly Load[],
+export function assignToLeastLoaded(
+  loads: readonly WorkerLoad[],
+  kind: 'connectors',
+  items: readonly string[],
+): void
+export function assignToLeastLoaded(
+  loads: readonly WorkerLoad[],
+  kind: 'tasks',
+  items: readonly TaskId[],
+): void
+export function assignToLeastLoaded(
+  loads: readonly WorkerLoad[],
   kind: Kind,
   items: readonly (string | TaskId)[],
 ): void {
-  const sizeOf = (load: Load): number => load[kind].length
+  const sizeOf = (load: WorkerLoad): number => load[kind].length
   const order = loads.toSorted((a, b) => sizeOf(a) - sizeOf(b) || (a.member < b.member ? -1 : 1))
   let next = 0
   while (next < items.length && order.length > 0) {
@@ -36,12 +44,12 @@ export function deal(
 /** Returns the work to revoke from each member. Connectors and tasks are balanced separately. */
 export function balanceRevocations(
   configured: Work,
-  loads: readonly Load[],
+  loads: readonly WorkerLoad[],
 ): ReadonlyMap<string, Work> {
   const revoked = new Map<string, Work>()
   const add = (member: string, more: Partial<Work>): void => {
     const known = revoked.get(member) ?? NO_WORK
-    revoked.set(member, joinedWork(known, { ...NO_WORK, ...more }))
+    revoked.set(member, mergeWork(known, { ...NO_WORK, ...more }))
   }
   if (loads.every(({ connectors, tasks }) => connectors.length + tasks.length === 0)) return revoked
   const surplusConnectors = surplus(loads, ({ connectors }) => connectors, configured.connectors)
@@ -53,8 +61,8 @@ export function balanceRevocations(
 
 /** Each member keeps `floor` items, and the first few overloaded members keep one more. */
 function surplus<T>(
-  loads: readonly Load[],
-  listOf: (load: Load) => readonly T[],
+  loads: readonly WorkerLoad[],
+  listOf: (load: WorkerLoad) => readonly T[],
   all: readonly T[],
 ): ReadonlyMap<string, readonly T[]> {
   const floor = Math.floor(all.length / loads.length)

@@ -19,7 +19,7 @@ export function withoutWork(work: Work, ...others: readonly Work[]): Work {
 }
 
 /** Returns the union, in order of first occurrence. */
-export function joinedWork(...all: readonly Work[]): Work {
+export function mergeWork(...all: readonly Work[]): Work {
   const connectors = new Set(all.flatMap((work) => work.connectors))
   const tasks = new Map(all.flatMap((work) => work.tasks.map((id) => [taskName(id), id] as const)))
   return { connectors: [...connectors], tasks: [...tasks.values()] }

@@ -17,7 +17,7 @@ export const connectorConfigRoutes: readonly RestRoute[] = [
     path: PATH,
     handle: async (request) => {
       const name = param(request, 'connector')
-      const properties = withName(name, request.body.textMap())
+      const properties = withName(name, request.body.stringMap())
       const { isCreated, info } = await request.herder.put(name, properties, {
         replaces: true,
         target: null,
@@ -31,7 +31,7 @@ export const connectorConfigRoutes: readonly RestRoute[] = [
     path: PATH,
     handle: async (request) => {
       const name = param(request, 'connector')
-      const changes = request.body.textMap()
+      const changes = request.body.stringMap()
       if (changes === null) {
         // A 404 for an unknown connector takes precedence.
         await request.herder.info(name)

@@ -19,12 +19,12 @@ export const connectorOffsetRoutes: readonly RestRoute[] = [
     method: 'PATCH',
     path: PATH,
     handle: async (request) => {
-      const given = request.body.offsets()
-      if (given === null) {
+      const body = request.body.offsets()
+      if (body === null) {
         const type = 'org.apache.kafka.connect.runtime.rest.entities.ConnectorOffsets'
         throw missingBody(`${type}.offsets()`, 'offsets')
       }
-      const { offsets } = given
+      const { offsets } = body
       if (offsets === null || offsets.length === 0) {
         const text = 'Partitions / offsets need to be provided for an alter offsets request'
         throw new RequestError(400, text)

@@ -6,7 +6,7 @@ import {
   NO_CONTENT,
   ok,
   param,
-  type RestAnswer,
+  type RestResponse,
   type RestRoute,
 } from '../rest-route.ts'
 
@@ -36,13 +36,13 @@ export const connectorStateRoutes: readonly RestRoute[] = [
   },
 ]
 
-function targetRoute(word: string, target: TargetState, answer: RestAnswer): RestRoute {
+function targetRoute(action: string, target: TargetState, response: RestResponse): RestRoute {
   return {
     method: 'PUT',
-    path: `/connectors/:connector/${word}`,
+    path: `/connectors/:connector/${action}`,
     handle: async (request) => {
       await request.herder.setTarget(param(request, 'connector'), target)
-      return answer
+      return response
     },
   }
 }

@@ -27,9 +27,9 @@ export const loggerRoutes: readonly RestRoute[] = [
     method: 'PUT',
     path: '/admin/loggers/:logger',
     handle: async (request) => {
-      const given = request.body.textMap()
-      if (given === null) throw missingBody('java.util.Map.get(Object)', 'levelMap')
-      const level = given.level ?? null
+      const body = request.body.stringMap()
+      if (body === null) throw missingBody('java.util.Map.get(Object)', 'levelMap')
+      const level = body.level ?? null
       if (level === null) {
         throw new RequestError(400, "Desired 'level' parameter was not specified in request.")
       }

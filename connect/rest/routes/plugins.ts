@@ -31,11 +31,11 @@ export const pluginRoutes: readonly RestRoute[] = [
     path: '/connector-plugins/:plugin/config/validate',
     handle: async (request) => {
       const plugin = param(request, 'plugin')
-      const properties = request.body.textMap()
+      const properties = request.body.stringMap()
       if (properties === null) throw missingBody('java.util.Map.get(Object)', 'connectorConfig')
-      const given = properties['connector.class'] ?? null
-      if (given !== null && !shortName(given).endsWith(shortName(plugin))) {
-        const text = `Included connector type ${given} does not match request type ${plugin}`
+      const className = properties['connector.class'] ?? null
+      if (className !== null && !shortName(className).endsWith(shortName(plugin))) {
+        const text = `Included connector type ${className} does not match request type ${plugin}`
         throw new RequestError(400, text)
       }
       try {

@@ -25,7 +25,7 @@ export interface DeadLetterQueueOptions {
   /** Creates a short-lived admin client for checking and creating the topic. */
   readonly admin: () => ConnectAdmin
   readonly traceOf: TraceOf
-  readonly voice: Voice
+  readonly log: Voice
   readonly metrics: TaskMetrics
 }
 
@@ -57,7 +57,7 @@ export class DeadLetterQueue implements ErrorReporter {
   }
 
   report(failure: RecordFailure): Promise<void> | null {
-    const { settings, producer, metrics, voice } = this.#options
+    const { settings, producer, metrics, log } = this.#options
     const { raw } = failure
     metrics.count('deadletterqueue-produce-requests')
     if (raw === null) {
@@ -81,7 +81,7 @@ export class DeadLetterQueue implements ErrorReporter {
           if (error === null) return resolve()
           metrics.count('deadletterqueue-produce-failures')
           const text = `Could not produce message to dead letter queue. topic=${settings.topic}`
-          voice.tell('warning', 'error', `${text}: ${messageOf(error)}`)
+          log.tell('warning', 'error', `${text}: ${messageOf(error)}`)
           reject(error)
         },
       )

@@ -14,7 +14,7 @@ const SINK_TASK = 'org.apache.kafka.connect.sink.SinkTask'
 export class ErrantRecords implements ErrantRecordReporter {
   readonly #operator: ErrorOperator
   readonly #converters: Pick<TaskOptions, 'keyConverter' | 'valueConverter' | 'headerConverter'>
-  readonly #raws = new WeakMap<SinkRecord, ConsumerRecord>()
+  readonly #originals = new WeakMap<SinkRecord, ConsumerRecord>()
   #failure: Error | null = null
 
   constructor(
@@ -33,12 +33,12 @@ export class ErrantRecords implements ErrantRecordReporter {
     return this.#failure
   }
 
-  note(record: SinkRecord, raw: ConsumerRecord): void {
-    this.#raws.set(record, raw)
+  track(record: SinkRecord, raw: ConsumerRecord): void {
+    this.#originals.set(record, raw)
   }
 
   report(record: SinkRecord, error: Error): Promise<void> {
-    const raw = this.#raws.get(record) ?? this.#converted(record)
+    const raw = this.#originals.get(record) ?? this.#serialize(record)
     const reported = this.#operator.report({
       stage: 'TASK_PUT',
       className: SINK_TASK,
@@ -61,7 +61,7 @@ export class ErrantRecords implements ErrantRecordReporter {
     return reported ?? Promise.resolve()
   }
 
-  #converted(record: SinkRecord): ConsumerRecord {
+  #serialize(record: SinkRecord): ConsumerRecord {
     const { keyConverter, valueConverter, headerConverter } = this.#converters
     const { topic, keySchema, key, valueSchema, value } = record
     return {

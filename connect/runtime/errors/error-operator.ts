@@ -21,7 +21,7 @@ export interface ErrorOperatorOptions {
 }
 
 /** Describes the record being processed, for error reports. */
-export interface Subject<Work> {
+export interface RecordDescriber<Work> {
   describe(work: Work): string
   raw(work: Work): ConsumerRecord | null
 }
@@ -50,10 +50,10 @@ export class ErrorOperator {
   run<Work>(
     stages: readonly Stage<Work>[],
     work: Work,
-    subject: Subject<Work>,
+    describer: RecordDescriber<Work>,
   ): boolean | Promise<boolean> {
     const outcome = runStages(stages, work)
-    return outcome instanceof StageFailure ? this.#recover(outcome, work, subject) : outcome
+    return outcome instanceof StageFailure ? this.#recover(outcome, work, describer) : outcome
   }
 
   /** Calls all reporters. Returns null if they all finished synchronously. */
@@ -70,11 +70,15 @@ export class ErrorOperator {
   }
 
   /** Resolves when no report is in flight. Offsets must not be committed before then. */
-  async settled(): Promise<void> {
+  async awaitReports(): Promise<void> {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending)
   }
 
-  async #recover<Work>(first: StageFailure, work: Work, subject: Subject<Work>): Promise<boolean> {
+  async #recover<Work>(
+    first: StageFailure,
+    work: Work,
+    describer: RecordDescriber<Work>,
+  ): Promise<boolean> {
     const { settings, clock, metrics } = this.#options
     let failure = first
     let attempt = 1
@@ -94,8 +98,8 @@ export class ErrorOperator {
     }
     const { stage, error } = failure
     const { name, className } = stage
-    const raw = subject.raw(work)
-    const describe = (): string => subject.describe(work)
+    const raw = describer.raw(work)
+    const describe = (): string => describer.describe(work)
     // A reporter logs its own failures.
     this.report({ stage: name, className, error, raw, describe })?.catch(() => undefined)
     if (this.toleratesAll) {

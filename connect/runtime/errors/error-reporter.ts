@@ -21,19 +21,19 @@ export interface ErrorReporter {
 
 /** Logs failed records in Kafka Connect's wording (`errors.log.enable`). */
 export class ErrorLog implements ErrorReporter {
-  readonly #voice: Voice
+  readonly #log: Voice
   readonly #metrics: TaskMetrics
   readonly #task: string
   readonly #showsRecords: boolean
 
   constructor(options: {
-    readonly voice: Voice
+    readonly log: Voice
     readonly metrics: TaskMetrics
     /** The task name, such as `connector-0`. */
     readonly task: string
     readonly showsRecords: boolean
   }) {
-    this.#voice = options.voice
+    this.#log = options.log
     this.#metrics = options.metrics
     this.#task = options.task
     this.#showsRecords = options.showsRecords
@@ -42,7 +42,7 @@ export class ErrorLog implements ErrorReporter {
   report({ stage, className, error, describe }: RecordFailure): null {
     const record = this.#showsRecords ? `, where ${describe()}` : ''
     const text = `Error encountered in task ${this.#task}. Executing stage '${stage}' with class '${className}'${record}. ${error.message}`
-    this.#voice.tell('record.failed', 'error', text)
+    this.#log.tell('record.failed', 'error', text)
     this.#metrics.count('total-errors-logged')
     return null
   }

@@ -68,6 +68,6 @@ function lineOf(error: unknown): string {
 
 /** Uses Java's format: the class and message, then one tab-indented line per frame. */
 function stackOf(error: unknown): string {
-  const places = isError(error) ? (error.stack ?? '').split(/\n[ \t]+(?=at )/).slice(1) : []
-  return [lineOf(error), ...places].join('\n\t')
+  const frames = isError(error) ? (error.stack ?? '').split(/\n[ \t]+(?=at )/).slice(1) : []
+  return [lineOf(error), ...frames].join('\n\t')
 }

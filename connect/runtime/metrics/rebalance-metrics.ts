@@ -2,7 +2,7 @@ import type { Clock } from '../../../src/ports/clock.ts'
 import { metricsOf, type Metric } from './metric.ts'
 import { SampledStat, type Sampling } from './sampled-stat.ts'
 
-export interface RoundSummary {
+export interface RebalanceSummary {
   readonly generation: number
   readonly leaderUrl: string
   /** The protocol's name, such as `SESSIONED`. */
@@ -25,7 +25,7 @@ export class RebalanceMetrics {
   }
 
   /** A retry after a failed join counts as the same rebalance. */
-  began(): void {
+  started(): void {
     this.#sinceMs ??= this.#clock.monoMs()
   }
 
@@ -38,7 +38,7 @@ export class RebalanceMetrics {
   }
 
   /** `last` is null before the first rebalance. */
-  all(last: RoundSummary | null): readonly Metric[] {
+  all(last: RebalanceSummary | null): readonly Metric[] {
     const nowMs = this.#clock.monoMs()
     return [
       ...metricsOf(

@@ -75,14 +75,14 @@ export abstract class TaskMetrics {
     if (isDone) this.#commitMs.record(nowMs - sinceMs, nowMs)
   }
 
-  count(what: ErrorCount): void {
-    this.#errors.set(what, (this.#errors.get(what) ?? 0) + 1)
-    if (what === 'total-record-errors') this.#lastErrorMs = this.clock.wallMs()
+  count(name: ErrorCount): void {
+    this.#errors.set(name, (this.#errors.get(name) ?? 0) + 1)
+    if (name === 'total-record-errors') this.#lastErrorMs = this.clock.wallMs()
   }
 
   all(): readonly Metric[] {
     const nowMs = this.clock.monoMs()
-    const share = this.#commits.average(nowMs)
+    const successRatio = this.#commits.average(nowMs)
     const errors = ERROR_COUNTS.map((name) => [name, this.#errors.get(name) ?? 0] as const)
     return [
       ...metricsOf('connector-task-metrics', this.tags, {
@@ -93,8 +93,8 @@ export abstract class TaskMetrics {
         'offset-commit-avg-time-ms': this.#commitMs.average(nowMs),
         'batch-size-max': this.#batches.max(nowMs),
         'batch-size-avg': this.#batches.average(nowMs),
-        'offset-commit-failure-percentage': Number.isNaN(share) ? 0 : 1 - share,
-        'offset-commit-success-percentage': Number.isNaN(share) ? 0 : share,
+        'offset-commit-failure-percentage': Number.isNaN(successRatio) ? 0 : 1 - successRatio,
+        'offset-commit-success-percentage': Number.isNaN(successRatio) ? 0 : successRatio,
       }),
       ...this.own(nowMs),
       ...metricsOf('task-error-metrics', this.tags, {
@@ -126,7 +126,7 @@ export class SourceTaskMetrics extends TaskMetrics {
   readonly #polled = this.stat()
   readonly #pollMs = this.stat()
   readonly #written = this.stat()
-  readonly #underWay = this.stat()
+  readonly #inFlight = this.stat()
   readonly #transactions = this.stat()
   #active = 0
   /** Added to `#written` in batches, because reading the clock for each record is expensive. */
@@ -134,11 +134,11 @@ export class SourceTaskMetrics extends TaskMetrics {
 
   polled(records: number, sinceMs: number): void {
     const nowMs = this.clock.monoMs()
-    this.#noteWritten(nowMs)
+    this.#flushWritten(nowMs)
     this.#polled.record(records, nowMs)
     this.#pollMs.record(nowMs - sinceMs, nowMs)
     this.#active += records
-    this.#underWay.record(this.#active, nowMs)
+    this.#inFlight.record(this.#active, nowMs)
     this.batch(records)
   }
 
@@ -153,7 +153,7 @@ export class SourceTaskMetrics extends TaskMetrics {
   }
 
   protected override own(nowMs: number): readonly Metric[] {
-    this.#noteWritten(nowMs)
+    this.#flushWritten(nowMs)
     return metricsOf('source-task-metrics', this.tags, {
       'source-record-poll-rate': this.#polled.perSecond(nowMs),
       'source-record-poll-total': this.#polled.total,
@@ -162,14 +162,14 @@ export class SourceTaskMetrics extends TaskMetrics {
       'poll-batch-max-time-ms': this.#pollMs.max(nowMs),
       'poll-batch-avg-time-ms': this.#pollMs.average(nowMs),
       'source-record-active-count': this.#active,
-      'source-record-active-count-max': this.#underWay.max(nowMs),
-      'source-record-active-count-avg': this.#underWay.average(nowMs),
+      'source-record-active-count-max': this.#inFlight.max(nowMs),
+      'source-record-active-count-avg': this.#inFlight.average(nowMs),
       'transaction-size-max': this.#transactions.max(nowMs),
       'transaction-size-avg': this.#transactions.average(nowMs),
     })
   }
 
-  #noteWritten(nowMs: number): void {
+  #flushWritten(nowMs: number): void {
     if (this.#justWritten > 0) this.#written.record(this.#justWritten, nowMs)
     this.#justWritten = 0
   }

@@ -16,7 +16,7 @@ export interface ConnectorOffsetsOptions {
   readonly own: OffsetStore | null
   /** The worker's global store. */
   readonly shared: OffsetStore
-  readonly voice: Voice
+  readonly log: Voice
 }
 
 /**
@@ -57,16 +57,16 @@ export class ConnectorOffsets implements OffsetStore {
 
   /** Tombstones go to the global store first, or reads would fall back to its old offsets. */
   async write(offsets: readonly SourceOffset[]): Promise<void> {
-    const { own, shared, voice } = this.#options
+    const { own, shared, log } = this.#options
     if (own === null) return await shared.write(offsets)
-    const forgotten = offsets.filter(({ offset }) => offset === null)
-    if (forgotten.length > 0) await shared.write(forgotten)
+    const tombstones = offsets.filter(({ offset }) => offset === null)
+    if (tombstones.length > 0) await shared.write(tombstones)
     await own.write(offsets)
-    const kept = offsets.filter(({ offset }) => offset !== null)
-    if (kept.length === 0) return
-    shared.write(kept).catch((error: unknown) => {
+    const updates = offsets.filter(({ offset }) => offset !== null)
+    if (updates.length === 0) return
+    shared.write(updates).catch((error: unknown) => {
       const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
-      voice.tell('warning', 'warn', text)
+      log.tell('warning', 'warn', text)
     })
   }
 

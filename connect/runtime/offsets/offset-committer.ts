@@ -9,7 +9,7 @@ import type { Voice } from '../../common/worker-event.ts'
 
 export interface OffsetCommitterOptions {
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   readonly store: OffsetStore
   readonly submitted: SubmittedOffsets
   readonly timeoutMs: number
@@ -20,7 +20,7 @@ export interface OffsetCommitterOptions {
 /** Commits a source task's offsets serially. Offsets from a failed commit go into the next one. */
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions
-  readonly #unstored = new Map<string, SourceOffset>()
+  readonly #unflushed = new Map<string, SourceOffset>()
   #last: Promise<void> = Promise.resolve()
 
   constructor(options: OffsetCommitterOptions) {
@@ -34,22 +34,22 @@ export class OffsetCommitter {
   }
 
   async #commit(): Promise<void> {
-    const { submitted, voice, afterCommit } = this.#options
+    const { submitted, log, afterCommit } = this.#options
     for (const offset of submitted.takeCommittable()) {
-      this.#unstored.set(sourceKey(offset.connector, offset.partition), offset)
+      this.#unflushed.set(sourceKey(offset.connector, offset.partition), offset)
     }
-    if (this.#unstored.size > 0 && !(await this.#store())) return
+    if (this.#unflushed.size > 0 && !(await this.#store())) return
     try {
       await afterCommit()
     } catch (error) {
-      voice.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
     }
   }
 
   async #store(): Promise<boolean> {
-    const { clock, store, voice, timeoutMs, metrics } = this.#options
+    const { clock, store, log, timeoutMs, metrics } = this.#options
     const sinceMs = clock.monoMs()
-    const entries = [...this.#unstored]
+    const entries = [...this.#unflushed]
     let problem: string | null = null
     const written = store.write(entries.map(([, offset]) => offset)).catch((error: unknown) => {
       problem = messageOf(error)
@@ -59,11 +59,11 @@ export class OffsetCommitter {
     }
     metrics.commit(problem === null, sinceMs)
     if (problem !== null) {
-      voice.tell('warning', 'error', `offsets could not be stored, tried again later: ${problem}`)
+      log.tell('warning', 'error', `offsets could not be stored, tried again later: ${problem}`)
       return false
     }
     for (const [key, offset] of entries) {
-      if (this.#unstored.get(key) === offset) this.#unstored.delete(key)
+      if (this.#unflushed.get(key) === offset) this.#unflushed.delete(key)
     }
     return true
   }

@@ -9,7 +9,7 @@ import type { Voice } from '../../common/worker-event.ts'
 import { ConnectorOffsets } from './connector-offsets.ts'
 import type { GroupOffsets, OffsetStore } from '../../store/offset-store.ts'
 
-export interface OffsetPlace {
+export interface OffsetStorage {
   readonly offsets: ConnectorOffsets
   /** The topic to which transactions write offsets, or null in standalone mode. */
   readonly topic: string | null
@@ -22,19 +22,19 @@ export interface OffsetPlace {
  * or, with exactly-once support, uses another cluster. `isWritten` is false if the store is only
  * read, or is written only through transactions.
  */
-export function offsetPlace(
-  parts: {
+export function selectOffsetStorage(
+  context: {
     readonly worker: WorkerConfig
     readonly group: GroupOffsets | null
     readonly shared: OffsetStore
   },
   config: ConnectorConfig,
-  voice: Voice,
+  log: Voice,
   isWritten: boolean,
-): OffsetPlace {
-  const { worker, group, shared } = parts
+): OffsetStorage {
+  const { worker, group, shared } = context
   if (group === null) {
-    const offsets = new ConnectorOffsets({ own: null, shared, voice })
+    const offsets = new ConnectorOffsets({ own: null, shared, log })
     return { offsets, topic: null, isOwn: false }
   }
   const topic = config.config.nullableString('offsets.storage.topic') ?? group.offsetsTopic
@@ -52,5 +52,5 @@ export function offsetPlace(
   const own = isOwn
     ? group.openOffsets({ topic, consumer, admin, producer: isWritten ? producer : null })
     : null
-  return { offsets: new ConnectorOffsets({ own, shared, voice }), topic, isOwn }
+  return { offsets: new ConnectorOffsets({ own, shared, log }), topic, isOwn }
 }

@@ -15,12 +15,12 @@ import type { ConnectorOffset, SourceOffset } from '../../store/offset-records.t
 import { voiceOf } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
 import { unstartedConnector } from '../plugin-isolation.ts'
-import { ANSWER_MS } from '../running-connector.ts'
-import { parseSinkOffsets, sinkOffset, type WantedOffset } from '../sink/sink-offset-form.ts'
+import { CONNECTOR_CALL_TIMEOUT_MS } from '../running-connector.ts'
+import { parseSinkOffsets, sinkOffset, type RequestedOffset } from '../sink/sink-offset-form.ts'
 import { transactionalIdOf } from '../source/source-factory.ts'
 import type { TaskFactoryOptions } from '../task-parts.ts'
-import { limited, settlesWithin } from '../waiting.ts'
-import { offsetPlace, type OffsetPlace } from './offset-place.ts'
+import { withTimeout, settlesWithin } from '../waiting.ts'
+import { selectOffsetStorage, type OffsetStorage } from './offset-place.ts'
 
 const CLOSE_MS = 5000
 
@@ -36,13 +36,13 @@ export class OffsetRequests {
   async read(config: ConnectorConfig): Promise<readonly ConnectorOffset[]> {
     const { name, plugin } = config
     if (plugin.kind === 'sink') {
-      const what = `Failed to retrieve consumer group offsets for sink connector ${name}`
-      return await this.#withAdmin(config, what, async (admin) => {
+      const description = `Failed to retrieve consumer group offsets for sink connector ${name}`
+      return await this.#withAdmin(config, description, async (admin) => {
         const offsets = await admin.groups.offsets(this.#groupOf(config))
         return [...offsets.values()].map(sinkOffset)
       })
     }
-    return await this.#withPlace(config, false, ({ offsets }) => {
+    return await this.#withStorage(config, false, ({ offsets }) => {
       const read = offsets.partitions(name).map((partition) => ({
         partition,
         offset: offsets.read(name, partition),
@@ -58,11 +58,11 @@ export class OffsetRequests {
   ): Promise<string> {
     const { plugin, name } = config
     const done = offsets === null ? 'reset' : 'altered'
-    const isKnown =
+    const isSupported =
       plugin.kind === 'sink'
         ? await this.#alterSink(config, plugin, offsets && parseSinkOffsets(offsets), name)
         : await this.#alterSource(config, plugin, offsets)
-    return isKnown
+    return isSupported
       ? `The offsets for this connector have been ${done} successfully`
       : `The Connect framework-managed offsets for this connector have been ${done} successfully. However, if this connector manages offsets externally, they will need to be manually ${done} in the system that the connector uses.`
   }
@@ -70,8 +70,8 @@ export class OffsetRequests {
   /** Fences the producers of tasks 0 to `taskCount - 1`. Rejects with `ConnectError`. */
   async fence(config: ConnectorConfig, taskCount: number): Promise<void> {
     const { group = null } = this.#options
-    const what = `Failed to fence producers of connector ${config.name}`
-    await this.#withAdmin(config, what, async (admin) => {
+    const description = `Failed to fence producers of connector ${config.name}`
+    await this.#withAdmin(config, description, async (admin) => {
       const ids = Array.from({ length: taskCount }, (_each, task) =>
         transactionalIdOf(group, config.name, task),
       )
@@ -81,8 +81,8 @@ export class OffsetRequests {
 
   /** Removes a terminated sink task's consumer from its group. Never rejects. */
   async removeMember(config: ConnectorConfig, member: string): Promise<void> {
-    const what = `Failed to remove the consumer of an ended task from the group of ${config.name}`
-    const remove = this.#withAdmin(config, what, (admin) =>
+    const description = `Failed to remove the consumer of an ended task from the group of ${config.name}`
+    const remove = this.#withAdmin(config, description, (admin) =>
       admin.groups.removeMember(this.#groupOf(config), member, 'its thread was ended'),
     )
     // If this fails, the group waits for the member's session timeout.
@@ -92,35 +92,35 @@ export class OffsetRequests {
   async #alterSource(
     config: ConnectorConfig,
     plugin: SourceConnectorPlugin,
-    given: readonly ConnectorOffset[] | null,
+    requested: readonly ConnectorOffset[] | null,
   ): Promise<boolean> {
     const { name: connector, properties } = config
     const isExactlyOnce = this.#options.group?.isExactlyOnce ?? false
-    return await this.#withPlace(config, !isExactlyOnce, async (place) => {
-      const all = place.offsets.partitions(connector)
-      const wanted = given ?? all.map((partition) => ({ partition, offset: null }))
+    return await this.#withStorage(config, !isExactlyOnce, async (storage) => {
+      const all = storage.offsets.partitions(connector)
+      const wanted = requested ?? all.map((partition) => ({ partition, offset: null }))
       for (const { partition, offset } of wanted) {
         checkFlat(partition)
         checkFlat(offset)
       }
-      const asked = unstartedConnector(this.#options, plugin, properties)
-      const altered = asked.alterOffsets?.(properties, wanted) ?? false
-      const isKnown = await this.#answered(altered, 'source', connector)
+      const instance = unstartedConnector(this.#options, plugin, properties)
+      const altered = instance.alterOffsets?.(properties, wanted) ?? false
+      const isSupported = await this.#awaitAlterOffsets(altered, 'source', connector)
       const offsets = wanted
         // Kafka Connect accepts a null partition, for which nothing is stored.
         .filter(({ partition }) => (partition as SourceMap | null) !== null)
         .map(({ partition, offset }) => ({ connector, partition, offset }))
-      if (offsets.length === 0) return isKnown
-      if (isExactlyOnce) await this.#commit(config, place, offsets)
-      else await place.offsets.write(offsets)
-      return isKnown
+      if (offsets.length === 0) return isSupported
+      if (isExactlyOnce) await this.#commit(config, storage, offsets)
+      else await storage.offsets.write(offsets)
+      return isSupported
     })
   }
 
   /** Uses task 0's transactional ID, so that a zombie of that task cannot overwrite the offsets. */
   async #commit(
     config: ConnectorConfig,
-    { topic, isOwn, offsets: store }: OffsetPlace,
+    { topic, isOwn, offsets: store }: OffsetStorage,
     offsets: readonly SourceOffset[],
   ): Promise<void> {
     const { worker, clients, group = null, offsets: shared } = this.#options
@@ -149,28 +149,41 @@ export class OffsetRequests {
   async #alterSink(
     config: ConnectorConfig,
     plugin: SinkConnectorPlugin,
-    given: readonly WantedOffset[] | null,
+    requested: readonly RequestedOffset[] | null,
     name: string,
   ): Promise<boolean> {
     const group = this.#groupOf(config)
-    const what = `Failed to modify offsets for sink connector ${name}`
-    if (given?.some(({ offset }) => offset !== null && offset < 0)) {
-      voiceOf(this.#options.tell, name).tell('warning', 'error', `${what}: Invalid negative offset`)
-      throw new ConnectError(what)
+    const description = `Failed to modify offsets for sink connector ${name}`
+    if (requested?.some(({ offset }) => offset !== null && offset < 0)) {
+      voiceOf(this.#options.emit, name).tell(
+        'warning',
+        'error',
+        `${description}: Invalid negative offset`,
+      )
+      throw new ConnectError(description)
     }
-    return await this.#withAdmin(config, what, async (admin) => {
-      const wanted = given ?? (await committedIn(admin, group, name))
-      const asked = unstartedConnector(this.#options, plugin, config.properties)
-      const altered = asked.alterOffsets?.(config.properties, wanted) ?? false
-      const isKnown = await this.#answered(altered, 'sink', name)
-      await (given === null ? reset(admin, group, name) : alter(admin, group, name, given))
-      return isKnown
+    return await this.#withAdmin(config, description, async (admin) => {
+      const wanted = requested ?? (await committedIn(admin, group, name))
+      const instance = unstartedConnector(this.#options, plugin, config.properties)
+      const altered = instance.alterOffsets?.(config.properties, wanted) ?? false
+      const isSupported = await this.#awaitAlterOffsets(altered, 'sink', name)
+      await (requested === null ? reset(admin, group, name) : alter(admin, group, name, requested))
+      return isSupported
     })
   }
 
-  #answered(answer: boolean | Promise<boolean>, kind: string, name: string): Promise<boolean> {
-    const what = `the 'alterOffsets' method for ${kind} connector ${name}`
-    return limited(this.#options.clock, ANSWER_MS, Promise.resolve(answer), what)
+  #awaitAlterOffsets(
+    result: boolean | Promise<boolean>,
+    kind: string,
+    name: string,
+  ): Promise<boolean> {
+    const description = `the 'alterOffsets' method for ${kind} connector ${name}`
+    return withTimeout(
+      this.#options.clock,
+      CONNECTOR_CALL_TIMEOUT_MS,
+      Promise.resolve(result),
+      description,
+    )
   }
 
   #groupOf(config: ConnectorConfig): string {
@@ -179,41 +192,46 @@ export class OffsetRequests {
 
   async #withAdmin<T>(
     config: ConnectorConfig,
-    what: string,
-    ask: (admin: ConnectAdmin) => Promise<T>,
+    description: string,
+    use: (admin: ConnectAdmin) => Promise<T>,
   ): Promise<T> {
     const { clients, worker, clock } = this.#options
     const clientId = `connector-worker-adminclient-${config.name}`
     const admin = clients.admin(adminSettings(worker, config, clientId))
     try {
-      return await limited(clock, ANSWER_MS, ask(admin), what)
+      return await withTimeout(clock, CONNECTOR_CALL_TIMEOUT_MS, use(admin), description)
     } catch (error) {
-      throw wrapped(error, what)
+      throw wrapped(error, description)
     } finally {
       await admin.close()
     }
   }
 
-  async #withPlace<T>(
+  async #withStorage<T>(
     config: ConnectorConfig,
     isWritten: boolean,
-    use: (place: OffsetPlace) => Promise<T>,
+    use: (storage: OffsetStorage) => Promise<T>,
   ): Promise<T> {
-    const { worker, group = null, offsets: shared, tell, clock } = this.#options
+    const { worker, group = null, offsets: shared, emit, clock } = this.#options
     const { name } = config
-    const place = offsetPlace({ worker, group, shared }, config, voiceOf(tell, name), isWritten)
-    const what = `the offsets of source connector ${name}`
+    const storage = selectOffsetStorage(
+      { worker, group, shared },
+      config,
+      voiceOf(emit, name),
+      isWritten,
+    )
+    const description = `the offsets of source connector ${name}`
     const run = async (): Promise<T> => {
-      await place.offsets.refresh()
-      return await use(place)
+      await storage.offsets.refresh()
+      return await use(storage)
     }
     try {
-      return await limited(clock, ANSWER_MS, run(), what)
+      return await withTimeout(clock, CONNECTOR_CALL_TIMEOUT_MS, run(), description)
     } catch (error) {
       const verb = isWritten ? 'modify' : 'retrieve'
       throw wrapped(error, `Failed to ${verb} offsets for source connector ${name}`)
     } finally {
-      await place.offsets.close()
+      await storage.offsets.close()
     }
   }
 }
@@ -222,7 +240,7 @@ async function committedIn(
   admin: ConnectAdmin,
   group: string,
   name: string,
-): Promise<readonly WantedOffset[]> {
+): Promise<readonly RequestedOffset[]> {
   try {
     const offsets = await admin.groups.offsets(group)
     return [...offsets.values()].map(({ topic, partition }) => ({ topic, partition, offset: null }))
@@ -236,15 +254,15 @@ async function alter(
   admin: ConnectAdmin,
   group: string,
   name: string,
-  wanted: readonly WantedOffset[],
+  wanted: readonly RequestedOffset[],
 ): Promise<void> {
-  const kept = wanted.flatMap(({ topic, partition, offset }) =>
+  const updates = wanted.flatMap(({ topic, partition, offset }) =>
     offset === null ? [] : [{ topic, partition, offset }],
   )
-  const forgotten = wanted.filter(({ offset }) => offset === null)
+  const deletions = wanted.filter(({ offset }) => offset === null)
   try {
-    if (kept.length > 0) await admin.groups.alterOffsets(group, kept)
-    if (forgotten.length > 0) await admin.groups.deleteOffsets(group, forgotten)
+    if (updates.length > 0) await admin.groups.alterOffsets(group, updates)
+    if (deletions.length > 0) await admin.groups.deleteOffsets(group, deletions)
   } catch (error) {
     const isBusy = hasErrorCode(error, 'UNKNOWN_MEMBER_ID', 'GROUP_SUBSCRIBED_TO_TOPIC')
     const text = `Failed to alter consumer group offsets for connector ${name}`

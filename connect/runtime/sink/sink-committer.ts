@@ -15,11 +15,11 @@ export interface SinkCommitterOptions {
   readonly consumer: Pick<ConnectConsumer, 'commitAsync' | 'commitSync' | 'seek'>
   readonly offsets: SinkOffsets
   /** A commit waits for pending error reports. */
-  readonly operator: Pick<ErrorOperator, 'settled'>
+  readonly operator: Pick<ErrorOperator, 'awaitReports'>
   readonly errant: Pick<ErrantRecords, 'failure'> | null
   readonly metrics: SinkTaskMetrics
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   /** `offset.flush.timeout.ms` */
   readonly timeoutMs: number
 }
@@ -41,10 +41,10 @@ export class SinkCommitter {
   }
 
   /** Abandons a commit that has exceeded `offset.flush.timeout.ms`, so that the next can start. */
-  giveUpLate(): void {
-    const { clock, timeoutMs, voice, metrics } = this.#options
+  abandonIfTimedOut(): void {
+    const { clock, timeoutMs, log, metrics } = this.#options
     if (this.#sinceMs === null || clock.monoMs() < this.#sinceMs + timeoutMs) return
-    voice.tell('warning', 'warn', `an offset commit took longer than ${timeoutMs} ms`)
+    log.tell('warning', 'warn', `an offset commit took longer than ${timeoutMs} ms`)
     metrics.commit(false, this.#sinceMs)
     this.#sequence += 1
     this.#sinceMs = null
@@ -55,19 +55,19 @@ export class SinkCommitter {
    * offsets. Rejects if an errant record could not be reported.
    */
   async commit(): Promise<void> {
-    const { task, offsets, voice, consumer, clock, metrics } = this.#options
-    const begunMs = clock.monoMs()
+    const { task, offsets, log, consumer, clock, metrics } = this.#options
+    const startMs = clock.monoMs()
     let wanted: readonly TopicOffset[]
-    if (!(await this.#isReported())) return metrics.commit(false, begunMs)
+    if (!(await this.#awaitReports())) return metrics.commit(false, startMs)
     try {
       wanted = await preCommit(task, offsets.currentOf(offsets.partitions))
     } catch (error) {
-      voice.tell(
+      log.tell(
         'warning',
         'error',
         `offsets not committed, records are read again: ${messageOf(error)}`,
       )
-      metrics.commit(false, begunMs)
+      metrics.commit(false, startMs)
       for (const each of offsets.rewind()) consumer.seek(each, each.offset)
       return
     }
@@ -81,22 +81,21 @@ export class SinkCommitter {
       const isLate = sequence !== this.#sequence
       if (error === null || isLate) metrics.committed(isLate)
       if (isLate) return
-      metrics.commit(error === null, begunMs)
+      metrics.commit(error === null, startMs)
       this.#sinceMs = null
       if (error === null) offsets.markCommitted(changed)
-      else
-        voice.tell('warning', 'warn', `offsets not committed, tried again later: ${error.message}`)
+      else log.tell('warning', 'warn', `offsets not committed, tried again later: ${error.message}`)
     })
   }
 
   /** Makes the final, synchronous commit for these partitions. Never rejects. */
-  async commitLast(partitions: readonly TopicPartition[]): Promise<void> {
-    const { task, offsets, voice, consumer, clock, timeoutMs } = this.#options
+  async commitFinal(partitions: readonly TopicPartition[]): Promise<void> {
+    const { task, offsets, log, consumer, clock, timeoutMs } = this.#options
     this.#sequence += 1
     this.#sinceMs = null
     let problem: string | null = null
     try {
-      if (!(await this.#isReported())) return
+      if (!(await this.#awaitReports())) return
       const changed = offsets.committable(await preCommit(task, offsets.currentOf(partitions)))
       if (changed.length === 0) return
       const committed = consumer.commitSync(changed).catch((error: unknown) => {
@@ -110,16 +109,16 @@ export class SinkCommitter {
       problem = messageOf(error)
     }
     if (problem !== null) {
-      voice.tell('warning', 'warn', `the last offsets were not committed: ${problem}`)
+      log.tell('warning', 'warn', `the last offsets were not committed: ${problem}`)
     }
   }
 
   /** Waits for pending error reports. Returns false on timeout, and rejects if a report failed. */
-  async #isReported(): Promise<boolean> {
-    const { operator, errant, clock, timeoutMs, voice } = this.#options
-    if (!(await settlesWithin(clock, timeoutMs, operator.settled()))) {
+  async #awaitReports(): Promise<boolean> {
+    const { operator, errant, clock, timeoutMs, log } = this.#options
+    if (!(await settlesWithin(clock, timeoutMs, operator.awaitReports()))) {
       const text = `offsets are not committed: records were not in the dead letter queue within ${timeoutMs} ms`
-      voice.tell('warning', 'warn', text)
+      log.tell('warning', 'warn', text)
       return false
     }
     if (errant?.failure) throw errant.failure

@@ -8,10 +8,10 @@ import { DeadLetterQueue } from '../errors/dead-letter-queue.ts'
 import { SinkTaskMetrics } from '../metrics/task-metrics.ts'
 import { RunningSinkTask } from './sink-task.ts'
 import {
-  operatorOf,
+  createErrorOperator,
   samplingOf,
-  warnOfNames,
-  type NewTask,
+  warnAboutUnknownSettings,
+  type TaskSpec,
   type TaskFactoryOptions,
 } from '../task-parts.ts'
 import type { CreatedTask, TaskOptions } from '../task-options.ts'
@@ -21,7 +21,7 @@ const DLQ_ADMIN_ID = 'connector-dlq-adminclient-'
 
 export function createSinkTask(
   shared: TaskFactoryOptions,
-  { config, id }: NewTask,
+  { config, id }: TaskSpec,
   plugin: SinkConnectorPlugin,
   options: Omit<TaskOptions, 'deadLetters'>,
 ): CreatedTask {
@@ -29,7 +29,7 @@ export function createSinkTask(
   const metrics = new SinkTaskMetrics({ id, clock, sampling: samplingOf(worker) })
   const deadLetters = deadLettersOf(shared, { config, id }, options, metrics)
   const consumer = clients.consumer(consumerSettings(worker, config, id.task))
-  warnOfNames(options.voice, 'consumer', consumer.unknownProperties)
+  warnAboutUnknownSettings(options.log, 'consumer', consumer.unknownProperties)
   const running = new RunningSinkTask({
     ...options,
     deadLetters,
@@ -37,7 +37,7 @@ export function createSinkTask(
     consumer,
     subscription: config.topicsPattern ?? config.topics,
     closeTimeoutMs: worker.config.long('task.shutdown.graceful.timeout.ms'),
-    operator: operatorOf(options, metrics, deadLetters === null ? [] : [deadLetters]),
+    operator: createErrorOperator(options, metrics, deadLetters === null ? [] : [deadLetters]),
     metrics,
   })
   return { running, metrics }
@@ -45,8 +45,8 @@ export function createSinkTask(
 
 function deadLettersOf(
   { worker, clients, traceOf }: TaskFactoryOptions,
-  { config, id }: Pick<NewTask, 'config' | 'id'>,
-  { voice }: Pick<TaskOptions, 'voice'>,
+  { config, id }: Pick<TaskSpec, 'config' | 'id'>,
+  { log }: Pick<TaskOptions, 'log'>,
   metrics: SinkTaskMetrics,
 ): DeadLetterQueue | null {
   const prefix = 'errors.deadletterqueue.'
@@ -62,7 +62,7 @@ function deadLettersOf(
     producer: clients.producer(deadLetterProducerSettings(worker, config, id.task)),
     admin: () => clients.admin(adminSettings(worker, config, DLQ_ADMIN_ID)),
     traceOf,
-    voice,
+    log,
     metrics,
   })
 }

@@ -9,7 +9,7 @@ const PARTITION = 'kafka_partition'
 const OFFSET = 'kafka_offset'
 
 /** An offset to set for a sink's consumer group. Null deletes the committed offset. */
-export interface WantedOffset extends TopicPartition {
+export interface RequestedOffset extends TopicPartition {
   readonly offset: number | null
 }
 
@@ -19,27 +19,27 @@ export function sinkOffset({ topic, partition, offset }: TopicOffset): Connector
 }
 
 /** Accepts numbers as strings too. Throws `RequestError` with Kafka's messages. */
-export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly WantedOffset[] {
-  return offsets.map(({ partition: given, offset }) => {
+export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly RequestedOffset[] {
+  return offsets.map(({ partition: input, offset }) => {
     // The REST layer does not validate the partition.
-    const partition = given as SourceMap | null | undefined
+    const partition = input as SourceMap | null | undefined
     if (partition === null || partition === undefined) {
-      throw bad('The partition for a sink connector offset cannot be null or missing')
+      throw badRequest('The partition for a sink connector offset cannot be null or missing')
     }
     if (!(TOPIC in partition) || !(PARTITION in partition)) {
-      throw bad(
+      throw badRequest(
         `The partition for a sink connector offset must contain the keys '${TOPIC}' and '${PARTITION}'`,
       )
     }
     if (partition[TOPIC] === null) {
-      throw bad('Kafka topic names must be valid strings and may not be null')
+      throw badRequest('Kafka topic names must be valid strings and may not be null')
     }
     if (partition[PARTITION] === null) {
-      throw bad('Kafka partitions must be valid numbers and may not be null')
+      throw badRequest('Kafka partitions must be valid numbers and may not be null')
     }
     const number = parseInteger(String(partition[PARTITION]), 32)
     if (typeof number !== 'number') {
-      throw bad(
+      throw badRequest(
         `Failed to parse the following Kafka partition value in the provided offsets: '${partition[PARTITION]}'. Partition values for sink connectors need to be integers.`,
       )
     }
@@ -50,20 +50,22 @@ export function parseSinkOffsets(offsets: readonly ConnectorOffset[]): readonly 
 
 function offsetOf(map: SourceMap): number {
   if (!(OFFSET in map)) {
-    throw bad(
+    throw badRequest(
       `The offset for a sink connector should either be null or contain the key '${OFFSET}'`,
     )
   }
   const offset = parseInteger(String(map[OFFSET]), 64)
   if (offset !== null && offset > Number.MAX_SAFE_INTEGER) {
-    throw bad(`Offset ${offset} exceeds the largest supported offset, ${Number.MAX_SAFE_INTEGER}`)
+    throw badRequest(
+      `Offset ${offset} exceeds the largest supported offset, ${Number.MAX_SAFE_INTEGER}`,
+    )
   }
   if (offset !== null) return Number(offset)
-  throw bad(
+  throw badRequest(
     `Failed to parse the following Kafka offset value in the provided offsets: '${map[OFFSET]}'. Offset values for sink connectors need to be integers.`,
   )
 }
 
-function bad(message: string): RequestError {
+function badRequest(message: string): RequestError {
   return new RequestError(400, message)
 }

@@ -18,7 +18,7 @@ export class SinkOffsets {
   }
 
   /** Sets a partition's position after an assignment or a seek. */
-  place(at: TopicOffset): void {
+  setPosition(at: TopicOffset): void {
     const key = topicPartitionKey(at.topic, at.partition)
     this.#current.set(key, at)
     this.#committed.set(key, at)
@@ -31,12 +31,12 @@ export class SinkOffsets {
   }
 
   /** `next` is the offset that follows a record in the batch. */
-  note(topic: string, partition: number, next: number): void {
+  markPending(topic: string, partition: number, next: number): void {
     this.#pending.set(topicPartitionKey(topic, partition), { topic, partition, offset: next })
   }
 
   /** Advances the current offsets after a successful `put`. */
-  settle(): void {
+  markDelivered(): void {
     for (const [key, offset] of this.#pending) {
       if (this.#current.has(key)) this.#current.set(key, offset)
     }

@@ -2,7 +2,7 @@ import type { ConsumerRecord } from '../../../src/client/index.ts'
 import type { SinkRecord } from '../../api/plugin-types.ts'
 import { copyFloatHint, inheritFloatHints } from '../../api/data/float-hints.ts'
 import { NULL_VALUE, type SchemaAndValue } from '../../api/data/value.ts'
-import type { Subject } from '../errors/error-operator.ts'
+import type { RecordDescriber } from '../errors/error-operator.ts'
 import type { Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
@@ -15,7 +15,7 @@ export interface SinkWork {
   /** Set after conversion, and reset to null if a transform drops the record. */
   record: SinkRecord | null
   /** Whether conversion succeeded. */
-  isRead: boolean
+  isConverted: boolean
 }
 
 const NO_HEADERS: SinkRecord['headers'] = []
@@ -27,7 +27,7 @@ export function sinkWork(raw: ConsumerRecord): SinkWork {
     value: NULL_VALUE,
     headers: NO_HEADERS,
     record: null,
-    isRead: false,
+    isConverted: false,
   }
 }
 
@@ -37,7 +37,7 @@ export function describeRaw(raw: ConsumerRecord): string {
   return `consumed record is {topic='${topic}', partition=${partition}, offset=${offset}, timestamp=${timestampMs}, timestampType=${timestampType}}`
 }
 
-export const sinkSubject: Subject<SinkWork> = {
+export const sinkDescriber: RecordDescriber<SinkWork> = {
   describe: ({ raw }) => describeRaw(raw),
   raw: ({ raw }) => raw,
 }
@@ -86,7 +86,7 @@ export function sinkStages(
           }))
         }
         work.record = assemble(work)
-        work.isRead = true
+        work.isConverted = true
         return true
       },
     },

@@ -9,7 +9,7 @@ import type { ConnectConsumer } from '../kafka-clients.ts'
 import type { SinkTaskMetrics } from '../metrics/task-metrics.ts'
 import { SinkCommitter } from './sink-committer.ts'
 import { SinkOffsets } from './sink-offsets.ts'
-import { sinkStages, sinkSubject, sinkWork } from './sink-pipeline.ts'
+import { sinkStages, sinkDescriber, sinkWork } from './sink-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
 import { sleep } from '../waiting.ts'
 
@@ -53,7 +53,7 @@ export class RunningSinkTask implements RunningTask {
 
   constructor(options: SinkTaskOptions) {
     this.#options = options
-    const { errors, clock, voice, task, consumer, operator, metrics, life } = options
+    const { errors, clock, log, task, consumer, operator, metrics, lifecycle } = options
     const isReporting = options.deadLetters !== null || errors.isLogged
     this.#errant = isReporting ? new ErrantRecords(operator, options) : null
     this.#stages = sinkStages(options)
@@ -62,15 +62,15 @@ export class RunningSinkTask implements RunningTask {
       task,
       consumer,
       clock,
-      voice,
+      log,
       metrics,
       offsets: this.#offsets,
       operator,
       errant: this.#errant,
       timeoutMs: options.commitTimeoutMs,
     })
-    life.onChange(() => consumer.wakeup())
-    life.cancelSignal.addEventListener('abort', () => {
+    lifecycle.onChange(() => consumer.wakeup())
+    lifecycle.cancelSignal.addEventListener('abort', () => {
       // Leave the group, so that the partitions move to the remaining tasks.
       void consumer.close({ timeoutMs: 0 })
       void options.deadLetters?.close(true)
@@ -78,24 +78,25 @@ export class RunningSinkTask implements RunningTask {
   }
 
   async run(): Promise<void> {
-    const { life, onState } = this.#options
+    const { lifecycle, onState } = this.#options
     try {
-      if (life.isPaused) onState('PAUSED')
-      if (await life.whenWanted()) await this.#start()
-      while (!life.isStopping) await this.#iterate()
+      if (lifecycle.isPaused) onState('PAUSED')
+      if (await lifecycle.awaitUnpause()) await this.#start()
+      while (!lifecycle.isStopping) await this.#iterate()
     } finally {
-      await this.#end()
+      await this.#shutDown()
     }
   }
 
   async #start(): Promise<void> {
-    const { task, consumer, properties, subscription, onState, deadLetters, life } = this.#options
+    const { task, consumer, properties, subscription, onState, deadLetters, lifecycle } =
+      this.#options
     await deadLetters?.open()
-    if (life.isStopping) return
+    if (lifecycle.isStopping) return
     consumer.subscribe(subscription, {
       onAssigned: (partitions) => this.#onAssigned(partitions),
-      onRevoked: (partitions) => this.#giveUp(partitions, true),
-      onLost: (partitions) => this.#giveUp(partitions, false),
+      onRevoked: (partitions) => this.#closePartitions(partitions, true),
+      onLost: (partitions) => this.#closePartitions(partitions, false),
     })
     this.#isStarted = true
     await task.start(properties, this.#context())
@@ -103,10 +104,10 @@ export class RunningSinkTask implements RunningTask {
   }
 
   async #iterate(): Promise<void> {
-    const { clock, commitIntervalMs, life } = this.#options
-    if (life.isPaused !== this.#isPaused) this.#turn()
+    const { clock, commitIntervalMs, lifecycle } = this.#options
+    if (lifecycle.isPaused !== this.#isPaused) this.#togglePause()
     const nowMs = clock.monoMs()
-    this.#committer.giveUpLate()
+    this.#committer.abandonIfTimedOut()
     const isDue = this.#isCommitRequested || nowMs >= this.#nextCommitMs
     if (isDue && !this.#committer.isRunning) {
       this.#nextCommitMs = nowMs + commitIntervalMs
@@ -119,7 +120,7 @@ export class RunningSinkTask implements RunningTask {
   }
 
   /** As in Java, a paused task stays in its group and receives empty `put` calls. */
-  #turn(): void {
+  #togglePause(): void {
     const { consumer, onState } = this.#options
     this.#isPaused = !this.#isPaused
     if (this.#isPaused) {
@@ -130,7 +131,7 @@ export class RunningSinkTask implements RunningTask {
   }
 
   async #poll(): Promise<readonly ConsumerRecord[]> {
-    const { clock, consumer, life } = this.#options
+    const { clock, consumer, lifecycle } = this.#options
     this.#rewind()
     const leastMs = this.#committer.isRunning ? COMMIT_WAIT_MS : 0
     const untilCommitMs = Math.max(leastMs, this.#nextCommitMs - clock.monoMs())
@@ -140,7 +141,7 @@ export class RunningSinkTask implements RunningTask {
       return await consumer.poll(waitMs)
     } catch (error) {
       if (!(error instanceof Error) || !isRetriableError(error)) throw error
-      await sleep(clock, POLL_BACKOFF_MS, life.signal)
+      await sleep(clock, POLL_BACKOFF_MS, lifecycle.signal)
       return []
     }
   }
@@ -152,17 +153,17 @@ export class RunningSinkTask implements RunningTask {
     let lastTopic: string | null = null
     for (const raw of records) {
       const work = sinkWork(raw)
-      const outcome = operator.run(this.#stages, work, sinkSubject)
+      const outcome = operator.run(this.#stages, work, sinkDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
-      if (work.isRead && raw.topic !== lastTopic) {
+      if (work.isConverted && raw.topic !== lastTopic) {
         lastTopic = raw.topic
         topics.add(lastTopic)
       }
       if (isKept && work.record !== null) {
         batch.push(work.record)
-        this.#errant?.note(work.record, raw)
+        this.#errant?.track(work.record, raw)
       }
-      this.#offsets.note(raw.topic, raw.partition, raw.offset + 1)
+      this.#offsets.markPending(raw.topic, raw.partition, raw.offset + 1)
     }
     for (const topic of topics) onTopicUsed(topic)
     if (records.length > 0) metrics.consumed(records.length, batch.length)
@@ -170,13 +171,13 @@ export class RunningSinkTask implements RunningTask {
   }
 
   async #put(): Promise<void> {
-    const { task, consumer, voice, clock, metrics } = this.#options
+    const { task, consumer, log, clock, metrics } = this.#options
     const sinceMs = clock.monoMs()
     try {
       await task.put([...this.#batch])
     } catch (error) {
       if (!(error instanceof RetriableConnectError)) throw error
-      voice.tell('warning', 'warn', `put failed, the records come again: ${error.message}`)
+      log.tell('warning', 'warn', `put failed, the records come again: ${error.message}`)
       this.#isRedelivering = true
       consumer.pause(this.#offsets.partitions)
       return
@@ -184,7 +185,7 @@ export class RunningSinkTask implements RunningTask {
     if (this.#errant?.failure) throw this.#errant.failure
     if (this.#batch.length > 0) metrics.put(sinceMs)
     this.#batch = []
-    this.#offsets.settle()
+    this.#offsets.markDelivered()
     if (this.#isRedelivering) this.#resumeAll()
   }
 
@@ -200,7 +201,7 @@ export class RunningSinkTask implements RunningTask {
     const { consumer, task, metrics } = this.#options
     for (const { topic, partition } of partitions) {
       const offset = await consumer.position({ topic, partition })
-      this.#offsets.place({ topic, partition, offset })
+      this.#offsets.setPosition({ topic, partition, offset })
     }
     if (this.#isRedelivering) {
       if (this.#batch.length === 0) this.#resumeAll()
@@ -213,18 +214,18 @@ export class RunningSinkTask implements RunningTask {
   }
 
   /** Closes partitions that are being revoked or have been lost. */
-  async #giveUp(partitions: readonly TopicPartition[], commits: boolean): Promise<void> {
-    const { task, voice, life, metrics } = this.#options
-    const mine = partitions.filter((each) => this.#offsets.has(each))
+  async #closePartitions(partitions: readonly TopicPartition[], commits: boolean): Promise<void> {
+    const { task, log, lifecycle, metrics } = this.#options
+    const owned = partitions.filter((each) => this.#offsets.has(each))
     // A cancelled task is still stuck in one of its methods.
-    if (mine.length === 0 || life.isCancelled) return
-    if (commits) await this.#committer.commitLast(mine)
+    if (owned.length === 0 || lifecycle.isCancelled) return
+    if (commits) await this.#committer.commitFinal(owned)
     try {
-      await task.close?.(mine)
+      await task.close?.(owned)
     } catch (error) {
-      voice.tell('warning', 'warn', `closing partitions failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `closing partitions failed: ${messageOf(error)}`)
     }
-    for (const each of mine) {
+    for (const each of owned) {
       this.#offsets.drop(each)
       this.#pausedByTask.delete(topicPartitionKey(each.topic, each.partition))
     }
@@ -234,18 +235,19 @@ export class RunningSinkTask implements RunningTask {
     )
   }
 
-  async #end(): Promise<void> {
-    const { task, consumer, voice, transforms, closeTimeoutMs, life, deadLetters } = this.#options
-    life.stop()
-    await this.#giveUp(this.#offsets.partitions, true)
+  async #shutDown(): Promise<void> {
+    const { task, consumer, log, transforms, closeTimeoutMs, lifecycle, deadLetters } =
+      this.#options
+    lifecycle.stop()
+    await this.#closePartitions(this.#offsets.partitions, true)
     try {
       if (this.#isStarted) await task.stop()
     } catch (error) {
-      voice.tell('warning', 'warn', `stopping the task failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `stopping the task failed: ${messageOf(error)}`)
     }
     for (const { it } of transforms) it.close?.()
     await consumer.close({ timeoutMs: closeTimeoutMs })
-    await deadLetters?.close(life.isCancelled)
+    await deadLetters?.close(lifecycle.isCancelled)
   }
 
   #rewind(): void {
@@ -253,13 +255,13 @@ export class RunningSinkTask implements RunningTask {
     this.#rewinds = []
     for (const each of rewinds) {
       this.#options.consumer.seek(each, each.offset)
-      this.#offsets.place(each)
+      this.#offsets.setPosition(each)
     }
   }
 
   #context(): SinkTaskContext {
-    const { id, clock, voice, consumer, life } = this.#options
-    const { signal } = life
+    const { id, clock, log, consumer, lifecycle } = this.#options
+    const { signal } = lifecycle
     const keys = (partitions: readonly TopicPartition[]): readonly string[] =>
       partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition))
     return {
@@ -268,7 +270,7 @@ export class RunningSinkTask implements RunningTask {
       signal,
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
-      warn: (message) => voice.tell('warning', 'warn', message),
+      warn: (message) => log.tell('warning', 'warn', message),
       assignment: () => this.#offsets.partitions,
       rewind: (offsets) => {
         this.#rewinds = [...this.#rewinds, ...offsets]

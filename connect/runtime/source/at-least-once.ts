@@ -9,7 +9,7 @@ import { OffsetCommitter } from '../offsets/offset-committer.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
-import { sourceSubject, type SourceWork } from './source-pipeline.ts'
+import { sourceDescriber, type SourceWork } from './source-pipeline.ts'
 import { SubmittedOffsets } from './submitted-offsets.ts'
 import { settlesWithin } from '../waiting.ts'
 
@@ -22,7 +22,7 @@ export interface AtLeastOnceOptions {
   readonly operator: ErrorOperator
   readonly metrics: SourceTaskMetrics
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   /** `offset.flush.interval.ms` */
   readonly commitIntervalMs: number
   /** `offset.flush.timeout.ms` */
@@ -37,16 +37,16 @@ export class AtLeastOnce implements SourceDelivery {
   readonly #committer: OffsetCommitter
   #failure: Error | null = null
   #isStarted = false
-  #isOver = false
+  #isClosed = false
   #timer: Timer | null = null
 
   constructor(options: AtLeastOnceOptions) {
-    const { connector, clock, voice, offsets, task, commitTimeoutMs, metrics } = options
+    const { connector, clock, log, offsets, task, commitTimeoutMs, metrics } = options
     this.#options = options
     this.#submitted = new SubmittedOffsets(connector)
     this.#committer = new OffsetCommitter({
       clock,
-      voice,
+      log,
       metrics,
       store: offsets,
       submitted: this.#submitted,
@@ -75,13 +75,13 @@ export class AtLeastOnce implements SourceDelivery {
     this.#options.output.produce(work, (error, stored) => {
       if (error !== null && !this.#tolerates(work, error)) return
       submitted.isAcked = true
-      this.#tellTask(original, stored)
+      this.#commitRecord(original, stored)
     })
     return null
   }
 
   drop(original: SourceRecord): null {
-    this.#tellTask(original, null)
+    this.#commitRecord(original, null)
     return null
   }
 
@@ -98,12 +98,12 @@ export class AtLeastOnce implements SourceDelivery {
     const { clock, commitTimeoutMs, output } = this.#options
     if (this.#timer !== null) clock.cancel(this.#timer)
     await settlesWithin(clock, commitTimeoutMs, output.whenEmpty())
-    if (this.#isStarted && !this.#isOver) await this.#committer.commit()
-    this.#isOver = true
+    if (this.#isStarted && !this.#isClosed) await this.#committer.commit()
+    this.#isClosed = true
   }
 
   cancel(): void {
-    this.#isOver = true
+    this.#isClosed = true
     if (this.#timer !== null) this.#options.clock.cancel(this.#timer)
   }
 
@@ -113,9 +113,9 @@ export class AtLeastOnce implements SourceDelivery {
 
   /** Returns false if the error is not tolerated, which fails the task unless it has ended. */
   #tolerates(work: SourceWork, error: Error): boolean {
-    if (this.#isOver) return false
+    if (this.#isClosed) return false
     const { operator, className, output } = this.#options
-    const describe = (): string => sourceSubject.describe(work)
+    const describe = (): string => sourceDescriber.describe(work)
     void operator.report({ stage: 'KAFKA_PRODUCE', className, error, raw: null, describe })
     if (operator.toleratesAll) return true
     const text = `a record could not be sent to topic "${work.record.topic}": ${error.message}`
@@ -124,13 +124,13 @@ export class AtLeastOnce implements SourceDelivery {
     return false
   }
 
-  #tellTask(record: SourceRecord, stored: StoredAt | null): void {
-    const { task, voice, metrics } = this.#options
+  #commitRecord(record: SourceRecord, stored: StoredAt | null): void {
+    const { task, log, metrics } = this.#options
     metrics.ended(stored !== null)
     try {
       task.commitRecord?.(record, stored)
     } catch (error) {
-      voice.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
     }
   }
 

@@ -17,8 +17,8 @@ import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
 import type { SourceWork } from './source-pipeline.ts'
-import type { TaskLife } from '../task-life.ts'
-import type { TransactionBoundary, Verdict } from './transaction-boundary.ts'
+import type { TaskLifecycle } from '../task-life.ts'
+import type { TransactionBoundary, TransactionAction } from './transaction-boundary.ts'
 import { aborted, settlesWithin } from '../waiting.ts'
 
 /** The herder's checks before and after a task initializes its transactional producer (KIP-618). */
@@ -42,10 +42,10 @@ export interface ExactlyOnceOptions {
   readonly boundary: TransactionBoundary
   readonly transactions: TransactionContext | null
   readonly checks: ExactlyOnceChecks | null
-  readonly life: TaskLife
+  readonly lifecycle: TaskLifecycle
   readonly metrics: SourceTaskMetrics
   readonly clock: Clock
-  readonly voice: Voice
+  readonly log: Voice
   /** How long shutdown waits for an open transaction to abort. */
   readonly abortTimeoutMs: number
 }
@@ -75,12 +75,12 @@ export class ExactlyOnce implements SourceDelivery {
   }
 
   async prepare(): Promise<void> {
-    const { checks, producer, life } = this.#options
+    const { checks, producer, lifecycle } = this.#options
     // Both checks need a herder, which may be in a rebalance that waits for this task to stop.
-    const stopped = aborted(life.signal)
+    const stopped = aborted(lifecycle.signal)
     await Promise.race([checks?.beforeProducer(), stopped])
     // A stopped task must not initialize its producer, which could fence its successor.
-    if (life.isStopping) return
+    if (lifecycle.isStopping) return
     await producer.initTransactions()
     await Promise.race([checks?.afterProducer(), stopped])
   }
@@ -106,27 +106,27 @@ export class ExactlyOnce implements SourceDelivery {
     const { sourcePartition: partition, sourceOffset: offset } = original
     const { connector } = id
     this.#offsets.set(sourceKey(connector, partition), { connector, partition, offset })
-    return this.#obey(boundary.afterRecord(original))
+    return this.#apply(boundary.afterRecord(original))
   }
 
   drop(original: SourceRecord): Promise<void> | null {
     this.#ended.push([original, null])
-    return this.#obey(this.#options.boundary.afterRecord(original))
+    return this.#apply(this.#options.boundary.afterRecord(original))
   }
 
   endBatch(): Promise<void> | null {
-    return this.#obey(this.#options.boundary.afterBatch())
+    return this.#apply(this.#options.boundary.afterBatch())
   }
 
   async pause(): Promise<void> {
-    await this.#obey(this.#options.boundary.atEnd())
+    await this.#apply(this.#options.boundary.atEnd())
   }
 
   async end(hasFailed: boolean): Promise<void> {
-    const { boundary, clock, abortTimeoutMs, life } = this.#options
-    if (life.isCancelled) return
+    const { boundary, clock, abortTimeoutMs, lifecycle } = this.#options
+    if (lifecycle.isCancelled) return
     try {
-      if (!hasFailed) await this.#obey(boundary.atEnd())
+      if (!hasFailed) await this.#apply(boundary.atEnd())
     } finally {
       // An open transaction blocks read_committed consumers.
       if (this.#isOpen) await settlesWithin(clock, abortTimeoutMs, this.#abortOpen())
@@ -148,20 +148,20 @@ export class ExactlyOnce implements SourceDelivery {
   }
 
   #fail(error: Error): void {
-    this.#failure ??= this.#explained(error)
+    this.#failure ??= this.#wrapError(error)
     this.#options.output.wake()
   }
 
-  #obey(verdict: Verdict): Promise<void> | null {
-    if (verdict === null) return null
-    if (verdict === 'abort') return this.#abort()
+  #apply(action: TransactionAction): Promise<void> | null {
+    if (action === null) return null
+    if (action === 'abort') return this.#abort()
     return this.#isOpen || this.#offsets.size > 0 ? this.#commit() : null
   }
 
   /** Aborted records are not polled again: their offsets are committed in a new transaction. */
   async #abort(): Promise<void> {
-    const { voice } = this.#options
-    voice.tell('transaction.aborted', 'info', 'a transaction was aborted, as the connector wanted')
+    const { log } = this.#options
+    log.tell('transaction.aborted', 'info', 'a transaction was aborted, as the connector wanted')
     if (this.#isOpen) await this.#abortOpen()
     if (this.#offsets.size > 0) await this.#commit()
   }
@@ -191,7 +191,7 @@ export class ExactlyOnce implements SourceDelivery {
       await producer.commitTransaction()
     } catch (error) {
       metrics.commit(false, sinceMs)
-      throw this.#explained(error)
+      throw this.#wrapError(error)
     }
     this.#isOpen = false
     metrics.commit(true, sinceMs)
@@ -202,35 +202,35 @@ export class ExactlyOnce implements SourceDelivery {
       this.#committed.set(sourceKey(connector, partition), offset)
     }
     this.#writeCopy(offsets)
-    await this.#tellTask()
+    await this.#notifyTask()
   }
 
   #writeCopy(offsets: readonly SourceOffset[]): void {
-    const { copy, voice } = this.#options
+    const { copy, log } = this.#options
     copy?.write(offsets).catch((error: unknown) => {
       const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
-      voice.tell('warning', 'warn', text)
+      log.tell('warning', 'warn', text)
     })
   }
 
-  async #tellTask(): Promise<void> {
-    const { task, voice, metrics } = this.#options
+  async #notifyTask(): Promise<void> {
+    const { task, log, metrics } = this.#options
     for (const [record, stored] of this.#ended.splice(0)) {
       metrics.ended(stored !== null)
       try {
         task.commitRecord?.(record, stored)
       } catch (error) {
-        voice.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+        log.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
       }
     }
     try {
       await task.commit?.()
     } catch (error) {
-      voice.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
     }
   }
 
-  #explained(error: unknown): Error {
+  #wrapError(error: unknown): Error {
     if (error instanceof ConnectError) return error
     const name = taskName(this.#options.id)
     const isExpired = hasErrorCode(error, 'INVALID_PRODUCER_EPOCH')

@@ -12,10 +12,10 @@ import type { SourceDelivery } from './source-delivery.ts'
 import { SourceOutput } from './source-output.ts'
 import { RunningSourceTask } from './source-task.ts'
 import {
-  operatorOf,
+  createErrorOperator,
   samplingOf,
-  warnOfNames,
-  type NewTask,
+  warnAboutUnknownSettings,
+  type TaskSpec,
   type TaskFactoryOptions,
 } from '../task-parts.ts'
 import type { CreatedTask, TaskOptions } from '../task-options.ts'
@@ -26,31 +26,31 @@ import {
   pollBoundary,
   type TransactionBoundary,
 } from './transaction-boundary.ts'
-import { offsetPlace, type OffsetPlace } from '../offsets/offset-place.ts'
+import { selectOffsetStorage, type OffsetStorage } from '../offsets/offset-place.ts'
 import type { GroupOffsets } from '../../store/offset-store.ts'
 
 const DEFAULT_BUFFER_BYTES = 33_554_432
 
-interface Pieces {
+interface DeliveryContext {
   readonly shared: TaskFactoryOptions
-  readonly made: NewTask
+  readonly spec: TaskSpec
   readonly options: Omit<TaskOptions, 'deadLetters'>
   readonly task: SourceTask
   readonly producer: ConnectProducer
   readonly output: SourceOutput
-  readonly place: OffsetPlace
+  readonly storage: OffsetStorage
   readonly operator: ErrorOperator
   readonly metrics: SourceTaskMetrics
 }
 
 export function createSourceTask(
   shared: TaskFactoryOptions,
-  made: NewTask,
+  spec: TaskSpec,
   plugin: SourceConnectorPlugin,
   options: Omit<TaskOptions, 'deadLetters'>,
 ): CreatedTask {
   const { worker, clients, clock, group = null, offsets } = shared
-  const { config, id, life } = made
+  const { config, id, lifecycle } = spec
   const isExactlyOnce = group?.isExactlyOnce ?? false
   if (config.config.string('exactly.once.support').toLowerCase() === 'required' && !isExactlyOnce) {
     throw new ConfigError('This worker does not have exactly-once source support enabled.')
@@ -58,32 +58,47 @@ export function createSourceTask(
   const transactionalId = isExactlyOnce ? transactionalIdOf(group, config.name, id.task) : null
   const settings = sourceProducerSettings(worker, config, id.task, transactionalId)
   const producer = clients.producer(settings, (message) =>
-    options.voice.tell('warning', 'warn', message),
+    options.log.tell('warning', 'warn', message),
   )
-  warnOfNames(options.voice, 'producer', producer.unknownProperties)
+  warnAboutUnknownSettings(options.log, 'producer', producer.unknownProperties)
   const metrics = new SourceTaskMetrics({ id, clock, sampling: samplingOf(worker) })
   const output = new SourceOutput({
     producer,
     windowBytes: Number(settings['buffer.memory'] ?? DEFAULT_BUFFER_BYTES) / 2,
     // A transactional batch is sent completely, even if the task is stopping.
-    signal: isExactlyOnce ? life.cancelSignal : life.signal,
+    signal: isExactlyOnce ? lifecycle.cancelSignal : lifecycle.signal,
     onTopicUsed: options.onTopicUsed,
   })
-  const operator = operatorOf(options, metrics, [])
+  const operator = createErrorOperator(options, metrics, [])
   const task = plugin.createTask()
-  const { voice } = options
-  const place = offsetPlace({ worker, group, shared: offsets }, config, voice, !isExactlyOnce)
-  const pieces = { shared, made, options, task, producer, output, place, operator, metrics }
+  const { log } = options
+  const storage = selectOffsetStorage(
+    { worker, group, shared: offsets },
+    config,
+    log,
+    !isExactlyOnce,
+  )
+  const context = {
+    shared,
+    spec,
+    options,
+    task,
+    producer,
+    output,
+    storage,
+    operator,
+    metrics,
+  }
   const running = new RunningSourceTask({
     ...options,
     deadLetters: null,
     task,
-    offsets: place.offsets,
+    offsets: storage.offsets,
     output,
-    delivery: isExactlyOnce ? exactlyOnce(pieces) : atLeastOnce(pieces),
+    delivery: isExactlyOnce ? exactlyOnce(context) : atLeastOnce(context),
     operator,
     metrics,
-    topics: topicCreator(shared, made, options),
+    topics: topicCreator(shared, spec, options),
   })
   return { running, metrics }
 }
@@ -97,43 +112,43 @@ export function transactionalIdOf(
   return `${present(group, 'the worker group').id}-${connector}-${task}`
 }
 
-function atLeastOnce(pieces: Pieces): SourceDelivery {
-  const { options, made, task, output, place, operator, metrics } = pieces
-  const { className, clock, voice, commitIntervalMs, commitTimeoutMs } = options
+function atLeastOnce(context: DeliveryContext): SourceDelivery {
+  const { options, spec, task, output, storage, operator, metrics } = context
+  const { className, clock, log, commitIntervalMs, commitTimeoutMs } = options
   return new AtLeastOnce({
-    connector: made.id.connector,
+    connector: spec.id.connector,
     className,
     task,
     output,
-    offsets: place.offsets,
+    offsets: storage.offsets,
     operator,
     metrics,
     clock,
-    voice,
+    log,
     commitIntervalMs,
     commitTimeoutMs,
   })
 }
 
-function exactlyOnce(pieces: Pieces): SourceDelivery {
-  const { shared, options, made, task, producer, output, place, metrics } = pieces
-  const { clock, voice, commitIntervalMs, commitTimeoutMs, life } = options
-  const boundary = boundaryOf(made.config, options, commitIntervalMs)
+function exactlyOnce(context: DeliveryContext): SourceDelivery {
+  const { shared, options, spec, task, producer, output, storage, metrics } = context
+  const { clock, log, commitIntervalMs, commitTimeoutMs, lifecycle } = options
+  const boundary = boundaryOf(spec.config, options, commitIntervalMs)
   return new ExactlyOnce({
-    id: made.id,
+    id: spec.id,
     task,
     producer,
     output,
-    offsetsTopic: present(place.topic, 'the offsets topic'),
-    records: (offsets) => place.offsets.records(offsets),
-    copy: place.isOwn ? shared.offsets : null,
+    offsetsTopic: present(storage.topic, 'the offsets topic'),
+    records: (offsets) => storage.offsets.records(offsets),
+    copy: storage.isOwn ? shared.offsets : null,
     boundary,
     transactions: boundary instanceof ConnectorBoundary ? boundary : null,
-    checks: made.checks,
-    life,
+    checks: spec.checks,
+    lifecycle,
     metrics,
     clock,
-    voice,
+    log,
     abortTimeoutMs: commitTimeoutMs,
   })
 }
@@ -152,13 +167,13 @@ function boundaryOf(
 
 function topicCreator(
   { worker, clients }: TaskFactoryOptions,
-  { config, id, life }: NewTask,
-  { clock, voice }: Pick<TaskOptions, 'clock' | 'voice'>,
+  { config, id, lifecycle }: TaskSpec,
+  { clock, log }: Pick<TaskOptions, 'clock' | 'log'>,
 ): TopicCreator | null {
   if (!worker.config.boolean('topic.creation.enable')) return null
   const groups = creationGroups(config.properties)
   if (groups === null) return null
   const clientId = `connector-adminclient-${config.name}-${id.task}`
   const admin = clients.admin(adminSettings(worker, config, clientId))
-  return new TopicCreator({ groups, admin, clock, voice, life })
+  return new TopicCreator({ groups, admin, clock, log, lifecycle })
 }

@@ -6,7 +6,7 @@ import type { SourceWork } from './source-pipeline.ts'
 /** An estimate of a record's size beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 100
 
-export type Sent = (error: Error | null, stored: RecordMetadata | null) => void
+export type SendCallback = (error: Error | null, stored: RecordMetadata | null) => void
 
 export interface SourceOutputOptions {
   readonly producer: ConnectProducer
@@ -51,29 +51,29 @@ export class SourceOutput {
     this.#lastTopic = null
   }
 
-  produce({ record, headers, key, value }: SourceWork, done: Sent): void {
+  produce({ record, headers, key, value }: SourceWork, done: SendCallback): void {
     const { topic, kafkaPartition: partition, timestampMs } = record
     const timestamp = timestampMs === null ? {} : { timestampMs }
     this.#send({ topic, partition, key, value, headers, ...timestamp }, topic, done)
   }
 
   /** Sends a framework record, such as an offset, without tracking its topic. */
-  send(record: ProducerRecord, done: Sent): void {
+  send(record: ProducerRecord, done: SendCallback): void {
     this.#send(record, null, done)
   }
 
-  #send(record: ProducerRecord, topic: string | null, done: Sent): void {
+  #send(record: ProducerRecord, topic: string | null, done: SendCallback): void {
     const sizeBytes =
       (record.key?.length ?? 0) + (record.value?.length ?? 0) + RECORD_OVERHEAD_BYTES
     this.#window.add(sizeBytes)
     this.#options.producer.produce(record, (error, stored) => {
       this.#window.remove(sizeBytes)
-      if (error === null && topic !== null && topic !== this.#lastTopic) this.#tellTopic(topic)
+      if (error === null && topic !== null && topic !== this.#lastTopic) this.#trackTopic(topic)
       done(error, stored)
     })
   }
 
-  #tellTopic(topic: string): void {
+  #trackTopic(topic: string): void {
     this.#lastTopic = topic
     if (this.#topics.has(topic)) return
     this.#topics.add(topic)

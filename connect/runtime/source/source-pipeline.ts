@@ -2,7 +2,7 @@ import type { ProducerHeader } from '../../../src/client/index.ts'
 import type { SourceRecord } from '../../api/plugin-types.ts'
 import { jsonText } from '../../converters/json-text.ts'
 import { inheritFloatHints } from '../../api/data/float-hints.ts'
-import type { Subject } from '../errors/error-operator.ts'
+import type { RecordDescriber } from '../errors/error-operator.ts'
 import type { Stage } from '../stages.ts'
 import type { TaskOptions } from '../task-options.ts'
 
@@ -21,7 +21,7 @@ export function sourceWork(record: SourceRecord): SourceWork {
   return { record, headers: NO_HEADERS, key: null, value: null }
 }
 
-export const sourceSubject: Subject<SourceWork> = {
+export const sourceDescriber: RecordDescriber<SourceWork> = {
   describe: ({ record }) =>
     `source record is {sourcePartition=${jsonText(record.sourcePartition)}, sourceOffset=${jsonText(record.sourceOffset)}, topic='${record.topic}'}`,
   raw: () => null,

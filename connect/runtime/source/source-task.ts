@@ -7,10 +7,10 @@ import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
-import { sourceStages, sourceSubject, sourceWork } from './source-pipeline.ts'
+import { sourceStages, sourceDescriber, sourceWork } from './source-pipeline.ts'
 import type { RunningTask, TaskOptions } from '../task-options.ts'
 import type { TopicCreator } from './topic-creation.ts'
-import { sleep, turn } from '../waiting.ts'
+import { sleep, yieldTurn } from '../waiting.ts'
 
 export interface SourceTaskOptions extends TaskOptions {
   readonly task: SourceTask
@@ -35,31 +35,31 @@ export class RunningSourceTask implements RunningTask {
   constructor(options: SourceTaskOptions) {
     this.#options = options
     this.#stages = sourceStages(options)
-    const { life, delivery, output } = options
-    life.cancelSignal.addEventListener('abort', () => {
+    const { lifecycle, delivery, output } = options
+    lifecycle.cancelSignal.addEventListener('abort', () => {
       delivery.cancel()
       void output.close(0)
     })
   }
 
   async run(): Promise<void> {
-    const { life, delivery, onState } = this.#options
+    const { lifecycle, delivery, onState } = this.#options
     let hasFailed = true
     try {
-      if (life.isPaused) onState('PAUSED')
-      if (await life.whenWanted()) await this.#start()
-      if (!life.isStopping) await this.#copy()
+      if (lifecycle.isPaused) onState('PAUSED')
+      if (await lifecycle.awaitUnpause()) await this.#start()
+      if (!lifecycle.isStopping) await this.#pollLoop()
       hasFailed = false
     } finally {
-      await this.#end(hasFailed)
+      await this.#shutDown(hasFailed)
     }
     if (delivery.failure !== null) throw delivery.failure
   }
 
   async #start(): Promise<void> {
-    const { delivery, offsets, task, properties, onState, life } = this.#options
+    const { delivery, offsets, task, properties, onState, lifecycle } = this.#options
     await delivery.prepare()
-    if (life.isStopping) return
+    if (lifecycle.isStopping) return
     await offsets.refresh()
     this.#isStarted = true
     await task.start(properties, this.#context())
@@ -67,17 +67,17 @@ export class RunningSourceTask implements RunningTask {
     delivery.enter()
   }
 
-  async #copy(): Promise<void> {
-    const { clock, life, delivery } = this.#options
-    while (!life.isStopping) {
-      await turn(clock)
+  async #pollLoop(): Promise<void> {
+    const { clock, lifecycle, delivery } = this.#options
+    while (!lifecycle.isStopping) {
+      await yieldTurn(clock)
       if (delivery.failure !== null) throw delivery.failure
-      if (life.isPaused) {
+      if (lifecycle.isPaused) {
         await this.#pause()
         continue
       }
       const records = await this.#poll()
-      if (life.isCancelled) return
+      if (lifecycle.isCancelled) return
       if (records !== null && !(await this.#send(records))) return
       const ended = delivery.endBatch()
       if (ended !== null) await ended
@@ -85,10 +85,10 @@ export class RunningSourceTask implements RunningTask {
   }
 
   async #pause(): Promise<void> {
-    const { life, delivery, onState } = this.#options
+    const { lifecycle, delivery, onState } = this.#options
     await delivery.pause()
     onState('PAUSED')
-    if (!(await life.whenWanted())) return
+    if (!(await lifecycle.awaitUnpause())) return
     onState('RUNNING')
     delivery.enter()
   }
@@ -116,10 +116,10 @@ export class RunningSourceTask implements RunningTask {
     output.beginBatch()
     for (const record of records) {
       const work = sourceWork(record)
-      const outcome = operator.run(this.#stages, work, sourceSubject)
+      const outcome = operator.run(this.#stages, work, sourceDescriber)
       const isKept = typeof outcome === 'boolean' ? outcome : await outcome
-      const isThere = isKept ? (topics?.ensure(work.record.topic) ?? null) : null
-      if (isThere !== null && !(await isThere)) return false
+      const topicReady = isKept ? (topics?.ensure(work.record.topic) ?? null) : null
+      if (topicReady !== null && !(await topicReady)) return false
       if (isKept && output.isFull && !(await output.waitForRoom())) return false
       if (delivery.failure !== null) throw delivery.failure
       const sent = isKept ? delivery.send(record, work) : delivery.drop(record)
@@ -128,9 +128,9 @@ export class RunningSourceTask implements RunningTask {
     return true
   }
 
-  async #end(hasFailed: boolean): Promise<void> {
-    const { task, output, delivery, transforms, topics, life } = this.#options
-    life.stop()
+  async #shutDown(hasFailed: boolean): Promise<void> {
+    const { task, output, delivery, transforms, topics, lifecycle } = this.#options
+    lifecycle.stop()
     try {
       if (this.#isStarted) await delivery.end(hasFailed)
     } finally {
@@ -146,8 +146,8 @@ export class RunningSourceTask implements RunningTask {
   }
 
   #context(): Parameters<SourceTask['start']>[1] {
-    const { id, clock, offsets, life, delivery } = this.#options
-    const { signal } = life
+    const { id, clock, offsets, lifecycle, delivery } = this.#options
+    const { signal } = lifecycle
     return {
       connector: id.connector,
       task: id.task,
@@ -164,6 +164,6 @@ export class RunningSourceTask implements RunningTask {
   }
 
   #warn(message: string): void {
-    this.#options.voice.tell('warning', 'warn', message)
+    this.#options.log.tell('warning', 'warn', message)
   }
 }

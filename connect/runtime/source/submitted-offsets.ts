@@ -6,7 +6,7 @@ import { sourceKey, type SourceOffset } from '../../store/offset-records.ts'
  * A queue drops its acknowledged prefix after this many records. Otherwise millions of records
  * could accumulate between commits and slow down garbage collection.
  */
-const FOLD_EVERY = 1024
+const TRIM_INTERVAL = 1024
 
 /** A sent record. `isAcked` is set when Kafka acknowledges it. */
 export interface Submitted {
@@ -39,7 +39,7 @@ export class SubmittedOffsets {
     const queue = this.#queueOf(partition)
     const submitted = { offset, isAcked: false }
     queue.records.push(submitted)
-    if (queue.records.length % FOLD_EVERY === 0) fold(queue)
+    if (queue.records.length % TRIM_INTERVAL === 0) trimAcked(queue)
     return submitted
   }
 
@@ -47,7 +47,7 @@ export class SubmittedOffsets {
   takeCommittable(): readonly SourceOffset[] {
     const taken: SourceOffset[] = []
     for (const [key, queue] of this.#queues) {
-      fold(queue)
+      trimAcked(queue)
       const { partition, committable: offset } = queue
       if (offset !== null) taken.push({ connector: this.#connector, partition, offset })
       queue.committable = null
@@ -71,7 +71,7 @@ export class SubmittedOffsets {
 }
 
 /** Drops the acknowledged prefix of a queue, keeping only its last offset. */
-function fold(queue: Queue): void {
+function trimAcked(queue: Queue): void {
   const open = queue.records.findIndex(({ isAcked }) => !isAcked)
   const acked = open === -1 ? queue.records.length : open
   const last = queue.records[acked - 1]

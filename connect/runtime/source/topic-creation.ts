@@ -8,7 +8,7 @@ import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { Voice } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
-import type { TaskLife } from '../task-life.ts'
+import type { TaskLifecycle } from '../task-life.ts'
 import { sleep } from '../waiting.ts'
 
 const PREFIX = 'topic.creation.'
@@ -35,13 +35,13 @@ interface CreationGroup {
  * there are none. Throws `ConfigError`.
  */
 export function creationGroups(connector: Properties): readonly CreationGroup[] | null {
-  const given = withPrefix(connector, PREFIX)
-  if (Object.keys(given).length === 0) return null
-  const names = (given.groups ?? '').split(',').map((name) => name.trim())
+  const input = withPrefix(connector, PREFIX)
+  if (Object.keys(input).length === 0) return null
+  const names = (input.groups ?? '').split(',').map((name) => name.trim())
   const groups = names.filter((name) => name !== '' && name !== DEFAULT_GROUP)
-  const fallback = withPrefix(given, `${DEFAULT_GROUP}.`)
+  const fallback = withPrefix(input, `${DEFAULT_GROUP}.`)
   return [
-    ...groups.map((name) => groupOf(name, withPrefix(given, `${name}.`), fallback)),
+    ...groups.map((name) => groupOf(name, withPrefix(input, `${name}.`), fallback)),
     groupOf(DEFAULT_GROUP, { ...fallback, include: '.*', exclude: '' }, fallback),
   ]
 }
@@ -75,16 +75,16 @@ function patternOf(group: string, name: string, list: string): JavaPattern {
 function numberOf(group: string, name: string, text: string | undefined): number {
   const number = Number(text?.trim() === '' ? Number.NaN : text)
   if (Number.isInteger(number) && (number >= 1 || number === -1)) return number
-  const given = text === undefined ? 'missing' : `"${text}"`
-  throw new ConfigError(`${PREFIX}${group}.${name} is ${given}, expected -1 or a number above 0`)
+  const input = text === undefined ? 'missing' : `"${text}"`
+  throw new ConfigError(`${PREFIX}${group}.${name} is ${input}, expected -1 or a number above 0`)
 }
 
 export interface TopicCreatorOptions {
   readonly groups: readonly CreationGroup[]
   readonly admin: ConnectAdmin
   readonly clock: Clock
-  readonly voice: Voice
-  readonly life: TaskLife
+  readonly log: Voice
+  readonly lifecycle: TaskLifecycle
 }
 
 /** Creates missing topics before a source task writes to them. */
@@ -109,16 +109,16 @@ export class TopicCreator {
   }
 
   async #ensure(topic: string): Promise<boolean> {
-    const { clock, voice, life } = this.#options
-    while (!life.isStopping) {
+    const { clock, log, lifecycle } = this.#options
+    while (!lifecycle.isStopping) {
       try {
         if (!(await this.#exists(topic))) await this.#create(topic)
         this.#known.add(topic)
         return true
       } catch (error) {
         if (!(error instanceof Error) || !isRetriableError(error)) throw error
-        voice.tell('warning', 'warn', `topic "${topic}" is tried again: ${error.message}`)
-        await sleep(clock, RETRY_MS, life.signal)
+        log.tell('warning', 'warn', `topic "${topic}" is tried again: ${error.message}`)
+        await sleep(clock, RETRY_MS, lifecycle.signal)
       }
     }
     return false

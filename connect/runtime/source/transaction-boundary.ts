@@ -3,16 +3,16 @@ import type { SourceRecord, TransactionContext } from '../../api/plugin-types.ts
 import { ConnectError } from '../../api/errors.ts'
 
 /** The action to take on the open transaction. Null leaves it open. */
-export type Verdict = 'commit' | 'abort' | null
+export type TransactionAction = 'commit' | 'abort' | null
 
 /** Decides where an exactly-once source's transactions end (`transaction.boundary`). */
 export interface TransactionBoundary {
   /** Called when the task starts or resumes. */
   enter(): void
-  afterRecord(record: SourceRecord): Verdict
-  afterBatch(): Verdict
+  afterRecord(record: SourceRecord): TransactionAction
+  afterBatch(): TransactionAction
   /** Called before a pause and on a clean shutdown. */
-  atEnd(): Verdict
+  atEnd(): TransactionAction
 }
 
 /** Commits after every batch. */
@@ -43,14 +43,14 @@ export class IntervalBoundary implements TransactionBoundary {
     return null
   }
 
-  afterBatch(): Verdict {
+  afterBatch(): TransactionAction {
     const nowMs = this.#clock.monoMs()
     if (nowMs < this.#lastMs + this.#intervalMs) return null
     this.#lastMs = nowMs
     return 'commit'
   }
 
-  atEnd(): Verdict {
+  atEnd(): TransactionAction {
     return 'commit'
   }
 }
@@ -76,25 +76,25 @@ export class ConnectorBoundary implements TransactionBoundary, TransactionContex
     // The task defines the boundaries, so there is no interval to restart.
   }
 
-  afterRecord(record: SourceRecord): Verdict {
+  afterRecord(record: SourceRecord): TransactionAction {
     if (this.#commits.size === 0 && this.#aborts.size === 0) return null
-    return verdictOf(this.#commits.delete(record), this.#aborts.delete(record), 'record')
+    return actionOf(this.#commits.delete(record), this.#aborts.delete(record), 'record')
   }
 
-  afterBatch(): Verdict {
-    const verdict = verdictOf(this.#commitsBatch, this.#abortsBatch, 'batch')
+  afterBatch(): TransactionAction {
+    const action = actionOf(this.#commitsBatch, this.#abortsBatch, 'batch')
     this.#commitsBatch = this.#abortsBatch = false
-    return verdict
+    return action
   }
 
-  atEnd(): Verdict {
+  atEnd(): TransactionAction {
     return this.afterBatch()
   }
 }
 
-function verdictOf(isCommitted: boolean, isAborted: boolean, what: string): Verdict {
+function actionOf(isCommitted: boolean, isAborted: boolean, scope: string): TransactionAction {
   if (isCommitted && isAborted) {
-    throw new ConnectError(`Connector requested both commit and abort of same ${what}`)
+    throw new ConnectError(`Connector requested both commit and abort of same ${scope}`)
   }
   if (isAborted) return 'abort'
   return isCommitted ? 'commit' : null

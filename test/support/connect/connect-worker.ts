@@ -55,7 +55,7 @@ export class WorkerFixture {
         offsets: this.offsets,
         clock,
         random,
-        tell: (event) => this.events.push(event),
+        emit: (event) => this.events.push(event),
         traceOf: causesOf,
         ...(more.group && { group: more.group }),
       },

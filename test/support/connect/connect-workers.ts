@@ -63,10 +63,10 @@ export class ConnectWorkers {
   /** Makes a worker, which the test starts. */
   create(name: string, ports: ClientPorts, own: Properties = {}): TestWorker {
     const events: WorkerEvent[] = []
-    const tell = (event: WorkerEvent): void => void events.push(event)
+    const emit = (event: WorkerEvent): void => void events.push(event)
     const properties = { ...workerProperties(), ...this.#settings, ...own }
-    const worker = parseDistributedConfig(properties, voiceOf(tell, null))
-    const stores = createGroupStores(worker, ports, voiceOf(tell, null))
+    const worker = parseDistributedConfig(properties, voiceOf(emit, null))
+    const stores = createGroupStores(worker, ports, voiceOf(emit, null))
     const { configs, statuses, offsets, group } = stores
     const herder: DistributedHerder = new DistributedHerder({
       worker,
@@ -79,7 +79,7 @@ export class ConnectWorkers {
       loggers: new Loggers(ports.clock),
       clock: ports.clock,
       random: ports.random,
-      tell,
+      emit,
       traceOf: causesOf,
       workerId: `${name}:8083`,
       url: urlOf(name),

@@ -63,7 +63,7 @@ export class LoneWorker {
         offsets: this.#offsets,
         clock: ports.clock,
         random: ports.random,
-        tell: ({ message }) => void this.messages.push(message),
+        emit: ({ message }) => void this.messages.push(message),
         traceOf: causesOf,
         ...(more.isolation && { isolation: more.isolation }),
         group,

@@ -8,12 +8,12 @@ const SINK = 'org.apache.kafka.connect.runtime.WorkerSinkTask'
 const { clock } = new SimWorld({ seed: 1 }).node('worker').ports
 
 describe('loggers', () => {
-  it('tell what the nearest logger above allows', () => {
+  it('emit what the nearest logger above allows', () => {
     const loggers = new Loggers(clock)
     const told: string[] = []
-    const tell = loggers.filter(({ message }) => told.push(message))
-    const sink = voiceOf(tell, null, null, SINK)
-    const worker = voiceOf(tell, null)
+    const emit = loggers.filter(({ message }) => told.push(message))
+    const sink = voiceOf(emit, null, null, SINK)
+    const worker = voiceOf(emit, null)
     sink.tell('warning', 'debug', 'no')
     expect(loggers.setLevel('org.apache.kafka.connect', 'ERROR')).toEqual([
       'org.apache.kafka.connect',

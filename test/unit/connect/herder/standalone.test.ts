@@ -59,7 +59,7 @@ function createHerder(): StandaloneHerder {
     workerId: 'localhost:8083',
     clock,
     random,
-    tell: () => undefined,
+    emit: () => undefined,
     traceOf: causesOf,
   })
 }

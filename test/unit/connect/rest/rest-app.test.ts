@@ -38,7 +38,7 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
     headerRules: '',
     hosts: { bindHost: '', allowedHosts: null },
     onRejected: () => undefined,
-    onAnswered: () => undefined,
+    onResponse: () => undefined,
     ...more,
   })
   apps.push(created)
@@ -58,7 +58,7 @@ const refuse = (url: string | null) => () => Promise.reject(new ForwardError('no
 describe('an answered request', () => {
   it('is told in the form of the access log of Kafka Connect', async () => {
     const lines: string[] = []
-    const worker = await app({}, { onAnswered: (line) => lines.push(line) })
+    const worker = await app({}, { onResponse: (line) => lines.push(line) })
     const headers = { 'user-agent': 'kcctl/1' }
     await worker.inject({ method: 'GET', url: '/none?a=b', headers })
     expect(lines).toEqual([

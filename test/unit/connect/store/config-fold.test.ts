@@ -3,8 +3,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   configStateOf,
-  foldConfig,
-  NOTHING_READ,
+  replayConfigRecord,
+  INITIAL_STATE,
   type ConfigChange,
 } from '../../../../connect/store/config-fold.ts'
 import { configRecords, type ConfigRecord } from '../../../../connect/store/config-records.ts'
@@ -18,15 +18,15 @@ function fold(records: readonly Stored[]): {
   readonly state: ConfigState
   readonly changes: readonly ConfigChange[]
 } {
-  let folded = NOTHING_READ
+  let replayed = INITIAL_STATE
   const changes: ConfigChange[] = []
   for (const { offset, key, value } of records) {
     const bytes = value === null ? null : Buffer.from(value)
-    const step = foldConfig(folded, { offset, key, value: bytes })
-    folded = step.folded
+    const step = replayConfigRecord(replayed, { offset, key, value: bytes })
+    replayed = step.replayed
     if (step.change !== null) changes.push(step.change)
   }
-  return { state: configStateOf(folded), changes }
+  return { state: configStateOf(replayed), changes }
 }
 
 function stored(records: readonly ConfigRecord[]): readonly Stored[] {

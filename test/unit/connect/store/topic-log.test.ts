@@ -35,7 +35,7 @@ class Log {
   readonly log: KafkaTopicLog
 
   constructor(topic: string, partitions: number, more: Partial<KafkaTopicLogOptions> = {}) {
-    const described = { name: topic, setting: 'x.topic', holds: 'things', configs: {} }
+    const described = { name: topic, setting: 'x.topic', contents: 'things', configs: {} }
     this.log = new KafkaTopicLog({
       topic,
       ports,

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { IncrementalAssignor } from '../../../../../connect/herder/distributed/incremental-assignor.ts'
 import {
-  joinedWork,
+  mergeWork,
   NO_WORK,
   withoutWork,
   type Work,
@@ -41,7 +41,7 @@ class Group {
 
   create(name: string, tasks: number): void {
     const ids = Array.from({ length: tasks }, (_, task) => ({ connector: name, task }))
-    this.configured = joinedWork(this.configured, { connectors: [name], tasks: ids })
+    this.configured = mergeWork(this.configured, { connectors: [name], tasks: ids })
   }
 
   remove(which: number): void {
@@ -66,7 +66,7 @@ class Group {
   round(deaf?: string): Decided {
     const lastGeneration = this.#generation === 0 ? -1 : this.#generation
     this.#generation += 1
-    const { shares, delayMs } = this.assignor.assign({
+    const { assignments, delayMs } = this.assignor.assign({
       generation: this.#generation,
       lastGeneration,
       configured: this.configured,
@@ -75,7 +75,7 @@ class Group {
     })
     const round = [...shares].map(([member, { assigned, revoked }]) => {
       const kept = withoutWork(this.members.get(member)!, revoked)
-      if (member !== deaf) this.members.set(member, joinedWork(kept, assigned))
+      if (member !== deaf) this.members.set(member, mergeWork(kept, assigned))
       return [
         assigned.connectors.length,
         assigned.tasks.length,
@@ -183,14 +183,14 @@ describe('work that is shared out again and again', () => {
             (sum, work) => sum + work.connectors.length + work.tasks.length,
             0,
           )
-          const joined = joinedWork(...all)
+          const joined = mergeWork(...all)
           expect(joined.connectors.length + joined.tasks.length).toBe(count)
         }
         // Time passes until nothing waits any more.
         for (let at = 0; at < 8; at += 1) {
           group.nowMs += settle(group) + 1
         }
-        const all = joinedWork(...group.members.values())
+        const all = mergeWork(...group.members.values())
         expect(withoutWork(group.configured, all)).toEqual(NO_WORK)
         expect(withoutWork(all, group.configured)).toEqual(NO_WORK)
         for (const kind of [0, 1] as const) {

@@ -13,8 +13,8 @@ import { StringConverter } from '../../../../../connect/converters/string-conver
 import { RetriableConnectError } from '../../../../../connect/api/errors.ts'
 import { SinkTaskMetrics } from '../../../../../connect/runtime/metrics/task-metrics.ts'
 import { RunningSinkTask } from '../../../../../connect/runtime/sink/sink-task.ts'
-import { TaskLife } from '../../../../../connect/runtime/task-life.ts'
-import { operatorOf } from '../../../../../connect/runtime/task-parts.ts'
+import { TaskLifecycle } from '../../../../../connect/runtime/task-life.ts'
+import { createErrorOperator } from '../../../../../connect/runtime/task-parts.ts'
 import type { RunState } from '../../../../../connect/common/run-state.ts'
 import { voiceOf, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
 import { ConnectionError } from '../../../../../src/base/errors.ts'
@@ -74,7 +74,7 @@ class Fixture {
   readonly events: WorkerEvent[] = []
   readonly sink = new ScriptedSink()
   readonly states: RunState[] = []
-  readonly life = new TaskLife()
+  readonly lifecycle = new TaskLifecycle()
   readonly task: RunningSinkTask
   #over: Promise<Error | null> | null = null
 
@@ -108,8 +108,8 @@ class Fixture {
       commitTimeoutMs: 5000,
       clock,
       random,
-      voice: voiceOf((event) => this.events.push(event), 'c', 0),
-      life: this.life,
+      log: voiceOf((event) => this.events.push(event), 'c', 0),
+      lifecycle: this.lifecycle,
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
     }
@@ -119,7 +119,7 @@ class Fixture {
       consumer: this.kafka.consumer(),
       subscription: ['t'],
       closeTimeoutMs: 5000,
-      operator: operatorOf(options, metrics, []),
+      operator: createErrorOperator(options, metrics, []),
       metrics,
     })
   }
@@ -137,7 +137,7 @@ class Fixture {
   }
 
   async stop(): Promise<Error | null> {
-    this.life.stop()
+    this.lifecycle.stop()
     return await settle(this.world, this.#over!)
   }
 
@@ -346,14 +346,14 @@ describe('a sink task', () => {
     const fixture = new Fixture().start()
     fixture.kafka.append('t', 'a')
     await fixture.run(100)
-    fixture.life.setTarget('PAUSED')
+    fixture.lifecycle.setTarget('PAUSED')
     await fixture.run(100)
     fixture.kafka.append('t', 'b')
     await fixture.run(30_000)
     expect(fixture.put).toEqual(['a'])
     expect(fixture.kafka.committed.get('t')).toBe(1)
     expect(fixture.kafka.consumers[0]!.isClosed).toBe(false)
-    fixture.life.setTarget('STARTED')
+    fixture.lifecycle.setTarget('STARTED')
     await fixture.run(100)
     expect(fixture.put).toEqual(['a', 'b'])
     expect(fixture.states).toEqual(['RUNNING', 'PAUSED', 'RUNNING'])

@@ -15,8 +15,8 @@ import type { OffsetStore } from '../../../../../connect/store/offset-store.ts'
 import { SourceTaskMetrics } from '../../../../../connect/runtime/metrics/task-metrics.ts'
 import { SourceOutput } from '../../../../../connect/runtime/source/source-output.ts'
 import { RunningSourceTask } from '../../../../../connect/runtime/source/source-task.ts'
-import { TaskLife } from '../../../../../connect/runtime/task-life.ts'
-import { operatorOf } from '../../../../../connect/runtime/task-parts.ts'
+import { TaskLifecycle } from '../../../../../connect/runtime/task-life.ts'
+import { createErrorOperator } from '../../../../../connect/runtime/task-parts.ts'
 import type { RunState } from '../../../../../connect/common/run-state.ts'
 import type { SourceOffset } from '../../../../../connect/store/offset-records.ts'
 import { voiceOf, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
@@ -113,7 +113,7 @@ class Fixture {
   readonly events: WorkerEvent[] = []
   readonly states: RunState[] = []
   readonly topics = new Set<string>()
-  readonly life = new TaskLife()
+  readonly lifecycle = new TaskLifecycle()
   readonly task: RunningSourceTask
   readonly script: ScriptedTask
 
@@ -128,14 +128,14 @@ class Fixture {
     this.script = script
     const strings = { className: 'StringConverter', it: new StringConverter('utf8') }
     const { clock, random } = this.ports
-    const { life, kafka, offsets } = this
+    const { lifecycle, kafka, offsets } = this
     const id = { connector: 'c', task: 0 }
-    const voice = voiceOf((event) => this.events.push(event), 'c', 0)
+    const log = voiceOf((event) => this.events.push(event), 'c', 0)
     const metrics = new SourceTaskMetrics({ id, clock, sampling: { windowMs: 30_000, samples: 2 } })
     const output = new SourceOutput({
       producer: kafka.producer(),
       windowBytes: more.windowBytes ?? 1_000_000,
-      signal: life.signal,
+      signal: lifecycle.signal,
       onTopicUsed: (topic) => this.topics.add(topic),
     })
     const errors = { ...NO_TOLERANCE, ...more.errors }
@@ -154,12 +154,12 @@ class Fixture {
       ...commits,
       clock,
       random,
-      voice,
-      life,
+      log,
+      lifecycle,
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,
     }
-    const operator = operatorOf(options, metrics, [])
+    const operator = createErrorOperator(options, metrics, [])
     const shared = { task: script, output, offsets, operator, metrics }
     const delivery = new AtLeastOnce({
       ...shared,
@@ -167,7 +167,7 @@ class Fixture {
       connector: 'c',
       className,
       clock,
-      voice,
+      log,
     })
     this.task = new RunningSourceTask({ ...options, ...shared, delivery, topics: null })
   }
@@ -179,7 +179,7 @@ class Fixture {
       (error: unknown) => error as Error,
     )
     await settleFor(this.world, ms)
-    this.life.stop()
+    this.lifecycle.stop()
     return await settle(this.world, over)
   }
 }
@@ -249,7 +249,7 @@ describe('a source task', () => {
       await settleFor(fixture.world, 10)
     }
     expect(fixture.kafka.values('t').length).toBe(100)
-    fixture.life.stop()
+    fixture.lifecycle.stop()
     await settle(fixture.world, over)
   })
 
@@ -363,22 +363,22 @@ describe('a source task', () => {
 
   it('waits while it is paused, and goes on where it was', async () => {
     const fixture = new Fixture(new ScriptedTask([record(1)], [record(2)]))
-    fixture.life.setTarget('PAUSED')
+    fixture.lifecycle.setTarget('PAUSED')
     const over = fixture.task.run()
     await settleFor(fixture.world, 1000)
     expect(fixture.states).toEqual(['PAUSED'])
-    fixture.life.setTarget('STARTED')
+    fixture.lifecycle.setTarget('STARTED')
     await settleFor(fixture.world, 0.5)
-    fixture.life.setTarget('PAUSED')
+    fixture.lifecycle.setTarget('PAUSED')
     await settleFor(fixture.world, 1000)
     const count = fixture.kafka.values('t').length
     await settleFor(fixture.world, 5000)
     expect(fixture.kafka.values('t').length).toBe(count)
-    fixture.life.setTarget('STARTED')
+    fixture.lifecycle.setTarget('STARTED')
     await settleFor(fixture.world, 5000)
     expect(fixture.kafka.values('t')).toEqual(['v1', 'v2'])
     expect(fixture.states).toEqual(['PAUSED', 'RUNNING', 'PAUSED', 'RUNNING'])
-    fixture.life.stop()
+    fixture.lifecycle.stop()
     await settle(fixture.world, over)
   })
 })
