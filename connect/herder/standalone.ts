@@ -47,7 +47,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       this.#clusterId = await clients.clusterId(workerAdminSettings(worker))
     } catch (error) {
       const servers = worker.config.list('bootstrap.servers').join(',')
-      const text = `no Kafka cluster at bootstrap.servers=${servers}: ${messageOf(error)}`
+      const text = `Cannot reach a Kafka cluster at bootstrap.servers=${servers}: ${messageOf(error)}`
       throw new ConnectError(text, { cause: error })
     }
   }
@@ -300,7 +300,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       await this.configs.putTaskConfigs(name, configs)
       this.#startTasks(name, [...configs.keys()])
       if (configs.length > 0) return
-      voiceOf(this.options.emit, name).tell('warning', 'warn', 'it has no tasks')
+      voiceOf(this.options.emit, name).tell('warning', 'warn', 'The connector generated no tasks')
     })
   }
 

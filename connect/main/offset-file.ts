@@ -44,7 +44,7 @@ export class OffsetFile implements OffsetStore {
     if (bytes.length === 0) return
     if (bytes.subarray(0, JAVA_MAGIC.length).equals(JAVA_MAGIC)) {
       throw this.#error(
-        'it was written by a Java worker, whose format is not read; name another file',
+        'it was written by a Java worker, whose format is not supported; use a different file',
       )
     }
     for (const offset of this.#parse(bytes)) {
@@ -101,14 +101,14 @@ export class OffsetFile implements OffsetStore {
       throw this.#error(messageOf(error))
     }
     if (!isJsonObject(json) || json.format !== FORMAT || !isJsonArray(json.offsets)) {
-      throw this.#error(`it is no offset file of this worker ("format":"${FORMAT}" is missing)`)
+      throw this.#error(`it is not a Kafkette offset file ("format":"${FORMAT}" is missing)`)
     }
     if (json.version !== VERSION) {
       throw this.#error(`it has version ${jsonText(json.version ?? null)}, expected ${VERSION}`)
     }
     return json.offsets.map((entry) => {
       if (isOffset(entry)) return entry
-      throw this.#error(`it has an entry that is no offset: ${jsonText(entry).slice(0, 100)}`)
+      throw this.#error(`it has an invalid offset entry: ${jsonText(entry).slice(0, 100)}`)
     })
   }
 
@@ -141,7 +141,7 @@ async function find(
 ): Promise<{ readonly found: boolean; readonly path: string }> {
   try {
     const path = await realpath(configured)
-    if (!(await stat(path)).isFile()) throw new ConnectError('it is no regular file')
+    if (!(await stat(path)).isFile()) throw new ConnectError('it is not a regular file')
     return { found: true, path }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error

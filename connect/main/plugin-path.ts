@@ -51,7 +51,7 @@ export async function loadPlugins(
       }
     }
     if (files.length > 0 && found === 0) {
-      const text = `plugin.path: ${entry} exports no plugin, an object with kind and className`
+      const text = `plugin.path: ${entry} exports no plugin; expected an object with kind and className`
       log.tell('warning', 'warn', text)
     }
   }
@@ -73,7 +73,7 @@ function filesOf(entry: string): FoundFiles {
   }
   const folder = exists ? path : PACKAGE_NAME.test(entry) ? packageFolder(entry) : null
   if (folder === null) {
-    return { files: [], problem: `${entry} is neither a file, a folder nor an installed package` }
+    return { files: [], problem: `${entry} is not a file, a directory or an installed package` }
   }
   if (existsSync(join(folder, 'package.json'))) return packageFile(folder)
   const names = readdirSync(folder).sort()
@@ -109,7 +109,10 @@ function packageFile(folder: string): FoundFiles {
     const entry = exportedFile(exports) ?? (typeof main === 'string' ? main : 'index.js')
     const file = join(folder, entry)
     if (existsSync(file)) return { files: [file], problem: null }
-    return { files: [], problem: `${folder} has no file ${entry}, which its package.json names` }
+    return {
+      files: [],
+      problem: `${folder} does not contain ${entry}, the entry point in its package.json`,
+    }
   } catch (error) {
     return { files: [], problem: `${join(folder, 'package.json')}: ${messageOf(error)}` }
   }

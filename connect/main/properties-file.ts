@@ -88,7 +88,7 @@ function settingsOf(json: object): ConnectorFile {
       `initial_state is "${String(state)}", expected RUNNING, PAUSED or STOPPED`,
     )
   }
-  if (typeof name !== 'string') throw new ConfigError('"name" is missing beside "config"')
+  if (typeof name !== 'string') throw new ConfigError('"name" is required when "config" is present')
   if ((settings.name ?? name) !== name) {
     throw new ConfigError(`"name" is "${name}", but its config has the name "${settings.name}"`)
   }
@@ -101,7 +101,7 @@ function toProperties(json: object): Properties {
       if (typeof value === 'string') return [name, value]
       if (typeof value === 'number' || typeof value === 'boolean') return [name, String(value)]
       const found = value === null ? 'null' : typeof value
-      throw new ConfigError(`the setting "${name}" is ${found}, expected a text`)
+      throw new ConfigError(`the setting "${name}" is ${found}, expected a string`)
     }),
   )
 }

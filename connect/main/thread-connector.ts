@@ -111,7 +111,7 @@ export class ThreadConnector implements RunnableConnector {
   end(): void {
     void this.#thread?.terminate()
     this.#thread = null
-    this.#rejectAll(new ConnectError('the connector was ended'))
+    this.#rejectAll(new ConnectError('The connector thread was terminated'))
   }
 
   #startThread(context: ConnectorContext | null): void {
@@ -144,7 +144,8 @@ export class ThreadConnector implements RunnableConnector {
     this.#lastNumber += 1
     const number = this.#lastNumber
     return new Promise((resolve, reject) => {
-      if (this.#thread === null) return reject(new ConnectError('the connector does not run'))
+      if (this.#thread === null)
+        return reject(new ConnectError('The connector thread is not running'))
       const onResult = (result: ConnectorResult): void =>
         resolve(result as ConnectorResults[Call['kind']])
       this.#waiters.set(number, { resolve: onResult, reject })

@@ -42,6 +42,6 @@ async function findConnector(
   const builtin = new Plugins(builtinPlugins).lookUp(['source', 'sink'], className)
   if (builtin !== null) return builtin
   throw new ConfigError(
-    `task.isolation=thread needs the connector ${className} in a module of plugin.path: a plugin that a program has handed over cannot move to a thread`,
+    `task.isolation=thread requires connector ${className} to be on plugin.path, because a plugin object passed in code cannot be loaded in a thread`,
   )
 }

@@ -39,8 +39,10 @@ export class WatchedThread<Sent, Received> {
       this.#limitMs = blockTimeoutMs
       if (!this.#isTerminated) onMessage(message)
     })
-    this.#thread.on('error', (error) => this.#fail(`its thread died: ${error.message}`, error))
-    this.#thread.on('exit', () => this.#fail('it ended its thread'))
+    this.#thread.on('error', (error) =>
+      this.#fail(`The plugin thread crashed: ${error.message}`, error),
+    )
+    this.#thread.on('exit', () => this.#fail('The plugin thread exited unexpectedly'))
     // Only the heartbeat timer decides whether the process stays alive.
     this.#thread.unref()
     this.#scheduleCheck()
@@ -62,7 +64,7 @@ export class WatchedThread<Sent, Received> {
       this.#missedHeartbeats += 1
       if (this.#missedHeartbeats * HEARTBEAT_MS <= this.#limitMs) return this.#scheduleCheck()
       this.#fail(
-        `it blocked its thread for more than ${this.#limitMs} ms, and the thread was ended; a plugin must not compute or wait for so long without returning to the event loop`,
+        `The plugin thread was terminated after blocking for more than ${this.#limitMs} ms; a plugin must return to the event loop within that time`,
       )
     })
   }

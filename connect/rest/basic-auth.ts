@@ -39,7 +39,7 @@ export class BasicAuth {
     const [, file] = FILE_OPTION.exec(options) ?? []
     if (file === undefined) {
       throw new ConfigError(
-        `${path} has no entry KafkaConnect with a PropertyFileLoginModule and its file="..."`,
+        `${path} has no KafkaConnect entry with a PropertyFileLoginModule and a file="..." option`,
       )
     }
     return new BasicAuth(parsePropertiesText(textOf(file)))

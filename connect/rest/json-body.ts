@@ -100,7 +100,7 @@ export class JsonBody {
     try {
       return JSON.parse(this.#text, withSource) as Json
     } catch (error) {
-      throw new RequestError(500, `The body is no JSON: ${messageOf(error)}`)
+      throw new RequestError(500, `The request body is not valid JSON: ${messageOf(error)}`)
     }
   }
 }

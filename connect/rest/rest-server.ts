@@ -100,7 +100,7 @@ export class RestServer implements RestApi {
     } catch (error) {
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
       const reason = isTaken ? `port ${port} is in use` : messageOf(error)
-      const hint = isTaken ? `; set ${setting}=${protocol}://${host}:0 for any that is free` : ''
+      const hint = isTaken ? `; set ${setting}=${protocol}://${host}:0 to use any free port` : ''
       throw new ConnectError(`${setting}: cannot listen on ${text}: ${reason}${hint}`, {
         cause: error,
       })

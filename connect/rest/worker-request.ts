@@ -72,7 +72,7 @@ function send({ method, url, body, headers, tls }: WorkerRequest): Promise<Worke
     )
     const sent = request(url, options, onResponse)
     sent.once('error', reject)
-    sent.once('timeout', () => sent.destroy(new Error(`no answer within ${TIMEOUT_MS} ms`)))
+    sent.once('timeout', () => sent.destroy(new Error(`no response within ${TIMEOUT_MS} ms`)))
     sent.end(body ?? undefined)
   })
 }

@@ -101,7 +101,7 @@ function aliasesOf(
 ): readonly string[] {
   const aliases = connector.config.list(name)
   const duplicate = aliases.find((alias, index) => aliases.indexOf(alias) !== index)
-  if (duplicate !== undefined) throw new ConfigError(`${name} has "${duplicate}" twice`)
+  if (duplicate !== undefined) throw new ConfigError(`${name} lists "${duplicate}" more than once`)
   return aliases
 }
 
@@ -113,7 +113,7 @@ function transformOf(
   const prefix = `transforms.${alias}.`
   const { type, predicate, negate, ...settings } = withPrefix(connector.properties, prefix)
   if (type === undefined) {
-    throw new ConfigError(`transforms has "${alias}", but ${prefix}type is missing`)
+    throw new ConfigError(`transforms lists "${alias}", but ${prefix}type is missing`)
   }
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
   const transform = withErrorPrefix(alias, () => plugin.create(settings))
@@ -135,12 +135,14 @@ function predicateOf(
   const aliases = aliasesOf(connector, 'predicates')
   if (!aliases.includes(alias)) {
     const known = aliases.length === 0 ? 'predicates is empty' : `known: ${aliases.join(', ')}`
-    throw new ConfigError(`${settingName} is "${alias}", which predicates does not have; ${known}`)
+    throw new ConfigError(
+      `${settingName} is "${alias}", which is not listed in predicates; ${known}`,
+    )
   }
   const prefix = `predicates.${alias}.`
   const { type, ...settings } = withPrefix(connector.properties, prefix)
   if (type === undefined) {
-    throw new ConfigError(`predicates has "${alias}", but ${prefix}type is missing`)
+    throw new ConfigError(`predicates lists "${alias}", but ${prefix}type is missing`)
   }
   const plugin = plugins.find(['predicate'], type.trim(), `${prefix}type`)
   return withErrorPrefix(alias, () => plugin.create(settings))

@@ -67,7 +67,7 @@ export class ManagedTask {
     const { clock, emit } = this.#options
     if (await settlesWithin(clock, timeoutMs, this.#finished)) return
     this.lifecycle.cancel()
-    const text = `the task did not stop within ${timeoutMs} ms and is given up`
+    const text = `The task did not stop within ${timeoutMs} ms and was cancelled`
     voiceOf(emit, this.id.connector, this.id.task).tell('task.abandoned', 'error', text)
   }
 
@@ -80,10 +80,10 @@ export class ManagedTask {
     } catch (error) {
       const text = describeFailure(error)
       if (!this.#isStopRequested) {
-        log.tell('task.failed', 'error', `the task failed: ${text}`)
+        log.tell('task.failed', 'error', `Task failed: ${text}`)
         return this.enter('FAILED', traceOf(error))
       }
-      log.tell('warning', 'warn', `the task failed while it was to end: ${text}`)
+      log.tell('warning', 'warn', `Task failed during shutdown: ${text}`)
     }
     this.enter('UNASSIGNED')
   }

@@ -90,5 +90,5 @@ export function isolationOf(
     throw new ConfigError(`${SETTING} is "${wanted}", expected inline or thread`)
   }
   if (isolation !== undefined) return isolation
-  throw new ConfigError(`${SETTING} is "thread", but this worker has no threads`)
+  throw new ConfigError(`${SETTING} is "thread", but this worker does not support threads`)
 }

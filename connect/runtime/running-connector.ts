@@ -74,7 +74,7 @@ export class RunningConnector {
   async taskConfigs(): Promise<readonly Properties[]> {
     const { clock, name, log } = this.#options
     if (this.#connector === null || this.#config === null) {
-      throw new ConnectError(`connector "${name}" was not started`)
+      throw new ConnectError(`Connector "${name}" has not been started`)
     }
     const { maxTasks, config } = this.#config
     const generated = Promise.resolve(
@@ -108,7 +108,7 @@ export class RunningConnector {
       log.tell(
         'connector.abandoned',
         'error',
-        `the connector did not stop within ${STOP_TIMEOUT_MS} ms`,
+        `The connector did not stop within ${STOP_TIMEOUT_MS} ms`,
       )
       return
     }
@@ -154,7 +154,7 @@ export class RunningConnector {
       })
     } catch (error) {
       this.#fail(error)
-      throw new ConnectError(`connector "${name}" could not be started: ${messageOf(error)}`, {
+      throw new ConnectError(`Failed to start connector "${name}": ${messageOf(error)}`, {
         cause: error,
       })
     }
@@ -167,7 +167,7 @@ export class RunningConnector {
     try {
       await this.#connector?.stop?.()
     } catch (error) {
-      const text = `stopping the connector failed: ${messageOf(error)}`
+      const text = `Failed to stop the connector: ${messageOf(error)}`
       this.#options.log.tell('warning', 'warn', text)
     }
   }
@@ -176,7 +176,7 @@ export class RunningConnector {
     if (this.#isAbandoned) return
     const { log, traceOf, onState } = this.#options
     this.#state = 'FAILED'
-    log.tell('connector.failed', 'error', `the connector failed: ${describeFailure(error)}`)
+    log.tell('connector.failed', 'error', `Connector failed: ${describeFailure(error)}`)
     onState('FAILED', traceOf(error))
   }
 

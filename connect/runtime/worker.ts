@@ -99,7 +99,7 @@ export class Worker {
 
   /** If the start fails, marks the connector FAILED and rejects. */
   async startConnector(name: string, submitted: GivenValues, target: TargetState): Promise<void> {
-    if (this.#connectors.has(name)) throw new ConnectError(`connector "${name}" runs already`)
+    if (this.#connectors.has(name)) throw new ConnectError(`Connector "${name}" is already running`)
     const { emit, clock, traceOf, worker } = this.#options
     const log = voiceOf(emit, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')
     let isCounted = false
@@ -146,7 +146,8 @@ export class Worker {
    */
   async taskConfigs(name: string): Promise<readonly Properties[]> {
     const connector = this.#connectors.get(name)
-    if (connector === undefined) throw new ConnectError(`connector "${name}" does not run here`)
+    if (connector === undefined)
+      throw new ConnectError(`Connector "${name}" is not running on this worker`)
     const configs = await connector.running.taskConfigs()
     const { config } = connector.running
     if (config === null) return configs

@@ -72,13 +72,13 @@ export function replayConfigRecord(
   const { key } = record
   const value = valueOf(record.value)
   // As in Java, the offset does not advance. Workers compare their offsets.
-  if (value === undefined) return ignored(replayed, key, 'it is no JSON')
+  if (value === undefined) return ignored(replayed, key, 'the value is not valid JSON')
   const next = { ...replayed, offset: record.offset + 1 }
   for (const [prefix, replay] of REPLAY_BY_PREFIX) {
     if (key.startsWith(prefix)) return replay(next, key.slice(prefix.length), value, key)
   }
   if (key === SESSION_KEY) return replaySessionKey(next, value)
-  return ignored(next, key, 'no worker writes such a key')
+  return ignored(next, key, 'unknown key')
 }
 
 /** Entries are immutable and a record changes only one, so their derived states are cached. */
@@ -132,7 +132,8 @@ function replayTarget(replayed: ReplayState, name: string, value: Json, key: str
   // This tombstone accompanies the connector's, so it needs no notification.
   if (value === null) return { replayed: withEntry(replayed, name, { target: null }), change: null }
   const state = isJsonObject(value) ? (value['state.v2'] ?? value.state) : undefined
-  if (typeof state !== 'string' || !TARGETS.has(state)) return ignored(replayed, key, 'no state')
+  if (typeof state !== 'string' || !TARGETS.has(state))
+    return ignored(replayed, key, 'missing or invalid target state')
   const target = state as TargetState
   const isChanged = (entry.target ?? (entry.properties === null ? null : 'STARTED')) !== target
   return {
@@ -155,7 +156,7 @@ function replayConnector(
     }
   }
   const properties = propertiesOf(value)
-  if (properties === null) return ignored(replayed, key, 'no properties')
+  if (properties === null) return ignored(replayed, key, 'missing connector properties')
   return {
     replayed: withEntry(replayed, name, { properties, nullKeys: nullKeysOf(value) }),
     change: { kind: 'connector', name, properties },
@@ -165,7 +166,8 @@ function replayConnector(
 function replayTask(replayed: ReplayState, _rest: string, value: Json, key: string): ReplayResult {
   const [, name, number] = TASK_KEY.exec(key) ?? []
   const properties = value === null ? null : propertiesOf(value)
-  if (name === undefined || properties === null) return ignored(replayed, key, 'no task config')
+  if (name === undefined || properties === null)
+    return ignored(replayed, key, 'invalid task ID or missing task properties')
   const deferred = new Map(replayed.entries.get(name)?.deferred)
   deferred.set(Number(number), properties)
   return { replayed: withEntry(replayed, name, { deferred }), change: null }
@@ -176,7 +178,7 @@ function replayCommit(replayed: ReplayState, name: string, value: Json, key: str
   // The connector was deleted and compacted away. Task and commit records have no tombstones.
   if (entry.properties === null) return { replayed: withoutConnector(replayed, name), change: null }
   const taskCount = isJsonObject(value) ? value.tasks : undefined
-  if (typeof taskCount !== 'number') return ignored(replayed, key, 'no number of tasks')
+  if (typeof taskCount !== 'number') return ignored(replayed, key, 'missing task count')
   const deferred = entry.deferred ?? new Map<number, Properties>()
   const isComplete =
     taskCount <= deferred.size &&
@@ -205,7 +207,7 @@ function replayTaskCount(
   key: string,
 ): ReplayResult {
   const count = isJsonObject(value) ? value['task-count'] : undefined
-  if (typeof count !== 'number') return ignored(replayed, key, 'no task count')
+  if (typeof count !== 'number') return ignored(replayed, key, 'missing task count')
   const next = withEntry(replayed, name, { taskCountRecord: count, isFencingPending: false })
   return { replayed: next, change: null }
 }
@@ -216,7 +218,7 @@ function replayRestart(
   value: Json,
   key: string,
 ): ReplayResult {
-  if (!isJsonObject(value)) return ignored(replayed, key, 'no restart request')
+  if (!isJsonObject(value)) return ignored(replayed, key, 'invalid restart request')
   const onlyFailed = value['only-failed'] === true
   const includeTasks = value['include-tasks'] === true
   const request = { connector, onlyFailed, includeTasks }
@@ -230,15 +232,15 @@ function replayLogger(
   key: string,
 ): ReplayResult {
   const level = isJsonObject(value) ? value.level : undefined
-  if (typeof level !== 'string') return ignored(replayed, key, 'no level')
+  if (typeof level !== 'string') return ignored(replayed, key, 'missing log level')
   return { replayed, change: { kind: 'logger', namespace, level } }
 }
 
 function replaySessionKey(replayed: ReplayState, value: Json): ReplayResult {
-  if (!isJsonObject(value)) return ignored(replayed, SESSION_KEY, 'no key')
+  if (!isJsonObject(value)) return ignored(replayed, SESSION_KEY, 'invalid session key')
   const { key: text, algorithm, 'creation-timestamp': createdMs } = value
   if (typeof text !== 'string' || typeof algorithm !== 'string' || typeof createdMs !== 'number') {
-    return ignored(replayed, SESSION_KEY, 'a part of it is missing')
+    return ignored(replayed, SESSION_KEY, 'missing key, algorithm or creation timestamp')
   }
   const key: SessionKey = { key: Buffer.from(text, 'base64'), algorithm, createdMs }
   return { replayed: { ...replayed, sessionKey: key }, change: { kind: 'session-key', key } }
@@ -268,7 +270,7 @@ function withEntry(replayed: ReplayState, name: string, change: Partial<Entry>):
 function ignored(replayed: ReplayState, key: string, reason: string): ReplayResult {
   return {
     replayed,
-    change: { kind: 'ignored', reason: `the record ${key} is ignored: ${reason}` },
+    change: { kind: 'ignored', reason: `Ignoring config record ${key}: ${reason}` },
   }
 }
 

@@ -134,7 +134,7 @@ export class KafkaStatusStore implements StatusStore {
   #onRecord({ key, value }: LogRecord): void {
     const entry = parseStatusRecord(key?.toString() ?? '', value)
     if (entry === null) {
-      this.#options.onProblem(`a record of the status topic is ignored: ${key?.toString()}`)
+      this.#options.onProblem(`Ignoring invalid status record ${key?.toString()}`)
     } else if (entry.kind === 'status') {
       if (!isStale(this.#table.get(entry.id), entry)) this.#table.set(entry.id, entry.status)
     } else if (entry.used === null) this.#table.removeTopic(entry.connector, entry.topic)

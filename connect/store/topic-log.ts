@@ -147,7 +147,8 @@ export class KafkaTopicLog implements TopicLog {
   #send(records: readonly NewLogRecord[]): Promise<readonly RecordMetadata[]> {
     const producer = this.#producer
     const { topic } = this.#options
-    if (producer === null) throw new ConnectError(`nothing can be written to ${topic} now`)
+    if (producer === null)
+      throw new ConnectError(`Cannot write to ${topic}: the log is read-only or not started`)
     return Promise.all(records.map((record) => producer.send({ topic, ...record })))
   }
 
@@ -184,7 +185,9 @@ export class KafkaTopicLog implements TopicLog {
       } catch (error) {
         this.#waiting.unshift(...served)
         if (this.#isStopped) return
-        this.#options.onProblem(`reading ${this.#options.topic} goes on after: ${messageOf(error)}`)
+        this.#options.onProblem(
+          `Failed to read ${this.#options.topic}, retrying: ${messageOf(error)}`,
+        )
         await this.#pause()
         continue
       }
@@ -232,5 +235,5 @@ export class KafkaTopicLog implements TopicLog {
 }
 
 function stopped(): ConnectError {
-  return new ConnectError('the worker is stopping')
+  return new ConnectError('The worker is stopping')
 }

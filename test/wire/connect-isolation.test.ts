@@ -46,9 +46,9 @@ async function membersOf(cluster: Cluster, group: string): Promise<readonly unkn
 }
 
 it.each([
-  ['exit', 'it ended its thread'],
+  ['exit', 'The plugin thread exited unexpectedly'],
   ['throw', 'thrown where nobody catches'],
-  ['block', 'it blocked its thread for more than 1000 ms'],
+  ['block', 'The plugin thread was terminated after blocking for more than 1000 ms'],
 ])('ends only the thread when a task does this to it: %s', async (value, why) => {
   await using cluster = await startCluster()
   await createTopic(cluster, 't')
@@ -111,7 +111,9 @@ it('lives on when a connector blocks its thread instead of naming its tasks', as
     { ...config, name: 'bad', blocks: 'taskConfigs' },
     'STARTED',
   )
-  await expect(worker.worker.taskConfigs('bad')).rejects.toThrow('it blocked its thread')
+  await expect(worker.worker.taskConfigs('bad')).rejects.toThrow(
+    'The plugin thread was terminated after blocking',
+  )
   expect(worker.states).toEqual(['good RUNNING', 'bad RUNNING', 'bad FAILED'])
   await worker.stop()
 })
@@ -126,7 +128,9 @@ it('lives on when a connector blocks its thread instead of checking settings or 
   const config = { ...THREAD, 'connector.class': 'RudeSink', topics: 't' }
   const validate = (blocks: string): Promise<unknown> =>
     k.connect.request('PUT', 'connector-plugins/RudeSink/config/validate', { ...config, blocks })
-  await expect(validate('validate')).rejects.toThrow('it blocked its thread')
+  await expect(validate('validate')).rejects.toThrow(
+    'The plugin thread was terminated after blocking',
+  )
   expect(JSON.stringify(await validate('all'))).toContain('not all')
 
   for (const [name, blocks] of [
@@ -138,7 +142,7 @@ it('lives on when a connector blocks its thread instead of checking settings or 
   }
   const forget = (name: string): Promise<unknown> =>
     k.connect.request('DELETE', `connectors/${name}/offsets`)
-  await expect(forget('bad')).rejects.toThrow('it blocked its thread')
+  await expect(forget('bad')).rejects.toThrow('The plugin thread was terminated after blocking')
   expect(await forget('good')).toMatchObject({ message: expect.stringContaining('successfully') })
 })
 
@@ -147,7 +151,7 @@ it('says so when the plugin cannot move to a thread', async () => {
   const worker = new RealWorker(cluster, rudeSinkPlugin, false, { isolation: new PluginThreads() })
   await worker.start({ ...THREAD, 'connector.class': 'RudeSink', topics: 't' })
   await until({ what: 'the failure', timeoutMs: 30_000 }, () => worker.traces.length > 0)
-  expect(worker.traces[0]).toContain('needs the connector RudeSink in a module of plugin.path')
+  expect(worker.traces[0]).toContain('requires connector RudeSink to be on plugin.path')
   await worker.stop()
 })
 

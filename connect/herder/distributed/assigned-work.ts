@@ -119,7 +119,7 @@ export class AssignedWork {
       log.tell(
         'warning',
         'error',
-        `task ${taskName(id)} was not started: ${describeFailure(error)}`,
+        `Failed to start task ${taskName(id)}: ${describeFailure(error)}`,
       )
     }
   }

@@ -56,7 +56,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     try {
       this.#clusterId = await clients.clusterId(settings)
     } catch (error) {
-      const text = `no Kafka cluster at bootstrap.servers=${settings['bootstrap.servers']}: ${messageOf(error)}`
+      const text = `Cannot reach a Kafka cluster at bootstrap.servers=${settings['bootstrap.servers']}: ${messageOf(error)}`
       throw new ConnectError(text, { cause: error })
     }
   }

@@ -175,10 +175,14 @@ export class HerderLoop {
         if (this.#isStopped) return
         if (this.#joined === null && isFatal(error)) {
           // The coordinator rejected the first join, so fail the worker's startup.
-          const text = `this worker cannot join its group: ${messageOf(error)}`
+          const text = `Failed to join the Connect group: ${messageOf(error)}`
           return this.queue.close(new ConnectError(text, { cause: error }))
         }
-        this.#options.log.tell('warning', 'error', `the herder goes on after: ${messageOf(error)}`)
+        this.#options.log.tell(
+          'warning',
+          'error',
+          `Herder tick failed and will be retried: ${messageOf(error)}`,
+        )
         await this.#stopping.sleep(RETRY_MS)
         continue
       } finally {
@@ -245,7 +249,7 @@ export class HerderLoop {
   #onStuck(): void {
     const { membership, log, stages, rebalanceTimeoutMs } = this.#options
     if (!membership.isJoined) return
-    const text = `This worker leaves its group: its herder did not come back to it within rebalance.timeout.ms ${rebalanceTimeoutMs}.`
+    const text = `This worker is leaving the group because its herder was blocked for longer than rebalance.timeout.ms=${rebalanceTimeoutMs}.`
     log.tell('warning', 'warn', `${text} ${stageText(stages.current)}`)
     void membership.leave('worker poll timeout has expired.')
     this.revokeAllWork()

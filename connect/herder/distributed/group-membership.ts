@@ -119,7 +119,7 @@ export class GroupMembership {
     const round = await new Promise<JoinedRound>((resolve, reject) => {
       this.#member.join((error, joined) => {
         if (joined !== null) resolve(joined)
-        else reject(error ?? new Error('no round'))
+        else reject(error ?? new Error('The rebalance ended without an assignment'))
       })
     })
     return this.#onJoined(round)

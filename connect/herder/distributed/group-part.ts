@@ -95,7 +95,7 @@ export class HerderComponents {
       publish: (name, generated) => this.#publish(name, generated),
       isDue: (name) => this.#needsTasks(name),
       onTooManyTasks: (name, error) => {
-        const text = `the connector failed: ${error.message}`
+        const text = `Connector failed: ${error.message}`
         voiceOf(emit, name).tell('connector.failed', 'error', text)
         hooks.onStatus({ connector: name, task: null }, 'FAILED', options.traceOf(error))
       },

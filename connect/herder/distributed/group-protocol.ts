@@ -100,7 +100,7 @@ export function decodeAssignment(bytes: Buffer): Assignment {
 
 function versionOf(reader: Reader): number {
   const version = reader.int16()
-  if (version < 0) throw new WireError(`version ${version} of the Connect protocol`)
+  if (version < 0) throw new WireError(`Invalid Connect protocol version ${version}`)
   return version
 }
 

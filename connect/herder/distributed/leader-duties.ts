@@ -53,7 +53,7 @@ export class LeaderDuties {
       try {
         await this.#configs.claimWrites()
       } catch (error) {
-        const text = `Unable to claim write privileges for config topic, which is tried again: ${messageOf(error)}`
+        const text = `Unable to claim write privileges for config topic, retrying: ${messageOf(error)}`
         this.#log.tell('warning', 'warn', text)
         return CLAIM_RETRY_MS
       }

@@ -28,7 +28,7 @@ export function defaultKeyBytes(algorithm: string): number | null {
 export function signatureOf({ key, algorithm }: RequestSigner, body: Buffer): string {
   const hash = ALGORITHMS[algorithm.toUpperCase()]?.hash
   if (hash === undefined) {
-    throw new RequestError(400, `the signature algorithm ${algorithm} is not known here`)
+    throw new RequestError(400, `Unsupported signature algorithm ${algorithm}`)
   }
   return createHmac(hash, key).update(body).digest('base64')
 }

@@ -30,7 +30,7 @@ export class SessionKeys {
     const bytes = defaultKeyBytes(this.#algorithm)
     if (bytes === null) {
       throw new ConfigError(
-        `inter.worker.key.generation.algorithm is "${this.#algorithm}", which is not known here`,
+        `inter.worker.key.generation.algorithm is "${this.#algorithm}", expected HmacMD5, HmacSHA1, HmacSHA224, HmacSHA256, HmacSHA384 or HmacSHA512`,
       )
     }
     this.#keyBytes = bits === null ? bytes : Math.ceil(bits / BITS)

@@ -67,7 +67,7 @@ export class TaskPublisher {
           error instanceof RequestError &&
           error.status === FORBIDDEN &&
           clock.monoMs() - startMs < KEY_ROTATION_GRACE_MS
-        const text = `the tasks of connector ${name} could not be configured, which is tried again: ${messageOf(error)}`
+        const text = `Failed to reconfigure the tasks of connector ${name}, retrying: ${messageOf(error)}`
         if (!isKeyOld) log.tell('warning', 'error', text)
       }
       await new Promise<void>((resolve) => {

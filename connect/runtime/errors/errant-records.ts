@@ -48,7 +48,7 @@ export class ErrantRecords implements ErrantRecordReporter {
     })
     // The task may ignore the promise.
     reported?.catch((lost: unknown) => {
-      const text = 'a record did not get into the dead letter queue'
+      const text = 'Failed to write a record to the dead letter queue'
       this.#failure ??= new ConnectError(text, { cause: lost })
     })
     if (!this.#operator.toleratesAll) {

@@ -42,7 +42,7 @@ export class OffsetCommitter {
     try {
       await afterCommit()
     } catch (error) {
-      log.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
     }
   }
 
@@ -55,11 +55,15 @@ export class OffsetCommitter {
       problem = messageOf(error)
     })
     if (!(await settlesWithin(clock, timeoutMs, written))) {
-      problem = `not done within offset.flush.timeout.ms ${timeoutMs}`
+      problem = `timed out after offset.flush.timeout.ms=${timeoutMs}`
     }
     metrics.commit(problem === null, sinceMs)
     if (problem !== null) {
-      log.tell('warning', 'error', `offsets could not be stored, tried again later: ${problem}`)
+      log.tell(
+        'warning',
+        'error',
+        `Failed to commit source offsets, retrying at the next commit: ${problem}`,
+      )
       return false
     }
     for (const [key, offset] of entries) {

@@ -81,9 +81,9 @@ export class OffsetRequests {
 
   /** Removes a terminated sink task's consumer from its group. Never rejects. */
   async removeMember(config: ConnectorConfig, member: string): Promise<void> {
-    const description = `Failed to remove the consumer of an ended task from the group of ${config.name}`
+    const description = `Failed to remove the consumer of a terminated task from the group of ${config.name}`
     const remove = this.#withAdmin(config, description, (admin) =>
-      admin.groups.removeMember(this.#groupOf(config), member, 'its thread was ended'),
+      admin.groups.removeMember(this.#groupOf(config), member, 'the task thread was terminated'),
     )
     // If this fails, the group waits for the member's session timeout.
     await settlesWithin(this.#options.clock, CLOSE_MS, remove)
@@ -124,7 +124,7 @@ export class OffsetRequests {
     offsets: readonly SourceOffset[],
   ): Promise<void> {
     const { worker, clients, group = null, offsets: shared } = this.#options
-    if (topic === null) throw new ConnectError('a worker that is alone has no offsets topic')
+    if (topic === null) throw new ConnectError('A standalone worker has no offsets topic')
     if (isOwn) await shared.write(offsets.filter(({ offset }) => offset === null))
     const id = transactionalIdOf(group, config.name, 0)
     const producer = clients.producer(sourceProducerSettings(worker, config, 0, id))

@@ -44,7 +44,7 @@ export class SinkCommitter {
   abandonIfTimedOut(): void {
     const { clock, timeoutMs, log, metrics } = this.#options
     if (this.#sinceMs === null || clock.monoMs() < this.#sinceMs + timeoutMs) return
-    log.tell('warning', 'warn', `an offset commit took longer than ${timeoutMs} ms`)
+    log.tell('warning', 'warn', `Offset commit timed out after ${timeoutMs} ms`)
     metrics.commit(false, this.#sinceMs)
     this.#sequence += 1
     this.#sinceMs = null
@@ -65,7 +65,7 @@ export class SinkCommitter {
       log.tell(
         'warning',
         'error',
-        `offsets not committed, records are read again: ${messageOf(error)}`,
+        `Offset commit failed, rewinding to the last committed offsets: ${messageOf(error)}`,
       )
       metrics.commit(false, startMs)
       for (const each of offsets.rewind()) consumer.seek(each, each.offset)
@@ -84,7 +84,12 @@ export class SinkCommitter {
       metrics.commit(error === null, startMs)
       this.#sinceMs = null
       if (error === null) offsets.markCommitted(changed)
-      else log.tell('warning', 'warn', `offsets not committed, tried again later: ${error.message}`)
+      else
+        log.tell(
+          'warning',
+          'warn',
+          `Offset commit failed, retrying at the next commit: ${error.message}`,
+        )
     })
   }
 
@@ -102,14 +107,14 @@ export class SinkCommitter {
         problem = messageOf(error)
       })
       if (!(await settlesWithin(clock, timeoutMs, committed))) {
-        problem = `not done within offset.flush.timeout.ms ${timeoutMs}`
+        problem = `timed out after offset.flush.timeout.ms=${timeoutMs}`
       }
       if (problem === null) offsets.markCommitted(changed)
     } catch (error) {
       problem = messageOf(error)
     }
     if (problem !== null) {
-      log.tell('warning', 'warn', `the last offsets were not committed: ${problem}`)
+      log.tell('warning', 'warn', `Final offset commit failed: ${problem}`)
     }
   }
 
@@ -117,7 +122,7 @@ export class SinkCommitter {
   async #awaitReports(): Promise<boolean> {
     const { operator, errant, clock, timeoutMs, log } = this.#options
     if (!(await settlesWithin(clock, timeoutMs, operator.awaitReports()))) {
-      const text = `offsets are not committed: records were not in the dead letter queue within ${timeoutMs} ms`
+      const text = `Skipping the offset commit: writes to the dead letter queue did not complete within ${timeoutMs} ms`
       log.tell('warning', 'warn', text)
       return false
     }

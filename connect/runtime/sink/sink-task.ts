@@ -177,7 +177,7 @@ export class RunningSinkTask implements RunningTask {
       await task.put([...this.#batch])
     } catch (error) {
       if (!(error instanceof RetriableConnectError)) throw error
-      log.tell('warning', 'warn', `put failed, the records come again: ${error.message}`)
+      log.tell('warning', 'warn', `put() failed, retrying the batch: ${error.message}`)
       this.#isRedelivering = true
       consumer.pause(this.#offsets.partitions)
       return
@@ -223,7 +223,7 @@ export class RunningSinkTask implements RunningTask {
     try {
       await task.close?.(owned)
     } catch (error) {
-      log.tell('warning', 'warn', `closing partitions failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `Failed to close partitions: ${messageOf(error)}`)
     }
     for (const each of owned) {
       this.#offsets.drop(each)
@@ -243,7 +243,7 @@ export class RunningSinkTask implements RunningTask {
     try {
       if (this.#isStarted) await task.stop()
     } catch (error) {
-      log.tell('warning', 'warn', `stopping the task failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `Failed to stop the task: ${messageOf(error)}`)
     }
     for (const { it } of transforms) it.close?.()
     await consumer.close({ timeoutMs: closeTimeoutMs })

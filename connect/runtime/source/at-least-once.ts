@@ -118,7 +118,7 @@ export class AtLeastOnce implements SourceDelivery {
     const describe = (): string => sourceDescriber.describe(work)
     void operator.report({ stage: 'KAFKA_PRODUCE', className, error, raw: null, describe })
     if (operator.toleratesAll) return true
-    const text = `a record could not be sent to topic "${work.record.topic}": ${error.message}`
+    const text = `Failed to send a record to topic "${work.record.topic}": ${error.message}`
     this.#failure ??= new ConnectError(text, { cause: error })
     output.wake()
     return false
@@ -130,7 +130,7 @@ export class AtLeastOnce implements SourceDelivery {
     try {
       task.commitRecord?.(record, stored)
     } catch (error) {
-      log.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
     }
   }
 

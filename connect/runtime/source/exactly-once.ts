@@ -161,7 +161,7 @@ export class ExactlyOnce implements SourceDelivery {
   /** Aborted records are not polled again: their offsets are committed in a new transaction. */
   async #abort(): Promise<void> {
     const { log } = this.#options
-    log.tell('transaction.aborted', 'info', 'a transaction was aborted, as the connector wanted')
+    log.tell('transaction.aborted', 'info', 'Aborting the transaction, as the connector requested')
     if (this.#isOpen) await this.#abortOpen()
     if (this.#offsets.size > 0) await this.#commit()
   }
@@ -220,13 +220,13 @@ export class ExactlyOnce implements SourceDelivery {
       try {
         task.commitRecord?.(record, stored)
       } catch (error) {
-        log.tell('warning', 'warn', `commitRecord failed: ${messageOf(error)}`)
+        log.tell('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
       }
     }
     try {
       await task.commit?.()
     } catch (error) {
-      log.tell('warning', 'warn', `the task's commit failed: ${messageOf(error)}`)
+      log.tell('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
     }
   }
 

@@ -105,7 +105,7 @@ export class RunningSourceTask implements RunningTask {
         error instanceof RetriableConnectError ||
         (error instanceof Error && isRetriableError(error))
       if (!isRetriable) throw error
-      this.#warn(`poll failed, it is tried again: ${messageOf(error)}`)
+      this.#warn(`poll() failed, retrying: ${messageOf(error)}`)
       return null
     }
   }
@@ -137,7 +137,7 @@ export class RunningSourceTask implements RunningTask {
       try {
         if (this.#isStarted) await task.stop()
       } catch (error) {
-        this.#warn(`stopping the task failed: ${messageOf(error)}`)
+        this.#warn(`Failed to stop the task: ${messageOf(error)}`)
       }
       for (const { it } of transforms) it.close?.()
       await output.close(0)

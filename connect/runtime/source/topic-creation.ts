@@ -76,7 +76,7 @@ function numberOf(group: string, name: string, text: string | undefined): number
   const number = Number(text?.trim() === '' ? Number.NaN : text)
   if (Number.isInteger(number) && (number >= 1 || number === -1)) return number
   const input = text === undefined ? 'missing' : `"${text}"`
-  throw new ConfigError(`${PREFIX}${group}.${name} is ${input}, expected -1 or a number above 0`)
+  throw new ConfigError(`${PREFIX}${group}.${name} is ${input}, expected -1 or a positive integer`)
 }
 
 export interface TopicCreatorOptions {
@@ -117,7 +117,11 @@ export class TopicCreator {
         return true
       } catch (error) {
         if (!(error instanceof Error) || !isRetriableError(error)) throw error
-        log.tell('warning', 'warn', `topic "${topic}" is tried again: ${error.message}`)
+        log.tell(
+          'warning',
+          'warn',
+          `Failed to find or create topic "${topic}", retrying: ${error.message}`,
+        )
         await sleep(clock, RETRY_MS, lifecycle.signal)
       }
     }

@@ -75,7 +75,7 @@ describe('plugin.path', () => {
       expect.stringContaining('its export x (a.Half) has no config, which defineConfig makes'),
       expect.stringContaining('its export y has kind "conector", expected one of source, sink'),
       expect.stringContaining('empty.mjs exports no plugin'),
-      expect.stringContaining('neither a file, a folder nor an installed package'),
+      expect.stringContaining('is not a file, a directory or an installed package'),
     ])
     expect(lines.every((line) => !line.includes('\n'))).toBe(true)
   })
@@ -84,7 +84,7 @@ describe('plugin.path', () => {
     file('java/connector.jar', '')
     await load('picocolors', join(folder, 'java'), 'no-such-package')
     expect(lines).toEqual([
-      'plugin.path: picocolors exports no plugin, an object with kind and className',
+      'plugin.path: picocolors exports no plugin; expected an object with kind and className',
       expect.stringContaining('jar files are not loaded'),
       expect.stringContaining('no-such-package is neither'),
     ])

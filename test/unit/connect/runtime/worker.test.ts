@@ -62,7 +62,9 @@ describe('a worker', () => {
     await fixture.run(10)
     await fixture.wait(fixture.worker.stopTasks([TASK]))
     expect(fixture.ports.clock.monoMs()).toBeCloseTo(5010, -1)
-    expect(fixture.messages).toEqual(['c-0: the task did not stop within 5000 ms and is given up'])
+    expect(fixture.messages).toEqual([
+      'c-0: The task did not stop within 5000 ms and was cancelled',
+    ])
     goOn()
     await fixture.run(10_000)
     expect(fixture.kafka.values('t')).toEqual([])
@@ -89,7 +91,7 @@ describe('a worker', () => {
     const error = await fixture.failure(worker.taskConfigs('c'))
     expect(error.message).toBe('taskConfigs of connector "c" did not return within 90000 ms')
     await fixture.wait(worker.stop())
-    expect(fixture.messages.at(-1)).toBe('c: the connector did not stop within 5000 ms')
+    expect(fixture.messages.at(-1)).toBe('c: The connector did not stop within 5000 ms')
   })
 
   it('fails a task that there are too many of, and one whose class is unknown', async () => {

@@ -151,7 +151,7 @@ describe('a worker that its group does not take', () => {
     })
     groups.push(odd)
     await expect(odd.create('o1', ports).herder.start()).rejects.toThrow(
-      'this worker cannot join its group',
+      'Failed to join the Connect group',
     )
     await client.close()
   })

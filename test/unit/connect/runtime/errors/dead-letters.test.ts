@@ -111,7 +111,7 @@ describe('a dead letter queue', () => {
     await fixture.run(20_000)
     expect(fixture.kafka.committed.size).toBe(0)
     expect(fixture.messages).toContain(
-      'c-0: offsets are not committed: records were not in the dead letter queue within 5000 ms',
+      'c-0: Skipping the offset commit: writes to the dead letter queue did not complete within 5000 ms',
     )
     fixture.kafka.release()
     await fixture.run(7000)
@@ -139,7 +139,7 @@ describe('a dead letter queue', () => {
     lossy.kafka.onSend = () => new Error('gone')
     lossy.startTask({ ...SINK, 'errors.tolerance': 'all' })
     await lossy.run(3000)
-    expect(lossy.traces[0]).toContain('did not get into the dead letter queue')
+    expect(lossy.traces[0]).toContain('Failed to write a record to the dead letter queue')
     expect(lossy.kafka.committed.size).toBe(0)
   })
 

@@ -289,7 +289,7 @@ describe('a sink task', () => {
     await fixture.run(100)
     fixture.kafka.onCommit = () => new ConnectionError('gone')
     expect(await fixture.stop()).toBeNull()
-    expect(fixture.events.at(-1)!.message).toContain('the last offsets were not committed')
+    expect(fixture.events.at(-1)!.message).toContain('Final offset commit failed')
   })
 
   it('fails at a poison record, or skips it with tolerance all', async () => {

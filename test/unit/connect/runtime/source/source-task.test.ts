@@ -279,7 +279,7 @@ describe('a source task', () => {
     fixture.kafka.onSend = ({ value }) =>
       value!.toString() === 'v2' ? new Error('MESSAGE_TOO_LARGE') : null
     const error = await fixture.runFor(5000)
-    expect(error!.message).toContain('could not be sent to topic "t": MESSAGE_TOO_LARGE')
+    expect(error!.message).toContain('Failed to send a record to topic "t": MESSAGE_TOO_LARGE')
     expect(fixture.offsets.last).toBe(1)
   })
 
