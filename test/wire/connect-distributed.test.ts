@@ -77,7 +77,7 @@ class Command {
 }
 
 describe('kafkette connect-distributed', () => {
-  it('goes on with the work of a worker that was killed', async () => {
+  it('takes over the work of a killed worker', async () => {
     await using cluster = await startCluster({
       properties: { 'group.initial.rebalance.delay.ms': '0' },
     })
@@ -130,7 +130,7 @@ describe('kafkette connect-distributed', () => {
     expect(workers[1]!.out).toContain('stopped')
   })
 
-  it('ends with the exit codes of Kafka and one line that says why', async () => {
+  it('exits with the same codes as Kafka and a one-line reason', async () => {
     await using cluster = await startCluster()
     const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
     await client.admin().createTopics([{ name: 'kept-for-a-week', partitions: 1 }])

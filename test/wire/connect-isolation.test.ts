@@ -68,7 +68,7 @@ it.each([
   await worker.stop()
 })
 
-it('copies a file with exactly its lines, goes on after a pause and keeps its offsets', async () => {
+it('copies a file exactly, resumes after a pause and keeps its offsets', async () => {
   await using cluster = await startCluster()
   await createTopic(cluster, 't')
   const directory = await mkdtemp(join(tmpdir(), 'kafkette-thread-'))
@@ -96,7 +96,7 @@ it('copies a file with exactly its lines, goes on after a pause and keeps its of
   await rm(directory, { recursive: true })
 })
 
-it('lives on when a connector blocks its thread instead of naming its tasks', async () => {
+it('survives a connector that blocks its thread in taskConfigs', async () => {
   await using cluster = await startCluster()
   const worker = new RealWorker(cluster, rudeSinkPlugin, false, {
     isolation,
@@ -118,7 +118,7 @@ it('lives on when a connector blocks its thread instead of naming its tasks', as
   await worker.stop()
 })
 
-it('lives on when a connector blocks its thread instead of checking settings or offsets', async () => {
+it('survives a connector that blocks its thread in validate or alterOffsets', async () => {
   await using k = await startCluster({
     topics: { t: {} },
     connect: {
@@ -146,7 +146,7 @@ it('lives on when a connector blocks its thread instead of checking settings or 
   expect(await forget('good')).toMatchObject({ message: expect.stringContaining('successfully') })
 })
 
-it('says so when the plugin cannot move to a thread', async () => {
+it('reports a plugin that cannot be loaded in a thread', async () => {
   await using cluster = await startCluster()
   const worker = new RealWorker(cluster, rudeSinkPlugin, false, { isolation: new PluginThreads() })
   await worker.start({ ...THREAD, 'connector.class': 'RudeSink', topics: 't' })
@@ -155,7 +155,7 @@ it('says so when the plugin cannot move to a thread', async () => {
   await worker.stop()
 })
 
-it('ends the thread of a connector that never answers what it was asked', async () => {
+it('terminates the thread of a connector that never responds', async () => {
   const clock = new TravelClock()
   const { className } = rudeSinkPlugin
   const data = { className, connector: 'c', modules: [`file://${MODULE}`] }

@@ -101,7 +101,7 @@ describe.each([
 })
 
 describe('the listeners of a worker', () => {
-  it('have no loggers when there are admin listeners, which have nothing else', async () => {
+  it('serve the logger routes, and only those, on the admin listeners', async () => {
     const port = await findFreePort()
     const worker = await start('standalone', await newCluster(), {
       'admin.listeners': `http://127.0.0.1:${port}`,

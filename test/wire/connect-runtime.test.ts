@@ -43,7 +43,7 @@ describe('the runtime on a real cluster', () => {
     await last.stop()
   })
 
-  it('fences the producers of a connector, and makes it go on from an offset that was set', async () => {
+  it('fences the producers of a connector, and resumes it from an altered offset', async () => {
     await using cluster = await startCluster()
     await createTopic(cluster, 't')
     let at = 0
@@ -73,7 +73,7 @@ describe('the runtime on a real cluster', () => {
     await worker.stop()
   })
 
-  it('says which topic a source waits for, in the words of Kafka, and can be stopped meanwhile', async () => {
+  it('logs the topic that a source is waiting for, and can stop the source meanwhile', async () => {
     await using cluster = await startCluster({
       properties: { 'auto.create.topics.enable': 'false' },
     })
@@ -95,7 +95,7 @@ describe('the runtime on a real cluster', () => {
     await Promise.all([patient.stop(), other.stop()])
   })
 
-  it('makes topics by rules and keeps what a sink cannot read', async () => {
+  it('creates topics from creation groups and dead-letters unreadable records', async () => {
     await using cluster = await startCluster()
     const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
     const admin = client.admin()

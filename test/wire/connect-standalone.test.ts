@@ -143,7 +143,7 @@ async function withTopic(cluster: Cluster): Promise<Client> {
 }
 
 describe('a standalone worker', () => {
-  it('copies 5,000 lines, and goes on where it was in its next life', async () => {
+  it('copies 5,000 lines and resumes after a restart', async () => {
     await using cluster = await startCluster()
     const client = await withTopic(cluster)
     const pipeline = new Pipeline(cluster.bootstrapServers)
@@ -172,7 +172,7 @@ describe('a standalone worker', () => {
     await client.close()
   })
 
-  it('loses, doubles and moves no line when the leader dies', async () => {
+  it('does not lose, duplicate or reorder lines when the leader dies', async () => {
     await using cluster = await startCluster({
       brokers: 3,
       properties: { 'min.insync.replicas': '2' },
@@ -250,7 +250,7 @@ describe('kafkette connect-standalone', () => {
     await client.close()
   })
 
-  it('ends with the exit codes of Kafka and one line that says why', async () => {
+  it('exits with the same codes as Kafka and a one-line reason', async () => {
     await using cluster = await startCluster()
     const pipeline = new Pipeline(cluster.bootstrapServers)
     const [worker, source, sink] = pipeline.files()

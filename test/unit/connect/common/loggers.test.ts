@@ -8,7 +8,7 @@ const SINK = 'org.apache.kafka.connect.runtime.WorkerSinkTask'
 const { clock } = new SimWorld({ seed: 1 }).node('worker').ports
 
 describe('loggers', () => {
-  it('emit what the nearest logger above allows', () => {
+  it('filter events by the level of the nearest configured ancestor', () => {
     const loggers = new Loggers(clock)
     const told: string[] = []
     const emit = loggers.filter(({ message }) => told.push(message))
@@ -26,7 +26,7 @@ describe('loggers', () => {
     expect(told).toEqual(['yes', 'yes too'])
   })
 
-  it('know root and those that were given a level, and change all below a name', () => {
+  it('list root and configured loggers, and set the level of a whole namespace', () => {
     const loggers = new Loggers(clock)
     expect([...loggers.levels()]).toEqual([['root', { level: 'INFO', modifiedMs: null }]])
     expect(loggers.level(SINK)).toBeNull()

@@ -50,7 +50,7 @@ describe('config providers', () => {
     expect(await resolved(text)).toBe(text)
   })
 
-  it('leave alone what they do not know', async () => {
+  it('leave unknown references unchanged', async () => {
     for (const text of [
       `\${file:${file}:nothing}`,
       `\${dir:${directory}:folder}`,
@@ -63,7 +63,7 @@ describe('config providers', () => {
     }
   })
 
-  it('keep to what they are allowed', async () => {
+  it('read only from allowed locations', async () => {
     const text = `\${file:${file}:user}`
     const allow = (path: string): Record<string, string> => ({
       'config.providers.file.param.allowed.paths': path,
@@ -88,7 +88,7 @@ describe('config providers', () => {
     await expect(allowing('(')).rejects.toThrow('allowlist.pattern: Invalid regex')
   })
 
-  it('say what is wrong', async () => {
+  it('report invalid settings and unreadable files', async () => {
     await expect(resolved('${file:/no/such/file:a}')).rejects.toThrow('cannot read /no/such/file')
     await expect(resolved('${env:path:A}')).rejects.toThrow('Path is not supported')
     const missing = { 'config.providers': 'x' }

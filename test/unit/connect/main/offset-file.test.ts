@@ -23,7 +23,7 @@ async function opened(path: string): Promise<OffsetFile> {
 }
 
 describe('the offset file', () => {
-  it('gives back in the next life what was written', async () => {
+  it('returns the written offsets after a restart', async () => {
     const path = join(directory, 'a.offsets')
     const first = await opened(path)
     expect(first.read('c', { filename: 'f' })).toBeNull()
@@ -43,7 +43,7 @@ describe('the offset file', () => {
     expect(third.read('d', { filename: 'f' })).not.toBeNull()
   })
 
-  it('writes in order and leaves nothing else behind', async () => {
+  it('writes in order and leaves no temporary file', async () => {
     mkdirSync(join(directory, 'alone'))
     const path = join(directory, 'alone', 'b.offsets')
     const file = await opened(path)
@@ -55,7 +55,7 @@ describe('the offset file', () => {
     expect(readdirSync(join(directory, 'alone'))).toEqual(['b.offsets'])
   })
 
-  it('takes an empty file as no offsets, and follows a link', async () => {
+  it('treats an empty file as no offsets, and follows symbolic links', async () => {
     const target = join(directory, 'target.offsets')
     const link = join(directory, 'link.offsets')
     writeFileSync(target, '')
@@ -65,7 +65,7 @@ describe('the offset file', () => {
     expect(readFileSync(target, 'utf8')).toContain('"position":1')
   })
 
-  it('refuses the file of a Java worker and leaves it alone', async () => {
+  it('rejects the file of a Java worker and leaves it unchanged', async () => {
     const path = join(directory, 'java.offsets')
     const bytes = Buffer.from('aced00057372', 'hex')
     writeFileSync(path, bytes)
@@ -73,7 +73,7 @@ describe('the offset file', () => {
     expect(readFileSync(path)).toEqual(bytes)
   })
 
-  it('refuses whatever else is no offset file of its own', async () => {
+  it('rejects any other file that is not a valid offset file', async () => {
     const path = join(directory, 'odd.offsets')
     const head = '"format":"kafkette-connect-offsets","version":1'
     for (const text of [
@@ -91,7 +91,7 @@ describe('the offset file', () => {
     }
   })
 
-  it('refuses a device, a directory and a path in no directory before anything runs', async () => {
+  it('rejects a device, a directory and a path whose directory is missing', async () => {
     for (const path of ['/dev/null', directory, join(directory, 'none', 'x.offsets')]) {
       await expect(opened(path)).rejects.toThrow('cannot be used')
     }

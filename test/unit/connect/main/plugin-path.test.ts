@@ -38,7 +38,7 @@ const names = ({ plugins }: LoadedPlugins): readonly string[] =>
   plugins.map(({ className }) => className)
 
 describe('plugin.path', () => {
-  it('names files, folders with files, and packages with what their package.json exports', async () => {
+  it('loads files, directories and package exports', async () => {
     const single = file('one.mjs', transform('a.One'))
     file('many/two.js', `${transform('a.Two')}export default [plugin]`)
     file('many/package.json', '{"type":"module"}')
@@ -54,12 +54,12 @@ describe('plugin.path', () => {
     expect(lines).toEqual([])
   })
 
-  it('takes files in TypeScript', async () => {
+  it('loads TypeScript files', async () => {
     const path = file('typed.mts', `const n: number = 1\n${transform('a.Typed')}`)
     expect(names(await load(path))).toEqual(['a.Typed'])
   })
 
-  it('says in one line what is wrong with a module, and loads the others', async () => {
+  it('logs one line for a broken module, and loads the others', async () => {
     const good = file('good.mjs', transform('a.Good'))
     const broken = file('broken.mjs', "import 'no-such-package'")
     const half = file(
@@ -80,7 +80,7 @@ describe('plugin.path', () => {
     expect(lines.every((line) => !line.includes('\n'))).toBe(true)
   })
 
-  it('finds installed packages by name, and passes over folders with jar files', async () => {
+  it('finds installed packages by name, and skips directories of jar files', async () => {
     file('java/connector.jar', '')
     await load('picocolors', join(folder, 'java'), 'no-such-package')
     expect(lines).toEqual([

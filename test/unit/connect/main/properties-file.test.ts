@@ -32,7 +32,7 @@ describe('a properties file', () => {
     expect(readPropertiesFile(file(Buffer.from('a=ü', 'latin1')))).toEqual({ a: 'ü' })
   })
 
-  it('that cannot be read is named', () => {
+  it('is named in the error when it cannot be read', () => {
     expect(() => readPropertiesFile('/nowhere/at/all')).toThrow('cannot read /nowhere/at/all')
   })
 })
@@ -50,12 +50,12 @@ describe('a connector file', () => {
     }
   })
 
-  it('may say that its connector does not run at once', () => {
+  it('may set the initial state of its connector', () => {
     const text = '{"name":"c","config":{},"initial_state":"stopped"}'
     expect(readConnectorFile(file(text))).toEqual({ properties: { name: 'c' }, target: 'STOPPED' })
   })
 
-  it('that is wrong JSON is refused with its name', () => {
+  it('is named in the error when its JSON is invalid', () => {
     for (const [text, why] of [
       ['{"name":', 'any.file'],
       ['{"name":"c","list":[1]}', '"list" is object'],

@@ -55,8 +55,8 @@ async function listening(answers: Partial<Herder>, tls: TlsOptions | null = null
 
 const refuse = (url: string | null) => () => Promise.reject(new ForwardError('not here', url))
 
-describe('an answered request', () => {
-  it('is told in the form of the access log of Kafka Connect', async () => {
+describe('a completed request', () => {
+  it('is logged in the access log format of Kafka Connect', async () => {
     const lines: string[] = []
     const worker = await app({}, { onResponse: (line) => lines.push(line) })
     const headers = { 'user-agent': 'kcctl/1' }
@@ -69,8 +69,8 @@ describe('an answered request', () => {
   })
 })
 
-describe('a request that another worker has to carry out', () => {
-  it('goes there with its body, and its answer comes back', async () => {
+describe('a request that another worker must handle', () => {
+  it('is forwarded with its body, and the response is returned', async () => {
     const seen: unknown[] = []
     const leader = await listening({
       put: (name, properties) => {
@@ -93,7 +93,7 @@ describe('a request that another worker has to carry out', () => {
     expect(answer.headers.location).toMatch(/^http:\/\/localhost(:80)?\/connectors\/c$/)
   })
 
-  it('goes there over https when that worker wants it, if its certificate is trusted', async () => {
+  it('is forwarded over HTTPS if the certificate is trusted', async () => {
     const own = { key: TEST_KEY, cert: TEST_CERTIFICATE }
     const leader = await listening({ remove: () => Promise.resolve() }, own)
     const ask = async (ca?: string): Promise<number> => {
@@ -103,7 +103,7 @@ describe('a request that another worker has to carry out', () => {
     expect([await ask(TEST_CERTIFICATE), await ask()]).toEqual([204, 500])
   })
 
-  it('goes on once more, and not a third time', async () => {
+  it('is forwarded at most twice', async () => {
     const third = await listening({ restartConnector: refuse('http://127.0.0.1:1/') })
     const second = await listening({ restartConnector: refuse(third) })
     const first = await app({ restartConnector: refuse(second) })
@@ -114,7 +114,7 @@ describe('a request that another worker has to carry out', () => {
     ])
   })
 
-  it('brings the error of that worker', async () => {
+  it('returns the error of that worker', async () => {
     const leader = await listening({
       remove: () => Promise.reject(new RequestError(404, 'Connector c not found')),
     })
@@ -126,7 +126,7 @@ describe('a request that another worker has to carry out', () => {
     ])
   })
 
-  it('is a conflict while nobody knows which worker that is', async () => {
+  it('gets a 409 while the target worker is unknown', async () => {
     const follower = await app({ remove: refuse(null) })
     const answer = await follower.inject({ method: 'DELETE', url: '/connectors/c' })
     expect([answer.statusCode, answer.json<{ message: string }>().message]).toEqual([
@@ -137,7 +137,7 @@ describe('a request that another worker has to carry out', () => {
 })
 
 describe('the REST API', () => {
-  it('says what the worker is at when a request takes too long', async () => {
+  it('reports the current stage when a request times out', async () => {
     const slow = await app(
       {
         info: () => new Promise(() => undefined),
@@ -156,7 +156,7 @@ describe('the REST API', () => {
     ])
   })
 
-  it('knows no path until there is a herder', async () => {
+  it('returns 404 until there is a herder', async () => {
     const early = await app({}, { herder: () => null })
     const answer = await early.inject('/connectors')
     expect([answer.statusCode, answer.json()]).toEqual([
@@ -165,7 +165,7 @@ describe('the REST API', () => {
     ])
   })
 
-  it('tells with the status whether the worker is healthy', async () => {
+  it('reports worker health in the status code', async () => {
     for (const [status, code] of [
       ['healthy', 200],
       ['starting', 503],
@@ -177,7 +177,7 @@ describe('the REST API', () => {
     }
   })
 
-  it('lets only known users in, and the other workers', async () => {
+  it('admits only known users and internal requests', async () => {
     const guarded = await app(
       { connectors: () => [], putTaskConfigs: () => Promise.resolve() },
       { auth: new BasicAuth({ ann: 'pa:ss' }) },
@@ -199,7 +199,7 @@ describe('the REST API', () => {
     expect(internal.statusCode).toBe(204)
   })
 
-  it('lets pages of allowed origins use it', async () => {
+  it('allows cross-origin requests from the configured origins', async () => {
     const open = await app({ connectors: () => [] }, { allowedOrigins: 'http://a, http://b' })
     const origin = async (name: string): Promise<unknown> =>
       (await open.inject({ url: '/connectors', headers: { origin: name } })).headers[

@@ -50,7 +50,7 @@ describe('a worker', () => {
     expect([...fixture.topics]).toEqual(['t'])
   })
 
-  it('gives up a task that does not end, which tells and writes nothing any more', async () => {
+  it('cancels a task that does not stop, and suppresses its events and writes', async () => {
     let goOn: () => void = () => undefined
     const held = new Promise<void>((resolve) => (goOn = resolve))
     const source = scriptedSource(async () => {
@@ -72,7 +72,7 @@ describe('a worker', () => {
     expect(fixture.offsets.stored.size).toBe(0)
   })
 
-  it('takes the partitions from a sink that was given up', async () => {
+  it('releases the partitions of a cancelled sink task', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => never)])
     fixture.startTask(SINK)
     await fixture.run(10)
@@ -81,7 +81,7 @@ describe('a worker', () => {
     expect(fixture.kafka.committed.size).toBe(0)
   })
 
-  it('is not held up by a connector that never returns', async () => {
+  it('is not blocked by a connector that never returns', async () => {
     const source = scriptedSource(() => null, {
       connector: { stop: () => never, taskConfigs: () => never },
     })
@@ -94,7 +94,7 @@ describe('a worker', () => {
     expect(fixture.messages.at(-1)).toBe('c: The connector did not stop within 5000 ms')
   })
 
-  it('fails a task that there are too many of, and one whose class is unknown', async () => {
+  it('fails tasks that exceed tasks.max or whose class is unknown', async () => {
     const fixture = new WorkerFixture([scriptedSource(() => null)])
     fixture.startTask(SOURCE, { taskCount: 2 })
     await fixture.run(1)
@@ -108,7 +108,7 @@ describe('a worker', () => {
     expect(() => fixture.startTask(SOURCE)).toThrow('Task already exists in this worker: c-0')
   })
 
-  it('makes task configs as they are to be stored, without secrets', async () => {
+  it('generates task configs in their stored form, without secrets', async () => {
     const vault: ConfigProviderPlugin = {
       kind: 'config-provider',
       className: 'test.Vault',
@@ -147,7 +147,7 @@ describe('a worker', () => {
     expect(seen).toEqual(['p/db/secret', 'p/db/secret'])
   })
 
-  it('starts connector and tasks again when a value expires', async () => {
+  it('restarts a connector and its tasks when a provider value expires', async () => {
     let version = 0
     const vault: ConfigProviderPlugin = {
       kind: 'config-provider',
@@ -180,7 +180,7 @@ describe('a worker', () => {
     expect(seen.length).toBe(3)
   })
 
-  it('measures what it does under Kafka’s names', async () => {
+  it('reports metrics under the same names as Kafka', async () => {
     const fixture = new WorkerFixture([scriptedSource(batches([sourceRecord(1), sourceRecord(2)]))])
     await fixture.wait(fixture.worker.startConnector('c', { name: 'c', ...SOURCE }, 'STARTED'))
     fixture.startTask(SOURCE)

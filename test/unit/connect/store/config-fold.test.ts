@@ -60,8 +60,8 @@ const written = fc.oneof(
 )
 const history = fc.array(written, { maxLength: 30 }).map((writes) => stored(writes.flat()))
 
-describe('the fold of the config topic', () => {
-  it('is the same after compaction, but for task sets that compaction has torn', () => {
+describe('replaying the config topic', () => {
+  it('gives the same state after compaction, except for incomplete task sets', () => {
     fc.assert(
       fc.property(history, fc.nat(100), (records, upTo) => {
         const { state } = fold(records)
@@ -80,7 +80,7 @@ describe('the fold of the config topic', () => {
     )
   })
 
-  it('shows a set of tasks whole, as it was written last, or not at all', () => {
+  it('exposes the latest task set completely or not at all', () => {
     fc.assert(
       fc.property(history, (records) => {
         for (const connector of fold(records).state.connectors.values()) {
@@ -92,7 +92,7 @@ describe('the fold of the config topic', () => {
     )
   })
 
-  it('goes on from any point as if it had read all at once', () => {
+  it('gives the same state when resumed from any point', () => {
     fc.assert(
       fc.property(history, (records) => {
         const steps = records.map((_, at) => fold(records.slice(0, at + 1)).state.offset)
@@ -101,7 +101,7 @@ describe('the fold of the config topic', () => {
     )
   })
 
-  it('takes task configs only with their commit, and counts the sets', () => {
+  it('applies task configs only on commit, and counts their generations', () => {
     const connector = configRecords.connector('c', { a: '1' })
     const first = [connector, ...tasksOf('c', 2, 1)]
     const open = [...first, configRecords.task({ connector: 'c', task: 0 }, { mark: '2' })]
@@ -137,7 +137,7 @@ describe('the fold of the config topic', () => {
     expect(targetOf('{"state":"UNKNOWN"}')).toBe('STARTED')
   })
 
-  it('tells what a listener has to know', () => {
+  it('reports changes for the listener', () => {
     const key = { key: Buffer.from('secret'), algorithm: 'HmacSHA256', createdMs: 7 }
     const { changes, state } = fold(
       stored([

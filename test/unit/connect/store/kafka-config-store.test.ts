@@ -72,7 +72,7 @@ describe('the configs of a worker group', () => {
     ])
   })
 
-  it('are the same at another worker, which is told only of what comes after its start', async () => {
+  it('are the same on another worker, which is notified only of changes after its start', async () => {
     const { world, topic, ignored, create } = fixture()
     const [first, second] = [create(), create()]
     await settle(world, first.start(recorder()))
@@ -90,7 +90,7 @@ describe('the configs of a worker group', () => {
     expect(second.state()).toEqual(first.state())
   })
 
-  it('refuse a topic of several partitions, in which their order would be lost', async () => {
+  it('reject a topic with several partitions, which would lose their order', async () => {
     const { world, topic } = fixture()
     const store = new KafkaConfigStore({
       topic: 'configs',
@@ -105,7 +105,7 @@ describe('the configs of a worker group', () => {
     )
   })
 
-  it('reject with the words of Kafka when the topic does not take them', async () => {
+  it('fail with the same message as Kafka when a write fails', async () => {
     const { world, topic, create } = fixture()
     const store = create()
     await settle(world, store.start(recorder()))
@@ -118,7 +118,7 @@ describe('the configs of a worker group', () => {
 })
 
 describe('the writer of an exactly-once leader', () => {
-  it('is shut out by the next one', async () => {
+  it('is fenced by the next leader', async () => {
     await using cluster = await startCluster()
     const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
     const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })

@@ -39,7 +39,7 @@ describe('source offsets in a topic', () => {
     expect([...topic.compacted()]).toEqual([['["c",{"b":1,"a":2}]', '{"at":2}']])
   })
 
-  it('passes over records that are no offsets', async () => {
+  it('skip malformed records', async () => {
     const { world, topic, a } = await fixture()
     for (const key of ['no json', '"c"', '["c"]', '[1,{}]', '["c",[]]']) {
       topic.append([{ key, value: '{"at":1}' }])

@@ -62,7 +62,7 @@ describe('the statuses of a worker group', () => {
     expect(seenBy(b)).toEqual(status('RUNNING', 'b:1', 4))
   })
 
-  it('tell that a connector which ran is stopped by its own worker', async () => {
+  it('accept UNASSIGNED for a running connector from its own worker', async () => {
     const { world, stores } = await fixture()
     const [a, b] = stores
     const id = { connector: 'c', task: null }
@@ -72,7 +72,7 @@ describe('the statuses of a worker group', () => {
     expect(b.connector('c')?.state).toBe('UNASSIGNED')
   })
 
-  it('are tried again until they are stored, unless there is a newer word', async () => {
+  it('are retried until they are stored or superseded', async () => {
     const { world, topic, problems, stores } = await fixture()
     const [a] = stores
     let refusals = 0

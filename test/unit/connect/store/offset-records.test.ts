@@ -7,7 +7,7 @@ import {
 } from '../../../../connect/store/offset-records.ts'
 
 describe('records of an offsets topic', () => {
-  it('are JSON without spaces, a tombstone for a forgotten offset', () => {
+  it('are compact JSON, or a tombstone for a deleted offset', () => {
     const record = offsetRecord({
       connector: 'c',
       partition: { filename: 'a' },
@@ -18,7 +18,7 @@ describe('records of an offsets topic', () => {
     expect(offsetRecord({ connector: 'c', partition: {}, offset: null }).value).toBeNull()
   })
 
-  it('have names in the order of a HashMap that was filled as given', () => {
+  it('order their fields like a Java HashMap', () => {
     const expected = '["c",{"schema":"public","server":"x","db":1,"table":"t"}]'
     expect(sourceKey('c', { server: 'x', db: 1, schema: 'public', table: 't' })).toBe(expected)
     const many = Object.fromEntries(Array.from({ length: 20 }, (_each, at) => [`name${at}`, at]))
@@ -27,7 +27,7 @@ describe('records of an offsets topic', () => {
     expect(sourceKey('c', many)).toBe(`["c",{${inOrder}}]`)
   })
 
-  it('are read back, and what is none is null', () => {
+  it('are read back, or parsed as null when malformed', () => {
     const offset = { connector: 'c', partition: { a: 1 }, offset: { b: null, c: true } }
     const { key, value } = offsetRecord(offset)
     expect(readOffsetRecord(key, value)).toEqual(offset)

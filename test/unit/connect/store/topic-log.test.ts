@@ -57,7 +57,7 @@ class Log {
 }
 
 describe('a topic as a log', () => {
-  it('gives everything that is there, then what comes, to all who read', async () => {
+  it('delivers existing and new records to every reader', async () => {
     const [a, b] = [new Log('shared', 3), new Log('shared', 3)]
     await a.log.start()
     await a.log.send([
@@ -77,7 +77,7 @@ describe('a topic as a log', () => {
     await expect(a.log.readToEnd()).rejects.toThrow('stopping')
   })
 
-  it('is at the end only when open transactions before it are decided', async () => {
+  it('reaches the end only after earlier open transactions complete', async () => {
     const { log, records } = new Log('transactional', 1)
     await log.start()
     const properties = { ...worker, 'group.id': '', 'transactional.id': 'leader' }
@@ -92,7 +92,7 @@ describe('a topic as a log', () => {
     await log.stop()
   })
 
-  it('refuses a topic that is not compacted, in the words of Kafka', async () => {
+  it('rejects a topic that is not compacted, with the same message as Kafka', async () => {
     await admin.createTopics([{ name: 'deleting', partitions: 1 }])
     await expect(new Log('deleting', 1).log.start()).rejects.toThrow(
       "Topic 'deleting' supplied via the 'x.topic' property is required to have 'cleanup.policy=compact' to guarantee consistency and durability of things, but found the topic currently has 'cleanup.policy=delete'.",

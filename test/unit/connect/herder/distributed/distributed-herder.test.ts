@@ -72,14 +72,14 @@ describe('a group of workers', () => {
     expect(metrics.get('completed-rebalances-total')).toBeGreaterThan(0)
   })
 
-  it('shares them with a worker that comes', async () => {
+  it('rebalances tasks onto a worker that joins', async () => {
     second = group.create('w2', ports)
     await second.herder.start()
     await whenTasks('tasks on both', 3, ['w1', 'w2'])
     expect(second.herder.connectors()).toEqual(['a'])
   })
 
-  it('lets only its leader change connectors and says who that is', async () => {
+  it('lets only the leader change connectors, and forwards to it', async () => {
     const refused = second.herder.put('b', countingSource('b', 1), PUT)
     await expect(refused).rejects.toThrow(ForwardError)
     await expect(refused).rejects.toMatchObject({ url: 'http://w1:8083/' })
@@ -88,7 +88,7 @@ describe('a group of workers', () => {
     expect(Math.abs(group.loads.w1! - group.loads.w2!)).toBeLessThanOrEqual(1)
   })
 
-  it('gives the tasks new settings when the connector has other ones', async () => {
+  it('reconfigures the tasks when the connector config changes', async () => {
     await first.herder.put('b', countingSource('b', 4, { colour: 'blue' }), PUT)
     await until({ what: 'blue tasks', timeoutMs: 10_000, state }, () => {
       const running = group.runs.filter(
@@ -124,7 +124,7 @@ describe('a group of workers', () => {
     await expect(first.herder.remove('b')).rejects.toThrow(RequestError)
   })
 
-  it('moves the tasks of a worker that leaves after the delay, to whoever is there', async () => {
+  it('reassigns the tasks of a departed worker after the scheduled delay', async () => {
     const own = [...group.owners].filter(([, [owner]]) => owner === 'w1').map(([task]) => task)
     await first.herder.stop()
     group.workers.delete('http://w1:8083/')
@@ -135,8 +135,8 @@ describe('a group of workers', () => {
   })
 })
 
-describe('a worker that its group does not take', () => {
-  it('does not start and says why', async () => {
+describe('a worker that the group coordinator rejects', () => {
+  it('fails to start and reports the reason', async () => {
     const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
     await client.admin().createTopics([{ name: 'read', partitions: 1 }])
     const consumer = client.consumer({ 'group.id': 'readers' })
@@ -158,7 +158,7 @@ describe('a worker that its group does not take', () => {
 })
 
 describe('a group with a worker of the eager protocol', () => {
-  it('stops everything before each round and shares it out anew', async () => {
+  it('revokes all work before each rebalance and reassigns it', async () => {
     const eager = new ConnectWorkers({
       'bootstrap.servers': cluster.bootstrapServers,
       'group.id': 'eager-workers',

@@ -12,7 +12,7 @@ const listener = {
 }
 
 describe('the eager assignor', () => {
-  it('gives connectors, then tasks, to one member after the other', async () => {
+  it('assigns connectors, then tasks, round-robin', async () => {
     const store = new MemoryConfigStore()
     await store.start(listener)
     await store.putConnector('b', {}, null)

@@ -65,7 +65,7 @@ async function whenRunning(tasks: number, colour: string): Promise<void> {
 }
 
 describe('exactly-once sources in a group', () => {
-  it('go on with new settings and on other workers without a record twice or none', async () => {
+  it('neither lose nor duplicate records across reconfiguration and reassignment', async () => {
     const { herder } = [...group.workers.values()].find(({ herder }) => herder.isLeader)!
     const topic = 'counts'
     await herder.put('c', countingSource('c', 3, { topic, colour: 'red' }), PUT)
@@ -89,7 +89,7 @@ describe('exactly-once sources in a group', () => {
     }
   })
 
-  it('are changed by a new leader too', async () => {
+  it('can be reconfigured by a new leader', async () => {
     const leader = [...group.workers.values()].find(({ herder }) => herder.isLeader)!
     await leader.herder.stop()
     group.workers.delete(`http://${leader.name}:8083/`)

@@ -123,7 +123,7 @@ function sizes(group: Group): readonly (readonly [number, number])[] {
   ])
 }
 
-describe('work that is shared out again and again', () => {
+describe('work across repeated rebalances', () => {
   it('goes back to the worker that returns within the delay', () => {
     const group = new Group()
     group.members.set('w1', NO_WORK)

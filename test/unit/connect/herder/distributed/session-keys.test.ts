@@ -29,8 +29,8 @@ function fixture(more: Record<string, string> = {}) {
   return { world, keys: new SessionKeys(worker, clock, random) }
 }
 
-describe('the keys of a worker group', () => {
-  it('are renewed when they are too old or of another kind', () => {
+describe('session keys', () => {
+  it('are rotated when they expire or the algorithm changes', () => {
     const { world, keys } = fixture()
     const key = keys.create()
     expect([key.algorithm, key.key.length]).toEqual(['HmacSHA256', 32])
@@ -47,7 +47,7 @@ describe('the keys of a worker group', () => {
     expect(fixture({ 'inter.worker.key.ttl.ms': '0' }).keys.dueInMs(key)).toBe(Infinity)
   })
 
-  it('tell requests of the group from others, with the answers of Kafka', () => {
+  it('verify request signatures, with the same errors as Kafka', () => {
     const { keys } = fixture()
     const key = keys.create()
     const body = Buffer.from('[{}]')

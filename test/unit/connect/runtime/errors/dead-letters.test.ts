@@ -25,7 +25,7 @@ function headersOf(fixture: WorkerFixture, at: number): Readonly<Record<string, 
 }
 
 describe('a dead letter queue', () => {
-  it('is made when it is missing, and gets the bytes with the reason', async () => {
+  it('is created if missing, and receives the original bytes with error headers', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     const key = Buffer.from('k')
     fixture.kafka.append('t', '{bad', {
@@ -60,7 +60,7 @@ describe('a dead letter queue', () => {
     ])
   })
 
-  it('gets the record that fails the task, too', async () => {
+  it('also receives the record that fails the task', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     fixture.kafka.append('t', '{bad')
     fixture.startTask(SINK)
@@ -69,7 +69,7 @@ describe('a dead letter queue', () => {
     expect(fixture.kafka.values('dlq')).toEqual(['{bad'])
   })
 
-  it('fails the task when it cannot be made', async () => {
+  it('fails the task when it cannot be created', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     fixture.kafka.onCreateTopic = () => new Error('no')
     fixture.startTask(SINK)
@@ -77,7 +77,7 @@ describe('a dead letter queue', () => {
     expect(fixture.traces[0]).toContain('Could not initialize dead letter queue with topic=dlq')
   })
 
-  it('holds up the commit until it has what the task reported', async () => {
+  it('delays the commit until reported records are written', async () => {
     const sink = scriptedSink((records, context) => {
       for (const record of records) {
         if (record.value === 2) void context.errantRecords!.report(record, new Error('no twos'))
@@ -101,7 +101,7 @@ describe('a dead letter queue', () => {
     })
   })
 
-  it('holds up the commit until it has what could not be read', async () => {
+  it('delays the commit until records that failed conversion are written', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)], {
       properties: { 'offset.flush.interval.ms': '1000' },
     })
@@ -143,7 +143,7 @@ describe('a dead letter queue', () => {
     expect(lossy.kafka.committed.size).toBe(0)
   })
 
-  it('is not there for sinks that have none and log nothing', async () => {
+  it('has no errant record reporter when neither it nor error logging is configured', async () => {
     const seen: unknown[] = []
     const sink = scriptedSink((_records, { errantRecords }) => void seen.push(errantRecords))
     const fixture = new WorkerFixture([sink])
@@ -166,7 +166,7 @@ describe('topics of a source', () => {
     'topic.creation.compacted.cleanup.policy': 'compact',
   }
 
-  it('are made by the rule that fits, before the first record goes there', async () => {
+  it('are created from the matching group before the first record is sent', async () => {
     const records = ['t', 'state-a', 'state-x', 't'].map((topic, at) => sourceRecord(at, { topic }))
     const fixture = new WorkerFixture([scriptedSource(batches(records))])
     fixture.kafka.onSend = ({ topic }) => {
@@ -189,7 +189,7 @@ describe('topics of a source', () => {
     expect(fixture.kafka.values('t').length).toBe(2)
   })
 
-  it('are left alone when they exist, or the worker does not want them made', async () => {
+  it('are not created when they exist or topic creation is disabled', async () => {
     const there = new WorkerFixture([scriptedSource(batches([sourceRecord(1)]))])
     there.kafka.topics.set('t', [])
     there.startTask(SOURCE)
@@ -205,7 +205,7 @@ describe('topics of a source', () => {
     }
   })
 
-  it('fail the task when they cannot be made, or when a rule is wrong', async () => {
+  it('fail the task when they cannot be created or a group is invalid', async () => {
     const fixture = new WorkerFixture([scriptedSource(batches([sourceRecord(1)]))])
     fixture.startTask({ ...SOURCE, 'topic.creation.default.partitions': '0' })
     await fixture.run(100)

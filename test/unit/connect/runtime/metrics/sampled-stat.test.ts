@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { SampledStat } from '../../../../../connect/runtime/metrics/sampled-stat.ts'
 
-it('knows the last windows, and everything by its sum alone', () => {
+it('aggregates the recent windows and keeps an overall total', () => {
   const stat = new SampledStat({ windowMs: 1000, samples: 2 })
   expect([stat.total, stat.perSecond(0), stat.average(0)]).toEqual([0, 0, NaN])
   stat.record(10, 0)

@@ -12,7 +12,7 @@ const SINK = { ...SOURCE, topics: 't' }
 const partition = { file: 'f' }
 
 describe('the offsets of a source', () => {
-  it('are shown, changed and forgotten', async () => {
+  it('can be read, altered and reset', async () => {
     const seen: unknown[] = []
     const source = scriptedSource(() => null, {
       connector: { alterOffsets: (_properties, offsets) => seen.push(offsets) > 0 },
@@ -33,7 +33,7 @@ describe('the offsets of a source', () => {
     expect(await fixture.wait(worker.offsets('c', SOURCE))).toEqual([])
   })
 
-  it('are left alone when the connector refuses, or when they are none', async () => {
+  it('are unchanged when the connector rejects the request or they are invalid', async () => {
     const source = scriptedSource(() => null, {
       connector: {
         alterOffsets: () => {
@@ -98,7 +98,7 @@ describe('the offsets of a sink', () => {
     }
   })
 
-  it('cannot be changed while tasks are there', async () => {
+  it('cannot be altered while tasks are running', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     const { worker, kafka } = fixture
     kafka.committed.set('t', 7)
@@ -113,7 +113,7 @@ describe('the offsets of a sink', () => {
     )
   })
 
-  it('are refused in Kafka’s words', async () => {
+  it('are rejected with the same messages as Kafka when malformed', async () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     for (const [bad, why] of [
       [{ partition: null, offset: null }, 'cannot be null or missing'],

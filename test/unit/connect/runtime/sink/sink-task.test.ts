@@ -160,7 +160,7 @@ describe('a sink task', () => {
     expect(fixture.kafka.consumers[0]!.isClosed).toBe(true)
   })
 
-  it('commits each interval, and when the task asks for it', async () => {
+  it('commits at each interval and on request', async () => {
     const fixture = new Fixture().start()
     fixture.kafka.append('t', 'a')
     await fixture.run(9000)
@@ -200,14 +200,14 @@ describe('a sink task', () => {
     await fixture.stop()
   })
 
-  it('stops at once although it waits for records', async () => {
+  it('stops immediately during a poll', async () => {
     const fixture = new Fixture().start()
     await fixture.run(100)
     await fixture.stop()
     expect(fixture.ports.clock.monoMs()).toBeLessThan(110)
   })
 
-  it('gives the same records again after a retriable failure, and pauses meanwhile', async () => {
+  it('pauses and redelivers the batch after a retriable failure', async () => {
     const fixture = new Fixture().start()
     let failures = 2
     fixture.sink.onPut = (records) => {
@@ -241,7 +241,7 @@ describe('a sink task', () => {
     expect(fixture.sink.calls).toEqual(['start', 'open', 'close', 'stop'])
   })
 
-  it('reads everything again since the last commit when the task cannot flush', async () => {
+  it('rewinds to the last commit when flush fails', async () => {
     const fixture = new Fixture().start()
     fixture.kafka.append('t', 'a')
     let failures = 1
@@ -257,7 +257,7 @@ describe('a sink task', () => {
     await fixture.stop()
   })
 
-  it('commits before partitions go, and not when they were lost', async () => {
+  it('commits revoked partitions, but not lost ones', async () => {
     for (const isLost of [false, true]) {
       const fixture = new Fixture().start()
       fixture.kafka.append('t', 'a')
@@ -269,7 +269,7 @@ describe('a sink task', () => {
     }
   })
 
-  it('goes on when the cluster cannot be reached for a while', async () => {
+  it('continues after the cluster was unreachable', async () => {
     const fixture = new Fixture()
     let failures = 3
     fixture.kafka.onPoll = () => {
@@ -283,7 +283,7 @@ describe('a sink task', () => {
     expect(await fixture.stop()).toBeNull()
   })
 
-  it('stops in time when the last commit does not go through', async () => {
+  it('stops in time when the final commit hangs', async () => {
     const fixture = new Fixture().start()
     fixture.kafka.append('t', 'a')
     await fixture.run(100)
@@ -307,7 +307,7 @@ describe('a sink task', () => {
     expect(lenient.kafka.committed.get('t')).toBe(3)
   })
 
-  it('commits where a record was read although a transform renames its topic', async () => {
+  it('commits the original partition when a transform renames the topic', async () => {
     const transform: Transform = { apply: (each) => ({ ...each, topic: 'other' }) }
     const fixture = new Fixture({ transforms: [transform] }).start()
     let seen: SinkRecord | undefined
@@ -323,7 +323,7 @@ describe('a sink task', () => {
     expect(fixture.kafka.committed.get('t')).toBe(1)
   })
 
-  it('rewinds and pauses as the task asks', async () => {
+  it('rewinds and pauses on request', async () => {
     const fixture = new Fixture().start()
     fixture.kafka.append('t', 'a')
     fixture.kafka.append('t', 'b')

@@ -37,7 +37,7 @@ function offsetsIn(fixture: WorkerFixture, topic = 'offsets'): readonly unknown[
 }
 
 describe('an exactly-once source', () => {
-  it('commits each batch with its offsets, then tells the task', async () => {
+  it('commits each batch with its offsets, then notifies the task', async () => {
     const told: unknown[] = []
     const fixture = fixtureOf(batches([record(1), record(2)], [record(3)]), {
       task: {
@@ -55,7 +55,7 @@ describe('an exactly-once source', () => {
     expect(settings).toMatchObject({ 'transactional.id': 'g-c-0', 'enable.idempotence': 'true' })
   })
 
-  it('shows nothing of a batch that cannot be committed, and fails', async () => {
+  it('fails without exposing a batch that cannot be committed', async () => {
     const fixture = fixtureOf(batches([record(1)], [record(2), record(3)]))
     fixture.kafka.onSend = ({ value }) => (String(value) === 'v3' ? new Error('too large') : null)
     fixture.startTask({ ...SOURCE, 'errors.tolerance': 'all' })
@@ -65,7 +65,7 @@ describe('an exactly-once source', () => {
     expect(fixture.traces[0]).toContain('Failed to flush offsets and/or records for task c-0')
   })
 
-  it('says when a transaction took too long', async () => {
+  it('reports an expired transaction', async () => {
     const fixture = fixtureOf(batches([record(1)]))
     fixture.kafka.onCommitTransaction = () => new KafkaError(ErrorCode.INVALID_PRODUCER_EPOCH)
     fixture.startTask(SOURCE)
@@ -73,7 +73,7 @@ describe('an exactly-once source', () => {
     expect(fixture.traces[0]).toContain('before its producer transaction expired')
   })
 
-  it('commits at intervals, and at last when it is paused or ends', async () => {
+  it('commits at intervals, and when it is paused or stopped', async () => {
     let at = 0
     const poll = async (context: SourceTaskContext): Promise<readonly SourceRecord[]> => {
       await context.sleep(1000)
@@ -97,7 +97,7 @@ describe('an exactly-once source', () => {
     expect(fixture.kafka.values('t').length).toBe(12)
   })
 
-  it('lets the task end its transactions, and drop them', async () => {
+  it('lets the task commit and abort its transactions', async () => {
     const steps: ((context: SourceTaskContext) => readonly SourceRecord[])[] = [
       () => [record(1)],
       ({ transactions }) => {
@@ -127,7 +127,7 @@ describe('an exactly-once source', () => {
     expect(fixture.states.at(-1)).toBe('c-0 UNASSIGNED')
   })
 
-  it('takes over its id between the checks of the herder', async () => {
+  it('initializes its producer between the two herder checks', async () => {
     const calls: string[] = []
     const fixture = fixtureOf(batches([record(1)]))
     const note = (what: string) => async (): Promise<void> => {
@@ -176,7 +176,7 @@ describe('an exactly-once source', () => {
     expect(fixture.traces[0]).toContain('may not produce to their own offsets topics')
   })
 
-  it('is refused where it is required and the worker cannot', async () => {
+  it('fails when exactly-once is required and the worker does not support it', async () => {
     const fixture = new WorkerFixture([scriptedSource(() => null)])
     fixture.startTask({ ...SOURCE, 'exactly.once.support': 'REQUIRED' })
     await fixture.run(1)

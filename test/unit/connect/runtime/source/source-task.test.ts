@@ -215,7 +215,7 @@ describe('a source task', () => {
     expect(fixture.offsets.last).toBe(1)
   })
 
-  it('waits at the end for what is on its way', async () => {
+  it('waits for in-flight records on shutdown', async () => {
     const fixture = new Fixture(new ScriptedTask([record(1), record(2)]))
     fixture.kafka.onSend = () => 'hold'
     fixture.ports.clock.after(3000, 'test', () => fixture.kafka.release())
@@ -223,7 +223,7 @@ describe('a source task', () => {
     expect(fixture.offsets.last).toBe(2)
   })
 
-  it('does not wait at the end for longer than offset.flush.timeout.ms', async () => {
+  it('waits at most offset.flush.timeout.ms on shutdown', async () => {
     const fixture = new Fixture(new ScriptedTask([record(1)]))
     fixture.kafka.onSend = () => 'hold'
     await fixture.runFor(1000)
@@ -231,13 +231,13 @@ describe('a source task', () => {
     expect(fixture.offsets.stored).toEqual([])
   })
 
-  it('ends a wait of the task at once when it is stopped', async () => {
+  it('interrupts a sleeping task when it is stopped', async () => {
     const fixture = new Fixture(new ScriptedTask())
     await fixture.runFor(500)
     expect(fixture.ports.clock.monoMs()).toBeLessThan(510)
   })
 
-  it('keeps what is on its way within bounds', async () => {
+  it('limits in-flight records', async () => {
     const values = Array.from({ length: 100 }, (_each, at) => record(at))
     const fixture = new Fixture(new ScriptedTask(values), { windowBytes: 1000 })
     fixture.kafka.onSend = () => 'hold'
@@ -253,7 +253,7 @@ describe('a source task', () => {
     await settle(fixture.world, over)
   })
 
-  it('tries storing offsets again after a failure', async () => {
+  it('retries a failed offset commit', async () => {
     const fixture = new Fixture(new ScriptedTask([record(1)]))
     fixture.offsets.onWrite = () =>
       fixture.offsets.writes === 1 ? Promise.reject(new Error('disk full')) : Promise.resolve()
@@ -283,7 +283,7 @@ describe('a source task', () => {
     expect(fixture.offsets.last).toBe(1)
   })
 
-  it('skips with tolerance all what cannot be sent or converted, and says so', async () => {
+  it('skips and logs records that cannot be sent or converted with errors.tolerance=all', async () => {
     const transform: Transform = {
       apply: (each) => {
         if (each.value === 'bad') throw new DataError('bad value')
@@ -305,7 +305,7 @@ describe('a source task', () => {
     expect(messages.some((text) => text.includes("stage 'KAFKA_PRODUCE'"))).toBe(true)
   })
 
-  it('fails with tolerance none, naming the step', async () => {
+  it('fails with errors.tolerance=none, naming the stage', async () => {
     const transform: Transform = {
       apply: () => {
         throw new DataError('bad value')
@@ -333,7 +333,7 @@ describe('a source task', () => {
     ])
   })
 
-  it('tries a retriable step again with growing delays until errors.retry.timeout', async () => {
+  it('retries a stage with growing delays until errors.retry.timeout', async () => {
     const at: number[] = []
     const script = new ScriptedTask([record(1)])
     const transform: Transform = {
@@ -351,7 +351,7 @@ describe('a source task', () => {
     expect(at.map((each) => each - at[0]!)).toEqual([0, 300, 900, 2000])
   })
 
-  it('tells when it cannot start, and commits nothing', async () => {
+  it('reports a failure to start, and commits nothing', async () => {
     const script = new ScriptedTask()
     script.startError = new Error('no such table')
     const fixture = new Fixture(script)
@@ -361,7 +361,7 @@ describe('a source task', () => {
     expect(script).toMatchObject({ isStopped: true, commits: 0 })
   })
 
-  it('waits while it is paused, and goes on where it was', async () => {
+  it('waits while paused, and resumes from the same position', async () => {
     const fixture = new Fixture(new ScriptedTask([record(1)], [record(2)]))
     fixture.lifecycle.setTarget('PAUSED')
     const over = fixture.task.run()

@@ -9,7 +9,7 @@ function committable(offsets: SubmittedOffsets): readonly unknown[] {
 }
 
 describe('SubmittedOffsets', () => {
-  it('gives the last offset before the first record that is not acknowledged, for each part of the source', () => {
+  it('returns the last offset before the first unacknowledged record of each partition', () => {
     const offsets = new SubmittedOffsets('c')
     const [first, second, third] = [1, 2, 3].map((at) => offsets.add(A, { at }))
     const other = offsets.add(B, { at: 7 })
@@ -23,7 +23,7 @@ describe('SubmittedOffsets', () => {
     expect(committable(offsets)).toEqual([['a', 3]])
   })
 
-  it('keeps the offset of records that it has dropped in between', () => {
+  it('keeps the offset of acknowledged records that it has trimmed', () => {
     const offsets = new SubmittedOffsets('c')
     for (let at = 1; at <= 5000; at += 1) offsets.add(A, { at }).isAcked = true
     const open = offsets.add(A, { at: 5001 })
