@@ -21,10 +21,10 @@ const VERSION = 1
 const JAVA_MAGIC = Buffer.from([0xac, 0xed, 0x00, 0x05])
 
 /**
- * Stores a standalone worker's source offsets in `offset.storage.file.filename`, as JSON:
- * `{"format":"kafkette-connect-offsets","version":1,"offsets":[{"connector","partition","offset"}]}`
- * Each write replaces the file atomically. A Java worker's file, which is a serialized HashMap, is
- * rejected and left unchanged.
+ * Stores a standalone worker's source offsets in `offset.storage.file.filename`. The file is a JSON
+ * object with `format`, `version` and `offsets`, a list of `{ connector, partition, offset }`. Each
+ * write replaces it atomically. A Java worker's file, which is a serialized HashMap, is rejected
+ * and left unchanged.
  */
 export class OffsetFile implements OffsetStore {
   readonly #configuredPath: string

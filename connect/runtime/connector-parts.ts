@@ -74,8 +74,8 @@ function headerConverterOf(
   const { className, settings } = selectConverter(worker, connector, name)
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
   checkVersion(plugin, settings, name)
-  const it = withErrorPrefix(name, () => plugin.create(settings, 'header'))
-  return { className: plugin.className, it }
+  const instance = withErrorPrefix(name, () => plugin.create(settings, 'header'))
+  return { className: plugin.className, it: instance }
 }
 
 function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetting): void {

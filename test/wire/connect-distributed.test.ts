@@ -1,5 +1,5 @@
-// Goal: workers started from Kafka's properties files share connectors, and one that dies is replaced. Method: the
-// command as processes of its own, told what to do through the REST API of any of them.
+// Goal: workers started from Kafka's properties files share connectors and take over from a dead
+// worker. Method: CLI processes, controlled through the REST API of any worker.
 import { spawn, type ChildProcess } from 'node:child_process'
 import {
   appendFileSync,

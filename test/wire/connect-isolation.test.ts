@@ -1,5 +1,5 @@
-// Goal: a task with task.isolation=thread works as any other, and whatever it does to its thread, the worker lives on.
-// Method: a rude sink and the built-in connectors on an inline cluster.
+// Goal: a task with task.isolation=thread works like any other, and the worker survives whatever it
+// does to its thread. Method: a misbehaving sink and the built-in connectors on an inline cluster.
 import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

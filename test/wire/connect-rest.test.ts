@@ -1,6 +1,6 @@
-// Goal: the REST API of our Connect worker answers as Apache Kafka's does. Method: the calls of the comparison suite over
-// real HTTP, and the answers that workers of Apache Kafka gave to them (test/vectors/connect-rest-*.json, written by
-// KAFKETTE_RECORD=1 npm run compare:connect).
+// Goal: the REST API returns the same responses as Apache Kafka's. Method: send the comparison
+// suite's requests over HTTP and compare with recorded responses (test/vectors/connect-rest-*.json,
+// written by `KAFKETTE_RECORD=1 npm run compare:connect`).
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

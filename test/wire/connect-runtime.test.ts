@@ -1,5 +1,6 @@
-// Goal: what only a real cluster can show of the runtime: transactions across sudden deaths, dead letters, topics made
-// by rules. Method: inline brokers; a worker whose ports die as a process does under SIGKILL.
+// Goal: runtime behaviour that needs a real cluster: transactions across crashes, dead letter
+// queues and topic creation. Method: inline brokers, and a worker whose ports fail as under
+// SIGKILL.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { SourceRecord } from '../../connect/api/plugin-types.ts'

@@ -1,4 +1,4 @@
-// Goal: levels of loggers choose what is told, and are kept as Kafka Connect keeps them.
+// Goal: logger levels filter events, and are inherited as in Kafka Connect.
 import { describe, expect, it } from 'vitest'
 import { Loggers } from '../../../../connect/common/loggers.ts'
 import { voiceOf } from '../../../../connect/common/worker-event.ts'

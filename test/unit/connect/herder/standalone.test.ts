@@ -1,4 +1,5 @@
-// Goal: a worker that is alone goes on with its other connectors when one never returns. Method: scripted connectors, a Kafka in memory and simulated time.
+// Goal: a hanging connector does not block the other connectors of a standalone worker. Method:
+// scripted connectors, in-memory Kafka and simulated time.
 import { expect, it } from 'vitest'
 import type { SourceConnectorPlugin } from '../../../../connect/api/plugin-types.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'

@@ -86,7 +86,7 @@ describe('plugin.path', () => {
     expect(lines).toEqual([
       'plugin.path: picocolors exports no plugin; expected an object with kind and className',
       expect.stringContaining('jar files are not loaded'),
-      expect.stringContaining('no-such-package is neither'),
+      expect.stringContaining('no-such-package is not a file'),
     ])
   })
 })

@@ -59,7 +59,7 @@ describe('a connector file', () => {
     for (const [text, why] of [
       ['{"name":', 'any.file'],
       ['{"name":"c","list":[1]}', '"list" is object'],
-      ['{"config":{"a":"b"}}', '"name" is missing'],
+      ['{"config":{"a":"b"}}', '"name" is required'],
       ['{"name":"c","config":{"name":"d"}}', 'has the name "d"'],
       ['{"name":"c","config":{},"initial_state":"ASLEEP"}', 'initial_state is "ASLEEP"'],
     ] as const) {

@@ -1,6 +1,6 @@
-// Goal: what the HTTP side of the REST API does by itself: forwarding, timeouts, users, origins, headers. The answers of
-// the routes are compared with Kafka Connect's in test/wire/connect-rest.test.ts. Method: fastify's inject over a
-// scripted herder; real HTTP where one worker speaks to another.
+// Goal: the HTTP layer handles forwarding, timeouts, authentication, CORS and headers. Route
+// responses are compared with Kafka Connect's in test/wire/connect-rest.test.ts. Method: Fastify's
+// inject with a scripted herder, and real HTTP between workers.
 import type { AddressInfo } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'

@@ -1,5 +1,5 @@
-// Goal: a worker does what its herder says and no plugin holds it up. Method: scripted plugins over a Kafka in memory
-// and simulated time.
+// Goal: a worker follows its herder, and no plugin can block it. Method: scripted plugins,
+// in-memory Kafka and simulated time.
 import { describe, expect, it } from 'vitest'
 import type { ConfigProviderPlugin, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'

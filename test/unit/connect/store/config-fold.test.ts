@@ -1,4 +1,4 @@
-// Goal: whatever was written, in whatever state of compaction, all workers come to the same sound state.
+// Goal: all workers reach the same valid state, for any records and any degree of compaction.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,4 +1,5 @@
-// Goal: workers of both kinds understand each other in a group. Method: bytes that Kafka's classes have written.
+// Goal: the group protocol is compatible with Java workers. Method: bytes written by Kafka's
+// classes.
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,5 +1,5 @@
-// Goal: work is shared out as a Java leader does it. Method: histories that Kafka's own assignor has decided, replayed;
-// which task goes where is free, how many move, and when, is not.
+// Goal: assignments match a Java leader's. Method: replay histories recorded from Kafka's assignor.
+// The choice of task may differ, but the number of moves and their timing may not.
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -73,7 +73,7 @@ class Group {
       members: this.members,
       nowMs: this.nowMs,
     })
-    const round = [...shares].map(([member, { assigned, revoked }]) => {
+    const round = [...assignments].map(([member, { assigned, revoked }]) => {
       const kept = withoutWork(this.members.get(member)!, revoked)
       if (member !== deaf) this.members.set(member, mergeWork(kept, assigned))
       return [

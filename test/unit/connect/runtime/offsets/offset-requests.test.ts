@@ -1,4 +1,4 @@
-// Goal: offsets are shown and changed as Kafka Connect does it, with its answers (KIP-875).
+// Goal: reading, altering and resetting offsets behaves as in Kafka Connect (KIP-875).
 import { describe, expect, it } from 'vitest'
 import {
   readOffsetRecord,

@@ -101,7 +101,10 @@ class Fixture {
       keyConverter: strings,
       valueConverter: more.isJson === true ? json : strings,
       headerConverter: { className: 'SimpleHeaderConverter', it: new SimpleHeaderConverter() },
-      transforms: (more.transforms ?? []).map((it) => ({ className: 'Scripted', it })),
+      transforms: (more.transforms ?? []).map((instance) => ({
+        className: 'Scripted',
+        it: instance,
+      })),
       errors: { ...ERRORS, ...more.errors },
       deadLetters: null,
       commitIntervalMs: more.commitIntervalMs ?? 10_000,

@@ -148,7 +148,7 @@ class Fixture {
       keyConverter: strings,
       valueConverter: strings,
       headerConverter: { className: 'SimpleHeaderConverter', it: new SimpleHeaderConverter() },
-      transforms: (more.transforms ?? []).map((it) => ({ className, it })),
+      transforms: (more.transforms ?? []).map((instance) => ({ className, it: instance })),
       errors,
       deadLetters: null,
       ...commits,
