@@ -179,8 +179,8 @@ describe('workers of a group in a simulated world', () => {
     })
     expect(mostOwners).toBe(1)
     const { events } = [...group.workers.values()].find(({ name }) => name === stuck)!
-    const said = events.map(({ message }) => message).filter((text) => text.includes('leaves'))
-    expect(said).toEqual([expect.stringContaining('rebalance.timeout.ms 3000. The ')])
+    const said = events.map(({ message }) => message).filter((text) => text.includes('is leaving'))
+    expect(said).toEqual([expect.stringContaining('rebalance.timeout.ms=3000. The ')])
   })
 
   it('do the same again for the same seed', async () => {
