@@ -14,6 +14,7 @@ import { sleep, yieldTurn } from '../waiting.ts'
 
 export interface SourceTaskOptions extends TaskOptions {
   readonly task: SourceTask
+  /** The connector's view of the offset stores, which the task closes on shutdown. */
   readonly offsets: OffsetStore
   readonly output: SourceOutput
   readonly delivery: SourceDelivery
@@ -129,7 +130,7 @@ export class RunningSourceTask implements RunningTask {
   }
 
   async #shutDown(hasFailed: boolean): Promise<void> {
-    const { task, output, delivery, transforms, topics, lifecycle } = this.#options
+    const { task, output, delivery, transforms, topics, offsets, lifecycle } = this.#options
     lifecycle.stop()
     try {
       if (this.#isStarted) await delivery.end(hasFailed)
@@ -142,6 +143,7 @@ export class RunningSourceTask implements RunningTask {
       for (const { it } of transforms) it.close?.()
       await output.close(0)
       await topics?.close()
+      await offsets.close()
     }
   }
 

@@ -169,6 +169,23 @@ describe('an exactly-once source', () => {
     expect(fixture.offsets.read('c', { file: 'f' })).toEqual({ at: 1 })
   })
 
+  it('closes the store of its own offsets topic when it stops', async () => {
+    let closed = 0
+    const own = Object.assign(new MemoryOffsets(), {
+      close: () => Promise.resolve(void (closed += 1)),
+    })
+    const fixture = new WorkerFixture([scriptedSource(batches([record(1)]))], {
+      group: { ...GROUP, openOffsets: () => own },
+    })
+    fixture.startTask({ ...SOURCE, 'offsets.storage.topic': 'mine' })
+    await fixture.run(100)
+    expect(closed).toBe(0)
+    const stopped = fixture.worker.stop()
+    await fixture.run(100)
+    await stopped
+    expect(closed).toBe(1)
+  })
+
   it('may not write to its own offsets topic', async () => {
     const fixture = fixtureOf(batches([record(1, { topic: 'offsets' })]))
     fixture.startTask(SOURCE)
