@@ -16,9 +16,7 @@ export interface WorkerEvent {
     | 'setting.ignored'
     | 'warning'
   readonly level: 'debug' | 'info' | 'warn' | 'error'
-  /**
-   * The Java class that would log this event. Default: `org.apache.kafka.connect.runtime.Worker`.
-   */
+  /** The Java logger name. Default: `org.apache.kafka.connect.runtime.Worker`. */
   readonly logger?: string
   readonly connector: string | null
   /** The task number, or null if the event is not about a single task. */

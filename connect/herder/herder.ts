@@ -33,7 +33,6 @@ export interface TaskReport extends InstanceReport {
 export interface ConnectorReport {
   readonly name: string
   readonly connector: InstanceReport
-  /** Sorted by task number. */
   readonly tasks: readonly TaskReport[]
   readonly type: ConnectorType
 }

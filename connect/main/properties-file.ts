@@ -5,7 +5,6 @@ import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 
-/** The values of `initial_state`. */
 const INITIAL_STATES: Readonly<Record<string, TargetState>> = {
   RUNNING: 'STARTED',
   PAUSED: 'PAUSED',

@@ -43,10 +43,7 @@ export interface DistributedWorker {
   readonly herder: DistributedHerder
   /** The advertised REST URL. */
   readonly url: string
-  /**
-   * Shuts down cleanly. Other workers take over after `scheduled.rebalance.max.delay.ms`. Safe to
-   * call twice.
-   */
+  /** Idempotent. Other workers take over after `scheduled.rebalance.max.delay.ms`. */
   stop(): Promise<void>
 }
 

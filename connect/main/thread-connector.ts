@@ -29,7 +29,6 @@ export type ConnectorCall =
     }
   | { readonly kind: 'stop' }
 
-/** The result type of each call. */
 export interface ConnectorResults {
   readonly start: null
   readonly stop: null

@@ -3,10 +3,7 @@ import type { ConnectorPlugin, Plugin } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
 import { Plugins } from '../plugins/plugins.ts'
 
-/**
- * Loads the `plugin.path` modules in a thread. Throws `ConfigError` if the connector `className` is
- * neither among them nor built in.
- */
+/** Loads `plugin.path` modules in a thread. Throws `ConfigError` if `className` is unknown. */
 export async function loadThreadPlugins(
   modules: readonly string[],
   className: string,

@@ -2,9 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 
 const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ')
 
-/**
- * Formats a request log line as Kafka Connect does: extended NCSA format plus the latency in ms.
- */
+/** Formats a request as Kafka Connect logs it: extended NCSA format plus the latency in ms. */
 export function accessLine(request: FastifyRequest, reply: FastifyReply, nowMs: number): string {
   const { method, url, ip, headers, raw } = request
   const requestLine = `"${method} ${url} HTTP/${raw.httpVersion}"`

@@ -5,7 +5,6 @@ import type {
   TaskReport,
 } from '../herder/herder.ts'
 
-/** Java's ConnectorInfo as JSON. */
 export function infoJson({ name, properties, tasks, type }: ConnectorInfo): object {
   return { name, config: properties, tasks, type }
 }

@@ -19,7 +19,6 @@ export interface RestResponse {
   readonly body?: unknown
   /** A forwarded response's JSON, sent instead of `body`. */
   readonly json?: Buffer
-  /** The path of the created resource. */
   readonly location?: string
 }
 

@@ -81,7 +81,6 @@ export class RestServer implements RestApi {
     await Promise.all(this.#apps.splice(0).map((app) => app.close()))
   }
 
-  /** Resolves to the listener with its bound port. */
   async #open(
     worker: WorkerConfig,
     setting: 'listeners' | 'admin.listeners',

@@ -19,10 +19,7 @@ export interface WorkerResponse {
   readonly body: Buffer
 }
 
-/**
- * Sends a request to another worker. Rejects with a `RequestError` that has the status and message
- * of an error response, or status 500 if the worker is unreachable.
- */
+/** Rejects with the other worker's error as a `RequestError`, or a 500 if it is unreachable. */
 export async function sendToWorker(request: WorkerRequest): Promise<WorkerResponse> {
   let response: WorkerResponse
   try {

@@ -29,10 +29,7 @@ export interface RunningConnectorOptions {
   readonly onReconfiguration: () => void
 }
 
-/**
- * Manages a connector instance (Java's WorkerConnector). Pausing stops the instance, and resuming
- * starts it again. A failed connector can only be stopped.
- */
+/** Manages a connector instance, which is stopped while paused (Java's WorkerConnector). */
 export class RunningConnector {
   readonly #options: RunningConnectorOptions
   #config: ConnectorConfig | null = null
@@ -40,7 +37,6 @@ export class RunningConnector {
   #state: RunState | null = null
   /** Set when stopping timed out. No further state changes are reported. */
   #isAbandoned = false
-  /** Serializes state transitions. */
   #last: Promise<void> = Promise.resolve()
 
   constructor(options: RunningConnectorOptions) {

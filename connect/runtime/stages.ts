@@ -12,7 +12,6 @@ export type StageName =
 /** A processing stage. It modifies `work`, or returns false to drop the record. */
 export interface Stage<Work> {
   readonly name: StageName
-  /** The plugin's class, for error reports. */
   readonly className: string
   apply(work: Work): boolean
 }

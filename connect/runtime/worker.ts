@@ -130,9 +130,7 @@ export class Worker {
     await connector?.running.stop()
   }
 
-  /**
-   * Applies to the connector and its tasks on this worker. Rejects if the connector cannot start.
-   */
+  /** Applies to the connector and its local tasks. Rejects if the connector cannot start. */
   async setTarget(name: string, target: TargetState): Promise<void> {
     for (const { start, managed } of this.#tasks.values()) {
       if (start.id.connector === name) managed.lifecycle.setTarget(target)
@@ -140,10 +138,7 @@ export class Worker {
     await this.#connectors.get(name)?.running.transitionTo(target)
   }
 
-  /**
-   * Generates a running connector's task configs in their stored form (see `storedTaskConfigs`).
-   * Rejects with `ConnectError`.
-   */
+  /** Generates task configs in their stored form. Rejects with `ConnectError`. */
   async taskConfigs(name: string): Promise<readonly Properties[]> {
     const connector = this.#connectors.get(name)
     if (connector === undefined)

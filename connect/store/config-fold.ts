@@ -246,9 +246,7 @@ function replaySessionKey(replayed: ReplayState, value: Json): ReplayResult {
   return { replayed: { ...replayed, sessionKey: key }, change: { kind: 'session-key', key } }
 }
 
-/**
- * Removes a connector. The target state has its own tombstone, and fencing needs the task count.
- */
+/** Keeps the target state, which has its own tombstone, and the task count, for fencing. */
 function withoutConnector(replayed: ReplayState, name: string): ReplayState {
   const entry = replayed.entries.get(name)
   if (entry === undefined) return replayed

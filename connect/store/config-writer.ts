@@ -55,7 +55,6 @@ export class FencingWriter implements LeaderWriter {
     this.#producer = producer
   }
 
-  /** Transactions run one at a time. */
   write(records: readonly ConfigRecord[]): Promise<void> {
     const written = this.#last.then(() => this.#write(records))
     this.#last = written.catch(() => undefined)

@@ -11,10 +11,7 @@ const GROUP_SETTINGS = new Set([
   'max.poll.interval.ms',
 ])
 
-/**
- * Builds a client config for the internal topics from the worker's unprefixed settings. As in
- * Kafka, the client ID is `{group.id}-{client.id}-{purpose}`.
- */
+/** Inherits unprefixed worker settings. The client ID is `{group.id}-{client.id}-{purpose}`. */
 export function internalClientSettings(
   kind: 'admin' | 'producer' | 'consumer',
   worker: Properties,

@@ -21,10 +21,7 @@ export interface KafkaStatusStoreOptions {
   readonly onProblem: (message: string) => void
 }
 
-/**
- * Stores statuses in the status topic (Java's KafkaStatusBackingStore). A write becomes visible
- * once it has been read back.
- */
+/** Statuses become visible once read back from the topic (Java's KafkaStatusBackingStore). */
 export class KafkaStatusStore implements StatusStore {
   readonly #options: KafkaStatusStoreOptions
   readonly #log: TopicLog

@@ -27,9 +27,7 @@ export function storedTaskConfigs(
   })
 }
 
-/**
- * Whether the task configs must be rewritten and the tasks restarted (Java's taskConfigsChanged).
- */
+/** Whether the tasks must be reconfigured and restarted (Java's taskConfigsChanged). */
 export function needsNewTasks(state: ConnectorState, configs: readonly Properties[]): boolean {
   const { taskConfigs, appliedProperties, properties } = state
   return (

@@ -38,7 +38,6 @@ export class AssignedWork {
     return this.#running.connectors.includes(connector)
   }
 
-  /** Starts the connectors and tasks that are not running yet. */
   start(work: Work): void {
     const { connectors, tasks } = withoutWork(work, this.#running)
     this.#running = mergeWork(this.#running, work)

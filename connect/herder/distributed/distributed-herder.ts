@@ -61,9 +61,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     }
   }
 
-  /**
-   * Reads the internal topics and joins the group. Rejects with `ConfigError` or `ConnectError`.
-   */
+  /** Reads the internal topics and joins. Rejects with `ConfigError` or `ConnectError`. */
   async start(): Promise<void> {
     const { configs, statuses, offsets } = this.#options
     await this.#components.stages.during(

@@ -85,7 +85,6 @@ export class HerderLoop {
     this.queue = new RequestQueue(options.clock, () => this.#idle.wake())
   }
 
-  /** Null before the first rebalance. */
   get joined(): RebalanceResult | null {
     return this.#joined
   }
@@ -136,9 +135,7 @@ export class HerderLoop {
     this.#idle.wake()
   }
 
-  /**
-   * Stops all work because this worker may have lost its membership, and its assignment with it.
-   */
+  /** Stops all work, because this worker may have lost its membership and its assignment. */
   revokeAllWork(): void {
     const { membership, work } = this.#options
     membership.clearAssignment()

@@ -215,7 +215,6 @@ export class HerderComponents {
     }
   }
 
-  /** Restarts the requested instances that run on this worker. */
   async #restart(request: RestartRequest): Promise<void> {
     const { connector } = request
     if (this.#options.statuses.connector(connector) === null) return

@@ -9,10 +9,7 @@ const CONNECTOR = -1
 /** The size of an entry with an empty name and no tasks. */
 const MIN_ENTRY_BYTES = 6
 
-/**
- * Protocol versions by their name in JoinGroup. Version 0 is eager, 1 is incremental cooperative,
- * and 2 adds signed requests between workers.
- */
+/** Versions by JoinGroup name: 0 is eager, 1 is incremental, and 2 adds signed requests. */
 export const ConnectProtocol = { default: 0, compatible: 1, sessioned: 2 } as const
 
 export type ProtocolName = keyof typeof ConnectProtocol
@@ -24,7 +21,6 @@ export const AssignmentError = { NONE: 0, CONFIG_MISMATCH: 1 } as const
 export interface Assignment {
   /** An `AssignmentError`. */
   readonly error: number
-  /** The leader's member ID. */
   readonly leader: string
   readonly leaderUrl: string
   /** The config offset on which the assignment is based. */

@@ -58,7 +58,6 @@ export class RequestQueue {
     }
   }
 
-  /** Rejects all pending and future requests. */
   close(reason: Error): void {
     this.#closedBy ??= reason
     for (const { reject } of this.#requests.splice(0)) reject(this.#closedBy)

@@ -36,7 +36,6 @@ export class TaskPublisher {
     this.#options = options
   }
 
-  /** Publishes the connector's task configs in the background. */
   request(name: string): void {
     this.#requestCount += 1
     const number = this.#requestCount

@@ -8,7 +8,6 @@ export interface Work {
 
 export const NO_WORK: Work = { connectors: [], tasks: [] }
 
-/** Returns the set difference of `work` and all the others. */
 export function withoutWork(work: Work, ...others: readonly Work[]): Work {
   const connectors = new Set(others.flatMap((other) => other.connectors))
   const tasks = new Set(others.flatMap((other) => other.tasks.map(taskName)))

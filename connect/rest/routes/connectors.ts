@@ -61,9 +61,7 @@ export const connectorRoutes: readonly RestRoute[] = [
   },
 ]
 
-/**
- * Adds the connector name to a config. Throws `RequestError` if the config has a different name.
- */
+/** Adds the connector name to a config. Throws `RequestError` if it has a different name. */
 export function withName(name: string, config: GivenValues | null): GivenValues {
   if (config === null) throw missingBody('java.util.Map.get(Object)', 'connectorConfig')
   const included = config.name ?? null

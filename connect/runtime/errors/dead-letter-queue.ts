@@ -29,9 +29,7 @@ export interface DeadLetterQueueOptions {
   readonly metrics: TaskMetrics
 }
 
-/**
- * Writes a sink's failed records, as consumed, to a topic, with optional error headers (KIP-298).
- */
+/** Writes a sink's failed records, as consumed, with optional error headers (KIP-298). */
 export class DeadLetterQueue implements ErrorReporter {
   readonly #options: DeadLetterQueueOptions
 

@@ -25,10 +25,7 @@ export class ErrantRecords implements ErrantRecordReporter {
     this.#converters = converters
   }
 
-  /**
-   * Set when a report was not tolerated or could not be written. It fails the task even if `put`
-   * succeeded, because committed offsets must not pass the record.
-   */
+  /** A lost or untolerated report. It fails the task, so that offsets never pass the record. */
   get failure(): Error | null {
     return this.#failure
   }

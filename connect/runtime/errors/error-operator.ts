@@ -20,7 +20,6 @@ export interface ErrorOperatorOptions {
   readonly metrics: TaskMetrics
 }
 
-/** Describes the record being processed, for error reports. */
 export interface RecordDescriber<Work> {
   describe(work: Work): string
   raw(work: Work): ConsumerRecord | null
@@ -112,9 +111,7 @@ export class ErrorOperator {
     )
   }
 
-  /**
-   * Returns false if the error is not retriable, the deadline has passed or the task is stopping.
-   */
+  /** Returns false if the error is not retriable, time has run out or the task is stopping. */
   async #waitsForRetry(error: Error, attempt: number, deadlineMs: number): Promise<boolean> {
     const { clock, signal } = this.#options
     const leftMs = deadlineMs - clock.monoMs()

@@ -32,9 +32,7 @@ export function stacksOf(error: unknown): string {
   return chainOf(error).map(stackOf).join('\nCaused by: ')
 }
 
-/**
- * Returns the equivalent Java exception class, which scripts match on, or else the error's name.
- */
+/** Returns the equivalent Java exception class, which scripts match on, or the error's name. */
 export function javaClassOf(error: unknown): string {
   if (error instanceof KafkaError) {
     const words = error.code.toLowerCase().split('_')

@@ -10,19 +10,14 @@ import type { Voice } from '../../common/worker-event.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 
 export interface ConnectorOffsetsOptions {
-  /**
-   * The connector's own store (`offsets.storage.topic`), if any. This class opens and closes it.
-   */
+  /** The connector's own store (`offsets.storage.topic`), which this class opens and closes. */
   readonly own: OffsetStore | null
   /** The worker's global store. */
   readonly shared: OffsetStore
   readonly log: Voice
 }
 
-/**
- * A connector's source offsets (Java's ConnectorOffsetBackingStore). The connector's own store
- * takes precedence, and the worker's global store keeps a copy.
- */
+/** Prefers a connector's own store to the worker's copy (Java's ConnectorOffsetBackingStore). */
 export class ConnectorOffsets implements OffsetStore {
   readonly #options: ConnectorOffsetsOptions
   #opened: Promise<void> | null = null

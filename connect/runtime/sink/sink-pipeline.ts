@@ -14,7 +14,6 @@ export interface SinkWork {
   headers: SinkRecord['headers']
   /** Set after conversion, and reset to null if a transform drops the record. */
   record: SinkRecord | null
-  /** Whether conversion succeeded. */
   isConverted: boolean
 }
 

@@ -28,10 +28,7 @@ export interface SinkTaskOptions extends TaskOptions {
   readonly metrics: SinkTaskMetrics
 }
 
-/**
- * Runs a sink task with at-least-once delivery (Java's WorkerSinkTask). It polls, converts,
- * transforms and calls `put`, and commits only delivered offsets.
- */
+/** Runs a sink task and commits only the offsets delivered to `put` (Java's WorkerSinkTask). */
 export class RunningSinkTask implements RunningTask {
   readonly #options: SinkTaskOptions
   readonly #stages: ReturnType<typeof sinkStages>

@@ -10,7 +10,6 @@ export type SendCallback = (error: Error | null, stored: RecordMetadata | null) 
 
 export interface SourceOutputOptions {
   readonly producer: ConnectProducer
-  /** The limit on in-flight bytes. */
   readonly windowBytes: number
   /** Interrupts `waitForRoom`. */
   readonly signal: AbortSignal

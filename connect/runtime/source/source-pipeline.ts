@@ -8,7 +8,6 @@ import type { TaskOptions } from '../task-options.ts'
 
 /** A source record as it passes through the transforms and converters. */
 export interface SourceWork {
-  /** Each transform replaces this record. */
   record: SourceRecord
   headers: readonly ProducerHeader[]
   key: Buffer | null

@@ -24,10 +24,7 @@ export interface SourceTaskOptions extends TaskOptions {
   readonly topics: TopicCreator | null
 }
 
-/**
- * Runs a source task (Java's AbstractWorkerSourceTask). It polls, transforms, converts and sends;
- * `delivery` provides the at-least-once or exactly-once guarantee.
- */
+/** Polls, transforms, converts and sends a task's records (Java's AbstractWorkerSourceTask). */
 export class RunningSourceTask implements RunningTask {
   readonly #options: SourceTaskOptions
   readonly #stages: ReturnType<typeof sourceStages>

@@ -2,10 +2,7 @@ import { present } from '../../../src/base/assert.ts'
 import type { SourceMap } from '../../api/plugin-types.ts'
 import { sourceKey, type SourceOffset } from '../../store/offset-records.ts'
 
-/**
- * A queue drops its acknowledged prefix after this many records. Otherwise millions of records
- * could accumulate between commits and slow down garbage collection.
- */
+/** Trimming between commits stops millions of records from burdening the garbage collector. */
 const TRIM_INTERVAL = 1024
 
 /** A sent record. `isAcked` is set when Kafka acknowledges it. */

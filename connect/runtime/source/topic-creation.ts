@@ -30,10 +30,7 @@ interface CreationGroup {
   readonly configs: Readonly<Record<string, string>>
 }
 
-/**
- * Parses the `topic.creation.*` groups, with the default group last (KIP-158). Returns null if
- * there are none. Throws `ConfigError`.
- */
+/** Parses the `topic.creation.*` groups, if any, default last (KIP-158). Throws `ConfigError`. */
 export function creationGroups(connector: Properties): readonly CreationGroup[] | null {
   const input = withPrefix(connector, PREFIX)
   if (Object.keys(input).length === 0) return null
