@@ -88,7 +88,7 @@ describe('the end of kafkette start', () => {
     await using cli = kafkette('start', '-b', '2', '-p', '0', '-i', 'process', '--json')
     const { pids } = await readyLine(cli)
     process.kill(pids[0]!, 'SIGKILL')
-    await cli.text(/FATAL broker-1 broker.died: .*its process ended with signal SIGKILL/, 'stderr')
+    await cli.text(/FATAL broker-1 broker.died: .*its process exited with signal SIGKILL/, 'stderr')
     expect(isAlive(cli.pid)).toBe(true)
     process.kill(pids[1]!, 'SIGKILL')
     const { code, stderr } = await cli.end()
@@ -200,7 +200,7 @@ describe('kafkette start --data-dir', () => {
       code: 1,
       stderr: `kafkette: cannot use data directory ${file}: it is a file\n`,
     })
-    expect(isBelow.stderr).toMatch(/a part of its path is a file\n$/)
+    expect(isBelow.stderr).toMatch(/a parent in its path is a file\n$/)
   })
 })
 

@@ -18,8 +18,8 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
     'start -b three',
     /argument 'three' is invalid. expected a whole number/,
   ],
-  ['no broker', 'start -b 0', /"brokers" must be a whole number from 1 to 100, not 0/],
-  ['a port out of range', 'start -p 65535 -b 2', /"port" must be a whole number from 0 to 65534/],
+  ['no broker', 'start -b 0', /"brokers" must be an integer from 1 to 100, not 0/],
+  ['a port out of range', 'start -p 65535 -b 2', /"port" must be an integer from 0 to 65534/],
   ['an unknown isolation', 'start -i thread', /Allowed choices are inline, process/],
   ['a setting without value', 'start -s num.partitions', /expected name=value/],
   [
@@ -32,7 +32,7 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
     'start -s num.partitions=many',
     /^kafkette: Invalid value many for configuration num.partitions: Not a number of type INT\n$/,
   ],
-  ["a setting that is not the user's", 'start -s node.id=7', /"node.id" is chosen by the cluster/],
+  ["a setting that is not the user's", 'start -s node.id=7', /"node.id" is managed by the cluster/],
 ]
 
 describe('kafkette', () => {

@@ -38,7 +38,7 @@ describe('node:test', () => {
       1,
     )
     expect(output).toMatch(/^ok 1 - first$/m)
-    expect(output).toContain('test(...) without await at the top of the file')
+    expect(output).toContain('do not await top-level test(...) calls')
   })
 
   it('fails a test whose fault never fired', async () => {
