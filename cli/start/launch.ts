@@ -1,6 +1,6 @@
 import type { ClockKind, Isolation, StartClusterOptions } from '../../fixture/cluster-options.ts'
 import type { Cluster } from '../../fixture/cluster.ts'
-import type { ControlServer } from '../../fixture/control/server.ts'
+import type { ControlServer } from '../../fixture/control/control-server.ts'
 import { CONTAINER_PORT, HOST } from '../../fixture/node/node-plan.ts'
 import { startCluster } from '../../fixture/start-cluster.ts'
 import type { LogFlags } from '../log-flags.ts'
