@@ -46,7 +46,7 @@ test('compression codecs', async (t) => {
 
 test('faults and checks', async (t) => {
   const k = await start(t, { topics: { orders: {}, copies: {} } })
-  assert.equal(faults.lostAnswer().disconnect, true)
+  assert.equal(faults.lostResponse().disconnect, true)
   await k.produce('orders', [{ key: 'a', value: 'two books' }])
   await assert.rejects(k.check.exactlyOnce({ from: 'orders', into: 'copies' }), {
     code: 'CHECK_FAILED',
