@@ -1,7 +1,7 @@
 import type { TlsOptions } from 'node:tls'
 import type { FastifyInstance, FastifyServerOptions } from 'fastify'
 
-/** No route declares a schema, so this saves loading ajv and fast-json-stringify at start-up. */
+/** Saves loading ajv and fast-json-stringify at start-up. A server with schemas sets a compiler. */
 const NO_SCHEMA_COMPILERS = {
   compilersFactory: {
     buildValidator: () => () => undefined,
