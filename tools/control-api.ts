@@ -1,15 +1,15 @@
 import { listArguments } from '../fixture/control/control.ts'
-import { CONTROLS } from '../fixture/control/list.ts'
+import { ROUTES } from '../fixture/control/list.ts'
 
 /** The text of `docs/reference/control-api.md`: every route of the control API with its arguments. */
 export function controlApi(): string {
-  const rows = CONTROLS.map((control) => {
+  const rows = ROUTES.map((route) => {
     const list = (required: boolean): string =>
-      listArguments(control)
+      listArguments(route)
         .filter(({ isRequired }) => isRequired === required)
         .map(({ name, type }) => `\`${name}\` (${type})`)
         .join(', ')
-    return `| \`${control.call}\` | ${control.description} | ${list(true)} | ${list(false)} |`
+    return `| \`${route.call}\` | ${route.description} | ${list(true)} | ${list(false)} |`
   })
   return [
     '# Control API',

@@ -12,7 +12,7 @@ import { ThreadConnector } from '../../connect/main/thread-connector.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { createClient } from '../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { TravelClock } from '../../fixture/faults/travel-clock.ts'
+import { VirtualClock } from '../../fixture/faults/travel-clock.ts'
 import { rudeSinkPlugin } from '../support/connect/isolated-plugins.ts'
 import {
   committed,
@@ -156,7 +156,7 @@ it('reports a plugin that cannot be loaded in a thread', async () => {
 })
 
 it('terminates the thread of a connector that never responds', async () => {
-  const clock = new TravelClock()
+  const clock = new VirtualClock()
   const { className } = rudeSinkPlugin
   const data = { className, connector: 'c', modules: [`file://${MODULE}`] }
   const connector = new ThreadConnector(data, clock, 60_000)
