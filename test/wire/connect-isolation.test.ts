@@ -162,6 +162,6 @@ it('terminates the thread of a connector that never responds', async () => {
   const connector = new ThreadConnector(data, clock, 60_000)
   await expect(connector.validate({ blocks: 'all' })).resolves.toHaveLength(1)
   const asked = connector.validate({ blocks: 'never' }).catch((error: unknown) => error)
-  await clock.travel({ ms: 90_000, settle: nextTurn })
+  await clock.advance({ ms: 90_000, settle: nextTurn })
   expect(await asked).toMatchObject({ message: expect.stringContaining('did not return within') })
 })
