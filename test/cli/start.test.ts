@@ -185,7 +185,9 @@ describe('kafkette start --data-dir', () => {
     await cli.end()
     const wrongCount = await kafkette('start', '-b', '3', '-p', '0', '-d', dataDir).end()
     expect(wrongCount).toMatchObject({ code: 2, stdout: '' })
-    expect(wrongCount.stderr).toMatch(/holds a cluster of 2 brokers, not 3; set the broker count to 2 or/)
+    expect(wrongCount.stderr).toMatch(
+      /holds a cluster of 2 brokers, not 3; set the broker count to 2 or/,
+    )
   })
 
   it('says in one line why it cannot be used', async () => {
