@@ -4,8 +4,8 @@ import type { Finding } from './finding.ts'
 import { isCommitted } from './partition-history.ts'
 
 /**
- * D6: the offset of an acknowledgement is the real one, and that of a repeated send is the offset of the first.
- * Not of acks=1: a leader that acknowledged alone may lose the record, and another attempt of it may survive.
+ * An acknowledgement carries the record's actual offset, and a retry gets the original offset. With
+ * acks=1 the position is not checked: the leader may lose the record and a retry may survive.
  */
 export const acknowledgedOffset: HistoryRule = {
   invariant: 'D6',
@@ -41,7 +41,7 @@ function checkRepeat({ operation, offset, endedMs }: Send, finding: Finding): vo
   )
 }
 
-/** In the log it is where it was said to be. That it is gone altogether is D1. */
+/** A record that is missing altogether is left to the durability check. */
 function checkPlace(history: HistoryIndex, send: Send, finding: Finding): void {
   if (!isCommitted(send)) return
   const { value, topic, partition } = send.operation

@@ -4,8 +4,8 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import type { Finding } from './finding.ts'
 
 /**
- * R3 as clients see it: two acknowledged records never share an offset, and what is read at an acknowledged
- * offset is that record. An offset acknowledged by the leader alone may be given again after a failover.
+ * Two acknowledged records never share an offset, and a read of that offset returns the record. An
+ * offset acknowledged with acks=1 may be reused after a failover.
  */
 export const offsetAssignment: HistoryRule = {
   invariant: 'R3',
@@ -16,8 +16,9 @@ export const offsetAssignment: HistoryRule = {
 }
 
 /**
- * R4: per partition, what is sent after another's acknowledgement lies behind it. Of a send without an answer
- * counts the place at which the final read found it: each of its attempts began after its invocation.
+ * A record sent after another was acknowledged has a higher offset in the partition. A send with an
+ * unknown outcome is checked at its offset in the final read, because all of its attempts began
+ * after its invocation.
  */
 export const realTimeOrder: HistoryRule = {
   invariant: 'R4',

@@ -5,8 +5,8 @@ import { NEVER } from './never.ts'
 import type { Transaction } from './transaction-index.ts'
 
 /**
- * T1: of a transaction that was committed, all records are in the committed log at the end; of one that was aborted,
- * none; of one whose end is not known, all or none.
+ * The final read_committed log has every record of a committed transaction, none of an aborted one,
+ * and all or none of a transaction with an unknown outcome.
  */
 export const allOrNothing: HistoryRule = {
   invariant: 'T1',
@@ -22,7 +22,7 @@ export const allOrNothing: HistoryRule = {
   },
 }
 
-/** T2: who reads committed records is never given one of a transaction that was aborted, or never committed. */
+/** A read_committed consumer never receives a record of a transaction that was not committed. */
 export const noAbortedReads: HistoryRule = {
   invariant: 'T2',
   judge(history, finding) {
@@ -33,7 +33,7 @@ export const noAbortedReads: HistoryRule = {
   },
 }
 
-/** T3: nor one of a transaction whose commit nobody has asked for yet. */
+/** A read_committed consumer never receives a record before its commit was requested. */
 export const noEarlyReads: HistoryRule = {
   invariant: 'T3',
   judge(history, finding) {
@@ -46,10 +46,7 @@ export const noEarlyReads: HistoryRule = {
   },
 }
 
-/**
- * T4: when a newer session of its transactional id has begun, nothing that a producer asks for takes effect: no write is
- * taken, no commit succeeds.
- */
+/** Once a newer session of its transactional ID has begun, a producer cannot write or commit. */
 export const zombiesFenced: HistoryRule = {
   invariant: 'T4',
   judge(history, finding) {
@@ -80,7 +77,7 @@ export const zombiesFenced: HistoryRule = {
   },
 }
 
-/** By session, the place in the history from which on it is fenced. */
+/** Returns, for each session, the history index from which it is fenced. */
 function fencesOf(
   sessions: readonly {
     readonly name: string
@@ -101,12 +98,12 @@ function fencesOf(
   return fences
 }
 
-/** Transactions are called after their session, `session.number`: one that was never ended tells it so only. */
+/** Transactions are named `session.number`, the only link for one that never ended. */
 function sessionOf(transaction: string): string {
   return transaction.slice(0, transaction.lastIndexOf('.'))
 }
 
-/** Nothing but a reader's isolation level hides the record: it was sent, and no retention or compaction takes it. */
+/** Whether only the isolation level, not retention or compaction, can hide the record. */
 function isKept(history: HistoryIndex, { kind, operation }: Send): boolean {
   const { topic } = operation
   const { facts } = history
@@ -151,7 +148,7 @@ interface CommittedRead {
   readonly atMs: number
 }
 
-/** Every record of a transaction that a reader of committed records was given. */
+/** Visits every transactional record that a read_committed consumer received. */
 function eachCommittedRead(
   history: HistoryIndex,
   finding: Finding,

@@ -2,7 +2,7 @@ import type { CommitOperation } from '../history/operation.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './never.ts'
 
-/** An OffsetCommit of one partition from its invocation to its end. */
+/** An OffsetCommit for one partition, from invocation to completion. */
 export interface Commit {
   readonly operation: CommitOperation
   readonly process: string
@@ -12,7 +12,7 @@ export interface Commit {
   atMs: number
 }
 
-/** In the order of invocation. */
+/** Returns the commits in invocation order. */
 export function commitsOf(history: HistoryIndex): readonly Commit[] {
   const commits = new Map<number, Commit>()
   for (const { operation, process, kind, index, of, atMs } of history.others) {

@@ -13,8 +13,8 @@ import type { HistoryRule } from './history-rule.ts'
 import { NEVER } from './never.ts'
 
 /**
- * G3 as clients see it: once any member was given its partitions in a newer generation, a commit of an older one
- * is refused, and so is one of a membership that was lost. A commit without a generation (-1) belongs to no member.
+ * Once any member has its assignment in a newer generation, commits from older generations and lost
+ * memberships are rejected. A commit with generation -1 belongs to no member.
  */
 export const staleCommits: HistoryRule = {
   invariant: 'G3',
@@ -25,7 +25,7 @@ export const staleCommits: HistoryRule = {
       const { group, generation, member, expects } = operation
       if (generation < 0 || endedIndex === NEVER) continue
       const current = newest.get(generationScope(operation))?.before(invokedIndex) ?? -1
-      // Under KIP-848 an older epoch still counts for what the member has had since then.
+      // Under KIP-848 an older epoch is still valid for partitions owned since that epoch.
       const isJudged = current > generation && operation.isMemberEpoch !== true
       if (!isJudged && expects === undefined) continue
       finding.look()
@@ -39,10 +39,11 @@ export const staleCommits: HistoryRule = {
 }
 
 /**
- * G4: the committed offset is a register. An answer is wrong when every commit of that offset was overwritten
- * by one that began later and was acknowledged before the question, or when an earlier answer had already
- * shown such a later commit. A commit without an answer may take effect at any later time. Members ask the
- * coordinator that let them in; who asks from outside may be answered by one that was replaced and does not know.
+ * The committed offset behaves as a linearizable register. An OffsetFetch response is stale if
+ * every commit of that offset was overwritten by a later one that was acknowledged, or returned by
+ * another fetch, before the request. A commit with an unknown outcome may take effect at any later
+ * time. Members query the coordinator that they joined, but an outside observer may reach a zombie
+ * coordinator.
  */
 export const committedRegister: HistoryRule = {
   invariant: 'G4',
@@ -61,7 +62,7 @@ export const committedRegister: HistoryRule = {
   },
 }
 
-/** No offset that only refused commits carry is ever seen. */
+/** No OffsetFetch returns an offset that only probes tried to commit. */
 function checkProbes(history: HistoryIndex, finding: Finding): void {
   for (const { operation, kind, atMs } of history.others) {
     if (operation.op !== 'committed' || kind !== 'ok') continue
@@ -74,7 +75,7 @@ function checkProbes(history: HistoryIndex, finding: Finding): void {
   }
 }
 
-/** The greatest generation (of the group, or of one member) in which partitions were given, by place in the history. */
+/** The highest generation with an assignment, by history index. */
 class Generations {
   readonly #indexes: number[] = []
   readonly #generations: number[] = []
@@ -119,7 +120,7 @@ function registerOf(
   return register
 }
 
-/** When an offset was written: from the first commit of it to the end of the last. */
+/** History indexes from the first commit of an offset to the completion of the last. */
 interface Written {
   firstInvoked: number
   lastEnded: number
@@ -129,7 +130,7 @@ interface Written {
 class Register {
   readonly #written = new Map<number, Written>([[-1, { firstInvoked: -1, lastEnded: -1 }]])
   readonly #commits = new Map<number, Commit>()
-  /** Of all that must have taken effect by now, the latest invocation. */
+  /** Invocation index of the latest commit that must have taken effect by now. */
   readonly #latest = new Greatest()
   readonly #atInvoke = new Map<number, number>()
 

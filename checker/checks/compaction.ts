@@ -3,8 +3,8 @@ import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 
 /**
- * R12: of each key the newest record that was acknowledged, and committed if it is of a transaction, is in the final log, unchanged
- * and under its offset, unless a newer one of the key is there that may have been committed too.
+ * The newest acknowledged (and, if transactional, committed) record of each key is in the final log
+ * at its offset, unless the log has a newer record of that key that may also be committed.
  */
 export const compaction: HistoryRule = {
   invariant: 'R12',
@@ -41,7 +41,7 @@ function newestAcked(history: HistoryIndex, { sends }: PartitionHistory): Iterab
   return newest.values()
 }
 
-/** An aborted record takes the place of nothing. */
+/** An aborted record does not supersede older records of its key. */
 function newestKept(
   history: HistoryIndex,
   { finalLog, sends }: PartitionHistory,

@@ -6,14 +6,14 @@ import type { Finding } from './finding.ts'
 import type { EntryOf, HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
-/** A status has to be written, replicated and read by then. */
+/** Time allowed for a status to be written, replicated and read. */
 const STATUS_MS = 2000
-/** Longer than anybody who lives is missed. */
+/** Longer than the group takes to detect an unresponsive worker. */
 const SESSION_MS = 8000
-/** Others write to the topic too, such as the one that tries at the end whether it can be written to. */
+/** Other clients write to the topic too, such as the final availability check. */
 const LINE = /^[^:]+#\d+$/
 
-/** C3: who reads committed records finds every line up to the last one, once. */
+/** A read_committed consumer finds every source line exactly once, without gaps. */
 export const exactlyOnceLines: HistoryRule = {
   invariant: 'C3',
   judge(history, finding) {
@@ -47,8 +47,8 @@ function checkSequences(task: string, found: readonly number[], finding: Finding
 }
 
 /**
- * C5: in one generation of the group a task begins on one worker only. Where nothing went wrong for longer than a session,
- * it ends on one before it begins on another.
+ * A task starts on only one worker per generation. If no fault was active for a session timeout, it
+ * also stops on one worker before it starts on another.
  */
 export const oneWorkerATask: HistoryRule = {
   invariant: 'C5',
@@ -79,8 +79,8 @@ export const oneWorkerATask: HistoryRule = {
 }
 
 /**
- * C6: when all is over, every task of a connector was last started with the same settings: the last that somebody was
- * told to hold, or some of which nobody was told what became of them.
+ * At the end, all tasks of a connector run with the same configuration: the last acknowledged one,
+ * or any one if an update had an unknown outcome.
  */
 export const settledConnectors: HistoryRule = {
   invariant: 'C6',
@@ -109,7 +109,7 @@ export const settledConnectors: HistoryRule = {
   },
 }
 
-/** C7: a worker that runs a task is told so by its status. */
+/** A running task's status is RUNNING and names its worker. */
 export const ownStatuses: HistoryRule = {
   invariant: 'C7',
   judge(history, finding) {
@@ -124,7 +124,7 @@ export const ownStatuses: HistoryRule = {
   },
 }
 
-/** C8: each line that the sink refused is in the dead letter queue, and no other. */
+/** The dead letter queue contains exactly the lines that the sink rejected. */
 export const deadLetters: HistoryRule = {
   invariant: 'C8',
   judge(history, finding) {
@@ -181,7 +181,7 @@ function keepsAll(history: HistoryIndex, topic: string): boolean {
   )
 }
 
-/** Values that a complete read of committed records found, repeats too; null when there was none. */
+/** Returns the values of the final read_committed read, or null if it was incomplete. */
 function committedValues(history: HistoryIndex, topic: string): readonly string[] | null {
   if (!history.evidence.isFinalReadComplete) return null
   const values: string[] = []

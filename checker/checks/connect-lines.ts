@@ -4,7 +4,7 @@ import type { Finding } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
-/** C1: every line up to the source offset that was committed is in Kafka, as `task#sequence`. */
+/** Every line up to the committed source offset is in Kafka, as `task#sequence`. */
 export const committedLines: HistoryRule = {
   invariant: 'C1',
   judge(history, finding) {
@@ -18,8 +18,8 @@ export const committedLines: HistoryRule = {
 }
 
 /**
- * C2 as a history shows it: the committed offset of a source never goes back. In a group without transactions a worker
- * that nobody hears may still commit what its successor has left behind, and lines are copied again.
+ * A source's committed offset never decreases. Without exactly-once support, a zombie worker may
+ * still commit an offset that its successor has passed, and lines are then copied again.
  */
 export const sourceOffsets: HistoryRule = {
   invariant: 'C2',
@@ -50,7 +50,7 @@ export const sourceOffsets: HistoryRule = {
   },
 }
 
-/** C4: when all is healed, a sink was given every line up to the furthest that was committed or sunk. */
+/** After healing, the sink has received every line up to the last one committed or written. */
 export const sunkLines: HistoryRule = {
   invariant: 'C4',
   judge(history, finding) {
@@ -67,8 +67,8 @@ export const sunkLines: HistoryRule = {
 }
 
 /**
- * L5 of Connect: no fault that brokers survive makes a task fail. One that the cluster loses records of may: an
- * idempotent producer is told then that there is a gap before what it sends.
+ * No fault within the budget fails a task. Data loss may, because an idempotent producer then gets
+ * an out-of-order sequence error.
  */
 export const runningTasks: HistoryRule = {
   invariant: 'L5',
@@ -82,7 +82,7 @@ export const runningTasks: HistoryRule = {
   },
 }
 
-/** A task that is told to fail does, and one whose transaction timed out, or that another has replaced, has to. */
+/** Planned failures are expected, and an exactly-once task must fail if fenced or timed out. */
 function isNoFault(history: HistoryIndex, { task, error }: TaskFailureOperation): boolean {
   if (error.includes(PLANNED_FAILURE)) return true
   return history.facts.connectGroups.some(
@@ -90,7 +90,7 @@ function isNoFault(history: HistoryIndex, { task, error }: TaskFailureOperation)
   )
 }
 
-/** Every line that was stored is there to be read, now and at the end. */
+/** Whether every stored line stays readable until the end of the run. */
 function keepsLines(history: HistoryIndex): boolean {
   const { facts, isDurable } = history
   const isKept = (topic: string): boolean =>
@@ -103,7 +103,7 @@ interface Furthest {
   readonly atMs: number
 }
 
-/** The greatest sequence of each task. */
+/** Returns the highest sequence of each task. */
 function furthestOf(
   history: HistoryIndex,
   ops: readonly LineOperation['op'][],
@@ -132,7 +132,7 @@ function checkAll(
   }
 }
 
-/** Values of the final logs of the topics that Connect writes; null when one was not read. */
+/** Returns the final values of the topics that Connect writes, or null if they were not read. */
 function writtenLines(history: HistoryIndex): ReadonlySet<string> | null {
   if (!history.evidence.isFinalReadComplete) return null
   const values = new Set<string>()

@@ -2,27 +2,27 @@ import type { ConnectorChangeOperation, SettingsOperation } from '../history/ope
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
-/** So long the tasks beside one that fails may stand still: they may be shared out anew. */
+/** How long other tasks may stall after a failure, since they may be reassigned. */
 const STANDSTILL_MS = 2500
 const FLOWING_MS = 1000
 
-/** A change of settings, by the places of its entries in the history. */
+/** A configuration update, as history indexes. */
 interface Change {
   readonly asked: number
-  /** `Infinity`: nobody was told what became of it. */
+  /** `Infinity` if the outcome is unknown. */
   ended: number
   isRefused: boolean
 }
 
 /**
- * C9: who asks for other settings and reads them back finds these, or some that were asked for later or were still under
- * way. What was refused is never found.
+ * A read after a configuration update returns that update, a concurrent one or a later one. It
+ * never returns a rejected update.
  */
 export const readBackSettings: HistoryRule = {
   invariant: 'C9',
   judge(history, finding) {
     const changes = new Map<string, Change>()
-    /** The last change of each connector that holds, by worker. */
+    /** The last successful update by connector and worker. */
     const held = new Map<string, number>()
     for (const { operation, process, index, atMs } of history.taskRuns) {
       if (!isAboutSettings(operation)) continue
@@ -61,8 +61,8 @@ function isAboutSettings(
 }
 
 /**
- * C10: when a task fails or never returns, the other sources of its worker go on, there or elsewhere. Looked at where lines
- * came through shortly before, and nothing else begins to go wrong.
+ * When a task fails or hangs, the other source tasks of its worker keep running, there or on
+ * another worker. This is checked only if lines were flowing and no other fault starts.
  */
 export const isolatedTasks: HistoryRule = {
   invariant: 'C10',
@@ -91,7 +91,7 @@ export const isolatedTasks: HistoryRule = {
   },
 }
 
-/** A fault begins, or tasks start again with other settings. */
+/** Whether a fault starts or tasks are reconfigured in the interval. */
 function isDisturbed(history: HistoryIndex, fromMs: number, untilMs: number): boolean {
   const { chaosAtMs = 0, plan } = history.evidence
   const hasFault = plan.faults.some(
@@ -106,7 +106,7 @@ function isDisturbed(history: HistoryIndex, fromMs: number, untilMs: number): bo
   return hasFault || hasChange
 }
 
-/** Of a source task, as its sink got it. */
+/** Whether the sink received a line of the source task in the interval. */
 function hasLine(history: HistoryIndex, task: string, fromMs: number, untilMs: number): boolean {
   return history.lines.some(
     ({ operation, atMs }) =>

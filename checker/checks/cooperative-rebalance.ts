@@ -2,9 +2,9 @@ import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /**
- * G7: in a cooperative group a partition that stays with its member is not given up, and one that moves is given up in one
- * round and given on in the next: in the round that takes it from its owner nobody gets it. Who leaves the group, or is
- * thrown out, does not take part in that round.
+ * In a cooperative group (KIP-429), a partition that stays with its member is not revoked. A
+ * partition that moves is revoked in one rebalance and assigned only in the next. Members that
+ * leave or are evicted do not take part in that rebalance.
  */
 export const cooperativeRebalance: HistoryRule = {
   invariant: 'G7',
@@ -35,7 +35,7 @@ function isCooperative(history: HistoryIndex, group: string): boolean {
   return plan?.assignor === 'cooperative-sticky' && (plan.groupProtocol ?? 'classic') === 'classic'
 }
 
-/** Who was given what, by group, generation and partition. */
+/** Returns the owner by group, generation and partition. */
 function assignments(history: HistoryIndex): ReadonlyMap<string, string> {
   const given = new Map<string, string>()
   for (const { operation, process } of history.ownerships) {

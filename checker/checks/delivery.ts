@@ -5,9 +5,9 @@ import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 
 /**
- * G6. With commits after processing, every record of the final log up to the group's furthest position was given
- * to a member at least once; how far it must get is L4. With commits before processing, what is recorded is what was
- * processed after its commit was acknowledged: no record is processed twice.
+ * A group that commits after processing receives every record up to its furthest position at least
+ * once; `reachedEnd` checks that position. A group that commits before processing records only
+ * polls whose commit was acknowledged, and processes no record twice.
  */
 export const groupDelivery: HistoryRule = {
   invariant: 'G6',

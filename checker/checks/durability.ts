@@ -5,9 +5,9 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { ReadRanges } from './read-ranges.ts'
 
 /**
- * D1: a record acknowledged with acks=all is in the final log at its offset. Besides, and without a final read:
- * of a range that any reader went through, every acknowledged record was read by someone. acks=1 and acks=0
- * promise nothing that a history can hold them to.
+ * A record acknowledged with acks=all is in the final log at its offset. Even without a final read,
+ * every acknowledged record in a range that readers passed must have been read. acks=0 and acks=1
+ * give no guarantee that a history can check.
  */
 export const durability: HistoryRule = {
   invariant: 'D1',
@@ -17,7 +17,7 @@ export const durability: HistoryRule = {
       const acked = expected(history, partition)
       finding.look(acked.length)
       if (acked.length === 0) continue
-      // Of an aborted record a range that committed records were read of has nothing to show.
+      // A read_committed consumer passes over aborted records without reading them.
       const shown = acked.filter((send) => history.transactions.isCommitted(send))
       checkRead(partition, shown, finding)
       if (history.evidence.isFinalReadComplete && partition.hasFinalRead) {
@@ -27,7 +27,7 @@ export const durability: HistoryRule = {
   },
 }
 
-/** What no retention and no compaction may have removed. */
+/** Returns the acknowledged sends that retention and compaction cannot have removed. */
 function expected(history: HistoryIndex, partition: PartitionHistory): readonly Send[] {
   const { topic } = partition
   const start = history.facts.mayExpire(topic) ? partition.logStart : 0
@@ -37,7 +37,7 @@ function expected(history: HistoryIndex, partition: PartitionHistory): readonly 
   for (const [offset, { key }] of partition.finalLog) {
     newest.set(key, Math.max(offset, newest.get(key) ?? -1))
   }
-  // An aborted record goes with the first compaction that comes by.
+  // Compaction removes aborted records on its first pass.
   return acked.filter(
     (send) =>
       history.transactions.isCommitted(send) &&

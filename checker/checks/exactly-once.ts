@@ -6,10 +6,10 @@ import type { PartitionHistory } from './partition-history.ts'
 import type { OffsetInTransaction } from './transaction-index.ts'
 
 /**
- * T8: offsets and records of a transaction go together. A group is told no offset of a transaction that was not
- * committed, and none that is older than one that was; and of a copier's topic every committed record is in the other
- * topic once, in its order. A group coordinator that was replaced and does not know it may tell an old offset,
- * in Apache Kafka too: what is copied twice then is not held against anybody.
+ * The offsets and records of a transaction commit together. OffsetFetch never returns the offset of
+ * an uncommitted transaction or one older than the last committed, and every committed input record
+ * is copied once and in order. A zombie group coordinator may return a stale offset, as in Apache
+ * Kafka, so the resulting duplicates are tolerated.
  */
 export const exactlyOnce: HistoryRule = {
   invariant: 'T8',
@@ -32,7 +32,7 @@ export const exactlyOnce: HistoryRule = {
   },
 }
 
-/** Returns the partitions of which the copier was told an offset that it had left behind. */
+/** Returns the partitions for which a zombie coordinator gave the copier a stale offset. */
 function checkAnswers(
   history: HistoryIndex,
   { groupId, topic }: CopierPlan,
@@ -68,7 +68,7 @@ function mayBeSeen({ operation, transaction }: OffsetInTransaction, offset: numb
   return operation.offset === offset && fate !== 'aborted' && commitAskedIndex < at
 }
 
-/** The client had been told that it is committed before the question. */
+/** Whether the commit was acknowledged before the OffsetFetch was invoked. */
 function isOver({ transaction }: OffsetInTransaction, asked: number): boolean {
   return transaction.fate === 'committed' && transaction.endedIndex < asked
 }
@@ -102,7 +102,7 @@ function checkCopies(
   }
 }
 
-/** Offsets of the records that were copied, in the order of the copies. */
+/** Returns the source offsets of the copies, in the order of the copies. */
 function copiesOf(history: HistoryIndex, into: string, prefix: string): readonly number[] {
   const offsets: number[] = []
   for (const partition of history.partitions.values()) {

@@ -1,10 +1,10 @@
 import type { InvariantId } from '../invariants.ts'
 import type { CheckOutcome, Violation } from './history-check.ts'
 
-/** A broken invariant tends to be broken often; more of it explains nothing. */
+/** One bug tends to cause many violations, and further ones add no information. */
 const VIOLATIONS_MAX = 20
 
-/** What one rule finds out, gathered while it looks. */
+/** Collects the result of one rule while it runs. */
 export class Finding {
   readonly invariant: InvariantId
   readonly #violations: Violation[] = []
@@ -15,7 +15,7 @@ export class Finding {
     this.invariant = invariant
   }
 
-  /** The invariant was looked at with something to find (X2). */
+  /** Counts evaluations that could have failed, so that campaigns can detect vacuous checks. */
   look(times = 1): void {
     this.#evaluated += times
   }
@@ -25,7 +25,7 @@ export class Finding {
     this.#violations.push({ invariant: this.invariant, message, atMs })
   }
 
-  /** Something that had to be looked at could not be: without a violation the answer is no `valid`. */
+  /** Records that evidence is missing, which rules out the verdict `valid`. */
   unknown(): void {
     this.#isUnknown = true
   }

@@ -3,27 +3,23 @@ import type { InvariantId } from '../invariants.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { FaultBudget } from '../plan/fault-budget.ts'
 
-/** What the checks of a history have to go by. */
+/** The input of the history checks. */
 export interface HistoryEvidence {
   readonly plan: Plan
   readonly entries: readonly HistoryEntry[]
   readonly budget: FaultBudget
-  /** The final read got to the end of every partition. Without it, what misses records answers `unknown`. */
+  /** Whether the final read reached every log end. If not, checks for loss return `unknown`. */
   readonly isFinalReadComplete: boolean
-  /** The times of the plan's faults count from here. Left out when it is not known. */
+  /** Start of the chaos phase, if known. Fault times are relative to it. */
   readonly chaosAtMs?: number
-  /**
-   * From here on the cluster was whole: no replaced leader or coordinator answers from an old state any more. Left
-   * out when it is not known.
-   */
+  /** When the cluster became healthy again, if known. No zombies respond after this time. */
   readonly healedAtMs?: number
-  /** Members of groups were told to stop; what a group did not reach by then it had no more time for. */
+  /** When group members were stopped. A group cannot make progress after this time. */
   readonly membersStoppedAtMs?: number
 }
 
 export interface Violation {
   readonly invariant: InvariantId
-  /** One sentence: what should be, what is, where. */
   readonly message: string
   readonly atMs: number
 }
@@ -31,12 +27,12 @@ export interface Violation {
 export interface CheckOutcome {
   readonly invariant: InvariantId
   readonly verdict: 'valid' | 'invalid' | 'unknown'
-  /** How often it was looked at with something to find (X2). */
+  /** Number of evaluations that could have failed. */
   readonly evaluated: number
   readonly violations: readonly Violation[]
 }
 
-/** One invariant, checked at the end on what clients saw (H). O(n log n) in the length of the history. */
+/** Checks one invariant on a complete history, in O(n log n) of its length. */
 export interface HistoryCheck {
   readonly invariant: InvariantId
   check(evidence: HistoryEvidence): CheckOutcome

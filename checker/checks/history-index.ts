@@ -26,47 +26,44 @@ import { PlanFacts } from './plan-facts.ts'
 import { TransactionIndex } from './transaction-index.ts'
 import { withoutGarble } from './unchecked-reads.ts'
 
-/** A send from its invocation to its end. */
+/** A send from invocation to completion. */
 export interface Send {
   readonly process: string
   operation: SendOperation
   readonly invokedIndex: number
   readonly invokedMs: number
-  /** `NEVER` when it has no end. */
+  /** `NEVER` if the send never completed. */
   endedIndex: number
   endedMs: number
-  /** `info` too when it has no end. */
+  /** `info` if the send never completed. */
   kind: 'ok' | 'fail' | 'info'
-  /** Of an `ok`; -1 otherwise. */
+  /** The acknowledged offset, or -1. */
   offset: number
 }
 
 export interface Poll {
   readonly operation: PollOperation
   readonly process: string
-  /** Its place in the history: where it ended. */
+  /** History index of the completion. */
   readonly index: number
   readonly atMs: number
   readonly isRefused: boolean
 }
 
-/** An entry whose operation is known to be of some kind. */
 export type EntryOf<T> = HistoryEntry & { readonly operation: T }
 
-/** A history taken apart once, by partition, for all rules. */
+/** A history indexed by partition and operation type, shared by all rules. */
 export class HistoryIndex {
   readonly evidence: HistoryEvidence
   readonly facts: PlanFacts
-  /** In the order of invocation. */
+  /** In invocation order. */
   readonly sends: Send[] = []
-  /** Answered and refused ones, in the order of their ends. */
+  /** Successful and rejected polls in completion order. */
   readonly polls: Poll[] = []
-  /** Of list-offsets, commit and committed: every entry. */
   readonly others: EntryOf<ListOffsetsOperation | CommitOperation | CommittedOperation>[] = []
   readonly ownerships: EntryOf<OwnershipOperation>[] = []
   readonly lines: EntryOf<LineOperation>[] = []
   readonly taskFailures: EntryOf<TaskFailureOperation>[] = []
-  /** Of Connect groups. */
   readonly taskRuns: EntryOf<
     | TaskRunOperation
     | TaskStatusOperation
@@ -78,7 +75,7 @@ export class HistoryIndex {
   readonly partitions = new Map<string, PartitionHistory>()
   /** First send of each value. */
   readonly sendOf = new Map<string, Send>()
-  /** Invocations that have no end. */
+  /** Invocations that never completed. */
   readonly unended: readonly HistoryEntry[]
   readonly #deleted = new Set<string>()
   readonly #ofTransactions: EntryOf<
@@ -105,18 +102,18 @@ export class HistoryIndex {
     return this.#transactions
   }
 
-  /** What was committed stays committed: no fault goes over the budget, no election was unclean. */
+  /** Whether committed records must survive: faults are within budget and elections are clean. */
   get isDurable(): boolean {
     const { budget } = this.evidence
     return budget.holdsDurability && !budget.isUnclean
   }
 
-  /** What is asked now is answered by the leader or coordinator that is one, not by one that was replaced. */
+  /** Whether a request at this time cannot reach a deposed leader or coordinator. */
   seesNoZombies(atMs: number): boolean {
     return this.facts.hasNoZombies || atMs >= (this.evidence.healedAtMs ?? Infinity)
   }
 
-  /** Between these times no fault was at work but crashes of one client. False when that is not known. */
+  /** Whether the interval had no faults except crashes of `client`. False if unknown. */
   isQuietBut(client: string, fromMs: number, untilMs: number): boolean {
     const { chaosAtMs, plan } = this.evidence
     if (chaosAtMs === undefined) return false
@@ -127,7 +124,7 @@ export class HistoryIndex {
     })
   }
 
-  /** Partitions whose offsets mean the same throughout the run. */
+  /** Partitions whose topic was never deleted or re-created, so that offsets are comparable. */
   *lastingPartitions(): Iterable<PartitionHistory> {
     for (const partition of this.partitions.values()) {
       if (this.isLasting(partition.topic)) yield partition
@@ -231,7 +228,7 @@ export class HistoryIndex {
       this.polls[at] = mended
       const sound = withoutGarble(mended)
       const count = garbled.get(process) ?? 0
-      // Each flipped bit is in one batch, which a process may read once more than another did.
+      // Each flipped bit is in one batch, so it excuses at most one poll per process.
       if (sound === null || count >= this.facts.misleadingFlips(process)) continue
       garbled.set(process, count + 1)
       partition.replace(mended, sound)

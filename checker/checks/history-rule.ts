@@ -3,7 +3,7 @@ import { Finding } from './finding.ts'
 import type { CheckOutcome, HistoryCheck } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
 
-/** A history check over the sorted history, which is sorted once for all rules. */
+/** A check that runs on the shared `HistoryIndex`. */
 export interface HistoryRule {
   readonly invariant: InvariantId
   judge(history: HistoryIndex, finding: Finding): void
@@ -15,7 +15,7 @@ export function outcomeOf(rule: HistoryRule, history: HistoryIndex): CheckOutcom
   return finding.outcome()
 }
 
-/** The rule as a check of its own, which sorts the history for itself. */
+/** Wraps a rule as a standalone check that builds its own index. */
 export function asCheck(rule: HistoryRule): HistoryCheck {
   return {
     invariant: rule.invariant,

@@ -73,10 +73,10 @@ const RULES: readonly HistoryRule[] = [
   sharedAll,
 ]
 
-/** Every invariant that is checked on what clients saw, one check each. */
+/** One check for each invariant that can be verified from the client history. */
 export const HISTORY_CHECKS: readonly HistoryCheck[] = RULES.map(asCheck)
 
-/** All checks at once: the history is sorted one time for all of them. */
+/** Runs all checks on one shared index. */
 export function checkHistory(evidence: HistoryEvidence): readonly CheckOutcome[] {
   const history = new HistoryIndex(evidence)
   return RULES.map((rule) => outcomeOf(rule, history))

@@ -3,7 +3,7 @@ import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 import { actorOf } from '../history/process-name.ts'
 
-/** L3 as clients see it: when all is healed and stopped, every operation of a client that lives has ended. */
+/** After healing and shutdown, every operation of a live client has completed. */
 export const answered: HistoryRule = {
   invariant: 'L3',
   judge(history, finding) {
@@ -17,7 +17,7 @@ export const answered: HistoryRule = {
   },
 }
 
-/** L4: when all is healed, every reader in its last life and every group got to the end of the log. */
+/** After healing, every group and the last incarnation of every reader has reached the log end. */
 export const reachedEnd: HistoryRule = {
   invariant: 'L4',
   judge(history, finding) {
@@ -56,7 +56,7 @@ export const reachedEnd: HistoryRule = {
   },
 }
 
-/** After the last record of the workload: what the harness sends when readers have stopped is not for them. */
+/** Returns the offset after the last workload record; the harness sends more once readers stop. */
 function workloadEnd(
   history: HistoryIndex,
   { topic, finalLog, committedOffsets, hasCommittedRead }: PartitionHistory,
@@ -73,7 +73,7 @@ function workloadEnd(
   return end
 }
 
-/** How far each reader in its last life, and each group, has got in each partition. */
+/** Returns the position of each group and each reader's last incarnation, by partition. */
 function furthest(history: HistoryIndex): ReadonlyMap<string, number> {
   const lastLives = lastLivesOf(history.polls.map(({ process }) => process))
   const reached = new Map<string, number>()

@@ -1,2 +1,2 @@
-/** Later than every entry of a history: the end of what never ended. */
+/** A history index after all others: the completion of an operation that never completed. */
 export const NEVER = Number.MAX_SAFE_INTEGER

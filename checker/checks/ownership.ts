@@ -10,8 +10,8 @@ import { checkReleasedFirst } from './released-first.ts'
 import { actorOf } from '../history/process-name.ts'
 
 /**
- * G1: in a generation no partition has two owners. Members of different generations may overlap: one that was
- * thrown out does not know it yet. Under KIP-848 every member has an epoch of its own: see `checkReleasedFirst`.
+ * No partition has two owners in one generation. Generations may overlap, because an evicted member
+ * may not know yet. For KIP-848 member epochs, see `checkReleasedFirst`.
  */
 export const singleOwner: HistoryRule = {
   invariant: 'G1',
@@ -32,10 +32,10 @@ export const singleOwner: HistoryRule = {
   },
 }
 
-/** A generation that lasted so many session timeouts was not just about to be replaced. */
+/** A generation that lasts this many session timeouts counts as stable. */
 const QUIET_SESSIONS = 3
 
-/** G9: a generation that lasts gives every partition to somebody. Members that stop at the end leave without another. */
+/** A stable generation assigns every partition. Members that stop at the end start no new one. */
 export const completeAssignment: HistoryRule = {
   invariant: 'G9',
   judge(history, finding) {
@@ -51,11 +51,11 @@ interface Holding {
 
 interface Acquired {
   readonly name: string
-  /** Who has it in the same generation. */
+  /** Another owner in the same generation. */
   readonly other: string | null
 }
 
-/** Who owns what, by generation. What a member keeps through a rebalance it owns in the new generation. */
+/** Owners by generation. A partition retained in a rebalance moves to the new generation. */
 class Owners {
   readonly #holdings = new Map<string, Holding>()
   /** By group, generation and partition. */
@@ -63,7 +63,7 @@ class Owners {
   readonly #lives = new Map<string, string>()
   readonly #identityOf: (process: string) => string
 
-  /** `identityOf`: who comes under the same name later takes the place of the one before. */
+  /** A later process with the same identity replaces the earlier one. */
   constructor(identityOf: (process: string) => string) {
     this.#identityOf = identityOf
   }
@@ -104,7 +104,7 @@ class Owners {
     if (this.#owners.get(key) === process) this.#owners.delete(key)
   }
 
-  /** A crashed client gives nothing up, nor does a static member that does not know its successor yet. */
+  /** A crashed client revokes nothing, nor does a static member that is not yet fenced. */
   #endEarlierLife(process: string): void {
     const identity = this.#identityOf(process)
     const earlier = this.#lives.get(identity)
@@ -116,7 +116,7 @@ class Owners {
   }
 }
 
-/** The group.instance.id of a static member, the name of any other client. */
+/** Returns the group.instance.id of a static member, or the actor name of any other client. */
 function instanceOf(history: HistoryIndex, process: string): string {
   const actor = actorOf(process)
   const plan = history.facts.groupOf(process)
@@ -147,7 +147,7 @@ function checkComplete(
     (_, index) => `${plan.topic}-${index}`,
   )
   const missing = names.filter((name) => !owned.has(name))
-  // A group that faults kept from its next generation has as long from the heal on.
+  // If faults delayed the next generation, the group gets the same time again after healing.
   if (missing.length > 0 && !lasted(healedAtMs)) return
   finding.look()
   for (const name of missing) {
@@ -158,11 +158,11 @@ function checkComplete(
   }
 }
 
-/** What all members of a group had when it changed for the last time. */
+/** The assignment of a group after its last change. */
 interface LastShares {
   readonly generation: number
   readonly owned: ReadonlySet<string>
-  /** Null: there never was any. */
+  /** Null if there never was an assignment. */
   readonly beganMs: number | null
 }
 
@@ -177,7 +177,7 @@ function lastGeneration(history: HistoryIndex, { groupId }: GroupPlan): LastShar
   return last
 }
 
-/** Members with epochs of their own are told only what changes for them. */
+/** Under KIP-848 a member receives an assignment only when its own changes. */
 function lastHoldings(
   history: HistoryIndex,
   { groupId }: GroupPlan,

@@ -2,22 +2,22 @@ import type { PollOperation, ReadRecord, SendOperation } from '../history/operat
 import type { Poll, Send } from './history-index.ts'
 import { withoutFlippedBits } from './unchecked-reads.ts'
 
-/** What was sent to and read from one partition. */
+/** The sends to and polls of one partition. */
 export class PartitionHistory {
   readonly topic: string
   readonly partition: number
-  /** In the order of invocation. */
+  /** In invocation order. */
   readonly sends: Send[] = []
-  /** In the order of their ends. */
+  /** In completion order. */
   readonly polls: Poll[] = []
   /** The log as the final read saw it. */
   readonly finalLog = new Map<number, ReadRecord>()
-  /** The greatest log start that any answer told. */
+  /** The highest log start offset in any response. */
   logStart = 0
-  /** Offsets and values that the final read of committed records saw. */
+  /** Offsets and values returned by the final read_committed read. */
   readonly committedOffsets = new Set<number>()
   readonly committedValues = new Set<string>()
-  /** Such a read began here. */
+  /** Whether that read started. */
   hasCommittedRead = false
   #hasFinalRead = false
   #finalOffsets: ReadonlyMap<string, number> | null = null
@@ -31,12 +31,12 @@ export class PartitionHistory {
     return `${this.topic}-${this.partition}`
   }
 
-  /** A final read began here; whether it got to the end is told by the evidence. */
+  /** Whether a final read started. `HistoryEvidence` says whether it finished. */
   get hasFinalRead(): boolean {
     return this.#hasFinalRead
   }
 
-  /** Where each value is in the final log, at its first place. */
+  /** The first offset of each value in the final log. */
   get finalOffsets(): ReadonlyMap<string, number> {
     if (this.#finalOffsets === null) {
       const offsets = new Map<string, number>()
@@ -49,7 +49,7 @@ export class PartitionHistory {
     return this.#finalOffsets
   }
 
-  /** Puts a poll of a client that checks no CRC in the place of itself, without flipped bits. Needs all polls and sends. */
+  /** Corrects flipped bits in a poll by a client that skips CRCs. Needs the complete history. */
   mend(poll: Poll): Poll {
     const mended = withoutFlippedBits(
       poll,
@@ -90,7 +90,7 @@ export class PartitionHistory {
   }
 }
 
-/** Sends that are held to R4, D1 and P5: honest ones, acknowledged by all in-sync replicas. */
+/** Whether the send is not a probe and was acknowledged with acks=all. */
 export function isCommitted({ kind, operation, offset }: Send): boolean {
   return kind === 'ok' && operation.acks === -1 && operation.expects === undefined && offset >= 0
 }

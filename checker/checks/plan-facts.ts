@@ -10,13 +10,13 @@ import type {
   ShareGroupPlan,
 } from '../plan/workload-plan.ts'
 
-/** A clock that jumps further than this may make records expire that are seconds old. */
+/** A larger clock change may expire records that are only seconds old. */
 const EXPIRING_JUMP_MS = 86_400_000
 
 /**
- * Faults after which no broker goes on as a leader that was replaced: it is dead, or it stays in the ISR of its
- * successor until it knows. All others may leave one that answers reads from an old state for a while, as
- * Apache Kafka's do, which have no lease.
+ * Faults that cannot leave a zombie leader: the old leader is dead, or stays in its successor's ISR
+ * until it learns of the change. After any other fault a deposed leader may serve stale reads for a
+ * while, as in Apache Kafka, which has no leader leases.
  */
 const WITHOUT_ZOMBIES: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'crash',
@@ -40,20 +40,19 @@ const DAMAGE: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'lying-fsync',
 ])
 
-/** What a plan says about what may be expected of a history. */
+/** The properties of a plan that decide which guarantees apply to its history. */
 export class PlanFacts {
-  /** No leader is replaced without its knowledge while it lives. */
+  /** No live leader is deposed without knowing it. */
   readonly hasNoZombies: boolean
-  /** So many faults flip bits of what was written. */
   readonly bitFlips: number
-  /** No fault changes bytes that were written. */
+  /** No fault changes stored bytes. */
   readonly hasNoDamage: boolean
   readonly groups: ReadonlyMap<string, GroupPlan>
   readonly readers: readonly ReaderPlan[]
   readonly shareGroups: readonly ShareGroupPlan[]
   readonly copiers: readonly CopierPlan[]
   readonly connectGroups: readonly ConnectGroupPlan[]
-  /** Topics that are written by others than recorded sends. */
+  /** Topics with records that have no `send` in the history. */
   readonly foreignTopics: ReadonlySet<string>
   readonly #plan: Plan
   readonly #recreated = new Set<string>()
@@ -92,7 +91,6 @@ export class PlanFacts {
     this.#readFaults()
   }
 
-  /** Offsets of the topic began anew at some time. */
   isRecreated(topic: string): boolean {
     return this.#recreated.has(topic)
   }
@@ -101,7 +99,7 @@ export class PlanFacts {
     return this.#compacted.has(topic)
   }
 
-  /** Old records may be deleted by retention. */
+  /** Whether retention may delete records. */
   mayExpire(topic: string): boolean {
     return this.#doesAllExpire || this.#expiring.has(topic)
   }
@@ -110,20 +108,20 @@ export class PlanFacts {
     return this.#plan.topics.find(({ name }) => name === topic)?.partitions ?? 0
   }
 
-  /** The group of the process: members are called after their plan, `name-1`, and in a later life `name-1/2`. */
+  /** Members are named after their plan: `name-1`, or `name-1/2` after a restart. */
   groupOf(process: string): GroupPlan | null {
     const [, name] = /^(.+)-\d+$/.exec(actorOf(process)) ?? []
     for (const group of this.groups.values()) if (group.name === name) return group
     return null
   }
 
-  /** The process is an actor of the workload, not of the harness. */
+  /** Whether the process belongs to the workload rather than the harness. */
   isWorkload(process: string): boolean {
     const actor = actorOf(process)
     return this.#plan.workload.some(({ name }) => actor === name || actor.startsWith(`${name}-`))
   }
 
-  /** The process is of a client that does not look at the CRC of what it reads. */
+  /** Whether the process is a client that does not verify CRCs. */
   skipsCrc(process: string): boolean {
     const actor = actorOf(process)
     return this.#plan.workload.some(
@@ -132,8 +130,8 @@ export class PlanFacts {
   }
 
   /**
-   * How many flipped bits may mislead the process: one in the header of a batch (the count of its records), or in an offset
-   * within it, makes a client that does not look at CRCs skip records that it was sent.
+   * Returns how many flipped bits may make the process skip records. A flip in a batch's record
+   * count or in an offset delta has that effect on a client that does not verify CRCs.
    */
   misleadingFlips(process: string): number {
     return this.skipsCrc(process) ? this.bitFlips : 0

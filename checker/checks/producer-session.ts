@@ -5,9 +5,9 @@ import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 
 /**
- * P1: within a session a value is in the log once, and no two producers share a session, for the controller gives no
- * id twice. Across sessions nothing is promised. A client that keeps its sessions to itself, as kafkajs does, is left
- * out: it may take one value into two, or to two leaders.
+ * A value sent in one producer session is in the log once, and no two producers get the same
+ * producer ID. Nothing is guaranteed across sessions. Clients that hide their sessions, such as
+ * kafkajs, are excluded because they may send one value in two sessions or to two leaders.
  */
 export const noDuplicates: HistoryRule = {
   invariant: 'P1',
@@ -21,7 +21,7 @@ export const noDuplicates: HistoryRule = {
   },
 }
 
-/** P2: a gap is refused and not in the log; a repeat is not called a gap. */
+/** A sequence gap is rejected and not appended; a duplicate is not reported as a gap. */
 export const noGaps: HistoryRule = {
   invariant: 'P2',
   judge(history, finding) {
@@ -41,7 +41,7 @@ export const noGaps: HistoryRule = {
   },
 }
 
-/** P3: a batch of an older producer epoch is refused and not in the log. */
+/** A batch with an older producer epoch is rejected and not appended. */
 export const epochFencing: HistoryRule = {
   invariant: 'P3',
   judge(history, finding) {
@@ -49,7 +49,7 @@ export const epochFencing: HistoryRule = {
   },
 }
 
-/** P5: the log has the records of a session in the order of their sends. */
+/** The records of a producer session are in the log in send order. */
 export const sessionOrder: HistoryRule = {
   invariant: 'P5',
   judge(history, finding) {
@@ -71,7 +71,7 @@ function isFinal(history: HistoryIndex, partition: PartitionHistory): boolean {
 function checkOwners(history: HistoryIndex, finding: Finding): void {
   const owners = new Map<number, string>()
   for (const { operation, process, invokedMs } of history.sends) {
-    // Who takes over a transactional id takes over the producer id, with the next epoch.
+    // A new owner of a transactional ID inherits its producer ID, with the next epoch.
     if (!hasKnownSession(operation) || operation.transaction !== undefined) continue
     const { producerId } = operation
     const owner = owners.get(producerId)
@@ -85,7 +85,7 @@ function checkOwners(history: HistoryIndex, finding: Finding): void {
   }
 }
 
-/** Reads of one life of the log only: after a loss, what was read before may be sent again. */
+/** If data may be lost, only the final read counts: a lost record may be appended again. */
 function checkOnce(history: HistoryIndex, partition: PartitionHistory, finding: Finding): void {
   const places = new Map<string, number>()
   for (const { operation, atMs } of partition.polls) {

@@ -5,9 +5,10 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { countUpTo } from './read-ranges.ts'
 
 /**
- * D5: within an assignment a reader's offsets increase and no visible record is skipped; a new assignment begins
- * at the committed offset, or with the first record. Visible is what anyone read, and what was acknowledged with
- * acks=all. Gaps without such a record are no skips: a log may have offsets that no reader is shown.
+ * Within an assignment, a reader's offsets increase and no visible record is skipped. A new
+ * assignment starts at the committed offset or the first record. A record is visible if any client
+ * read it or it was acknowledged with acks=all. Other gaps are allowed, because some offsets are
+ * never returned to readers.
  */
 export const readOrder: HistoryRule = {
   invariant: 'D5',
@@ -19,7 +20,7 @@ export const readOrder: HistoryRule = {
   },
 }
 
-/** What each process was told of a partition's committed offset, by the place in the history. */
+/** The committed offsets that each process fetched, by partition and history index. */
 class CommittedStarts {
   readonly #answers = new Map<string, { readonly indexes: number[]; readonly offsets: number[] }>()
 
@@ -34,7 +35,7 @@ class CommittedStarts {
     }
   }
 
-  /** The newest answer between two places of the history; null when there is none. */
+  /** Returns the last offset fetched between two history indexes, or null. */
   between(process: string, name: string, after: number, before: number): number | null {
     const answers = this.#answers.get(`${process} ${name}`)
     if (answers === undefined) return null
@@ -44,10 +45,10 @@ class CommittedStarts {
 }
 
 interface Cursor {
-  /** The offset to go on at; null after a refusal that resets the position. */
+  /** The expected position, or null after an error that resets it. */
   next: number | null
   lastIndex: number
-  /** How often the reader may still be misled: once by each flipped bit, if it does not look at CRCs. */
+  /** Remaining tolerated violations: one per flipped bit if the reader does not verify CRCs. */
   excuses: number
 }
 
@@ -96,8 +97,8 @@ class OrderCheck {
   }
 
   /**
-   * The refused position is given up. Where the log may have been lost it was the committed one too: an
-   * answer from before the refusal says no more where to begin.
+   * Discards the rejected position. If data may be lost, the committed offset may be out of range
+   * too, so earlier OffsetFetch responses no longer determine the start.
    */
   #reset({ index }: Poll, cursor: Cursor): void {
     cursor.next = null
@@ -141,7 +142,7 @@ class OrderCheck {
     this.#violated(poll, cursor, `began at ${position}, committed was ${committed}`)
   }
 
-  /** No visible record lies in [from, to). */
+  /** Checks that there is no visible record in [from, to). */
   #checkGap(poll: Poll, cursor: Cursor, from: number, to: number): void {
     if (to <= from) return
     const { topic, logStart } = this.#partition

@@ -1,9 +1,9 @@
 import type { Poll } from './history-index.ts'
 
-/** The offsets that polls went through, from their positions to their last records, and those that they brought. */
+/** The offset ranges that polls covered, and the offsets that they returned. */
 export class ReadRanges {
   readonly #read = new Set<number>()
-  /** Sorted, without overlap: a begin, and at the same place an end (exclusive). */
+  /** Parallel arrays of sorted, disjoint ranges. Ends are exclusive. */
   readonly #begins: number[] = []
   readonly #ends: number[] = []
 
@@ -39,7 +39,7 @@ export class ReadRanges {
   }
 }
 
-/** How many of the sorted numbers are not above `limit`. */
+/** Returns how many of the sorted numbers are at most `limit`. */
 export function countUpTo(sorted: readonly number[], limit: number): number {
   let low = 0
   let high = sorted.length

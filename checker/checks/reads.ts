@@ -4,7 +4,7 @@ import type { HistoryIndex, Poll } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 
-/** D2: what is read was sent, to this partition and with this key. */
+/** Every record read was sent to that partition with that key. */
 export const noPhantoms: HistoryRule = {
   invariant: 'D2',
   judge(history, finding) {
@@ -27,10 +27,7 @@ export const noPhantoms: HistoryRule = {
   },
 }
 
-/**
- * D3 as clients see it: what was read once is in the final log, at the same offset. Without a final read, all
- * reads of an offset must agree.
- */
+/** A record that was read is in the final log at the same offset, and all reads of it agree. */
 export const consistentReads: HistoryRule = {
   invariant: 'D3',
   judge(history, finding) {
@@ -46,7 +43,7 @@ export const consistentReads: HistoryRule = {
   },
 }
 
-/** D4: a send that is known to have failed is never read. Values of repeats are those of an earlier send. */
+/** A send that definitely failed is never read. A duplicate probe counts as its original. */
 export const noFailedReads: HistoryRule = {
   invariant: 'D4',
   judge(history, finding) {
@@ -69,8 +66,8 @@ export const noFailedReads: HistoryRule = {
 }
 
 /**
- * D7 as clients see it: no answer has bytes that a client cannot read. Only where no fault changes bytes on a
- * disk: Apache Kafka serves what its files hold and leaves the CRC to the client.
+ * Every Fetch response can be decoded. This applies only if no fault corrupts stored bytes, because
+ * Apache Kafka serves its files as they are and leaves CRC checks to the client.
  */
 export const readableBytes: HistoryRule = {
   invariant: 'D7',

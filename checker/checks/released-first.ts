@@ -4,19 +4,19 @@ import type { Finding } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './never.ts'
 
-/** A partition that a member still had when another was given it. */
+/** A partition that one member still held when it was assigned to another. */
 interface Doubt {
   readonly process: string
   readonly next: string
   readonly name: string
-  /** Places in the history: where the other was given it, and where the first let go or learned that it was out. */
+  /** History indexes of the new assignment and of the old owner's revocation or loss. */
   readonly fromIndex: number
   untilIndex: number
 }
 
 /**
- * G1 under KIP-848: a member is given a partition when its owner has let go of it, or was fenced. An owner that does not
- * know yet that it was fenced still has it, which is legal; but then nothing that it sends from then on is accepted.
+ * Under KIP-848, a partition is reassigned only after its owner has revoked it or been fenced. A
+ * fenced owner may not know yet, which is allowed as long as none of its later commits succeed.
  */
 export function checkReleasedFirst(history: HistoryIndex, finding: Finding): void {
   const doubts = doubtsOf(history, finding)

@@ -4,7 +4,7 @@ import { SHARE_DELIVERY_LIMIT } from '../plan/share-group-settings.ts'
 import type { EntryOf, HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
-/** S2: a record that a share group has accepted is not delivered again, and none is delivered beyond the limit. */
+/** An accepted record is not redelivered, and no record exceeds the delivery limit. */
 export const sharedOnce: HistoryRule = {
   invariant: 'S2',
   judge(history, finding) {
@@ -21,7 +21,7 @@ export const sharedOnce: HistoryRule = {
       if (count > SHARE_DELIVERY_LIMIT) {
         finding.violated(atMs, `${name} was delivered for the ${count}th time`)
       }
-      // A leader that was replaced without its knowledge goes on with what it knows.
+      // A zombie leader may deliver from stale state.
       if (accepted.has(name) && history.seesNoZombies(atMs)) {
         finding.violated(atMs, `${name} was accepted, and delivered again`)
       }
@@ -29,7 +29,7 @@ export const sharedOnce: HistoryRule = {
   },
 }
 
-/** S3: when all is healed, a share group has accepted every record, or given it up after the last try. */
+/** After healing, every record has been accepted or has reached the delivery limit. */
 export const sharedAll: HistoryRule = {
   invariant: 'S3',
   judge(history, finding) {

@@ -9,8 +9,8 @@ import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /**
- * G8: a static member that is back within its session has what it had, in the same generation, without a rebalance; and of
- * two that come under one group.instance.id the older is fenced.
+ * A static member that returns within its session timeout keeps its assignment and generation. Of
+ * two members with the same group.instance.id, the older one is fenced.
  */
 export const staticMembers: HistoryRule = {
   invariant: 'G8',
@@ -34,7 +34,7 @@ function checkRestarts(history: HistoryIndex, finding: Finding): void {
     lives.set(actorOf(process), process)
     if (earlier === process) continue
     const lastSeenMs = seenMs.get(earlier) ?? 0
-    // Its last heartbeat was up to a quarter of the session before.
+    // The last heartbeat may have been up to a quarter of the session timeout earlier.
     const isInSession = atMs - lastSeenMs < plan.sessionTimeoutMs / 2
     const isQuiet = history.isQuietBut(actorOf(process), lastSeenMs - plan.sessionTimeoutMs, atMs)
     const before = isInSession && isQuiet ? holdingAt(history, plan, earlier, lastSeenMs) : null
@@ -46,7 +46,7 @@ function checkRestarts(history: HistoryIndex, finding: Finding): void {
   }
 }
 
-/** What a member had when its group was whole, in one generation; null when it was not. */
+/** Returns the member's holding if all members were in the same generation, otherwise null. */
 function holdingAt(
   history: HistoryIndex,
   { groupId, members }: GroupPlan,
@@ -80,7 +80,7 @@ function differenceOf(
     : `and has ${partitions.join(',')} instead of ${[...before.partitions].join()}`
 }
 
-/** When each process did something for the last time that was answered. */
+/** Returns the time of each process's last successful operation. */
 function lastSeen(history: HistoryIndex): ReadonlyMap<string, number> {
   const seenMs = new Map<string, number>()
   for (const { kind, process, atMs } of history.evidence.entries) {
@@ -89,7 +89,7 @@ function lastSeen(history: HistoryIndex): ReadonlyMap<string, number> {
   return seenMs
 }
 
-/** Once the newer holder of an instance id has its partitions, no commit of the older one is accepted. */
+/** Once the newer member with an instance ID has its assignment, the older one cannot commit. */
 function checkTakeovers(history: HistoryIndex, plan: GroupPlan, finding: Finding): void {
   const takenAt = new Map<string, { readonly index: number; readonly by: string }>()
   for (const { operation, process, index } of history.ownerships) {

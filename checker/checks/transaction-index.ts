@@ -6,12 +6,12 @@ import type {
 import type { EntryOf, Send } from './history-index.ts'
 import { NEVER } from './never.ts'
 
-/** A producer between taking over its transactional id and losing it. */
+/** The period during which a producer owns its transactional ID. */
 export interface Session {
   readonly name: string
   readonly transactionalId: string
   readonly invokedIndex: number
-  /** Its begin was acknowledged; `NEVER` when it was not. */
+  /** History index at which InitProducerId succeeded, or `NEVER`. */
   readyIndex: number
 }
 
@@ -20,16 +20,16 @@ export interface OffsetInTransaction {
   readonly transaction: Transaction
 }
 
-/** What clients know of one transaction. */
+/** One transaction as its client saw it. */
 export interface Transaction {
   readonly name: string
   readonly sends: Send[]
   readonly offsets: OffsetInTransaction[]
-  /** Null as long as its end was never asked for. */
+  /** Null if the client never tried to end the transaction. */
   session: string | null
-  /** When the commit was asked of the cluster; `NEVER` when it was not, so that nothing can have committed it. */
+  /** History index of the commit request, or `NEVER`, in which case it cannot be committed. */
   commitAskedIndex: number
-  /** When the client was told that it is over as asked. */
+  /** History index at which the commit or abort was acknowledged. */
   endedIndex: number
   fate: 'committed' | 'aborted' | 'unknown'
   endedMs: number
@@ -39,7 +39,7 @@ type TransactionEntry = EntryOf<
   SessionOperation | EndTransactionOperation | OffsetInTransactionOperation
 >
 
-/** Transactions and sessions of a history, by their names. */
+/** The transactions and sessions of a history, by name. */
 export class TransactionIndex {
   readonly byName = new Map<string, Transaction>()
   readonly sessions = new Map<string, Session>()
@@ -55,14 +55,14 @@ export class TransactionIndex {
     }
   }
 
-  /** The transaction of a send; null when it is of none. */
+  /** Returns null for a non-transactional send. */
   of({ operation }: Send): Transaction | null {
     return operation.transaction === undefined
       ? null
       : (this.byName.get(operation.transaction) ?? null)
   }
 
-  /** Readers of committed records have to be given it: it is of no transaction, or of one that was committed. */
+  /** Whether read_committed consumers must receive the record. */
   isCommitted(send: Send): boolean {
     const transaction = this.of(send)
     return transaction === null || transaction.fate === 'committed'

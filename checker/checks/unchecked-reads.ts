@@ -2,14 +2,14 @@ import type { ReadRecord } from '../history/operation.ts'
 import { FILLER, END_OF_VALUE } from '../history/payload.ts'
 import type { Poll } from './history-index.ts'
 
-/** What stands in text for a byte that is no UTF-8: a letter whose highest bit was flipped. */
+/** An ASCII character with its high bit flipped decodes to U+FFFD. */
 const NO_LETTER = 0xfffd
 
 /**
- * kafkajs reads records without looking at the CRC of their batch ("The library is currently not performing CRC
- * validations"), and brokers leave it to consumers: a bit that flipped on the leader's disk reaches the
- * application. Such a record is judged as the one that was stored at its offset, if it is that one but for
- * one bit; any other difference stays for the rules to find. Returns the same poll when nothing has to change.
+ * kafkajs does not verify batch CRCs ("The library is currently not performing CRC validations")
+ * and brokers leave that to consumers, so a bit flipped on the leader's disk reaches the
+ * application. A record that differs from the stored one by one bit is replaced by the stored one;
+ * any other difference is left for the rules. Returns the same poll if nothing changes.
  */
 export function withoutFlippedBits(
   poll: Poll,
@@ -29,9 +29,8 @@ export function withoutFlippedBits(
 }
 
 /**
- * A bit that flips in the header of a batch (its codec) makes such a client take compressed bytes for records: they
- * have any offset. Without those whose offset is at or behind the end that the same answer tells; null when there
- * are none.
+ * A flipped codec bit makes such a client parse compressed bytes as records with arbitrary offsets.
+ * Drops the records at or beyond the high watermark; returns null if there are none.
  */
 export function withoutGarble(poll: Poll): Poll | null {
   const { operation } = poll
@@ -49,7 +48,7 @@ function isFlipped(read: ReadRecord, stored: Pick<ReadRecord, 'key' | 'value'>):
   return isOneBitFrom(read.key, stored.key)
 }
 
-/** The text of a payload as long as `read`: one whose filling is damaged is in the history with it. */
+/** Pads the value to the length of `read`, since corrupt padding is kept in the history. */
 function payloadText(value: string, read: string): string {
   const fillers = read.length - value.length - END_OF_VALUE.length
   return fillers < 0 ? value : value + END_OF_VALUE + FILLER.repeat(fillers)

@@ -4,10 +4,10 @@ import type { HistoryIndex } from './history-index.ts'
 import { Greatest } from './greatest.ts'
 
 /**
- * R11 as clients see it: answers to ListOffsets(latest) never decrease in real time, and a reader that only
- * went forward is not told that its position is out of range while nothing was deleted. A replaced leader that
- * does not know it yet answers from its old state, in Apache Kafka too; a client that named the newer leader
- * epoch before is safe from it. So answers to different clients are compared only where no fault makes one.
+ * The latest offset returned by ListOffsets never decreases in real time, and a reader that only
+ * moves forward never gets OFFSET_OUT_OF_RANGE unless records were deleted. A zombie leader
+ * responds from stale state, as in Apache Kafka, except to a client that sends the newer leader
+ * epoch. Responses to different clients are therefore compared only when there are no zombies.
  */
 export const visibleEnd: HistoryRule = {
   invariant: 'R11',
@@ -50,7 +50,7 @@ function checkRanges(history: HistoryIndex, finding: Finding): void {
   for (const partition of history.lastingPartitions()) {
     if (history.facts.mayExpire(partition.topic)) continue
     for (const { operation, isRefused, atMs } of partition.polls) {
-      // Where a member of a group begins was told by a commit, not by what it has read.
+      // A group member starts at the committed offset, not at a position that it has reached.
       if (operation.isFirst && operation.purpose === 'group') continue
       finding.look()
       if (!isRefused || operation.error !== 'OFFSET_OUT_OF_RANGE') continue

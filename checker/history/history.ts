@@ -1,38 +1,40 @@
 import type { Operation } from './operation.ts'
 
-/** `ok`: it happened. `fail`: it did not and never will. `info`: unknown, perhaps later. */
+/**
+ * `ok`: the operation took effect. `fail`: it did not and never will. `info`: the outcome is
+ * unknown, and it may still take effect.
+ */
 export type EntryKind = 'invoke' | 'ok' | 'fail' | 'info'
 
 export interface HistoryEntry {
   readonly index: number
   /** Milliseconds since the run began: virtual in simulation, monotonic in real mode. */
   readonly atMs: number
-  /** The client, in one life: a new life has a new name. */
+  /** The client incarnation. A restarted client has a new process name. */
   readonly process: string
   readonly kind: EntryKind
-  /** Index of the `invoke` that an `ok`, `fail` or `info` ends; its own index on an `invoke`. */
+  /** Index of the `invoke` entry that this entry completes, or its own index for an `invoke`. */
   readonly of: number
   readonly operation: Operation
 }
 
-/** What the clients saw, in the order of time. The only evidence that needs no look into a broker. */
+/** The operations of all clients in time order, in the style of a Jepsen history. */
 export class History {
   readonly entries: HistoryEntry[] = []
   readonly #nowMs: () => number
   readonly #listeners: ((entry: HistoryEntry) => void)[] = []
-  /** Invocations without an end, by index. */
+  /** Pending invocations by index. */
   readonly #open = new Map<number, HistoryEntry>()
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
   }
 
-  /** Hears every entry as it is added. */
   onEntry(listener: (entry: HistoryEntry) => void): void {
     this.#listeners.push(listener)
   }
 
-  /** Returns the index to give to `end`. */
+  /** Returns the index to pass to `end`. */
   invoke(process: string, operation: Operation): number {
     return this.#add(process, 'invoke', this.entries.length, operation)
   }
@@ -41,14 +43,14 @@ export class History {
     this.#add(process, kind, of, operation)
   }
 
-  /** The process is gone, and never hears what became of what it had under way. */
+  /** Completes the pending operations of a crashed process with an unknown outcome. */
   abandon(process: string): void {
     for (const { of, process: owner, operation } of [...this.#open.values()]) {
       if (owner === process) this.end(of, process, 'info', operation)
     }
   }
 
-  /** Something seen without an invocation. */
+  /** Records an observation that has no invocation. */
   note(process: string, operation: Operation): void {
     this.#add(process, 'ok', this.entries.length, operation)
   }

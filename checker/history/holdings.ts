@@ -1,22 +1,22 @@
 import type { OwnershipOperation } from './operation.ts'
 import { actorOf } from './process-name.ts'
 
-/** What one process has of its group's topic. */
+/** The partitions that one process owns in its group. */
 export interface Holding {
   readonly process: string
   readonly group: string
-  /** Of the last assignment; -1 before the first. */
+  /** Generation of the last assignment, or -1 before the first. */
   readonly generation: number
-  /** As `topic-partition`. */
+  /** Keys of the form `topic-partition`. */
   readonly partitions: ReadonlySet<string>
 }
 
-/** Who has which partitions, as the members note it. A client that crashed has nothing any more in its next life. */
+/** Tracks partition ownership as members report it. A restarted client starts with nothing. */
 export class Holdings {
-  /** By client, in whichever of its lives. */
+  /** Keyed by actor, so a new incarnation replaces the previous one. */
   readonly #byActor = new Map<string, Holding>()
 
-  /** Takes an entry over and gives what it led to. */
+  /** Applies an ownership change and returns the resulting holding. */
   apply(process: string, operation: OwnershipOperation): Holding {
     const { op, group, topic } = operation
     const names = operation.partitions.map((partition) => `${topic}-${partition}`)
@@ -35,7 +35,7 @@ export class Holdings {
     return holding?.process === process ? holding : null
   }
 
-  /** Of the last life that noted anything. */
+  /** Returns the holding of the actor's latest incarnation that reported one. */
   ofActor(actor: string): Holding | null {
     return this.#byActor.get(actor) ?? null
   }

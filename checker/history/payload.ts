@@ -1,17 +1,17 @@
-/** Ends the value in a payload; filling comes after it. */
+/** Separates the value from the padding in a payload. */
 export const END_OF_VALUE = '|'
 export const FILLER = 'x'
 const FILLER_UNIT = FILLER.charCodeAt(0)
 
-/** A record's bytes: the value, filled up to `bytes` in a way that a reader can check. */
+/** Pads the value to `bytes` with padding that a reader can verify. */
 export function encodePayload(value: string, bytes: number): Buffer {
   const fillBytes = bytes - value.length - END_OF_VALUE.length
   return Buffer.from(fillBytes < 0 ? value : value + END_OF_VALUE + FILLER.repeat(fillBytes))
 }
 
 /**
- * The value of a record. One whose filling was damaged is given as it stands: a value that nobody sent,
- * so that D2 finds it.
+ * Extracts the value. A payload with corrupt padding is returned unchanged, so that it is reported
+ * as a record that was never sent.
  */
 export function decodePayload(payload: Buffer | null): string {
   const text = payload?.toString('utf8') ?? ''

@@ -1,6 +1,6 @@
 import type { SharedRecordOperation } from './operation.ts'
 
-/** The records that share groups are through with: accepted, or given up after the last try. */
+/** The records that share groups have finished with: accepted, or at the delivery limit. */
 export class SharedOffsets {
   readonly #offsets = new Map<string, Set<number>>()
   readonly #deliveryLimit: number
@@ -22,7 +22,7 @@ export class SharedOffsets {
     return this.#offsets.get(`${group} ${key}`)?.has(offset) === true
   }
 
-  /** The first offset below `end` that a group is not through with; null when there is none. */
+  /** Returns the first offset below `end` that the group has not finished with, or null. */
   firstOpen(group: string, key: string, end: number): number | null {
     for (let offset = 0; offset < end; offset += 1) {
       if (!this.has(group, key, offset)) return offset
