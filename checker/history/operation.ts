@@ -1,21 +1,20 @@
 /**
- * What a client did or saw. Values of sends are unique in a run, apart from sends with `expects: 'duplicate'`.
+ * A client operation or observation. Sent values are unique within a run, except for sends with
+ * `expects: 'duplicate'`.
  *
- * Sends with `expects` are probes: a producer sent on purpose what an honest one never sends. Each stands alone (no
- * other batch of its partition and session is under way), is tried once, and is no send in the sense of D1, P5 or
- * R4 unless it says so here. Its kinds mean the usual: `ok` appended or recognised, `fail` refused, `info` unknown.
- * - `duplicate`: the newest batch that this session had acknowledged (acks -1) in the partition, bytes and sequence
- *   unchanged, once more. `value` is that of the first send, `originalOffset` the offset that it was acknowledged
- *   with. `ok` must carry `offset === originalOffset` (D6), a `fail` with OUT_OF_ORDER_SEQUENCE_NUMBER breaks P2
- *   (a repeat was called a gap), and the value must be in the log once (P1). The newest batch only: after a restart
- *   a broker knows no more than that one of each producer.
- * - `gap`: a new value with a sequence far beyond the next one. Must `fail` with OUT_OF_ORDER_SEQUENCE_NUMBER;
- *   `ok`, and any read of the value, breaks P2. `info` (no answer, no leader) says nothing, but a read of its
- *   value still breaks P2: that sequence is never reached.
- * - `fenced`: a new value with an epoch that is older than one acknowledged in the same partition. Must `fail` with
- *   INVALID_PRODUCER_EPOCH or PRODUCER_FENCED; `ok`, and any read of the value, breaks P3.
- * All three presume that the partition still knows the session: a run over its fault budget, an unclean election, a
- * topic made anew in between or a producer id that expired frees the broker of them.
+ * A send with `expects` is a probe: a request that a correct producer would never send. A probe is
+ * the only batch in flight for its partition and session, is not retried, and is exempt from the
+ * durability and ordering checks.
+ * - `duplicate` resends the session's last batch acknowledged with acks=all. The response must
+ *   carry `originalOffset`, must not be OUT_OF_ORDER_SEQUENCE_NUMBER, and the value must be in the
+ *   log once. Only the last batch is used because a restarted broker remembers no others.
+ * - `gap` sends a new value with a sequence number far ahead. It must fail with
+ *   OUT_OF_ORDER_SEQUENCE_NUMBER and must never be read, even if its outcome is unknown.
+ * - `fenced` sends a new value with an older epoch than one already acknowledged in the partition.
+ *   It must fail with INVALID_PRODUCER_EPOCH or PRODUCER_FENCED and must never be read.
+ *
+ * All three assume that the partition still has the producer's state. They do not apply after
+ * faults beyond the budget, an unclean election, topic re-creation or producer ID expiry.
  */
 export type Operation =
   | SendOperation
@@ -38,7 +37,7 @@ export type Operation =
   | EndTransactionOperation
   | OffsetInTransactionOperation
 
-/** Of one record. Records of one batch are invoked, and end, one after the other. */
+/** The send of one record. The records of a batch are invoked and completed consecutively. */
 export interface SendOperation {
   readonly op: 'send'
   readonly topic: string
@@ -47,48 +46,48 @@ export interface SendOperation {
   readonly key: string | null
   readonly acks: -1 | 0 | 1
   readonly idempotent: boolean
-  /** Producer session: id and epoch, -1 without one. */
+  /** The producer ID and epoch are -1 for a non-idempotent producer. */
   readonly producerId: number
   readonly producerEpoch: number
-  /** Of an `ok`; -1 for acks=0, whose `ok` says no more than that it was handed to a connection. */
+  /** Set on `ok`. It is -1 for acks=0, where `ok` only means written to a connection. */
   readonly offset?: number
-  /** Of a `fail` or `info`: the error's Kafka name, or `TIMEOUT`, `DISCONNECTED`. */
+  /** Set on `fail` and `info`: the Kafka error name, `TIMEOUT` or `DISCONNECTED`. */
   readonly error?: string
-  /** The record's own sequence number; left out when not idempotent. */
+  /** Omitted for a non-idempotent producer. */
   readonly sequence?: number
-  /** A probe; see above. */
+  /** Marks a probe; see `Operation`. */
   readonly expects?: 'duplicate' | 'gap' | 'fenced'
-  /** Of `expects: 'duplicate'`. */
+  /** For a `duplicate` probe, the offset at which the original send was acknowledged. */
   readonly originalOffset?: number
-  /** Name of the transaction that it belongs to; left out without one. */
+  /** Name of the enclosing transaction. */
   readonly transaction?: string
-  /** Where the record is that it copies: `topic-partition@offset` (T8). */
+  /** Position of the record that this one copies, as `topic-partition@offset`. */
   readonly copyOf?: string
 }
 
 /**
- * One answered fetch. Noted (`ok`) when it brought records or was the first of an assignment; empty ones are left
- * out. A failed one is invoked and ended (`fail` refused, `info` without an answer) when its error is another than
- * that of the fetch before. `CORRUPT_MESSAGE` with kind `fail` also stands for bytes that the client could not
- * read: a wrong CRC, a batch cut short (D7).
+ * One Fetch. A successful fetch is recorded only if it returned records or was the first of an
+ * assignment. A failed fetch (`fail` if rejected, `info` without a response) is recorded only if
+ * its error differs from the previous one. `fail` with CORRUPT_MESSAGE also covers data that the
+ * client could not decode, such as a bad CRC or a truncated batch.
  */
 export interface PollOperation {
   readonly op: 'poll'
   readonly topic: string
   readonly partition: number
-  /** The offset asked for. */
+  /** The fetch offset. */
   readonly position: number
   readonly isolation: 'read_uncommitted' | 'read_committed'
-  /** First poll of this assignment (D5). */
+  /** Whether this is the first poll of the assignment. */
   readonly isFirst: boolean
-  /** `final` reads are the complete read after the heal. */
+  /** `final` marks the complete read after the cluster has healed. */
   readonly purpose: 'reader' | 'group' | 'final'
   readonly records?: readonly ReadRecord[]
-  /** Where to go on, when that is not behind the last record: markers and aborted records lie there. */
+  /** The next fetch offset, when markers or aborted records follow the last record. */
   readonly nextOffset?: number
   readonly highWatermark?: number
   readonly logStartOffset?: number
-  /** The follower that it was read from; left out: the leader. */
+  /** The follower that served the fetch; omitted for the leader. */
   readonly follower?: number
   readonly error?: string
 }
@@ -109,12 +108,13 @@ export interface ListOffsetsOperation {
 }
 
 /**
- * OffsetCommit of one partition. An `info` may take effect at any later time, also after a newer commit was
- * acknowledged (its request waits in a connection that the client has given up): then the committed offset goes
- * back to its value without a broken promise. `expects: 'refused'` is a probe with a generation that is over, or of
- * a membership that was lost: it must `fail` (ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, or an
- * answer that says the coordinator is elsewhere, `info`), and its offset must never be seen as committed (G3). Its
- * offset is `PROBE_OFFSET` + n, beyond any real one.
+ * An OffsetCommit for one partition. A commit with an unknown outcome may take effect at any later
+ * time, even after a newer commit was acknowledged, because the request may be queued on an
+ * abandoned connection. The committed offset then legitimately goes back.
+ *
+ * `expects: 'refused'` marks a probe with a stale generation or a lost membership. It must fail
+ * (ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID; `info` if the coordinator has
+ * moved), and its offset, which is at least `PROBE_OFFSET`, must never be returned as committed.
  */
 export interface CommitOperation {
   readonly op: 'commit'
@@ -126,17 +126,17 @@ export interface CommitOperation {
   readonly offset: number
   readonly error?: string
   readonly expects?: 'refused'
-  /** Of a group without members, by a tool: where to, for `time` so long ago. */
+  /** Target of an offset reset on an empty group; `time` means `sinceMs` ago. */
   readonly resetTo?: 'earliest' | 'latest' | 'offset' | 'time'
   readonly sinceMs?: number
   /** As in `OwnershipOperation`. */
   readonly isMemberEpoch?: true
 }
 
-/** Offsets that only refused commits carry begin here. */
+/** Offsets from here on are used only by commits that must be rejected. */
 export const PROBE_OFFSET = 1_000_000_000
 
-/** OffsetFetch of one partition: by a member that was assigned it, or by an observer. */
+/** An OffsetFetch for one partition, by its owner or by an observer. */
 export interface CommittedOperation {
   readonly op: 'committed'
   readonly group: string
@@ -144,18 +144,17 @@ export interface CommittedOperation {
   readonly partition: number
   /** -1: nothing is committed. */
   readonly offset?: number
-  /** Where it was asked for: the end of the log, and what the admin client calls the lag. */
+  /** The log end offset and the lag reported by the admin client, if they were requested. */
   readonly end?: number
   readonly lag?: number
   readonly error?: string
 }
 
 /**
- * A member was given partitions, or gave them up. Always recorded as one `ok`.
- * - `assigned`: all that the member has in `generation`, also what it kept from the one before (cooperative), also
- *   none.
- * - `revoked`: given up in order; `generation` is the last one it had them in.
- * - `lost`: its membership in `generation` is over, others may have them already.
+ * A change in a member's assignment, recorded as a single `ok`.
+ * - `assigned`: the full, possibly empty, assignment in `generation`, with retained partitions.
+ * - `revoked`: the member released the partitions, which it last owned in `generation`.
+ * - `lost`: the membership in `generation` has ended; others may already own the partitions.
  */
 export interface OwnershipOperation {
   readonly op: 'assigned' | 'revoked' | 'lost'
@@ -164,13 +163,13 @@ export interface OwnershipOperation {
   readonly generation: number
   readonly topic: string
   readonly partitions: readonly number[]
-  /** `generation` is the member's epoch (KIP-848): it counts up for every member by itself. */
+  /** `generation` is a member epoch (KIP-848), which advances separately for each member. */
   readonly isMemberEpoch?: true
-  /** Of `revoked`: the member leaves the group, and does not come to the next round. */
+  /** Set on `revoked` when the member is leaving and will not join the next rebalance. */
   readonly isLeaving?: true
 }
 
-/** Within what generations are compared: a group, or under KIP-848 one member. */
+/** The scope within which generations are comparable: the group, or one member under KIP-848. */
 export function generationScope({
   group,
   member,
@@ -180,9 +179,9 @@ export function generationScope({
 }
 
 /**
- * A record of a share group, always noted (`ok`).
- * - `share-delivered`: a member was given it.
- * - `share-accepted`: a member was done with it, and was told that this counts; with `isUnknown` it may count.
+ * A share group record, recorded as a single `ok`.
+ * - `share-delivered`: a member received the record.
+ * - `share-accepted`: its acknowledgement succeeded or, with `isUnknown`, may have succeeded.
  */
 export interface SharedRecordOperation {
   readonly op: 'share-delivered' | 'share-accepted'
@@ -190,7 +189,6 @@ export interface SharedRecordOperation {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  /** Of a delivery: the how manieth it was. */
   readonly deliveryCount?: number
   readonly isUnknown?: true
 }
@@ -208,11 +206,11 @@ export interface AdminOperation {
 }
 
 /**
- * A line of a Connect source, always noted (`ok`); its record's value in Kafka is `<task>#<sequence>`, which has no
- * `send` in the history. Sequences of a task begin at 0.
- * - `line-committed`: the worker's source offset, durably stored, now covers all up to `sequence` (C1, C2).
- * - `line-sunk`: it was put into the sink (C4); a repeat is legal.
- * - `line-refused`: the sink was given it and reported it as errant (C8).
+ * Progress of one line of a Connect source, recorded as a single `ok`. Its value in Kafka is
+ * `<task>#<sequence>`, with sequences starting at 0, and it has no `send` in the history.
+ * - `line-committed`: the durably stored source offset covers all lines up to `sequence`.
+ * - `line-sunk`: the sink wrote the line. Duplicates are allowed.
+ * - `line-refused`: the sink reported the line as an errant record.
  */
 export interface LineOperation {
   readonly op: 'line-committed' | 'line-sunk' | 'line-refused'
@@ -220,35 +218,35 @@ export interface LineOperation {
   readonly sequence: number
 }
 
-/** A connector or task of Connect has failed, always noted (`ok`). It stays so until its worker is started again. */
+/** A connector or task failed. It stays failed until its worker restarts. */
 export interface TaskFailureOperation {
   readonly op: 'task-failed'
   readonly task: string
   readonly error: string
 }
 
-/** A task of a Connect group runs on this worker, or no longer; always noted (`ok`). */
+/** A task of a Connect group started or stopped on this worker. */
 export interface TaskRunOperation {
   readonly op: 'task-started' | 'task-stopped'
-  /** `connector-0` */
+  /** The task ID, such as `connector-0`. */
   readonly task: string
-  /** Of the worker group; -1: the worker does not know it yet. */
+  /** Generation of the worker group, or -1 if the worker does not know it yet. */
   readonly generation: number
-  /** Of the connector's settings, from which the task's were made. */
+  /** Version of the connector configuration from which the task's was generated. */
   readonly edition: number
 }
 
-/** What a worker is told of a task that has run on it for `forMs`; always noted (`ok`). */
+/** The status that a worker reads for a task that it has been running for `forMs`. */
 export interface TaskStatusOperation {
   readonly op: 'task-status'
   readonly task: string
   readonly state: string
-  /** It is said to run where it does. */
+  /** Whether the status names this worker. */
   readonly isHere: boolean
   readonly forMs: number
 }
 
-/** An operator asked something of a connector; always noted (`ok`), with the error when it was refused. */
+/** An operator's request to a connector; `error` is set if it was rejected. */
 export interface ConnectorStepOperation {
   readonly op: 'connector-asked'
   readonly connector: string
@@ -256,7 +254,7 @@ export interface ConnectorStepOperation {
   readonly error?: string
 }
 
-/** Somebody asked for other settings of a connector, and was told that they hold; with `isUnknown` they may hold. */
+/** A connector configuration update succeeded or, with `isUnknown`, may have succeeded. */
 export interface ConnectorChangeOperation {
   readonly op: 'connector-changed'
   readonly connector: string
@@ -265,10 +263,11 @@ export interface ConnectorChangeOperation {
 }
 
 /**
- * The life of a change of settings through one worker; always noted (`ok`).
- * - `settings-asked`: before it is carried out. `connector-changed` follows unless it was refused, or the worker is gone.
- * - `settings-refused`: this worker does not lead, and has written nothing.
- * - `settings-read`: what the worker says that the connector has, asked after a change through it that holds.
+ * The steps of a configuration update through one worker.
+ * - `settings-asked`: the update begins. `connector-changed` follows unless it is rejected or the
+ *   worker dies.
+ * - `settings-refused`: the worker is not the leader and wrote nothing.
+ * - `settings-read`: the configuration that the worker returns after a successful update.
  */
 export interface SettingsOperation {
   readonly op: 'settings-asked' | 'settings-refused' | 'settings-read'
@@ -276,7 +275,7 @@ export interface SettingsOperation {
   readonly edition: number
 }
 
-/** A plan makes a task fail, or never return; always noted (`ok`). */
+/** The plan makes a task throw or hang. */
 export interface MisfortuneOperation {
   readonly op: 'task-misfortune'
   readonly task: string
@@ -284,21 +283,23 @@ export interface MisfortuneOperation {
 }
 
 /**
- * A producer takes over a transactional id (InitProducerId): its session begins with the `ok`, and fences those whose
- * own `ok` came before the invocation (T4).
+ * A producer takes over a transactional ID (InitProducerId). Its session begins with the `ok` and
+ * fences every session whose own `ok` preceded this invocation.
  */
 export interface SessionOperation {
   readonly op: 'begin-session'
   readonly transactionalId: string
-  /** Unique in a run. */
+  /** Unique within a run. */
   readonly session: string
   readonly error?: string
 }
 
 /**
- * The client asks for the end of a transaction. `ok`: it has ended as asked. `fail`: the cluster was never asked. `info`:
- * it may have ended so, or may still, or was aborted. A transaction whose commit was never asked for is never committed; one that was never ended is aborted by
- * its time-out or by the next session. Names of transactions are unique in a run.
+ * An EndTxn. `ok`: the transaction ended as requested. `fail`: the request was never sent. `info`:
+ * it may have ended as requested, may still do so, or was aborted.
+ *
+ * A transaction whose commit was never requested is never committed; its timeout or the next
+ * session aborts it. Transaction names are unique within a run.
  */
 export interface EndTransactionOperation {
   readonly op: 'end-transaction'
@@ -309,7 +310,7 @@ export interface EndTransactionOperation {
   readonly error?: string
 }
 
-/** An offset of a group that counts if the transaction is committed (TxnOffsetCommit). */
+/** A TxnOffsetCommit, which takes effect if the transaction commits. */
 export interface OffsetInTransactionOperation {
   readonly op: 'offset-in-transaction'
   readonly group: string

@@ -1,6 +1,5 @@
 import type { ClusterPlan } from './plan.ts'
 
-/** A node of a plan's cluster: its name in the world, its node.id and its roles. */
 export interface PlannedNode {
   readonly name: string
   readonly nodeId: number
@@ -12,7 +11,7 @@ export const CLIENT_PORT = 9092
 export const CONTROLLER_PORT = 9093
 const FIRST_CONTROLLER_ID = 101
 
-/** The nodes in the order of their ids: b1.. and c1.. apart, or n1.. that are both. */
+/** Returns the nodes in ID order: b1.. and c1.., or n1.. in combined mode. */
 export function nodesOf(cluster: ClusterPlan): readonly PlannedNode[] {
   const { layout, brokers, controllers } = cluster
   if (layout === 'combined') {
@@ -43,7 +42,7 @@ function numbered<T>(count: number, make: (index: number) => T): readonly T[] {
   return Array.from({ length: count }, (_, index) => make(index))
 }
 
-/** The setting that says where a broker stands, if the plan has racks. */
+/** Returns the `broker.rack` setting if the plan has racks. */
 export function rackOf(nodeId: number, { racks }: ClusterPlan): Readonly<Record<string, string>> {
   return racks === undefined ? {} : { 'broker.rack': `r${((nodeId - 1) % racks) + 1}` }
 }

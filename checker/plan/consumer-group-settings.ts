@@ -4,10 +4,7 @@ import { hasMemberEpochs } from './group-members.ts'
 
 const SESSION = 'group.consumer.session.timeout.ms'
 
-/**
- * Under KIP-848 the brokers say how often members send heartbeats, and when they count as gone: in a run much more often and
- * sooner than by Kafka's defaults.
- */
+/** Under KIP-848 the broker sets these intervals. Runs use much shorter ones than Kafka's. */
 export const CONSUMER_GROUP_SETTINGS: Readonly<Record<string, string>> = {
   'group.consumer.min.heartbeat.interval.ms': '50',
   'group.consumer.heartbeat.interval.ms': '300',
@@ -16,7 +13,7 @@ export const CONSUMER_GROUP_SETTINGS: Readonly<Record<string, string>> = {
   'group.consumer.assignment.interval.ms': '100',
 }
 
-/** After so much silence a member counts as gone: by its own wish, or by that of the brokers. */
+/** Returns the effective session timeout, which under KIP-848 is at least the broker's. */
 export function sessionTimeoutMs(group: GroupPlan, { properties }: ClusterPlan): number {
   if (!hasMemberEpochs(group)) return group.sessionTimeoutMs
   const ofBrokers = Number(properties[SESSION] ?? CONSUMER_GROUP_SETTINGS[SESSION])

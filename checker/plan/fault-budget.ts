@@ -5,39 +5,39 @@ import type { Plan } from './plan.ts'
 import { parseTarget } from './target.ts'
 
 /**
- * What the faults of a plan leave of the promises. A lost tail without an fsync before the acknowledgement,
- * a wiped disk or damage on more replicas than min.insync.replicas allows is over the budget of durability:
- * then acknowledged records may be lost (R7, R8, D1 are reported, not failed).
+ * The guarantees that still apply under the faults of a plan. A plan is over the durability budget
+ * if it can destroy data on every in-sync replica; the loss of acknowledged records then does not
+ * fail the run.
  */
 export interface FaultBudget {
-  /** Committed records must survive: R7, R8, D1, R14(d) count. */
+  /** Committed records must survive. */
   readonly holdsDurability: boolean
-  /** Unclean elections are allowed in this plan. */
+  /** The plan allows unclean leader elections. */
   readonly isUnclean: boolean
-  /** Votes and the metadata log must survive: Q2, Q3, Q5, Q7 count. */
+  /** Votes and the metadata log must survive. */
   readonly holdsQuorum: boolean
 }
 
 const UNCLEAN = 'unclean.leader.election.enable'
 const OFFSETS_REPLICAS = 3
-/** From the end of a fault until the replica is in sync again: a session, a start, the missing records. */
+/** Time for a replica to rejoin the ISR after a fault: session timeout, restart and catch-up. */
 const CATCH_UP_MS = 8000
 
-/** A replica comes back with less than it had acknowledged, and knows that it was away. */
+/** Faults after which a replica restarts with less data than it had acknowledged. */
 const TAIL_LOSERS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'power-cut',
   'wipe-disk',
   'stale-disk',
 ])
 
-/** A replica has less than it believes, from then on until the heal. */
+/** Faults that silently corrupt a replica until the cluster heals. */
 const DAMAGERS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'bit-flip',
   'lose-write',
   'misdirect-write',
 ])
 
-/** Nothing of this takes a replica out of its ISR. */
+/** Faults that never remove a replica from the ISR. */
 const HARMLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'reset',
   'lose-responses',
@@ -51,7 +51,7 @@ const HARMLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'client-pause',
 ])
 
-/** Kinds that may leave a node down although they last no longer than a moment: the heal starts it. */
+/** Faults that may leave a node down until the heal phase, however briefly they last. */
 const STAYS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'read-error',
   'write-error',
@@ -64,20 +64,23 @@ const STAYS: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 /**
- * What may be asked of a run of this plan.
+ * Computes the guarantees that a run of this plan must meet.
  *
- * Brokers here, like Apache Kafka's, acknowledge from the page cache: an fsync comes when a segment is rolled, after
- * `flush.messages` and at an orderly end, and no answer waits for one. So a power cut loses what was acknowledged since. Other replicas have it: a broker that comes back from an unclean stop was fenced first,
- * or is by registering, and left every ISR that has another member. Only as the last member it stays (there are no
- * eligible leader replicas, KIP-966), is elected, and makes the loss everyone's. Hence the rule: a replica
- * that loses a tail, its disk or part of its bytes is within the budget while at least one other replica of every
- * partition is sure to stay in sync: fewer than replication factor - 1 other faults that can take replicas out of
- * an ISR lie within its time and that of catching up. What is committed is held by all members of the ISR, so
- * min.insync.replicas does not enter into it.
+ * As in Apache Kafka, brokers acknowledge from the page cache. They fsync on segment roll, after
+ * `flush.messages` and on clean shutdown, and no response waits for that, so a power cut loses
+ * recently acknowledged records on that replica. The other replicas still have them, because a
+ * broker that returns from an unclean shutdown is fenced and leaves every ISR that has another
+ * member. As the last member it stays (eligible leader replicas, KIP-966, are not implemented), is
+ * elected and makes the loss permanent.
  *
- * Votes and the metadata log are synced before they count, so a power cut of voters, even of all, breaks nothing; an
- * emptied, older or lying disk of a voter does, unless the plan has taken care that a majority of the others has all
- * (`isWithinBudget`). Without the metadata nothing else is promised either.
+ * Data loss on a replica is therefore within the budget if another replica of every partition is
+ * certain to stay in sync: fewer than (replication factor - 1) other ISR-shrinking faults overlap
+ * with it and its catch-up time. Every ISR member has all committed records, so min.insync.replicas
+ * is irrelevant here.
+ *
+ * Votes and the metadata log are synced before they count, so even a power cut of all voters is
+ * safe. A voter with a wiped, stale or lying disk is not, unless the plan ensures that a majority
+ * of the others has everything (`isWithinBudget`). Without metadata no other guarantee applies.
  */
 export function budgetOf(plan: Plan): FaultBudget {
   const isUnclean = allowsUnclean(plan)
@@ -143,18 +146,18 @@ function leastReplicas({ topics, cluster, workload }: Plan): number {
   return Math.min(...factors, cluster.brokers)
 }
 
-/** Whether a fault can take a replica out of its ISR, or down as the last of it. */
+/** Whether the fault can remove a replica from the ISR or take down its last member. */
 function touchesIsr(fault: Fault, plan: Plan): boolean {
   return !HARMLESS.has(fault.kind) && mayHit(fault, plan, 'isBroker')
 }
 
 function hitsMany({ kind, target, params }: Fault): boolean {
   if (target === 'all' || kind === 'power-cut-all' || kind === 'clog') return true
-  // A cut from its peers leaves a leader alone as well as it leaves a follower behind.
+  // Cutting a leader off from other brokers affects all of its followers.
   return kind === 'cut' && params?.['peers'] !== 'clients' && params?.['peers'] !== 'controllers'
 }
 
-/** Whether the target can be a node of this role; a symbol may be whatever it can stand for. */
+/** Whether the target can resolve to a node with this role. */
 function mayHit(
   { target: text }: Fault,
   { cluster }: Plan,
@@ -181,7 +184,6 @@ function overlap(one: Fault, other: Fault, plan: Plan): boolean {
   return beginOf(one) <= endOf(other, plan) && beginOf(other) <= endOf(one, plan)
 }
 
-/** A fault that is triggered may fire at any time after its own. */
 function beginOf({ atMs }: Fault): number {
   return atMs
 }

@@ -1,15 +1,14 @@
 import type { GroupPlan } from './workload-plan.ts'
 
-/** One member of a group as its plan has it. */
 export interface PlannedMember {
   readonly protocol: 'classic' | 'consumer'
-  /** Null: a dynamic member. */
+  /** Null for a dynamic member. */
   readonly instanceId: string | null
-  /** After the start of the clients. */
+  /** Relative to the start of the clients. */
   readonly joinAfterMs: number
 }
 
-/** Members are numbered from 1. In a mixed group every other one speaks the consumer protocol. */
+/** Members are numbered from 1. In a mixed group, even-numbered ones use the consumer protocol. */
 export function plannedMember(plan: GroupPlan, number: number): PlannedMember {
   const { name, members, isStatic, late, groupProtocol = 'classic' } = plan
   const early = members - (late?.members ?? 0)
@@ -23,7 +22,7 @@ export function plannedMember(plan: GroupPlan, number: number): PlannedMember {
   }
 }
 
-/** Members of the consumer protocol have epochs of their own, and so have classic ones among them. */
+/** Under KIP-848 every member has its own epoch, including classic members of a mixed group. */
 export function hasMemberEpochs({ groupProtocol = 'classic' }: GroupPlan): boolean {
   return groupProtocol !== 'classic'
 }

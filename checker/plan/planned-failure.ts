@@ -1,2 +1,2 @@
-/** In the error of a Connect task that a plan makes fail, which is no fault of the worker. */
+/** Marks the error of a Connect task that the plan fails on purpose. */
 export const PLANNED_FAILURE = 'a planned misfortune'

@@ -7,7 +7,7 @@ export interface MovedPartition extends TopicPartition {
   readonly replicas: readonly BrokerId[]
 }
 
-/** Where a `reassign-topic` wants the partitions: on the same brokers, each partition with another one first. */
+/** Returns the target assignment: the same brokers for every partition, with rotating leaders. */
 export function reassignmentOf(
   { target, params }: Fault,
   topics: readonly TopicPlan[],

@@ -1,4 +1,4 @@
-/** Locks, heartbeats and sessions of share groups in a run: much shorter than Kafka's defaults. */
+/** Runs use much shorter share group locks, heartbeats and sessions than Kafka's defaults. */
 export const SHARE_GROUP_SETTINGS: Readonly<Record<string, string>> = {
   'group.share.min.heartbeat.interval.ms': '50',
   'group.share.heartbeat.interval.ms': '300',
@@ -14,5 +14,5 @@ export const SHARE_GROUP_SETTINGS: Readonly<Record<string, string>> = {
   'share.coordinator.state.topic.prune.interval.ms': '2000',
 }
 
-/** So many faults do not come together that a record is given up because answers were lost. */
+/** High enough that lost responses alone never make a record reach the limit. */
 export const SHARE_DELIVERY_LIMIT = 25

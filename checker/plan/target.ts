@@ -1,4 +1,4 @@
-/** What the text of a fault's target says. */
+/** A parsed fault target. */
 export type Target =
   | { readonly kind: 'name'; readonly name: string }
   | { readonly kind: 'leader'; readonly topic: string; readonly partition: number }
@@ -31,7 +31,7 @@ const CALL = /^([a-z-]+)\((.*)\)$/
 const PARTITION = /^(.+)-(\d{1,6})$/
 const INDEX = /^\d{1,6}$/
 
-/** Null when it is a symbol that does not exist, or one with the wrong arguments. */
+/** Returns null for an unknown selector or invalid arguments. */
 export function parseTarget(text: string): Target | null {
   if (text === 'controller' || text === 'all') return { kind: text }
   const call = CALL.exec(text)

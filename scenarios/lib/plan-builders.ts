@@ -10,12 +10,11 @@ import type {
 } from '../../checker/plan/workload-plan.ts'
 import { durationMs } from './duration.ts'
 
-/** Partitions of a topic unless said otherwise. */
 const PARTITIONS = 3
 
 /**
- * The catalogue's default cluster: brokers b1-b3 and controllers c1-c3. Over processes there are as many nodes as
- * brokers, n1.., and the first `controllers` of them are voters too.
+ * The default cluster: brokers b1-b3 and controllers c1-c3. With real processes the nodes are
+ * combined (n1..), and the first `controllers` of them are also voters.
  */
 export function c3(properties: Readonly<Record<string, string>> = {}): ClusterPlan {
   return cluster({ brokers: 3, controllers: 3, properties })
@@ -28,7 +27,7 @@ export interface ClusterShape {
   readonly properties?: Readonly<Record<string, string>>
 }
 
-/** A cluster of any size on a quiet network and a quick disk: what goes wrong is said by the faults. */
+/** A cluster with a fast, reliable network and disk, so that only the listed faults occur. */
 export function cluster(shape: ClusterShape): ClusterPlan {
   return {
     layout: shape.layout ?? 'separate',
@@ -87,7 +86,7 @@ export function producers(count: number, shape: ProducerShape = {}): readonly Pr
 
 export type ReaderShape = Omit<Partial<ReaderPlan>, 'kind'>
 
-/** Readers of assigned partitions, from the start and on. */
+/** Consumers with manual assignment that read from the beginning. */
 export function readers(count: number, shape: ReaderShape = {}): readonly ReaderPlan[] {
   const { name = 'reader', ...rest } = shape
   return numbered(count, name, (each) => ({
@@ -101,7 +100,7 @@ export function readers(count: number, shape: ReaderShape = {}): readonly Reader
   }))
 }
 
-/** One client that asks for the latest offsets again and again (R11). */
+/** A client that repeatedly requests the latest offsets. */
 export function offsetsWatcher(
   shape: Omit<Partial<OffsetsWatcherPlan>, 'kind'> = {},
 ): OffsetsWatcherPlan {
@@ -133,7 +132,7 @@ export function group(shape: Omit<Partial<GroupPlan>, 'kind'> = {}): GroupPlan {
   }
 }
 
-/** Three Connect workers in one group, with three tasks of a source and three of a sink. */
+/** Three distributed Connect workers with three source tasks and three sink tasks. */
 export function connectWorkers(
   shape: Omit<Partial<ConnectGroupPlan>, 'kind'> = {},
 ): ConnectGroupPlan {
@@ -151,10 +150,10 @@ export function connectWorkers(
 }
 
 export interface FaultShape {
-  /** After the begin of the chaos phase, like `at`. */
+  /** Relative to the start of the chaos phase. */
   readonly until?: string | number
   readonly params?: FaultParams
-  /** Fires at the n-th hit of the probe after `at`; `until` counts from then. */
+  /** Delays the fault until the n-th hit of this probe; its duration is unchanged. */
   readonly atProbe?: Fault['atProbe']
 }
 
@@ -175,12 +174,12 @@ export function at(
   }
 }
 
-/** Whoever leads the partition when the fault fires. */
+/** The leader of the partition at the time the fault fires. */
 export function leaderOf(name: string, partition: number): string {
   return `leader(${name}-${partition})`
 }
 
-/** The n-th follower: in-sync first, by id. */
+/** The n-th follower, ordered by ISR membership and then by ID. */
 export function followerOf(name: string, partition: number, index = 0): string {
   return `follower(${name}-${partition},${index})`
 }
@@ -200,7 +199,7 @@ export function coordinatorOf(groupId: string): string {
   return `coordinator(${groupId})`
 }
 
-/** One list of rows or clients from single ones and lists. */
+/** Flattens a mix of single faults or clients and lists of them. */
 export function flat<T extends Fault | WorkloadPlan>(
   parts: readonly (T | readonly T[])[],
 ): readonly T[] {
