@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
 import { connectSettings } from './connect-settings.ts'
 import { controlApi } from './control-api.ts'
+import { faultReference } from './fault-reference.ts'
 import { generateConfigKeys } from './generate-configs.ts'
 import { generateReleases } from './generate-releases.ts'
 import { plantedBugs } from './planted-bugs.ts'
@@ -19,6 +20,7 @@ files.set('broker/server/protocol-releases.ts', generateReleases())
 files.set('docs/reference/api-coverage.md', apiCoverage())
 files.set('docs/reference/connect-settings.md', connectSettings())
 files.set('docs/reference/control-api.md', controlApi())
+files.set('docs/reference/faults.md', faultReference())
 files.set('docs/reference/planted-bugs.md', plantedBugs())
 for (const folder of OWNED_FOLDERS) {
   mkdirSync(join(ROOT, folder), { recursive: true })

@@ -1,4 +1,4 @@
-import { FAULT_KINDS } from '../../checker/plan/fault.ts'
+import { FAULT_KINDS, faultName } from '../../checker/plan/fault.ts'
 import type { Probe } from '../probes/probe.ts'
 import type { Verdict } from '../run/run-result.ts'
 import { swarmFlags, swarmText, type Swarm } from '../swarm/swarm-profile.ts'
@@ -85,12 +85,13 @@ export function reportLines(report: CampaignReport): readonly string[] {
 }
 
 function faultLines({ faults }: Coverage): readonly string[] {
-  const width = Math.max(...FAULT_KINDS.map((kind) => kind.length))
+  const width = Math.max(...FAULT_KINDS.map((kind) => faultName(kind).length))
   return [
     'Faults'.padEnd(width) + '   seeds   fired    idle',
     ...faults.map(
       ({ kind, seeds, fired, idle }) =>
-        kind.padEnd(width) + [seeds, fired, idle].map((n) => String(n).padStart(8)).join(''),
+        faultName(kind).padEnd(width) +
+        [seeds, fired, idle].map((n) => String(n).padStart(8)).join(''),
     ),
     '',
   ]

@@ -1,3 +1,4 @@
+import { faultName } from '../../checker/plan/fault.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
@@ -103,7 +104,7 @@ function storyLine({ atUs, node, kind, fields }: TraceRow): string {
 
 function firedLine({ row, node, atMs, isIdle }: FiredFault): string {
   const idle = isIdle ? ' (did not apply)' : ''
-  return `${seconds(atMs)}  fault ${row.kind} of ${row.target} on ${node}${idle}`
+  return `${seconds(atMs)}  fault ${faultName(row.kind)} of ${row.target} on ${node}${idle}`
 }
 
 function endingOf(result: RunResult, wallMs: number): readonly string[] {

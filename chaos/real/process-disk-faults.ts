@@ -1,7 +1,8 @@
 import type { DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
-import { FAULT_DEFAULTS, type Fault } from '../../checker/plan/fault.ts'
+import { FAULT_DEFAULTS } from '../../checker/plan/fault-table.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
 import type { Undo } from './link-table.ts'
 import type { NodeLives } from './node-lives.ts'
 import { corruptIndexes, flipBit, loseTails, takeAway, wipe } from './process-files.ts'
@@ -18,7 +19,7 @@ export interface DiskWorld {
 /** Carries out a fault of the disks of a node that is up; null when it does not apply, or is none of a disk. */
 export async function injectOnDisks(
   node: StageNode,
-  { kind, params = {} }: Fault,
+  { kind, params }: Fault,
   world: DiskWorld,
 ): Promise<Undo | null> {
   const { lives, random } = world
@@ -36,15 +37,15 @@ export async function injectOnDisks(
     case 'corrupt-index':
       return whileDown(() => corruptIndexes(node.directories, random))
     case 'bit-flip':
-      return flipBit(node.directories, params, random)
+      return flipBit(node.directories, params ?? {}, random)
     case 'disk-full':
       return lasting({ full: true })
     case 'slow-disk':
-      return lasting({ delayMs: Number(params['stallMs'] ?? FAULT_DEFAULTS.stallMs) })
+      return lasting({ delayMs: params?.stallMs ?? FAULT_DEFAULTS.stallMs })
     case 'fsync-error':
       return node.disks?.breakOnce({ fails: 'sync' }) ?? null
     case 'log-dir-failure': {
-      const directory = Number(params['index'] ?? FAULT_DEFAULTS.index)
+      const directory = params?.index ?? FAULT_DEFAULTS.index
       const path = node.directories[directory - 1]
       if (path === undefined) return null
       return lasting({ fails: 'write', directory }) ?? takeAway(path)

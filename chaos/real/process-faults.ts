@@ -73,7 +73,7 @@ async function injectOnProcess(
       node.pause()
       return { undo: () => node.resume() }
     case 'slow-node':
-      return { undo: slowDown(node, Number(fault.params?.['factor'] ?? 5)) }
+      return { undo: slowDown(node, fault.params?.factor ?? 5) }
     default: {
       const undo = await injectOnDisks(node, fault, world)
       return undo === null ? null : { undo }
@@ -83,16 +83,16 @@ async function injectOnProcess(
 
 function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected {
   const { table } = world
-  const { params } = fault
-  const peers = peersOf(String(params?.['peers'] ?? 'all'), name, world)
+  const { params = {} } = fault
+  const peers = peersOf(('peers' in params ? params.peers : undefined) ?? 'all', name, world)
   switch (fault.kind) {
     case 'cut': {
-      const direction = String(params?.['direction'] ?? 'both')
+      const direction = fault.params?.direction ?? 'both'
       const matches = peers.flatMap((peer) => waysBetween(name, peer, direction))
       return { undo: all(matches.map((match) => table.cut(match))) }
     }
     case 'latency': {
-      const delayMs = Number(params?.['factor'] ?? 5) * BASE_LATENCY_MS
+      const delayMs = (fault.params?.factor ?? 5) * BASE_LATENCY_MS
       return {
         undo: all([table.delay({ from: name }, delayMs), table.delay({ to: name }, delayMs)]),
       }
@@ -115,14 +115,14 @@ function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected 
 
 /** Swizzle-clog: the links of some nodes stall one after another, and are freed in another order. */
 export function clog(
-  fault: Fault,
+  fault: Fault<'clog'>,
   world: FaultWorld,
 ): { readonly nodes: string[]; readonly undo: Undo } {
   const { random, table } = world
   const names = shuffled(
     world.nodes.map(({ name }) => name),
     random,
-  ).slice(0, Number(fault.params?.['count'] ?? 1))
+  ).slice(0, fault.params?.count ?? 1)
   const undos = new Map<string, Undo>()
   const timers = names.map((name, index) =>
     setTimeout(() => {

@@ -30,7 +30,7 @@ interface Segment {
  */
 export function flipBit(
   directories: readonly string[],
-  { where = 'any', topic, partition }: FaultParams,
+  { where = 'any', topic, partition }: FaultParams<'bit-flip'>,
   random: Random,
 ): Undo | null {
   const fitting = segmentsIn(directories).filter(({ path, isTail }) => {

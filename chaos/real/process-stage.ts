@@ -5,8 +5,7 @@ import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
-import { ruleOf } from '../../checker/plan/fault-rules.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
+import { faultName, FAULTS, type Fault } from '../../checker/plan/fault.ts'
 import type { Plan, TopicPlan } from '../../checker/plan/plan.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
 import type { FiredFault } from '../run/run-result.ts'
@@ -178,7 +177,7 @@ export class ProcessStage implements LiveStage {
     this.#injecting += 1
     this.#carryOut(fault)
       .catch((error: unknown) => {
-        this.#failure ??= `${fault.kind} of ${fault.target}: ${messageOf(error)}`
+        this.#failure ??= `${faultName(fault.kind)} of ${fault.target}: ${messageOf(error)}`
       })
       .finally(() => {
         this.#injecting -= 1
@@ -332,7 +331,7 @@ export class ProcessStage implements LiveStage {
 
 /** Faults of section E: an administrator asks for them. */
 function isAdministrative({ kind }: Fault): boolean {
-  return ruleOf(kind).aim === 'cluster'
+  return FAULTS[kind].targets === 'topic'
 }
 
 function proxiesOf(node: StageNode, table: LinkTable): readonly LinkProxy[] {

@@ -8,7 +8,7 @@ import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { electLeadersApi } from '../../src/wire/messages/43-elect-leaders.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
+import { faultTopic, type Fault } from '../../checker/plan/fault.ts'
 import type { TopicPlan } from '../../checker/plan/plan.ts'
 import { reassignmentOf } from '../../checker/plan/reassignment.ts'
 
@@ -55,7 +55,7 @@ export class StageAdmin {
 
   /** Carries the fault out once; what the cluster refuses is refused. */
   async carryOut(fault: Fault, topics: readonly TopicPlan[]): Promise<void> {
-    const name = String(fault.params?.['topic'] ?? topics[0]?.name ?? '')
+    const name = faultTopic(fault)
     switch (fault.kind) {
       case 'elect-preferred':
         await this.#admin.request(
@@ -65,7 +65,7 @@ export class StageAdmin {
         )
         return
       case 'create-partitions':
-        await this.#admin.createPartitions(name, Number(fault.params?.['count']))
+        await this.#admin.createPartitions(name, fault.params.count)
         return
       case 'recreate-topic':
         await this.#admin.deleteTopics([name])
@@ -77,9 +77,9 @@ export class StageAdmin {
       case 'alter-topic':
         await this.#admin.configs.alter({ type: ConfigResourceType.TOPIC, name }, [
           {
-            name: String(fault.params?.['name']),
+            name: fault.params.name,
             operation: AlterOperation.SET,
-            value: String(fault.params?.['value']),
+            value: fault.params.value,
           },
         ])
         return

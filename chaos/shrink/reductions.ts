@@ -143,8 +143,9 @@ function* withSimplerFaults(plan: Plan): Generator<Plan> {
 
 function* simplerFaults(fault: Fault): Generator<Fault> {
   const { untilMs, params, ...bare } = fault
-  if (untilMs !== undefined) yield params === undefined ? bare : { ...bare, params }
-  if (params !== undefined) yield untilMs === undefined ? bare : { ...bare, untilMs }
+  if (untilMs !== undefined) yield (params === undefined ? bare : { ...bare, params }) as Fault
+  // Dropping a required parameter gives an invalid plan, which the shrinker skips.
+  if (params !== undefined) yield (untilMs === undefined ? bare : { ...bare, untilMs }) as Fault
   for (const unit of ROUND_MS) {
     const atMs = Math.floor(fault.atMs / unit) * unit
     const until = untilMs === undefined ? {} : { untilMs: Math.ceil(untilMs / unit) * unit }

@@ -1,32 +1,38 @@
 import type { AdminOperation } from '../../checker/history/operation.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
+import { faultTopic, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import { reassignmentOf } from '../../checker/plan/reassignment.ts'
 import { errorNameOf, outcomeOf } from '../workload/outcome.ts'
 import type { AdminDone, ClusterAdmin } from './cluster-admin.ts'
-import { numberParam, textParam, type FaultContext, type Injected } from './fault-context.ts'
+import type { FaultContext, Injected } from './fault-context.ts'
 
 const PROCESS = 'nemesis'
 const RECREATE_RETRY_MS = 200
 const RECREATE_TRIES = 50
 
-type AdminInject = (context: FaultContext, admin: ClusterAdmin, fault: Fault) => Injected
+type AdminInjectors = {
+  readonly [K in FaultKind]?: (
+    context: FaultContext,
+    admin: ClusterAdmin,
+    fault: Fault<K>,
+  ) => Injected
+}
 
 /** E: what an administrator does at a bad moment. All of it is in the history. */
-export const ADMIN_FAULTS = {
+export const ADMIN_FAULTS: AdminInjectors = {
   'elect-preferred': (context, admin) => {
     recorded(context, { op: 'elect', topic: '' }, (done) => admin.electPreferred(done))
     return null
   },
   'create-partitions': (context, admin, fault) => {
-    const topic = topicOf(fault)
+    const topic = faultTopic(fault)
     recorded(context, { op: 'create-partitions', topic }, (done) =>
-      admin.createPartitions(topic, numberParam(fault, 'count', 1), done),
+      admin.createPartitions(topic, fault.params.count, done),
     )
     return null
   },
   'alter-topic': (context, admin, fault) => {
-    const topic = topicOf(fault)
-    const [name, value] = [textParam(fault, 'name') ?? '', textParam(fault, 'value') ?? '']
+    const topic = faultTopic(fault)
+    const { name, value } = fault.params
     recorded(context, { op: 'alter-topic', topic }, (done) =>
       admin.alterTopic(topic, name, value, done),
     )
@@ -34,13 +40,13 @@ export const ADMIN_FAULTS = {
   },
   'reassign-topic': (context, admin, fault) => {
     const wanted = reassignmentOf(fault, context.plan.topics)
-    recorded(context, { op: 'reassign', topic: topicOf(fault) }, (done) =>
+    recorded(context, { op: 'reassign', topic: faultTopic(fault) }, (done) =>
       admin.reassign(wanted, done),
     )
     return null
   },
   'recreate-topic': (context, admin, fault) => {
-    const topic = topicOf(fault)
+    const topic = faultTopic(fault)
     recorded(
       context,
       { op: 'delete-topic', topic },
@@ -49,10 +55,6 @@ export const ADMIN_FAULTS = {
     )
     return null
   },
-} satisfies Record<string, AdminInject>
-
-function topicOf(fault: Fault): string {
-  return textParam(fault, 'topic') ?? fault.target
 }
 
 /** The topic must be there again at the end, so creating it is tried until it is. */

@@ -1,7 +1,7 @@
-import type { Inject } from './fault-context.ts'
+import type { Injectors } from './fault-context.ts'
 
 /** F: clients. */
-export const CLIENT_FAULTS = {
+export const CLIENT_FAULTS: Injectors = {
   'client-crash': (context, _fault, name) => {
     const machine = context.world.node(name)
     if (!machine.isUp || !context.actors.has(name)) return 'idle'
@@ -18,4 +18,4 @@ export const CLIENT_FAULTS = {
       if (machine.isUp && machine.isPaused) machine.resume()
     }
   },
-} satisfies Record<string, Inject>
+}

@@ -1,25 +1,20 @@
 import type { DiskOperation } from '../../src/sim/sim-disk.ts'
-import { FAULT_DEFAULTS, type Fault } from '../../checker/plan/fault.ts'
-import {
-  numberParam,
-  textParam,
-  type FaultContext,
-  type Inject,
-  type Injected,
-} from './fault-context.ts'
+import { FAULT_DEFAULTS } from '../../checker/plan/fault-table.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
+import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 
 const FREE_BYTES = 1024
 const INDEX_FILE = /\.(index|timeindex|txnindex|snapshot)$|\/leader-epoch-checkpoint$/
 const METADATA_DIRECTORY = '__cluster_metadata-0'
 
 /** B: disks. */
-export const DISK_FAULTS = {
+export const DISK_FAULTS: Injectors = {
   'bit-flip': (context, fault, name) =>
     context.atlas.flip(name, {
-      where: textParam(fault, 'where') ?? 'any',
-      topic: textParam(fault, 'topic'),
-      partition: numberParam(fault, 'partition', -1),
-      isOverBudget: fault.params?.['isOverBudget'] === true,
+      where: fault.params?.where ?? 'any',
+      topic: fault.params?.topic ?? null,
+      partition: fault.params?.partition ?? -1,
+      isOverBudget: fault.params?.isOverBudget === true,
     })
       ? null
       : 'idle',
@@ -46,20 +41,20 @@ export const DISK_FAULTS = {
   },
   'disk-full': ({ holds, world }, fault, name) => {
     const { disk } = world.node(name)
-    const capacityBytes = disk.usedBytes() + numberParam(fault, 'freeBytes', FREE_BYTES)
+    const capacityBytes = disk.usedBytes() + (fault.params?.freeBytes ?? FREE_BYTES)
     return holds.value(`capacity ${name}`, capacityBytes, Infinity, (value) => {
       disk.capacityBytes = value
     })
   },
   'slow-disk': ({ holds, world }, fault, name) => {
     const { disk } = world.node(name)
-    const stallMs = numberParam(fault, 'stallMs', FAULT_DEFAULTS.stallMs)
+    const stallMs = fault.params?.stallMs ?? FAULT_DEFAULTS.stallMs
     return holds.value(`stall ${name}`, stallMs, 0, (value) => {
       disk.extraFsyncUs = value * 1000
     })
   },
   'log-dir-failure': ({ cluster, world, holds }, fault, name) => {
-    const folder = cluster.logFolder(name, numberParam(fault, 'index', FAULT_DEFAULTS.index))
+    const folder = cluster.logFolder(name, fault.params?.index ?? FAULT_DEFAULTS.index)
     if (folder === null || !cluster.isRunning(name)) return 'idle'
     const { disk } = world.node(name)
     return holds.value(`failed ${folder} of ${name}`, 1, 0, (value) => {
@@ -68,7 +63,7 @@ export const DISK_FAULTS = {
     })
   },
   'corrupt-index': (context, fault, name) => corruptIndex(context, fault, name),
-} satisfies Record<string, Inject>
+}
 
 function failNext({ world }: FaultContext, name: string, operation: DiskOperation): Injected {
   const { isUp, disk } = world.node(name)
@@ -78,10 +73,14 @@ function failNext({ world }: FaultContext, name: string, operation: DiskOperatio
 }
 
 /** While the node is down, the files that can be made again from the log of one partition are lost or garbage. */
-function corruptIndex(context: FaultContext, fault: Fault, name: string): Injected {
+function corruptIndex(
+  context: FaultContext,
+  fault: Fault<'corrupt-index'>,
+  name: string,
+): Injected {
   const { cluster, world, random } = context
   const { disk } = world.node(name)
-  const topic = textParam(fault, 'topic')
+  const topic = fault.params?.topic ?? null
   const directories = [
     ...new Set(disk.paths().map((path) => path.slice(0, path.lastIndexOf('/')))),
   ].filter(
@@ -92,7 +91,7 @@ function corruptIndex(context: FaultContext, fault: Fault, name: string): Inject
   )
   if (directories.length === 0 || !cluster.crash(name)) return 'idle'
   const directory = directories[random.below(directories.length)] ?? ''
-  const how = textParam(fault, 'how')
+  const how = fault.params?.how ?? null
   const lost: string[] = []
   for (const [path, file] of disk.tree.files()) {
     if (!path.startsWith(`${directory}/`) || !INDEX_FILE.test(path)) continue

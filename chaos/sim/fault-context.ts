@@ -3,7 +3,7 @@ import type { SimRandom } from '../../src/sim/sim-random.ts'
 import type { SimNode } from '../../src/sim/sim-node.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'
 import type { History } from '../../checker/history/history.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
+import type { Fault, FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import type { Actor } from '../run/stage.ts'
 import type { DamageAtlas } from './damage-atlas.ts'
@@ -35,15 +35,7 @@ export interface FaultContext {
  */
 export type Injected = 'idle' | (() => void) | null
 
-/** Injects one fault on one machine; for administration the name is that of a topic. */
-export type Inject = (context: FaultContext, fault: Fault, name: string) => Injected
-
-export function numberParam(fault: Fault, name: string, fallback: number): number {
-  const value = fault.params?.[name]
-  return typeof value === 'number' ? value : fallback
-}
-
-export function textParam(fault: Fault, name: string): string | null {
-  const value = fault.params?.[name]
-  return typeof value === 'string' ? value : null
+/** For each kind, the function that injects a fault on the named machine. */
+export type Injectors = {
+  readonly [K in FaultKind]?: (context: FaultContext, fault: Fault<K>, name: string) => Injected
 }

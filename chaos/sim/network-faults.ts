@@ -1,26 +1,20 @@
 import type { Fault } from '../../checker/plan/fault.ts'
-import {
-  numberParam,
-  textParam,
-  type FaultContext,
-  type Inject,
-  type Injected,
-} from './fault-context.ts'
+import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 import { resolveTarget } from './resolve-target.ts'
 
 const LATENCY_FACTOR = 50
 const CLOG_STEP_MS = 200
 
 /** C: links between machines. */
-export const NETWORK_FAULTS = {
+export const NETWORK_FAULTS: Injectors = {
   latency: ({ holds, world }, fault, name) => {
-    const factor = numberParam(fault, 'factor', LATENCY_FACTOR)
+    const factor = fault.params?.factor ?? LATENCY_FACTOR
     return holds.value(`latency ${name}`, factor, 1, (value) => {
       world.network.setLatencyFactor(name, value)
     })
   },
   cut: (context, fault, name) => {
-    const direction = textParam(fault, 'direction') ?? 'both'
+    const direction = fault.params?.direction ?? 'both'
     const undos = peersOf(context, fault, name).flatMap((peer) => [
       ...(direction === 'in' ? [] : [context.holds.cut(name, peer)]),
       ...(direction === 'out' ? [] : [context.holds.cut(peer, name)]),
@@ -41,18 +35,22 @@ export const NETWORK_FAULTS = {
     return undos.length === 0 ? 'idle' : () => runAll(undos)
   },
   clog: (context, fault, name) => clog(context, fault, [name]),
-} satisfies Record<string, Inject>
+}
 
 /**
  * Stalls the links of some of `names` one after the other in seeded order and frees them, when it is undone, in another
  * (FoundationDB's swizzle-clogging).
  */
-export function clog(context: FaultContext, fault: Fault, names: readonly string[]): Injected {
+export function clog(
+  context: FaultContext,
+  fault: Fault<'clog'>,
+  names: readonly string[],
+): Injected {
   const { random, world } = context
-  const count = Math.min(names.length, Math.max(1, numberParam(fault, 'count', names.length)))
+  const count = Math.min(names.length, Math.max(1, fault.params?.count ?? names.length))
   const chosen = shuffled(context, names).slice(0, count)
   if (chosen.length === 0) return 'idle'
-  const everyMs = numberParam(fault, 'everyMs', CLOG_STEP_MS)
+  const everyMs = fault.params?.everyMs ?? CLOG_STEP_MS
   const undos = new Map<string, readonly (() => void)[]>()
   let isOver = false
   for (const [index, name] of chosen.entries()) {
@@ -80,12 +78,12 @@ export function clog(context: FaultContext, fault: Fault, names: readonly string
 /** The machines that `params.peers` names: all others, those of a role, or a list of names and symbols. */
 function peersOf(
   context: FaultContext,
-  fault: Fault,
+  fault: Fault<'cut' | 'reset' | 'lose-responses' | 'hold'>,
   name: string,
   usual = 'all',
 ): readonly string[] {
   const { cluster, actors } = context
-  const wanted = textParam(fault, 'peers') ?? usual
+  const wanted = fault.params?.peers ?? usual
   const others = (names: readonly string[]): readonly string[] =>
     names.filter((each) => each !== name)
   switch (wanted) {

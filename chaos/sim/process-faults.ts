@@ -1,30 +1,24 @@
 import type { CrashOptions } from '../../src/sim/sim-node.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
-import {
-  numberParam,
-  textParam,
-  type FaultContext,
-  type Inject,
-  type Injected,
-} from './fault-context.ts'
+import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 
 const POWER_LOSS = { losesUnsynced: true, isSilent: true } as const
 /** After a cut of all power the nodes come back within this, in seeded order. */
 const RESTART_SPREAD_MS = 1000
 
 /** A: processes and whole machines. */
-export const PROCESS_FAULTS = {
+export const PROCESS_FAULTS: Injectors = {
   crash: (context, fault, name) =>
-    down(context, fault, name, { isSilent: fault.params?.['isSilent'] === true }),
+    down(context, fault, name, { isSilent: fault.params?.isSilent === true }),
   'power-cut': (context, fault, name) =>
-    down(context, fault, name, { ...POWER_LOSS, ...tearOf(fault) }),
+    down(context, fault, name, { ...POWER_LOSS, tear: fault.params?.tear }),
   'power-cut-all': (context, fault) =>
-    cutAllPower(context, numberParam(fault, 'spreadMs', RESTART_SPREAD_MS)),
+    cutAllPower(context, fault.params?.spreadMs ?? RESTART_SPREAD_MS),
   pause: (context, _fault, name) => pause(context, name),
   shutdown: (context, _fault, name) => shutdown(context, name),
   'slow-node': ({ holds, world }, fault, name) => {
     const machine = world.node(name)
-    const factor = numberParam(fault, 'factor', 50)
+    const factor = fault.params?.factor ?? 50
     return holds.value(`cost ${name}`, factor, 1, (value) => {
       machine.costFactor = value
     })
@@ -41,11 +35,16 @@ export const PROCESS_FAULTS = {
     cluster.noteLostDisk(name)
     return () => cluster.restart(name)
   },
-} satisfies Record<string, Inject>
+}
 
-function down(context: FaultContext, fault: Fault, name: string, options: CrashOptions): Injected {
+function down(
+  context: FaultContext,
+  fault: Fault<'crash' | 'power-cut'>,
+  name: string,
+  options: CrashOptions,
+): Injected {
   const { cluster } = context
-  const count = numberParam(fault, 'afterOperations', 0)
+  const count = fault.params?.afterOperations ?? 0
   if (count > 0) return downAfter(context, count, name, options)
   return cluster.crash(name, options) ? () => cluster.restart(name) : 'idle'
 }
@@ -67,11 +66,6 @@ function downAfter(
     isOver = true
     cluster.restart(name)
   }
-}
-
-function tearOf(fault: Fault): Pick<CrashOptions, 'tear'> {
-  const tear = textParam(fault, 'tear')
-  return tear === 'ordered' || tear === 'any' ? { tear } : {}
 }
 
 function cutAllPower({ cluster, world, random }: FaultContext, spreadMs: number): Injected {

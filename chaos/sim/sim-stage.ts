@@ -1,11 +1,10 @@
-import { present } from '../../src/base/assert.ts'
+import { assert } from '../../src/base/assert.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { EventField, NodeEvent } from '../../src/ports/events.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 import type { SimWorld } from '../../src/sim/sim-world.ts'
 import type { History } from '../../checker/history/history.ts'
-import type { Fault } from '../../checker/plan/fault.ts'
-import { ruleOf } from '../../checker/plan/fault-rules.ts'
+import { FAULTS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { FaultSchedule } from '../run/fault-schedule.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
@@ -16,7 +15,7 @@ import { CLIENT_FAULTS } from './client-faults.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
 import { DamageAtlas } from './damage-atlas.ts'
 import { DISK_FAULTS } from './disk-faults.ts'
-import type { FaultContext, Inject, Injected } from './fault-context.ts'
+import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 import { Holds } from './holds.ts'
 import { clog, NETWORK_FAULTS } from './network-faults.ts'
 import { PROCESS_FAULTS } from './process-faults.ts'
@@ -36,7 +35,7 @@ const REVIVAL_MS = 500
 /** A node that its disk keeps down gets a new one, like a machine whose disk was replaced. */
 const REVIVALS_BEFORE_NEW_DISK = 2
 
-const MACHINE_FAULTS: Readonly<Record<string, Inject>> = {
+const MACHINE_FAULTS: Injectors = {
   ...PROCESS_FAULTS,
   ...DISK_FAULTS,
   ...NETWORK_FAULTS,
@@ -207,9 +206,8 @@ export class SimStage implements Stage {
       this.#noteFired(fault, name, injected === 'idle')
       if (typeof injected === 'function') undos.push(injected)
     }
-    if (ruleOf(fault.kind).aim === 'cluster') {
-      const inject = present(ADMIN_FAULTS[fault.kind as keyof typeof ADMIN_FAULTS], fault.kind)
-      note('cluster', inject(this.#context, this.admin, fault))
+    if (FAULTS[fault.kind].targets === 'topic') {
+      note('cluster', this.#injectAdmin(fault))
     } else {
       const names = this.#resolve(fault)
       if (names.length === 0) note('', 'idle')
@@ -220,13 +218,23 @@ export class SimStage implements Stage {
     if (undos.length > 0) this.#undoLater(fault, undos)
   }
 
-  #injectOn(fault: Fault, name: string): Injected {
-    return present(MACHINE_FAULTS[fault.kind], fault.kind)(this.#context, fault, name)
+  #injectAdmin<K extends FaultKind>(fault: Fault<K>): Injected {
+    const kind: K = fault.kind
+    const inject = ADMIN_FAULTS[kind]
+    assert(inject !== undefined, `no injector for ${kind}`)
+    return inject(this.#context, this.admin, fault)
+  }
+
+  #injectOn<K extends FaultKind>(fault: Fault<K>, name: string): Injected {
+    const kind: K = fault.kind
+    const inject = MACHINE_FAULTS[kind]
+    assert(inject !== undefined, `no injector for ${kind}`)
+    return inject(this.#context, fault, name)
   }
 
   #resolve({ kind, target }: Fault): readonly string[] {
     const clients = [...this.#actors.keys()]
-    if (target === 'all' && ruleOf(kind).aim === 'client') return clients
+    if (target === 'all' && FAULTS[kind].targets === 'client') return clients
     return resolveTarget(target, this.cluster, clients)
   }
 
@@ -300,9 +308,8 @@ export class SimStage implements Stage {
     )
   }
 
-  #planBackup(fault: Fault): void {
-    const age = fault.params?.['ageMs']
-    const ageMs = typeof age === 'number' ? age : BACKUP_AGE_MS
+  #planBackup(fault: Fault<'stale-disk'>): void {
+    const ageMs = fault.params?.ageMs ?? BACKUP_AGE_MS
     this.world.scheduler.after(Math.max(0, fault.atMs - ageMs) * 1000, 'fault.backup', () => {
       const backups = this.cluster.nodes.map(
         ({ name }) => [name, this.cluster.machine(name).backup()] as const,

@@ -1,3 +1,4 @@
+import { faultName } from '../../checker/plan/fault.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { HistoryEntry } from '../../checker/history/history.ts'
@@ -28,7 +29,7 @@ export function sequenceDiagram(result: RunResult, events: readonly TimedEvent[]
   const shown = [
     ...result.fired
       .filter(({ isIdle }) => !isIdle)
-      .map(({ row, node, atMs }) => note(atMs, node, `${row.kind}${untilText(row)}`)),
+      .map(({ row, node, atMs }) => note(atMs, node, `${faultName(row.kind)}${untilText(row)}`)),
     ...shortened(changes),
     ...requestRows(result, events),
   ].toSorted((a, b) => a.atMs - b.atMs)

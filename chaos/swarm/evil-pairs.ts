@@ -138,7 +138,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const target = followerOf(draw, key, topic)
-      const slow = { direction: 'out', peers: `leader(${key})` }
+      const slow = { direction: 'out', peers: `leader(${key})` } as const
       return [
         { atMs: 0, kind: 'cut', target, untilMs: 1300, params: slow },
         { atMs: draw.between('dies', 100, 450), kind: 'crash', target, untilMs: 500 },
@@ -152,7 +152,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const partition = Number(key.slice(topic.name.length + 1))
-      const where = { where: 'tail', topic: topic.name, partition }
+      const where = { where: 'tail', topic: topic.name, partition } as const
       const awayMs = draw.pick('away', [400, 1200])
       return [
         { atMs: 0, kind: 'pause', target: followerOf(draw, key, topic), untilMs: awayMs },
@@ -219,7 +219,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
     isDamage: false,
     draw: (draw, field, lengthMs) => {
       const { key, topic } = aPartition(draw, field)
-      const news = { direction: 'both', peers: 'controller' }
+      const news = { direction: 'both', peers: 'controller' } as const
       const untilMs = Math.max(lengthMs, 6000)
       const backMs = draw.pick('back', [300, 1200])
       return [
@@ -265,7 +265,10 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
     isDamage: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
-      const params = { direction: 'both', peers: draw.pick('peers', ['brokers', 'controllers']) }
+      const params = {
+        direction: 'both',
+        peers: draw.pick('peers', ['brokers', 'controllers']),
+      } as const
       const target = `leader(${key})`
       return [
         { atMs: 0, kind: 'cut', target, untilMs: lengthMs, params },
@@ -374,7 +377,7 @@ function reignOfOneThatLags(
   const wholeMs = draw.pick('whole', [1800, 3000])
   const electMs = wholeMs + draw.between('lag', leastLagMs, 450)
   const diesMs = electMs + draw.between('reign', 50, 250)
-  const alone = { direction: 'both', peers: 'brokers' }
+  const alone = { direction: 'both', peers: 'brokers' } as const
   const rows: readonly Fault[] = [
     { atMs: 0, kind: 'crash', target: preferred, untilMs: 400 },
     { atMs: wholeMs, kind: 'cut', target: preferred, untilMs: diesMs + 1000, params: alone },

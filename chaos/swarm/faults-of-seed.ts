@@ -1,9 +1,8 @@
-import type { Fault, FaultKind } from '../../checker/plan/fault.ts'
-import { FAULT_KINDS } from '../../checker/plan/fault.ts'
+import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import type { Draw } from './draw.ts'
 import { EVIL_PAIRS, type EvilPair } from './evil-pairs.ts'
-import { FAULT_KIND_RULES } from './fault-kinds.ts'
+import { FAULT_GENERATORS } from './fault-kinds.ts'
 import { aBroker, type FaultField } from './fault-target.ts'
 
 const ENABLED_PERMILLE = 500
@@ -195,7 +194,6 @@ function oneFault(
   of: { readonly kind: FaultKind; readonly lengthMs: number; readonly wishes: FaultWishes },
 ): Fault {
   const { kind, lengthMs, wishes } = of
-  const rule = FAULT_KIND_RULES[kind]
   const atMs = draw.between('at', 0, Math.floor(lengthMs / 2))
   const lastsMs = Math.max(50, draw.pick('lasts', [50, 400, 1500, lengthMs]))
   const isForGood = kind === 'crash' && draw.chance('for good', FOR_GOOD_PERMILLE)
@@ -204,16 +202,16 @@ function oneFault(
   return {
     atMs,
     kind,
-    ...rule.draw(draw.part(kind), field),
-    ...(rule.lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
+    ...FAULT_GENERATORS[kind](draw.part(kind), field),
+    ...(FAULTS[kind].lasts && !isForGood && { untilMs: Math.min(atMs + lastsMs, lengthMs) }),
     ...(isAtProbe && {
       atProbe: { name: draw.pick('probe', wishes.probes), hit: draw.pick('hit', [1, 1, 2, 5]) },
     }),
-  }
+  } as Fault
 }
 
 function staysDown(fault: Fault): boolean {
-  return FAULT_KIND_RULES[fault.kind].lasts && fault.untilMs === undefined
+  return FAULTS[fault.kind].lasts === true && fault.untilMs === undefined
 }
 
 function later(fault: Fault, byMs: number): Fault {

@@ -1,4 +1,4 @@
-import type { FaultKind } from '../plan/fault.ts'
+import { faultTopic, type FaultKind } from '../plan/fault.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { Plan } from '../plan/plan.ts'
 import { actorOf } from '../history/process-name.ts'
@@ -138,16 +138,12 @@ export class PlanFacts {
   }
 
   #readFaults(): void {
-    for (const { kind, target, params } of this.#plan.faults) {
-      const topic = String(params?.['topic'] ?? target)
-      if (kind === 'recreate-topic') this.#recreated.add(topic)
-      if (kind === 'alter-topic') {
-        this.#note(topic, String(params?.['name'] ?? ''), String(params?.['value'] ?? ''))
-      }
+    for (const fault of this.#plan.faults) {
+      const { kind, params } = fault
+      if (kind === 'recreate-topic') this.#recreated.add(faultTopic(fault))
+      if (kind === 'alter-topic') this.#note(faultTopic(fault), params.name, params.value)
       const isJump = kind === 'clock-jump' || kind === 'clock-skew'
-      if (isJump && Math.abs(Number(params?.['ms'] ?? 0)) > EXPIRING_JUMP_MS) {
-        this.#doesAllExpire = true
-      }
+      if (isJump && Math.abs(params.ms) > EXPIRING_JUMP_MS) this.#doesAllExpire = true
     }
   }
 

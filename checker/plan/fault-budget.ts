@@ -24,14 +24,14 @@ const OFFSETS_REPLICAS = 3
 const CATCH_UP_MS = 8000
 
 /** Faults after which a replica restarts with less data than it had acknowledged. */
-const TAIL_LOSERS: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const LOSING_TAIL: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'power-cut',
   'wipe-disk',
   'stale-disk',
 ])
 
 /** Faults that silently corrupt a replica until the cluster heals. */
-const DAMAGERS: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const CORRUPTING: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'bit-flip',
   'lose-write',
   'misdirect-write',
@@ -52,7 +52,7 @@ const HARMLESS: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 /** Faults that may leave a node down until the heal phase, however briefly they last. */
-const STAYS: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const LASTING_UNTIL_HEAL: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'read-error',
   'write-error',
   'fsync-error',
@@ -60,7 +60,7 @@ const STAYS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'log-dir-failure',
   'lying-fsync',
   'corrupt-index',
-  ...DAMAGERS,
+  ...CORRUPTING,
 ])
 
 /**
@@ -94,7 +94,7 @@ function allowsUnclean({ cluster, topics, faults }: Plan): boolean {
   return (
     cluster.properties[UNCLEAN] === 'true' ||
     topics.some(({ configs }) => configs[UNCLEAN] === 'true') ||
-    faults.some(({ kind, params }) => kind === 'alter-topic' && params?.['name'] === UNCLEAN)
+    faults.some(({ kind, params }) => kind === 'alter-topic' && params.name === UNCLEAN)
   )
 }
 
@@ -102,13 +102,13 @@ function losesVotes(fault: Fault, plan: Plan): boolean {
   if (!mayHit(fault, plan, 'isController')) return false
   switch (fault.kind) {
     case 'wipe-disk':
-      return fault.params?.['isWithinBudget'] !== true
+      return fault.params?.isWithinBudget !== true
     case 'stale-disk':
     case 'lose-write':
     case 'misdirect-write':
       return true
     case 'bit-flip':
-      return fault.params?.['topic'] === '__cluster_metadata'
+      return fault.params?.topic === '__cluster_metadata'
     case 'lying-fsync':
       return plan.faults.some(({ kind }) => kind === 'power-cut' || kind === 'power-cut-all')
     default:
@@ -119,10 +119,10 @@ function losesVotes(fault: Fault, plan: Plan): boolean {
 function isSurvived(fault: Fault, plan: Plan): boolean {
   const { kind } = fault
   if (kind === 'power-cut-all') return false
-  if (fault.params?.['isOverBudget'] === true) return false
-  const isLoser = TAIL_LOSERS.has(kind) || DAMAGERS.has(kind)
-  if (!isLoser || !mayHit(fault, plan, 'isBroker')) return true
-  const spare = leastReplicas(plan) - 1
+  if (kind === 'bit-flip' && fault.params?.isOverBudget === true) return false
+  const losesData = LOSING_TAIL.has(kind) || CORRUPTING.has(kind)
+  if (!losesData || !mayHit(fault, plan, 'isBroker')) return true
+  const spare = minReplicationFactor(plan) - 1
   const others = plan.faults.filter(
     (other) => other !== fault && touchesIsr(other, plan) && overlap(fault, other, plan),
   )
@@ -130,8 +130,10 @@ function isSurvived(fault: Fault, plan: Plan): boolean {
   return lost < spare && !hitsMany(fault)
 }
 
-function leastReplicas({ topics, cluster, workload }: Plan): number {
-  const hasGroups = workload.some((part) => 'groupId' in part || part.kind === 'connect-group')
+function minReplicationFactor({ topics, cluster, workload }: Plan): number {
+  const hasGroups = workload.some(
+    (client) => 'groupId' in client || client.kind === 'connect-group',
+  )
   const offsets = Number(
     cluster.properties['offsets.topic.replication.factor'] ??
       Math.min(OFFSETS_REPLICAS, cluster.brokers),
@@ -154,7 +156,7 @@ function touchesIsr(fault: Fault, plan: Plan): boolean {
 function hitsMany({ kind, target, params }: Fault): boolean {
   if (target === 'all' || kind === 'power-cut-all' || kind === 'clog') return true
   // Cutting a leader off from other brokers affects all of its followers.
-  return kind === 'cut' && params?.['peers'] !== 'clients' && params?.['peers'] !== 'controllers'
+  return kind === 'cut' && params?.peers !== 'clients' && params?.peers !== 'controllers'
 }
 
 /** Whether the target can resolve to a node with this role. */
@@ -181,15 +183,11 @@ function mayHit(
 }
 
 function overlap(one: Fault, other: Fault, plan: Plan): boolean {
-  return beginOf(one) <= endOf(other, plan) && beginOf(other) <= endOf(one, plan)
-}
-
-function beginOf({ atMs }: Fault): number {
-  return atMs
+  return one.atMs <= endOf(other, plan) && other.atMs <= endOf(one, plan)
 }
 
 function endOf({ kind, atMs, untilMs, atProbe }: Fault, { chaosMs }: Plan): number {
-  if (atProbe !== undefined || STAYS.has(kind)) return chaosMs + CATCH_UP_MS
+  if (atProbe !== undefined || LASTING_UNTIL_HEAL.has(kind)) return chaosMs + CATCH_UP_MS
   if (untilMs === undefined) {
     return (kind === 'recreate-topic' ? atMs : chaosMs) + CATCH_UP_MS
   }

@@ -1,73 +1,76 @@
-/**
- * The kinds of fault, by the catalogue's letters. A fault is data: it can be printed, replayed, shrunk and
- * shared between the simulated and the real mode.
- */
-export const FAULT_KINDS = [
-  // A, process
-  'crash', // until: restarted with its page cache; params.afterOperations: of its disk, from then on
-  'power-cut', // until: restarted; what was not synced is lost; params.afterOperations, params.tear 'ordered' | 'any'
-  'power-cut-all', // every node; until: restarted in seeded order
-  'pause', // until: goes on; its clock kept running
-  'shutdown', // controlled; until: started again
-  'slow-node', // params.factor; until
-  'wipe-disk', // crash, empty disk; until: started again; params.isWithinBudget: the other voters have everything
-  'stale-disk', // crash, disk as it was params.ageMs ago; until: started again
-  // B, disk
-  'bit-flip', // params.where: 'closed' | 'tail' | 'any'
-  'lose-write', // the next append is said to be done and is not
-  'misdirect-write', // the next append lands elsewhere
-  'read-error', // the next read fails with EIO
-  'write-error', // the next append fails with EIO
-  'fsync-error', // the next fsync fails, later ones succeed
-  'lying-fsync', // until: an fsync answers and makes nothing durable
-  'disk-full', // until
-  'slow-disk', // params.stallMs for every fsync; until
-  'log-dir-failure', // params.index of log.dirs, from 2; until: mended, for the node's next start
-  'corrupt-index', // crash, index files damaged or removed; until: started again
-  // C, network
-  'latency', // params.factor on the target's links; until
-  'cut', // one-way or both; params.direction 'out' | 'in' | 'both', params.peers; until
-  'reset', // every open connection of the target (with params.peers)
-  'lose-responses', // what the target answers is lost and the connections reset
-  'hold', // bytes under way on the target's connections wait until `until`, new connections are free
-  'clog', // swizzle: the links of params.count nodes stall one after another, freed in another order
-  // D, time
-  'clock-skew', // params.ms added to the wall clock; until
-  'clock-jump', // params.ms, for good
-  'clock-drift', // params.permille of rate; until
-  // E, administration
-  'elect-preferred',
-  'create-partitions', // params.topic, params.count
-  'recreate-topic', // params.topic
-  'reassign-topic', // params.topic, params.replicas: broker ids for all partitions, '3 4 5'
-  'alter-topic', // params.topic, params.name, params.value
-  // F, clients
-  'client-crash', // until: a new life
-  'client-pause', // until
-] as const
+import * as v from 'valibot'
+import { FAULT_TABLE, type FaultDefinition } from './fault-table.ts'
+import { byKind, integer, ms, nonEmptyString, object, plainObject, string } from './schema.ts'
+import type { Infer } from './schema.ts'
 
-export type FaultKind = (typeof FAULT_KINDS)[number]
+type Table = typeof FAULT_TABLE
 
-export type FaultParams = Readonly<Record<string, number | string | boolean>>
+/** The spelling of a fault in saved schedules, JSON output and traces. */
+export type FaultKind = keyof Table
 
-/** Of params that are left out. */
-export const FAULT_DEFAULTS = { stallMs: 300, index: 2 } as const
+/** The spelling of a fault in scenarios and printed text. */
+export type FaultName<K extends FaultKind = FaultKind> = {
+  [P in K]: Table[P] extends { name: infer Name } ? Name : P
+}[K]
 
-/**
- * One row of a schedule. `target` is a node's name (`b2`, `c1`, `n3`, `client-1`) or a symbol that is resolved
- * when the fault fires: `leader(t-0)`, `follower(t-0,0)` (in-sync first, by id), `replica(t-0,1)`,
- * `coordinator(group)`, `txn-coordinator(transactional-id)`, `controller` (the active one), `other-controller(0)`, `any-broker(3)` (3 modulo the
- * number of brokers), `all`. A row that does not apply when it fires (already down) does nothing: every
- * subset of a schedule is a schedule.
- */
-export interface Fault {
-  /** Milliseconds after the begin of the chaos phase. */
-  readonly atMs: number
-  readonly kind: FaultKind
-  readonly target: string
-  /** When it is undone; without it, it lasts until the heal at the end (crashed nodes are started then). */
-  readonly untilMs?: number
-  readonly params?: FaultParams
-  /** Fires at the n-th hit (from 1) of this probe after `atMs`, instead of at `atMs`; `untilMs` counts from then. */
-  readonly atProbe?: { readonly name: string; readonly hit: number }
+export type KindOfName<Name extends FaultName> = {
+  [K in FaultKind]: Name extends FaultName<K> ? K : never
+}[FaultKind]
+
+export type FaultParams<K extends FaultKind> = Table[K] extends {
+  params: infer Entries extends v.ObjectEntries
 }
+  ? Infer<v.StrictObjectSchema<Entries, undefined>>
+  : Readonly<Record<string, never>>
+
+/** `params` is required if any parameter is. */
+export type WithParams<K extends FaultKind> =
+  Record<never, never> extends FaultParams<K>
+    ? { readonly params?: FaultParams<K> }
+    : { readonly params: FaultParams<K> }
+
+const common = {
+  /** Relative to the start of the chaos phase. */
+  atMs: ms,
+  /** A node or client name, or a selector that is resolved when the fault fires. */
+  target: string,
+  /** When the fault is undone. By default it lasts until the heal phase. */
+  untilMs: v.optional(ms),
+  /** Delays the fault until the n-th hit of a probe after `atMs`. Its duration is unchanged. */
+  atProbe: v.optional(object({ name: nonEmptyString, hit: integer(1) })),
+}
+
+/**
+ * One entry of a schedule. A fault that does not apply when it fires, such as killing a node that
+ * is already down, does nothing. Every subset of a schedule is therefore a valid schedule.
+ */
+export type Fault<K extends FaultKind = FaultKind> = {
+  [P in K]: Infer<v.StrictObjectSchema<typeof common, undefined>> & {
+    readonly kind: P
+  } & WithParams<P>
+}[K]
+
+export const FAULTS: Readonly<Record<FaultKind, FaultDefinition>> = FAULT_TABLE
+export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[]
+
+export function faultName(kind: FaultKind): string {
+  return FAULTS[kind].name ?? kind
+}
+
+export function kindOfName(name: unknown): FaultKind | undefined {
+  return FAULT_KINDS.find((kind) => faultName(kind) === name)
+}
+
+/** Returns the topic that an admin fault acts on. */
+export function faultTopic({ params, target }: Fault): string {
+  return (params !== undefined && 'topic' in params ? params.topic : undefined) ?? target
+}
+
+// The compiler cannot see that each variant has the parameters of its own kind.
+export const faultSchema = byKind(
+  FAULT_KINDS.map((kind) => {
+    const params = v.optional(v.pipe(plainObject, object(FAULTS[kind].params ?? {})), {})
+    return object({ kind: v.literal(kind), ...common, params })
+  }),
+  [...new Set([...FAULT_KINDS.map(faultName), ...FAULT_KINDS])],
+) as unknown as v.GenericSchema<Fault>

@@ -1,57 +1,58 @@
+import * as v from 'valibot'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
+import { kindOfName } from './fault.ts'
 import type { Plan } from './plan.ts'
-import { fields, oneOf, refuse, type Shape } from './shape.ts'
+import { assertValid, isObject, object, oneOf, string } from './schema.ts'
 import { validatePlan } from './validate-plan.ts'
 
 const FORMAT = 'kafkette-schedule'
 const VERSION = 1
 
-/** How the run of a schedule should end. */
+/** The expected result of running a schedule. */
 export interface Expectation {
   readonly verdict: string
-  /** Of a `fail`; null otherwise. */
+  /** The code of the violated invariant, or null. */
   readonly invariant: string | null
 }
 
-/** A plan with what it is to show, as kept in a file. */
+/** The contents of a schedule file. */
 export interface Schedule {
   readonly plan: Plan
   readonly expect: Expectation
 }
 
-const nullableText: Shape = (value, path) => {
-  if (value !== null && typeof value !== 'string') refuse(path, 'a text or null', value)
-}
-
-const fileShape = fields({
+const fileSchema = object({
   format: oneOf([FORMAT]),
   version: oneOf([VERSION]),
-  plan: () => undefined,
-  expect: fields({
+  plan: v.unknown(),
+  expect: object({
     verdict: oneOf(['pass', 'fail', 'stuck', 'unavailable', 'harness-error']),
-    invariant: nullableText,
+    invariant: v.nullable(string),
   }),
 })
 
-/** Canonical text: the same schedule gives the same bytes, in whatever order its fields were made. */
+/** Returns canonical JSON, which does not depend on the order in which fields were added. */
 export function printSchedule({ plan, expect }: Schedule): string {
   return `${JSON.stringify(sorted({ format: FORMAT, version: VERSION, plan, expect }), null, 2)}\n`
 }
 
-/** Throws `ConfigError` with one line for whatever is wrong. */
+/** Accepts faults by name or by stored kind. Throws a one-line `ConfigError` for invalid input. */
 export function parseSchedule(text: string): Schedule {
-  let value: unknown
+  let file: unknown
   try {
-    value = JSON.parse(text)
+    file = JSON.parse(text)
   } catch (error) {
-    throw new ConfigError(`schedule: not JSON (${oneLine(messageOf(error))})`)
+    throw new ConfigError(`schedule: invalid JSON (${messageOf(error).replaceAll(/\s+/g, ' ')})`)
   }
-  fileShape(value, 'schedule')
-  const { plan, expect } = value as Schedule
+  assertValid(fileSchema, file, 'schedule')
+  const { plan, expect } = file
+  const faults = isObject(plan) && Array.isArray(plan['faults']) ? plan['faults'] : []
+  for (const fault of faults.filter(isObject)) {
+    fault['kind'] = kindOfName(fault['kind']) ?? fault['kind']
+  }
   return { plan: validatePlan(plan), expect }
 }
 
-/** Field names of plans are few and fixed, and are written in a fixed order; lists keep theirs. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted)
   if (typeof value !== 'object' || value === null) return value
@@ -60,7 +61,7 @@ function sorted(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, each]) => [name, sorted(each)]))
 }
 
-/** What one reads first; all other names follow by code unit. */
+/** These fields are written first. All others follow in code unit order. */
 const FIRST = [
   'format',
   'version',
@@ -81,8 +82,4 @@ const FIRST = [
 function orderOf(name: string): number {
   const index = FIRST.indexOf(name)
   return index === -1 ? FIRST.length : index
-}
-
-function oneLine(text: string): string {
-  return text.replaceAll(/\s+/g, ' ')
 }

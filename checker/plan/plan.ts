@@ -1,62 +1,82 @@
-import type { Fault } from './fault.ts'
-import type { WorkloadPlan } from './workload-plan.ts'
+import * as v from 'valibot'
+import { faultSchema } from './fault.ts'
+import {
+  array,
+  integer,
+  ms,
+  nonEmptyString,
+  object,
+  oneOf,
+  permille,
+  positiveMs,
+  stringMap,
+  type Infer,
+} from './schema.ts'
+import { MAX_PARTITIONS, workloadSchema } from './workload-plan.ts'
 
 export const PROFILES = ['data', 'groups', 'quorum', 'connect', 'transactions', 'shares'] as const
 export type Profile = (typeof PROFILES)[number]
 
-/** Everything one run consists of. The same plan and the same code give the same trace in simulation. */
-export interface Plan {
-  readonly name: string
-  /** Seed of everything that the plan leaves open: latencies, cuts, elections, jitter. */
-  readonly seed: number
-  readonly profile: Profile
-  readonly cluster: ClusterPlan
-  readonly topics: readonly TopicPlan[]
-  readonly workload: readonly WorkloadPlan[]
+const nodeCount = integer(1, 15)
+
+/** One-way latencies in microseconds. Ignored with real processes. */
+const network = object({
+  minUs: integer(0),
+  maxUs: integer(0),
+  /** The share of deliveries that take `tailFactor` times as long. */
+  tailPermille: permille,
+  tailFactor: integer(1),
+  /** The share of writes that arrive in two chunks. */
+  cutPermille: permille,
+})
+
+const disk = object({
+  fsyncMinUs: integer(0),
+  fsyncMaxUs: integer(0),
+  tailPermille: permille,
+  tailFactor: integer(1),
+})
+
+const cluster = object({
+  /** `separate`: brokers b1.. (IDs from 1) and controllers c1.. (from 101). `combined`: n1... */
+  layout: oneOf(['separate', 'combined']),
+  brokers: nodeCount,
+  /** In a combined cluster, the first `controllers` nodes are also voters. */
+  controllers: nodeCount,
+  /** Brokers are assigned round-robin to the racks `r1`, `r2` and so on. */
+  racks: v.optional(nodeCount),
+  /** Server properties for every node, which override the harness's defaults. */
+  properties: stringMap,
+  network,
+  disk,
+})
+
+const topic = object({
+  name: nonEmptyString,
+  partitions: integer(1, MAX_PARTITIONS),
+  replicationFactor: nodeCount,
+  configs: stringMap,
+})
+
+export const planSchema = object({
+  name: nonEmptyString,
+  /** Seeds everything that the plan leaves open, such as latencies, elections and jitter. */
+  seed: integer(0),
+  profile: oneOf(PROFILES),
+  cluster,
+  topics: array(topic),
+  workload: array(workloadSchema),
   /** Sorted by `atMs`. */
-  readonly faults: readonly Fault[]
-  /** Length of the phase with faults. Before it the cluster is up and the workload has begun. */
-  readonly chaosMs: number
-  /** Time for the cluster to become whole and for the final reads, before the run counts as stuck. */
-  readonly healLimitMs: number
-}
+  faults: array(faultSchema),
+  /** Length of the chaos phase, which starts once the cluster and the workload are running. */
+  chaosMs: ms,
+  /** Time allowed for recovery and the final reads before the run counts as stuck. */
+  healLimitMs: positiveMs,
+})
 
-export interface ClusterPlan {
-  /** `separate`: brokers b1.. (node ids 1..) and controllers c1.. (node ids 101..). `combined`: n1.. are both. */
-  readonly layout: 'separate' | 'combined'
-  readonly brokers: number
-  /** Of a combined cluster, the first so many nodes are voters too (all nodes by default of the swarm). */
-  readonly controllers: number
-  /** Brokers stand in so many racks in turn, `r1`, `r2`, ...; left out: in none. */
-  readonly racks?: number
-  /** By Kafka's names, over the harness's defaults; for every node. */
-  readonly properties: Readonly<Record<string, string>>
-  readonly network: NetworkPlan
-  readonly disk: DiskPlan
-}
-
-/** One-way times in microseconds. Real mode ignores it. */
-export interface NetworkPlan {
-  readonly minUs: number
-  readonly maxUs: number
-  /** So many of a thousand pieces take `tailFactor` times as long. */
-  readonly tailPermille: number
-  readonly tailFactor: number
-  /** So many of a thousand writes arrive in two pieces. */
-  readonly cutPermille: number
-}
-
-export interface DiskPlan {
-  readonly fsyncMinUs: number
-  readonly fsyncMaxUs: number
-  readonly tailPermille: number
-  readonly tailFactor: number
-}
-
-export interface TopicPlan {
-  readonly name: string
-  readonly partitions: number
-  readonly replicationFactor: number
-  /** Of the topic, by Kafka's names. */
-  readonly configs: Readonly<Record<string, string>>
-}
+/** The complete input of a run. In simulation, the same plan and code give the same trace. */
+export type Plan = Infer<typeof planSchema>
+export type ClusterPlan = Infer<typeof cluster>
+export type NetworkPlan = Infer<typeof network>
+export type DiskPlan = Infer<typeof disk>
+export type TopicPlan = Infer<typeof topic>

@@ -1,6 +1,6 @@
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
-import type { Fault } from './fault.ts'
+import { faultTopic, type Fault } from './fault.ts'
 import type { TopicPlan } from './plan.ts'
 
 export interface MovedPartition extends TopicPartition {
@@ -9,14 +9,12 @@ export interface MovedPartition extends TopicPartition {
 
 /** Returns the target assignment: the same brokers for every partition, with rotating leaders. */
 export function reassignmentOf(
-  { target, params }: Fault,
+  fault: Fault<'reassign-topic'>,
   topics: readonly TopicPlan[],
 ): readonly MovedPartition[] {
-  const name = String(params?.['topic'] ?? target)
+  const name = faultTopic(fault)
   const topic = topics.find((each) => each.name === name) ?? topics[0]
-  const brokers = String(params?.['replicas'] ?? '')
-    .split(' ')
-    .map(Number)
+  const brokers = fault.params.replicas.split(' ').map(Number)
   return Array.from({ length: topic?.partitions ?? 0 }, (_, partition) => {
     const first = partition % brokers.length
     return {

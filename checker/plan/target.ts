@@ -15,17 +15,18 @@ export type Target =
   | { readonly kind: 'any-broker'; readonly index: number }
   | { readonly kind: 'all' }
 
-export const SYMBOLS = [
-  'leader(topic-0)',
-  'follower(topic-0,0)',
-  'replica(topic-0,0)',
-  'coordinator(group)',
-  'txn-coordinator(transactional-id)',
-  'controller',
-  'other-controller(0)',
-  'any-broker(0)',
-  'all',
-] as const
+/** An example of each selector, with its meaning. */
+export const SELECTORS: Readonly<Record<string, string>> = {
+  'leader(topic-0)': 'the leader of the partition',
+  'follower(topic-0,0)': 'the n-th follower, ordered by ISR membership and then by ID',
+  'replica(topic-0,0)': 'the n-th replica in the assignment',
+  'coordinator(group)': 'the group coordinator',
+  'txn-coordinator(transactional-id)': 'the transaction coordinator',
+  controller: 'the active controller',
+  'other-controller(0)': 'the n-th standby controller',
+  'any-broker(0)': 'the n-th broker, modulo the number of brokers',
+  all: 'every node, or every client for a client fault',
+}
 
 const CALL = /^([a-z-]+)\((.*)\)$/
 const PARTITION = /^(.+)-(\d{1,6})$/
@@ -37,32 +38,34 @@ export function parseTarget(text: string): Target | null {
   const call = CALL.exec(text)
   if (call === null)
     return /[(),\s]/.test(text) || text === '' ? null : { kind: 'name', name: text }
-  const [, symbol = '', inside = ''] = call
-  switch (symbol) {
+  const [, selector = '', args = ''] = call
+  switch (selector) {
     case 'leader': {
-      const place = partitionOf(inside)
-      return place === null ? null : { kind: 'leader', ...place }
+      const partition = partitionOf(args)
+      return partition === null ? null : { kind: 'leader', ...partition }
     }
     case 'follower':
     case 'replica':
-      return replicaOf(symbol, inside)
+      return replicaOf(selector, args)
     case 'coordinator':
-      return inside === '' ? null : { kind: 'coordinator', group: inside }
+      return args === '' ? null : { kind: 'coordinator', group: args }
     case 'txn-coordinator':
-      return inside === '' ? null : { kind: symbol, transactionalId: inside }
+      return args === '' ? null : { kind: selector, transactionalId: args }
     case 'other-controller':
     case 'any-broker':
-      return INDEX.test(inside) ? { kind: symbol, index: Number(inside) } : null
+      return INDEX.test(args) ? { kind: selector, index: Number(args) } : null
     default:
       return null
   }
 }
 
-function replicaOf(kind: 'follower' | 'replica', inside: string): Target | null {
-  const comma = inside.lastIndexOf(',')
-  const index = inside.slice(comma + 1).trim()
-  const place = comma < 0 ? null : partitionOf(inside.slice(0, comma))
-  return place === null || !INDEX.test(index) ? null : { kind, ...place, index: Number(index) }
+function replicaOf(kind: 'follower' | 'replica', args: string): Target | null {
+  const comma = args.lastIndexOf(',')
+  const index = args.slice(comma + 1).trim()
+  const partition = comma < 0 ? null : partitionOf(args.slice(0, comma))
+  return partition === null || !INDEX.test(index)
+    ? null
+    : { kind, ...partition, index: Number(index) }
 }
 
 function partitionOf(text: string): { readonly topic: string; readonly partition: number } | null {

@@ -7,219 +7,160 @@ import {
   transactionalIdsOf,
 } from './client-names.ts'
 import { nodesOf } from './cluster-nodes.ts'
-import { FAULT_KINDS, type Fault } from './fault.ts'
-import { isFaultKind, ruleOf, type FaultRule, type ParamType } from './fault-rules.ts'
-import type { Plan } from './plan.ts'
-import { planShape } from './plan-shape.ts'
-import { parseTarget, SYMBOLS, type Target } from './target.ts'
+import { faultName, FAULTS, faultTopic, type Fault } from './fault.ts'
+import { planSchema, type Plan } from './plan.ts'
 import { DEAD_LETTERS } from './poison.ts'
-import type { CopierPlan, GroupPlan } from './workload-plan.ts'
+import { assertValid } from './schema.ts'
+import { parseTarget, SELECTORS } from './target.ts'
+import type { CopierPlan, WorkloadPlan } from './workload-plan.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 
-/** Names in a plan that a target may use. */
+/** The names that a plan defines. */
 interface Names {
   readonly nodes: readonly string[]
   readonly clients: readonly string[]
-  /** Partitions by topic. */
-  readonly topics: ReadonlyMap<string, number>
+  readonly topics: readonly string[]
   readonly internalTopics: readonly string[]
   readonly groups: readonly string[]
   readonly transactionalIds: readonly string[]
 }
 
-/** Throws `ConfigError`, one line that names the place, unless `value` is a plan that can be carried out. */
-export function validatePlan(value: unknown): Plan {
-  planShape(value, 'plan')
-  const plan = value as Plan
+/** Throws a one-line `ConfigError` with the path of the field unless `plan` can be run. */
+export function validatePlan(plan: unknown): Plan {
+  assertValid(planSchema, plan, 'plan')
+  const names: Names = {
+    nodes: nodesOf(plan.cluster).map(({ name }) => name),
+    clients: plan.workload.flatMap(clientNamesOf),
+    topics: plan.topics.map(({ name }) => name),
+    internalTopics: plan.workload.flatMap(internalTopicsOf),
+    groups: plan.workload.flatMap((client) => ('groupId' in client ? [client.groupId] : [])),
+    transactionalIds: transactionalIdsOf(plan.workload),
+  }
   checkCluster(plan)
-  const names = namesOf(plan)
-  checkWorkload(plan, names)
+  checkUnique(names.topics, 'plan.topics')
+  checkUnique([...names.nodes, ...names.clients], 'plan.workload')
+  for (const [index, client] of plan.workload.entries()) {
+    checkClient(client, plan, names, `plan.workload[${index}]`)
+  }
   let lastMs = 0
   for (const [index, fault] of plan.faults.entries()) {
     const path = `plan.faults[${index}]`
     checkFault(fault, names, path)
-    if (fault.atMs < lastMs) refuseAt(path, `is at ${fault.atMs} ms, after one at ${lastMs} ms`)
+    if (fault.atMs < lastMs) {
+      fail(`${path}.atMs`, `faults must be sorted by time, but ${fault.atMs} follows ${lastMs}`)
+    }
     lastMs = fault.atMs
   }
   return plan
 }
 
-function refuseAt(path: string, problem: string): never {
+function fail(path: string, problem: string): never {
   throw new ConfigError(`${path}: ${problem}`)
+}
+
+function checkKnown(what: string, name: string, known: readonly string[], path: string): void {
+  if (!known.includes(name)) fail(path, `unknown ${what} "${name}"${didYouMean(name, known)}`)
+}
+
+function checkUnique(names: readonly string[], path: string): void {
+  const seen = new Set<string>()
+  for (const name of names) {
+    if (seen.has(name)) fail(path, `duplicate name "${name}"`)
+    seen.add(name)
+  }
 }
 
 function checkCluster({ cluster, topics }: Plan): void {
   const { layout, brokers, controllers, network, disk } = cluster
-  const path = 'plan.cluster'
-  if (layout === 'combined' && controllers > brokers) {
-    refuseAt(path, `${controllers} controllers among ${brokers} combined nodes`)
+  const atMost = (path: string, value: number, name: string, limit: number): void => {
+    if (value > limit) fail(`plan.${path}`, `expected at most ${name} (${limit}), found ${value}`)
   }
-  if (network.minUs > network.maxUs) refuseAt(`${path}.network`, 'minUs is more than maxUs')
-  if (disk.fsyncMinUs > disk.fsyncMaxUs)
-    refuseAt(`${path}.disk`, 'fsyncMinUs is more than fsyncMaxUs')
-  const seen = new Set<string>()
-  for (const { name, replicationFactor } of topics) {
-    if (seen.has(name)) refuseAt('plan.topics', `"${name}" is there twice`)
-    seen.add(name)
-    if (replicationFactor > brokers) {
-      refuseAt('plan.topics', `"${name}" has ${replicationFactor} replicas on ${brokers} brokers`)
-    }
+  if (layout === 'combined') atMost('cluster.controllers', controllers, 'brokers', brokers)
+  atMost('cluster.network.minUs', network.minUs, 'maxUs', network.maxUs)
+  atMost('cluster.disk.fsyncMinUs', disk.fsyncMinUs, 'fsyncMaxUs', disk.fsyncMaxUs)
+  for (const [index, { replicationFactor }] of topics.entries()) {
+    atMost(`topics[${index}].replicationFactor`, replicationFactor, 'cluster.brokers', brokers)
   }
 }
 
-function namesOf(plan: Plan): Names {
-  return {
-    nodes: nodesOf(plan.cluster).map(({ name }) => name),
-    clients: plan.workload.flatMap(clientNamesOf),
-    topics: new Map(plan.topics.map(({ name, partitions }) => [name, partitions])),
-    internalTopics: plan.workload.flatMap(internalTopicsOf),
-    groups: plan.workload.flatMap((part) => ('groupId' in part ? [part.groupId] : [])),
-    transactionalIds: transactionalIdsOf(plan.workload),
+function checkClient(client: WorkloadPlan, plan: Plan, names: Names, path: string): void {
+  if (!('topic' in client)) return
+  checkKnown('topic', client.topic, names.topics, `${path}.topic`)
+  if ('partitions' in client) checkPartitions(client.topic, client.partitions, plan, path)
+  if (client.kind === 'copier') checkCopier(client, plan, names, path)
+  if (client.kind === 'group' && (client.late?.members ?? 0) >= client.members) {
+    fail(`${path}.late.members`, `expected fewer than the group's ${client.members} members`)
+  }
+  const hasDeadLetters =
+    (client.kind === 'group' && client.poison === 'dead-letter') ||
+    (client.kind === 'connect-group' && client.poisonEvery !== undefined)
+  if (hasDeadLetters && !names.topics.includes(DEAD_LETTERS)) {
+    fail(path, `this client needs a topic named "${DEAD_LETTERS}" in plan.topics`)
   }
 }
 
-function checkWorkload(plan: Plan, names: Names): void {
-  const seen = new Set<string>(names.nodes)
-  for (const name of names.clients) {
-    if (seen.has(name)) refuseAt('plan.workload', `the name "${name}" is there twice`)
-    seen.add(name)
-  }
-  for (const [index, part] of plan.workload.entries()) {
-    const path = `plan.workload[${index}]`
-    if (!('topic' in part)) continue
-    if (part.kind === 'copier') checkCopier(part, plan, names, path)
-    if (part.kind === 'group') checkGroup(part, names, path)
-    const needsQueue = part.kind === 'connect-group' && part.poisonEvery !== undefined
-    if (needsQueue) checkDeadLetters(names, path)
-    const count = names.topics.get(part.topic)
-    if (count === undefined) {
-      const near = didYouMean(part.topic, names.topics.keys())
-      refuseAt(path, `there is no topic "${part.topic}"${near}`)
-    }
-    const beyond = 'partitions' in part ? part.partitions.find((each) => each >= count) : undefined
-    if (beyond !== undefined) refuseAt(path, `${part.topic} has no partition ${beyond}`)
+function checkPartitions(topic: string, used: readonly number[], plan: Plan, path: string): void {
+  const count = plan.topics.find(({ name }) => name === topic)?.partitions ?? 0
+  const missing = used.find((partition) => partition >= count)
+  if (missing !== undefined) {
+    fail(`${path}.partitions`, `topic "${topic}" has no partition ${missing}`)
   }
 }
 
-function checkDeadLetters({ topics }: Names, path: string): void {
-  if (!topics.has(DEAD_LETTERS)) refuseAt(path, `it needs a topic "${DEAD_LETTERS}"`)
-}
-
-function checkGroup({ members, late, poison }: GroupPlan, names: Names, path: string): void {
-  if (poison === 'dead-letter') checkDeadLetters(names, path)
-  if (late !== undefined && late.members >= members) {
-    refuseAt(path, `${late.members} of ${members} members come late: who is there first?`)
-  }
-}
-
-function checkCopier(
-  { topic, into, partitions, library }: CopierPlan,
-  { workload }: Plan,
-  { topics }: Names,
-  path: string,
-): void {
-  if (!topics.has(into)) {
-    refuseAt(path, `there is no topic "${into}"${didYouMean(into, topics.keys())}`)
-  }
-  if (into === topic) refuseAt(path, `it copies ${topic} into itself`)
+function checkCopier(copier: CopierPlan, plan: Plan, names: Names, path: string): void {
+  const { topic, into, partitions, library } = copier
+  checkKnown('topic', into, names.topics, `${path}.into`)
+  if (into === topic) fail(`${path}.into`, `cannot copy topic "${topic}" into itself`)
   if (library !== 'kafkajs') return
-  const beyond = partitions.find((each) => each >= (topics.get(into) ?? 0))
-  if (beyond !== undefined) refuseAt(path, `${into} has no partition ${beyond}`)
-  const written = workload
+  checkPartitions(into, partitions, plan, path)
+  const written = plan.workload
     .filter(hasTransactions)
-    .map((part) => ('into' in part ? part.into : 'topic' in part && part.topic))
-  if (written.includes(topic)) refuseAt(path, `kafkajs may be handed aborted records of ${topic}`)
+    .map((client) => ('into' in client ? client.into : 'topic' in client && client.topic))
+  if (written.includes(topic)) {
+    fail(path, `kafkajs may receive aborted records of ${topic}; use a non-transactional input`)
+  }
 }
 
 function checkFault(fault: Fault, names: Names, path: string): void {
-  const kind: string = fault.kind
-  if (!isFaultKind(kind)) {
-    refuseAt(path, `there is no fault "${kind}"${didYouMean(kind, FAULT_KINDS)}`)
+  const { kind, atMs, untilMs } = fault
+  if (untilMs !== undefined && FAULTS[kind].lasts !== true) {
+    fail(`${path}.untilMs`, `${faultName(kind)} has no duration; remove untilMs`)
   }
-  const rule = ruleOf(kind)
-  if (fault.untilMs !== undefined) {
-    if (!rule.lasts) refuseAt(path, `${kind} is over at once, untilMs means nothing`)
-    if (fault.untilMs <= fault.atMs) refuseAt(path, `ends at ${fault.untilMs} ms, before it begins`)
+  if (untilMs !== undefined && untilMs <= atMs) {
+    fail(`${path}.untilMs`, `expected a time after atMs (${atMs}), found ${untilMs}`)
   }
-  checkParams(fault, rule, path)
-  if (rule.aim === 'cluster') checkTopicOf(fault, names, path)
-  else checkTarget(fault, rule, names, path)
+  if (FAULTS[kind].targets !== 'topic') return checkTarget(fault, names, `${path}.target`)
+  if (fault.kind === 'elect-preferred' && fault.params?.topic === undefined) return
+  const internal = kind === 'alter-topic' ? names.internalTopics : []
+  checkKnown('topic', faultTopic(fault), [...names.topics, ...internal], path)
 }
 
-function checkParams({ kind, params = {} }: Fault, rule: FaultRule, path: string): void {
-  const known = Object.keys(rule.params)
-  for (const [name, value] of Object.entries(params)) {
-    const type = rule.params[name]
-    if (type === undefined) {
-      refuseAt(path, `${kind} takes no params.${name}${didYouMean(name, known)}`)
-    }
-    if (!isOfType(value, type)) {
-      const expected = typeof type === 'string' ? `a ${type}` : `one of ${type.join(', ')}`
-      refuseAt(path, `params.${name} should be ${expected}, not ${JSON.stringify(value)}`)
-    }
-  }
-  const missing = rule.requires.find((name) => params[name] === undefined)
-  if (missing !== undefined) refuseAt(path, `${kind} needs params.${missing}`)
-}
-
-function isOfType(value: string | number | boolean, type: ParamType): boolean {
-  if (type === 'number') return typeof value === 'number'
-  if (type === 'boolean') return typeof value === 'boolean'
-  if (type === 'text') return typeof value === 'string'
-  return typeof value === 'string' && type.includes(value)
-}
-
-/** Administration names a topic in `params.topic`; the election alone does without. */
-function checkTopicOf({ kind, target, params = {} }: Fault, names: Names, path: string): void {
-  const given = params['topic'] ?? (kind === 'elect-preferred' ? undefined : target)
-  if (given === undefined || names.topics.has(String(given))) return
-  if (kind === 'alter-topic' && names.internalTopics.includes(String(given))) return
-  refuseAt(path, `there is no topic "${given}"${didYouMean(String(given), names.topics.keys())}`)
-}
-
-function checkTarget(fault: Fault, rule: FaultRule, names: Names, path: string): void {
-  const { kind, target: text } = fault
+function checkTarget({ kind, target: text }: Fault, names: Names, path: string): void {
+  const { targets } = FAULTS[kind]
+  const selectors = Object.keys(SELECTORS)
   const target = parseTarget(text)
   if (target === null) {
-    refuseAt(path, `"${text}" is no target; symbols are ${SYMBOLS.join(', ')}`)
+    fail(path, `expected a node, a client or one of ${selectors.join(', ')}, found "${text}"`)
   }
-  if (target.kind === 'all' && !rule.mayBeAll) refuseAt(path, `${kind} takes one node at a time`)
-  if (target.kind === 'name') return checkName(fault, rule, names, path)
-  if (rule.aim === 'client' && target.kind !== 'all') {
-    refuseAt(path, `${kind} is for clients, "${text}" is none`)
+  if (target.kind === 'all') {
+    if (targets === 'one-node') fail(path, `${faultName(kind)} applies to one node at a time`)
+    return
   }
-  checkSymbol(target, names, path)
-}
-
-function checkName({ kind, target }: Fault, rule: FaultRule, names: Names, path: string): void {
-  const isNode = names.nodes.includes(target)
-  const isClient = names.clients.includes(target)
-  if (!isNode && !isClient) {
-    const near = didYouMean(target, [...names.nodes, ...names.clients, ...SYMBOLS])
-    refuseAt(path, `there is no node or client "${target}"${near}`)
+  if (target.kind === 'name') {
+    checkKnown('node or client', text, [...names.nodes, ...names.clients, ...selectors], path)
   }
-  if (isClient && rule.aim === 'node')
-    refuseAt(path, `${kind} is for nodes, "${target}" is a client`)
-  if (isNode && rule.aim === 'client')
-    refuseAt(path, `${kind} is for clients, "${target}" is a node`)
-}
-
-function checkSymbol(target: Target, names: Names, path: string): void {
-  if (target.kind === 'coordinator' && !names.groups.includes(target.group)) {
-    refuseAt(path, `there is no group "${target.group}"${didYouMean(target.group, names.groups)}`)
+  const isClient = target.kind === 'name' && names.clients.includes(text)
+  if (targets !== 'machine' && isClient !== (targets === 'client')) {
+    const [wanted, found] = isClient ? ['nodes', 'client'] : ['clients', 'node']
+    fail(path, `${faultName(kind)} applies to ${wanted}, but "${text}" is a ${found}`)
   }
-  if (
-    target.kind === 'txn-coordinator' &&
-    !names.transactionalIds.includes(target.transactionalId)
-  ) {
-    const { transactionalId: id } = target
-    refuseAt(path, `there is no transactional id "${id}"${didYouMean(id, names.transactionalIds)}`)
+  if (target.kind === 'coordinator') checkKnown('group', target.group, names.groups, path)
+  if (target.kind === 'txn-coordinator') {
+    checkKnown('transactional ID', target.transactionalId, names.transactionalIds, path)
   }
-  if (!('topic' in target) || target.topic === OFFSETS_TOPIC) return
-  if (names.topics.has(target.topic) || names.internalTopics.includes(target.topic)) return
-  refuseAt(
-    path,
-    `there is no topic "${target.topic}"${didYouMean(target.topic, names.topics.keys())}`,
-  )
+  if ('topic' in target) {
+    const topics = [...names.topics, ...names.internalTopics, OFFSETS_TOPIC]
+    checkKnown('topic', target.topic, topics, path)
+  }
 }

@@ -1,269 +1,251 @@
-/** Produces unique values `name:n`; one producer session a life (idempotent) or none. */
-export interface ProducerPlan {
-  readonly kind: 'producer'
-  readonly name: string
-  readonly topic: string
-  /** The partitions it sends to, in turn. */
-  readonly partitions: readonly number[]
-  readonly acks: -1 | 0 | 1
-  readonly idempotent: boolean
-  /** Requests under way at once, 1 to 5. */
-  readonly inFlight: number
-  readonly everyMs: number
-  readonly batchRecords: number
-  readonly valueBytes: number
-  readonly compression: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
-  /** Keys `k0`..`k<n-1>` in turn; 0: no keys. */
-  readonly keys: number
-  readonly requestTimeoutMs: number
+// The clients that a plan can run. Times named `afterMs` count from the start of the clients.
+import * as v from 'valibot'
+import {
+  array,
+  boolean,
+  byKind,
+  expected,
+  integer,
+  ms,
+  nonEmptyString,
+  object,
+  oneOf,
+  permille,
+  positiveMs,
+  type Infer,
+} from './schema.ts'
+
+export const MAX_PARTITIONS = 1000
+
+const name = nonEmptyString
+const count = integer(1, 100)
+const partitions = v.pipe(
+  array(integer(0, MAX_PARTITIONS)),
+  v.nonEmpty(expected('at least one partition')),
+)
+/** The fields of a client that periodically works on some partitions of a topic. */
+const periodic = { name, topic: name, partitions, everyMs: positiveMs }
+
+/** Produces unique values `name:n` to its partitions in round-robin order. */
+const producer = object({
+  kind: v.literal('producer'),
+  ...periodic,
+  acks: oneOf([-1, 0, 1]),
+  idempotent: boolean,
+  /** max.in.flight.requests.per.connection */
+  inFlight: integer(1, 5),
+  batchRecords: integer(1),
+  valueBytes: integer(0),
+  compression: oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+  /** Cycles through the keys `k0` to `k<n-1>`; 0 means no keys. */
+  keys: integer(0),
+  requestTimeoutMs: positiveMs,
+  /** Occasionally sends duplicates, sequence gaps and stale epochs. Needs idempotence. */
+  probes: v.optional(boolean),
+})
+
+/** A consumer with manual assignment that reads from the beginning. */
+const reader = object({
+  kind: v.literal('reader'),
+  ...periodic,
+  isolation: oneOf(['read_uncommitted', 'read_committed']),
+  /** client.rack, for fetching from followers (KIP-392). */
+  rack: v.optional(name),
+})
+
+/** Repeatedly requests the latest offsets. */
+const offsetsWatcher = object({ kind: v.literal('offsets-watcher'), ...periodic })
+
+/** Repeatedly requests the lag of a group. */
+const lagWatcher = object({ kind: v.literal('lag-watcher'), ...periodic, groupId: name })
+
+/** Resets the offsets of the empty group `groupId`, and tries to reset those of an active one. */
+const offsetReset = object({
+  kind: v.literal('offset-reset'),
+  ...periodic,
+  groupId: name,
+  activeGroupId: name,
+})
+
+/** A consumer group with the members `name-1`, `name-2` and so on. */
+const group = object({
+  kind: v.literal('group'),
+  name,
+  groupId: name,
+  topic: name,
+  members: count,
+  /** Under the consumer protocol, anything but `range` selects the `uniform` assignor. */
+  assignor: oneOf(['range', 'roundrobin', 'cooperative-sticky']),
+  /** Defaults to `classic`. `consumer` is KIP-848, and `mixed` alternates between the two. */
+  groupProtocol: v.optional(oneOf(['classic', 'consumer', 'mixed'])),
+  commit: oneOf(['after-processing', 'before-processing']),
+  commitEveryMs: positiveMs,
+  sessionTimeoutMs: positiveMs,
+  isStatic: boolean,
+  /** Interval at which a member leaves and rejoins; 0 means never. */
+  churnEveryMs: ms,
+  /** How long the churn continues. By default it ends with the chaos phase. */
+  churnForMs: v.optional(positiveMs),
+  /** Processing time per fetch. Defaults to 0. */
+  processMs: v.optional(ms),
+  /** Enables poison records (`isPoison`) and sets how members handle them. */
+  poison: v.optional(oneOf(['block', 'skip', 'dead-letter'])),
   /**
-   * Abuses the protocol now and then: repeats acknowledged batches, leaves gaps in the sequence, sends with an
-   * older epoch (`expects` in the history). Only with `idempotent` and acks -1; off by default.
+   * The last `members` join late, though immediately after a restart. With `takesOver`, they use
+   * the group.instance.id of the first members, which are still running.
    */
-  readonly probes?: boolean
-}
+  late: v.optional(object({ members: count, afterMs: ms, takesOver: v.optional(boolean) })),
+})
 
-/** Reads assigned partitions from the start, outside any group, and goes on reading. */
-export interface ReaderPlan {
-  readonly kind: 'reader'
-  readonly name: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly isolation: 'read_uncommitted' | 'read_committed'
-  readonly everyMs: number
-  /** Reads from the followers that leaders name for this rack (KIP-392). */
-  readonly rack?: string
-}
+/** A share group (KIP-932) whose members `name-1`, `name-2` and so on accept every record. */
+const shareGroup = object({
+  kind: v.literal('share-group'),
+  name,
+  groupId: name,
+  topic: name,
+  members: count,
+  /** Maximum number of records per poll. */
+  records: integer(1),
+  requestTimeoutMs: positiveMs,
+})
 
-/** Asks ListOffsets for the latest offsets, again and again (R11). */
-export interface OffsetsWatcherPlan {
-  readonly kind: 'offsets-watcher'
-  readonly name: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly everyMs: number
-}
+/** Creates, describes and deletes its own topics. */
+const admin = object({ kind: v.literal('admin'), name, everyMs: positiveMs })
 
-/** A consumer group. */
-export interface GroupPlan {
-  readonly kind: 'group'
-  /** Members are `name-1`, `name-2`, ... */
-  readonly name: string
-  readonly groupId: string
-  readonly topic: string
-  readonly members: number
-  /** Of the members; under the consumer protocol the coordinator's `range`, or `uniform` for all others. */
-  readonly assignor: 'range' | 'roundrobin' | 'cooperative-sticky'
-  /** `consumer`: KIP-848; `mixed`: every other member. Left out: classic. */
-  readonly groupProtocol?: 'classic' | 'consumer' | 'mixed'
-  readonly commit: 'after-processing' | 'before-processing'
-  readonly commitEveryMs: number
-  readonly sessionTimeoutMs: number
-  readonly isStatic: boolean
-  /** A member leaves and joins again every so often; 0: never. */
-  readonly churnEveryMs: number
-  /** And stays for good so long after the start of the clients; left out: when the faults are over. */
-  readonly churnForMs?: number
-  /** How long a member is busy with what one fetch gave it; left out: no time. */
-  readonly processMs?: number
-  /** What a member does with a record that it cannot read (`isPoison`); left out: it can read all. */
-  readonly poison?: 'block' | 'skip' | 'dead-letter'
-  /** The last members come later, in lives after a crash at once. */
-  readonly late?: LateMembers
-}
+/** A source connector writes numbered lines to `topic`, and a sink connector reads them. */
+const pipeline = { name, topic: name, tasks: count, everyMs: positiveMs }
 
-export interface LateMembers {
-  readonly members: number
-  /** After the start of the clients. */
-  readonly afterMs: number
-  /** Static ones come under the group.instance.id of the first members, which are still there. */
-  readonly takesOver?: boolean
-}
+/** A standalone Connect worker. */
+const connect = object({ kind: v.literal('connect'), ...pipeline })
 
-/** Members of a share group (KIP-932), which accept all that they are given; they are `name-1`, `name-2`, ... */
-export interface ShareGroupPlan {
-  readonly kind: 'share-group'
-  readonly name: string
-  readonly groupId: string
-  readonly topic: string
-  readonly members: number
-  /** Of one poll, at most. */
-  readonly records: number
-  readonly requestTimeoutMs: number
-}
+const connectorStep = object({
+  afterMs: ms,
+  connector: oneOf(['source', 'sink']),
+  ask: oneOf(['pause', 'stop', 'resume', 'reset-offsets']),
+})
 
-/** Asks for the lag of a group, again and again. */
-export interface LagWatcherPlan {
-  readonly kind: 'lag-watcher'
-  readonly name: string
-  readonly groupId: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly everyMs: number
-}
+/** Workers are numbered from 1. */
+const workerRestart = object({ worker: integer(1), afterMs: ms, downMs: ms })
 
-/** Moves the offsets of a group that has no members, and tries to move those of one that has. */
-export interface OffsetResetPlan {
-  readonly kind: 'offset-reset'
-  readonly name: string
-  /** Nobody joins it. */
-  readonly groupId: string
-  readonly activeGroupId: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly everyMs: number
-}
-
-/** Creates, describes and deletes topics of its own. */
-export interface AdminPlan {
-  readonly kind: 'admin'
-  readonly name: string
-  readonly everyMs: number
-}
-
-/** A standalone Connect worker: numbered source lines into `topic`, and from there into a sink. */
-export interface ConnectPlan {
-  readonly kind: 'connect'
-  readonly name: string
-  readonly topic: string
-  readonly tasks: number
-  readonly everyMs: number
-}
-
-/** Connect workers of one group: numbered source lines into `topic`, and from there into a sink. */
-export interface ConnectGroupPlan {
-  readonly kind: 'connect-group'
-  /** Workers are `name-1`, `name-2`, ... */
-  readonly name: string
-  readonly topic: string
-  readonly workers: number
-  /** Of the source and of the sink, each. */
-  readonly tasks: number
-  readonly everyMs: number
-  /** KIP-618: each line is in the topic once for those who read committed records. */
-  readonly exactlyOnce: boolean
+/** Distributed Connect workers named `name-1`, `name-2` and so on. */
+const connectGroup = object({
+  kind: v.literal('connect-group'),
+  ...pipeline,
+  workers: integer(1, 15),
+  /** Enables exactly-once source support (KIP-618). */
+  exactlyOnce: boolean,
   /** scheduled.rebalance.max.delay.ms */
-  readonly delayMs: number
-  /** Both connectors get other settings so often; left out: never. */
-  readonly changeEveryMs?: number
-  /** The sink cannot use every so manieth line of a task; left out: it can use all. Needs a topic `dead-letters`. */
-  readonly poisonEvery?: number
-  /** The system behind the sink takes nothing for a while; times count from the start of the clients. */
-  readonly sinkOutage?: { readonly afterMs: number; readonly forMs: number }
-  /** The first source task ends with an error at this line, or never returns from it; once in a run. */
-  readonly misfortune?: { readonly line: number; readonly how: 'throw' | 'hang' }
-  /** What an operator asks for, in the order of time. */
-  readonly steps?: readonly ConnectorStep[]
-  /** Workers that end in order and start again; what is left of these when the faults are over is left out. */
-  readonly restarts?: readonly WorkerRestart[]
-}
+  delayMs: ms,
+  /** Interval at which both connectors are reconfigured. */
+  changeEveryMs: v.optional(positiveMs),
+  /** The sink rejects every n-th line of a task. Needs a topic named `dead-letters`. */
+  poisonEvery: v.optional(integer(1)),
+  /** An outage of the system that the sink writes to. */
+  sinkOutage: v.optional(object({ afterMs: ms, forMs: positiveMs })),
+  /** The first source task throws or hangs at this line, once per run. */
+  misfortune: v.optional(object({ line: integer(0), how: oneOf(['throw', 'hang']) })),
+  /** Operator requests in time order. */
+  steps: v.optional(array(connectorStep)),
+  /** Clean worker restarts. Those still pending after the chaos phase are skipped. */
+  restarts: v.optional(array(workerRestart)),
+})
 
-export interface WorkerRestart {
-  /** From 1. */
-  readonly worker: number
-  /** From the start of the clients. */
-  readonly afterMs: number
-  readonly downMs: number
-}
+/** One producer and a consumer group that use unmodified kafkajs in a sandbox. */
+const kafkajs = object({
+  kind: v.literal('kafkajs'),
+  ...periodic,
+  groupId: name,
+  members: integer(0, 100),
+  idempotent: boolean,
+  /** Enables transactions, each with one record per partition. */
+  transactionalId: v.optional(name),
+  /** Defaults to 6000. */
+  sessionTimeoutMs: v.optional(positiveMs),
+})
 
-export interface ConnectorStep {
-  /** From the start of the clients. */
-  readonly afterMs: number
-  readonly connector: 'source' | 'sink'
-  readonly ask: 'pause' | 'stop' | 'resume' | 'reset-offsets'
-}
-
-/** Unmodified kafkajs: one producer and a group of consumers in a sandbox of their own. */
-export interface KafkajsPlan {
-  readonly kind: 'kafkajs'
-  readonly name: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly groupId: string
-  readonly members: number
-  readonly idempotent: boolean
-  readonly everyMs: number
-  /** Its records are sent in transactions, each with one for every partition. */
-  readonly transactionalId?: string
-  /** Of its consumers; left out: 6 s. */
-  readonly sessionTimeoutMs?: number
-}
-
-/**
- * A producer with a transactional id: each transaction sends unique values to some of the partitions, then it is
- * committed, or aborted on purpose.
- */
-export interface TransactionalPlan {
-  readonly kind: 'transactional'
-  readonly name: string
-  readonly transactionalId: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  /** Between two transactions. */
-  readonly everyMs: number
-  /** Of one transaction, over the partitions in turn. */
-  readonly records: number
-  readonly valueBytes: number
-  /** Two records instead, with an amount that one account gives and another gets. */
-  readonly transfers: boolean
-  /** Between the first half of the records and the second. */
-  readonly openMs: number
-  /** Of a thousand transactions, so many are aborted on purpose. */
-  readonly abortPermille: number
-  /** So many are left open until they have timed out, and committed then. */
-  readonly latePermille: number
-  /** So many are left open while another producer takes over the id; the first one goes on afterwards. */
-  readonly zombiePermille: number
+const transactions = {
+  ...periodic,
+  transactionalId: name,
+  valueBytes: integer(0),
+  /** The share of transactions that are aborted on purpose. */
+  abortPermille: permille,
   /** transaction.timeout.ms */
-  readonly timeoutMs: number
-  readonly requestTimeoutMs: number
-  /** 1 is that of clients before 4.0, which promises nothing where requests come late (KAFKA-17754). */
-  readonly protocol: 1 | 2
-  /** So many keys in turn, as a compacted topic needs; left out for records without one. */
-  readonly keys?: number
+  timeoutMs: positiveMs,
+  requestTimeoutMs: positiveMs,
+  /** Version 1, used before Kafka 4.0, is unsafe when requests are delayed (KAFKA-17754). */
+  protocol: oneOf([1, 2]),
 }
 
-/**
- * Copies a topic into another, exactly once: each transaction holds the copies and the offset of what comes next
- * (consume, transform, produce). Reads committed records only.
- */
-export interface CopierPlan {
-  readonly kind: 'copier'
-  readonly name: string
-  readonly transactionalId: string
-  /** Its offsets are kept there. */
-  readonly groupId: string
-  /** Copied from. */
-  readonly topic: string
-  readonly partitions: readonly number[]
-  /** Copied to: from each partition into one, so that the order is kept. */
-  readonly into: string
-  readonly everyMs: number
-  readonly valueBytes: number
-  readonly abortPermille: number
-  readonly timeoutMs: number
-  readonly requestTimeoutMs: number
-  readonly protocol: 1 | 2
-  /** After so many commits it asks where to go on, as a member does that a rebalance gives its partitions again. */
-  readonly rereadPermille?: number
-  /** Left out: our own client. kafkajs has protocol 1, short values, and rereads after what it has not committed. */
-  readonly library?: 'kafkajs'
-}
+/** A transactional producer that sends unique values. */
+const transactional = object({
+  kind: v.literal('transactional'),
+  ...transactions,
+  /** Records per transaction, sent to the partitions in round-robin order. */
+  records: integer(1, 1000),
+  /** Each transaction is instead a debit and a matching credit. */
+  transfers: boolean,
+  /** Pause between the first and second half of the records. */
+  openMs: ms,
+  /** The share of transactions whose commit is attempted only after they have timed out. */
+  latePermille: permille,
+  /** The share that stay open while another producer takes over the ID, and then continue. */
+  zombiePermille: permille,
+  /** Number of keys to cycle through, for compacted topics. By default records have no key. */
+  keys: v.optional(integer(1)),
+})
 
-/** What runs in a sandbox with kafkajs. */
+/** An exactly-once consume-transform-produce loop from `topic` to `into`. */
+const copier = object({
+  kind: v.literal('copier'),
+  ...transactions,
+  groupId: name,
+  /** Each input partition is copied to a single output partition, which preserves order. */
+  into: name,
+  /** The share of commits after which it fetches its offsets again, as after a rebalance. */
+  rereadPermille: v.optional(permille),
+  /**
+   * Defaults to Kafkette's client. kafkajs uses protocol 1 and short values, and fetches its
+   * offsets again after a transaction that it did not commit.
+   */
+  library: v.optional(oneOf(['kafkajs'])),
+})
+
+const CLIENTS = [
+  producer,
+  reader,
+  offsetsWatcher,
+  lagWatcher,
+  offsetReset,
+  group,
+  shareGroup,
+  admin,
+  connect,
+  connectGroup,
+  kafkajs,
+  transactional,
+  copier,
+] as const
+
+export const workloadSchema = byKind(
+  CLIENTS,
+  CLIENTS.map(({ entries }) => entries.kind.literal),
+)
+
+export type WorkloadPlan = Infer<typeof workloadSchema>
+export type ProducerPlan = Infer<typeof producer>
+export type ReaderPlan = Infer<typeof reader>
+export type OffsetsWatcherPlan = Infer<typeof offsetsWatcher>
+export type LagWatcherPlan = Infer<typeof lagWatcher>
+export type OffsetResetPlan = Infer<typeof offsetReset>
+export type GroupPlan = Infer<typeof group>
+export type ShareGroupPlan = Infer<typeof shareGroup>
+export type AdminPlan = Infer<typeof admin>
+export type ConnectPlan = Infer<typeof connect>
+export type ConnectGroupPlan = Infer<typeof connectGroup>
+export type ConnectorStep = Infer<typeof connectorStep>
+export type WorkerRestart = Infer<typeof workerRestart>
+export type KafkajsPlan = Infer<typeof kafkajs>
+export type TransactionalPlan = Infer<typeof transactional>
+export type CopierPlan = Infer<typeof copier>
+/** A client that runs in the kafkajs sandbox. */
 export type KafkajsProgramPlan = KafkajsPlan | (CopierPlan & { readonly library: 'kafkajs' })
-
-export type WorkloadPlan =
-  | ProducerPlan
-  | ReaderPlan
-  | OffsetsWatcherPlan
-  | GroupPlan
-  | ShareGroupPlan
-  | LagWatcherPlan
-  | OffsetResetPlan
-  | AdminPlan
-  | ConnectPlan
-  | ConnectGroupPlan
-  | KafkajsPlan
-  | TransactionalPlan
-  | CopierPlan

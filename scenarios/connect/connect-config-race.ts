@@ -15,9 +15,9 @@ export const connectConfigRace = scenario('connect-config-race', {
   topics: [topic('t')],
   workload: [connectWorkers({ changeEveryMs: 1000, delayMs: 500 })],
   faults: [
-    at('3s', 'client-crash', 'worker-1', { until: '5s' }),
-    at('8s', 'client-crash', 'worker-2', { until: '10s' }),
-    at('12s', 'client-crash', 'worker-3', { until: '12500ms' }),
+    at('3s', 'client-kill', 'worker-1', { until: '5s' }),
+    at('8s', 'client-kill', 'worker-2', { until: '10s' }),
+    at('12s', 'client-kill', 'worker-3', { until: '12500ms' }),
   ],
   chaos: '15s',
   profile: 'connect',

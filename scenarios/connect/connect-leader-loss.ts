@@ -15,8 +15,8 @@ export const connectLeaderLoss = scenario('connect-leader-loss', {
   topics: [topic('t')],
   workload: [connectWorkers({ changeEveryMs: 2500, delayMs: 500 })],
   faults: [
-    at('2500ms', 'client-crash', 'worker-1', { until: '9s' }),
-    at('2600ms', 'client-crash', 'worker-2', { until: '10s' }),
+    at('2500ms', 'client-kill', 'worker-1', { until: '9s' }),
+    at('2600ms', 'client-kill', 'worker-2', { until: '10s' }),
   ],
   chaos: '14s',
   profile: 'connect',

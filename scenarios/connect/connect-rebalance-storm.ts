@@ -40,7 +40,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
       restarts: RESTARTS,
     }),
   ],
-  faults: [at('9s', 'client-crash', 'worker-1', { until: '9500ms' })],
+  faults: [at('9s', 'client-kill', 'worker-1', { until: '9500ms' })],
   chaos: '14s',
   profile: 'connect',
   expect: [

@@ -22,9 +22,9 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
   topics: [topic('t')],
   workload: [connectWorkers({ delayMs: 3000, restarts: RESTARTS })],
   faults: [
-    at('2s', 'client-crash', 'worker-1', { until: '3s' }),
-    at('6s', 'client-crash', 'worker-2', { until: '7s' }),
-    at('10s', 'client-crash', 'worker-3', { until: '10200ms' }),
+    at('2s', 'client-kill', 'worker-1', { until: '3s' }),
+    at('6s', 'client-kill', 'worker-2', { until: '7s' }),
+    at('10s', 'client-kill', 'worker-3', { until: '10200ms' }),
   ],
   chaos: '18s',
   profile: 'connect',

@@ -16,7 +16,7 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
   cluster: c3(),
   topics: [topic('t')],
   workload: [connectWorkers()],
-  faults: [at('3s', 'client-crash', 'worker-3')],
+  faults: [at('3s', 'client-kill', 'worker-3')],
   chaos: '14s',
   profile: 'connect',
   expect: [

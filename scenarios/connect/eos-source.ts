@@ -15,9 +15,9 @@ export const eosSource = scenario('eos-source', {
   topics: [topic('t')],
   workload: [connectWorkers({ exactlyOnce: true, delayMs: 1000 })],
   faults: [
-    at('2s', 'client-crash', 'worker-1', { until: '3s' }),
-    at('5s', 'crash', leaderOf('t', 0), { until: '7s' }),
-    at('9s', 'client-crash', 'worker-2', { until: '10s' }),
+    at('2s', 'client-kill', 'worker-1', { until: '3s' }),
+    at('5s', 'kill', leaderOf('t', 0), { until: '7s' }),
+    at('9s', 'client-kill', 'worker-2', { until: '10s' }),
   ],
   chaos: '14s',
   profile: 'connect',

@@ -21,10 +21,10 @@ export const internalTopicTrouble = scenario('internal-topic-trouble', {
   topics: [topic('t')],
   workload: [connectWorkers()],
   faults: [
-    at('3s', 'crash', leaderOf('worker-offset', 0), { until: '8s' }),
-    at('9s', 'crash', leaderOf('worker-config', 0), { until: '12s' }),
+    at('3s', 'kill', leaderOf('worker-offset', 0), { until: '8s' }),
+    at('9s', 'kill', leaderOf('worker-config', 0), { until: '12s' }),
     at('13s', 'alter-topic', 'cluster', { params: { ...POLICY, value: 'delete' } }),
-    at('14s', 'client-crash', 'worker-3', { until: '15s' }),
+    at('14s', 'client-kill', 'worker-3', { until: '15s' }),
     at('17500ms', 'alter-topic', 'cluster', { params: { ...POLICY, value: 'compact' } }),
   ],
   chaos: '19s',

@@ -26,7 +26,7 @@ export const pauseStopResume = scenario('pause-stop-resume', {
       ],
     }),
   ],
-  faults: [at('5s', 'client-crash', 'worker-3', { until: '6s' })],
+  faults: [at('5s', 'client-kill', 'worker-3', { until: '6s' })],
   chaos: '15s',
   profile: 'connect',
   expect: [

@@ -26,7 +26,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   ],
   faults: ['least', 'most'].flatMap((name) =>
     [1, 2, 3, 4].map((round) =>
-      at(2200 * round, 'client-crash', `${name}-${1 + (round % 2)}`, { until: 2200 * round + 900 }),
+      at(2200 * round, 'client-kill', `${name}-${1 + (round % 2)}`, { until: 2200 * round + 900 }),
     ),
   ),
   chaos: '12s',

@@ -27,7 +27,7 @@ export const cooperative = scenario('cooperative', {
       late: { members: 1, afterMs: 4000 },
     }),
   ],
-  faults: [at('7s', 'client-crash', 'member-2', { until: '10s' })],
+  faults: [at('7s', 'client-kill', 'member-2', { until: '10s' })],
   chaos: '14s',
   profile: 'groups',
   expect: [

@@ -23,11 +23,11 @@ export const coordinatorFailover = scenario('coordinator-failover', {
     kafkajs({ name: 'kjs', groupId: 'k', members: 2 }),
   ],
   faults: [
-    at('2s', 'crash', coordinatorOf('g'), {
+    at('2s', 'kill', coordinatorOf('g'), {
       until: '5s',
       atProbe: { name: 'group.rebalance-started', hit: 1 },
     }),
-    at('8s', 'crash', coordinatorOf('g'), { until: '11s' }),
+    at('8s', 'kill', coordinatorOf('g'), { until: '11s' }),
     at('9s', 'pause', coordinatorOf('m'), { until: '12s' }),
   ],
   chaos: '14s',

@@ -33,7 +33,7 @@ export const offsetReset = scenario('offset-reset', {
       everyMs: 200,
     },
   ],
-  faults: [at('5s', 'shutdown', coordinatorOf('asleep'), { until: '7s' })],
+  faults: [at('5s', 'stop', coordinatorOf('asleep'), { until: '7s' })],
   chaos: '10s',
   expect: [
     ...(['earliest', 'time', 'offset', 'latest'] as const).map((target) =>

@@ -22,7 +22,7 @@ export const poisonPill = scenario('poison-pill', {
     group({ name: 'careless', groupId: 'careless', poison: 'skip' }),
     group({ name: 'careful', groupId: 'careful', poison: 'dead-letter' }),
   ],
-  faults: [at('5s', 'client-crash', 'careful-1', { until: '6s' })],
+  faults: [at('5s', 'client-kill', 'careful-1', { until: '6s' })],
   chaos: '10s',
   profile: 'groups',
   expect: [

@@ -33,9 +33,9 @@ export const rebalanceBasic = scenario('rebalance-basic', {
     kafkajs({ ...KAFKAJS, name: 'kjs-b', members: 1 }),
   ],
   faults: [
-    at('3s', 'client-crash', 'kjs-b', { until: '7s' }),
-    at('4s', 'client-crash', 'member-2', { until: '9s' }),
-    at('7s', 'client-crash', 'member-1', { until: '8s' }),
+    at('3s', 'client-kill', 'kjs-b', { until: '7s' }),
+    at('4s', 'client-kill', 'member-2', { until: '9s' }),
+    at('7s', 'client-kill', 'member-1', { until: '8s' }),
   ],
   chaos: '12s',
   profile: 'groups',

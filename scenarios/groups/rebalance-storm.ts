@@ -40,7 +40,7 @@ export const rebalanceStorm = scenario('rebalance-storm', {
     }),
     group({ ...STORM, name: 'kip848', groupId: 'kip848', groupProtocol: 'consumer' }),
   ],
-  faults: [at('5s', 'client-crash', 'eager-1', { until: '6s' })],
+  faults: [at('5s', 'client-kill', 'eager-1', { until: '6s' })],
   chaos: '18s',
   profile: 'groups',
   expect: [

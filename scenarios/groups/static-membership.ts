@@ -34,8 +34,8 @@ export const staticMembership = scenario('static-membership', {
     }),
   ],
   faults: [
-    at(SOON_MS, 'client-crash', 'member-1', { until: SOON_MS + 400 }),
-    at(LATE_MS, 'client-crash', 'member-2', { until: LATE_MS + 2 * SESSION_MS }),
+    at(SOON_MS, 'client-kill', 'member-1', { until: SOON_MS + 400 }),
+    at(LATE_MS, 'client-kill', 'member-2', { until: LATE_MS + 2 * SESSION_MS }),
   ],
   chaos: '15s',
   profile: 'groups',

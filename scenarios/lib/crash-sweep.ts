@@ -1,4 +1,4 @@
-import type { FaultKind, FaultParams } from '../../checker/plan/fault.ts'
+import { faultName, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import { runPlan } from '../../chaos/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../chaos/run/run-result.ts'
@@ -7,7 +7,7 @@ import type { HeardEvent } from './evidence.ts'
 import { tornPrefix } from './legal-prefix.ts'
 
 /** How the node ends; each is tried after every operation. */
-const ENDINGS: readonly { readonly kind: FaultKind; readonly params: FaultParams }[] = [
+const ENDINGS: readonly Pick<Fault<'crash' | 'power-cut'>, 'kind' | 'params'>[] = [
   { kind: 'crash', params: {} },
   { kind: 'power-cut', params: { tear: 'ordered' } },
   { kind: 'power-cut', params: { tear: 'any' } },
@@ -117,7 +117,7 @@ function withPrefix(
     tornPrefix(result.history, topic, { crashMs, mayLoseTail: kind !== 'crash' }) ??
     lostDurable(events)
   if (problem === null) return result
-  const where = `${kind} ${JSON.stringify(result.fired[0]?.row.params ?? {})}`
+  const where = `${faultName(kind)} ${JSON.stringify(result.fired[0]?.row.params ?? {})}`
   return {
     ...result,
     verdict: 'fail',

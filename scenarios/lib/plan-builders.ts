@@ -1,4 +1,10 @@
-import type { Fault, FaultKind, FaultParams } from '../../checker/plan/fault.ts'
+import {
+  kindOfName,
+  type Fault,
+  type FaultName,
+  type FaultParams,
+  type KindOfName,
+} from '../../checker/plan/fault.ts'
 import type { ClusterPlan, TopicPlan } from '../../checker/plan/plan.ts'
 import type {
   ConnectGroupPlan,
@@ -149,29 +155,29 @@ export function connectWorkers(
   }
 }
 
-export interface FaultShape {
+export interface FaultShape<Name extends FaultName> {
   /** Relative to the start of the chaos phase. */
   readonly until?: string | number
-  readonly params?: FaultParams
+  readonly params?: FaultParams<KindOfName<Name>>
   /** Delays the fault until the n-th hit of this probe; its duration is unchanged. */
   readonly atProbe?: Fault['atProbe']
 }
 
-/** One row of a schedule: `at('5s', 'pause', leaderOf('t', 0), { until: '14s' })`. */
-export function at(
+/** One fault of a schedule: `at('5s', 'pause', leaderOf('t', 0), { until: '14s' })`. */
+export function at<Name extends FaultName>(
   when: string | number,
-  kind: FaultKind,
+  name: Name,
   target: string,
-  shape: FaultShape = {},
+  shape: FaultShape<Name> = {},
 ): Fault {
   return {
     atMs: durationMs(when),
-    kind,
+    kind: kindOfName(name),
     target,
     ...(shape.until === undefined ? {} : { untilMs: durationMs(shape.until) }),
     ...(shape.params === undefined ? {} : { params: shape.params }),
     ...(shape.atProbe === undefined ? {} : { atProbe: shape.atProbe }),
-  }
+  } as Fault
 }
 
 /** The leader of the partition at the time the fault fires. */

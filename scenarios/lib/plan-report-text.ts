@@ -1,4 +1,5 @@
 import Table from 'cli-table3'
+import { faultName } from '../../checker/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { PlanReport } from './plan-run.ts'
 import type { TimelineRow } from './timeline.ts'
@@ -19,7 +20,7 @@ export function planReportText(report: PlanReport, isVerbose: boolean): string {
     ...invariants(report),
   ]
   if (report.skipped.length > 0) {
-    parts.push(`skipped, cannot be injected here: ${report.skipped.join(', ')}`)
+    parts.push(`skipped, cannot be injected here: ${report.skipped.map(faultName).join(', ')}`)
   }
   if (report.reason !== null) parts.push(colors.red(`reason: ${report.reason}`))
   parts.push(`lesson: ${report.lesson}`)

@@ -1,3 +1,4 @@
+import { faultName } from '../../checker/plan/fault.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type Evidence } from './evidence.ts'
@@ -100,19 +101,19 @@ export function timelineOf(evidence: Evidence, watched: Watched): readonly Timel
 }
 
 function faultMoments({ row, node, atMs, isIdle }: FiredFault): readonly Moment[] {
-  const words = FAULT_WORDS[row.kind] ?? row.kind
+  const words = FAULT_WORDS[row.kind] ?? faultName(row.kind)
   const params = Object.entries(row.params ?? {}).map(([name, value]) => `${name} ${String(value)}`)
   const more = params.length === 0 ? '' : ` (${params.join(', ')})`
   const who = row.target === node ? node : `${node}, ${row.target},`
   if (isIdle) {
-    return [{ atMs, text: `${row.kind} of ${row.target} does not apply now`, weight: 1 }]
+    return [{ atMs, text: `${faultName(row.kind)} of ${row.target} does not apply now`, weight: 1 }]
   }
   const lasts = row.untilMs === undefined ? 0 : row.untilMs - row.atMs
   const weight = row.kind === 'elect-preferred' ? 1 : 0
   const begin: Moment = { atMs, text: `${who} ${words}${more}`, weight }
   return lasts === 0
     ? [begin]
-    : [begin, { atMs: atMs + lasts, text: `${node}: ${row.kind} is over`, weight: 0 }]
+    : [begin, { atMs: atMs + lasts, text: `${node}: ${faultName(row.kind)} is over`, weight: 0 }]
 }
 
 function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonly Moment[] {

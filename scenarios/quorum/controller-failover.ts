@@ -39,13 +39,13 @@ export const controllerFailover = scenario('controller-failover', {
   topics: [topic('t')],
   workload: [producers(3), readers(1), { kind: 'admin', name: 'admin', everyMs: 100 }],
   faults: [
-    at('2s', 'crash', CONTROLLER, { until: '5s' }),
-    at('6s', 'crash', CONTROLLER, {
+    at('2s', 'kill', CONTROLLER, { until: '5s' }),
+    at('6s', 'kill', CONTROLLER, {
       until: '9s',
       atProbe: { name: 'controller.topic-created', hit: 1 },
     }),
-    at('11s', 'crash', leaderOf('t', 0), { until: '15s' }),
-    at('11100ms', 'crash', CONTROLLER, {
+    at('11s', 'kill', leaderOf('t', 0), { until: '15s' }),
+    at('11100ms', 'kill', CONTROLLER, {
       until: '14s',
       atProbe: { name: 'controller.elected', hit: 1 },
     }),

@@ -28,8 +28,8 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
     { kind: 'admin', name: 'admin', everyMs: 300 },
   ],
   faults: [
-    at('2s', 'crash', otherController(0), { until: `${BACK_MS}ms` }),
-    at('2100ms', 'crash', otherController(1), { until: `${BACK_MS}ms` }),
+    at('2s', 'kill', otherController(0), { until: `${BACK_MS}ms` }),
+    at('2100ms', 'kill', otherController(1), { until: `${BACK_MS}ms` }),
   ],
   chaos: '14s',
   expect: [

@@ -32,7 +32,7 @@ export const metadataLag = scenario('metadata-lag', {
   workload: [producers(4), readers(2), offsetsWatcher()],
   faults: [
     at('2s', 'cut', leaderOf('t', 0), { until: '12s', params: { peers: 'controllers' } }),
-    at('6s', 'crash', leaderOf('t', 0), { until: '9s' }),
+    at('6s', 'kill', leaderOf('t', 0), { until: '9s' }),
   ],
   chaos: '16s',
   expect: [

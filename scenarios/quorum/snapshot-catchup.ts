@@ -30,9 +30,9 @@ export const snapshotCatchup = scenario('snapshot-catchup', {
   topics: [topic('t')],
   workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 60 }],
   faults: [
-    at('1s', 'crash', VOTER, { until: '10s' }),
-    at('1s', 'crash', OBSERVER, { until: '12s' }),
-    at('10s', 'crash', VOTER, {
+    at('1s', 'kill', VOTER, { until: '10s' }),
+    at('1s', 'kill', OBSERVER, { until: '12s' }),
+    at('10s', 'kill', VOTER, {
       until: '11s',
       atProbe: { name: 'quorum.snapshot-fetching', hit: 1 },
     }),

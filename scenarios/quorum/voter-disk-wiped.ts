@@ -22,10 +22,10 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   topics: [topic('t')],
   workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 200 }],
   faults: [
-    at('2s', 'crash', WIPED, { until: '3s' }),
+    at('2s', 'kill', WIPED, { until: '3s' }),
     // The next leader is in office since, with the vote of the third voter, and both have everything.
     at('14s', 'wipe-disk', WIPED, { until: '15s', params: { isWithinBudget: true } }),
-    at('25s', 'crash', CONTROLLER, { until: '27s' }),
+    at('25s', 'kill', CONTROLLER, { until: '27s' }),
   ],
   chaos: '30s',
   expect: [
@@ -66,7 +66,7 @@ function wipedBefore(plan: Plan): Plan {
     ...plan,
     faults: [
       at('1s', 'cut', 'c3', { until: '4100ms', params: { peers: 'nodes' } }),
-      at('4s', 'crash', 'c1', { until: '12s' }),
+      at('4s', 'kill', 'c1', { until: '12s' }),
       at('4s', 'wipe-disk', 'c2', { until: '4200ms' }),
     ],
   }

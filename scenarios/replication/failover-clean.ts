@@ -14,7 +14,7 @@ export const failoverClean = scenario('failover-clean', {
   cluster: c3(),
   topics: [topic('t')],
   workload: [producers(3), readers(1)],
-  faults: [at('2s', 'shutdown', leaderOf('t', 0), { until: '5s' })],
+  faults: [at('2s', 'stop', leaderOf('t', 0), { until: '5s' })],
   chaos: '8s',
   expect: [
     sometimes('broker.shutting-down'),
@@ -30,7 +30,7 @@ export const failoverClean = scenario('failover-clean', {
       says: 'nobody is told, so the partition waits for the session of the dead one to end',
       change: (plan) => ({
         ...plan,
-        faults: [at('2s', 'crash', leaderOf('t', 0), { until: '5s' })],
+        faults: [at('2s', 'kill', leaderOf('t', 0), { until: '5s' })],
       }),
       mustFail: ['sometimes broker.left', 'every ack within 200 ms'],
     },

@@ -63,8 +63,8 @@ export const failover = scenario('failover', {
   topics: [topic('t')],
   workload: [producers(4), readers(2), offsetsWatcher()],
   faults: [
-    at('2s', 'crash', leaderOf('t', 0), { until: '6s' }),
-    at('8s', 'crash', CONTROLLER, { until: '11s' }),
+    at('2s', 'kill', leaderOf('t', 0), { until: '6s' }),
+    at('8s', 'kill', CONTROLLER, { until: '11s' }),
   ],
   chaos: '13s',
   expect: [

@@ -39,7 +39,7 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
     }),
     at('3500ms', 'latency', replicaOf('t', 0, 2), { until: '8s', params: { factor: 30 } }),
     at('4700ms', 'elect-preferred', 'cluster'),
-    at('5900ms', 'crash', FIRST, { until: '8s' }),
+    at('5900ms', 'kill', FIRST, { until: '8s' }),
     // The same without a choice: who leads stands still, wakes up, and is nobody.
     at('10s', 'pause', leaderOf('t', 0), { until: '10700ms' }),
     at('10650ms', 'pause', leaderOf('t', 0), { until: '11300ms' }),

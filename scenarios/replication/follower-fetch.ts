@@ -20,7 +20,7 @@ export const followerFetch = scenario('follower-fetch', {
   cluster: { ...c3({ 'replica.selector.class': SELECTOR }), racks: 3 },
   topics: [topic('t')],
   workload: [producers(2), readers(2, { name: 'near', rack: 'r2' }), readers(1, { name: 'plain' })],
-  faults: [at(CRASH_MS, 'crash', 'b2', { until: BACK_MS })],
+  faults: [at(CRASH_MS, 'kill', 'b2', { until: BACK_MS })],
   chaos: '12s',
   expect: [
     shows('they read from the follower in their rack', (evidence) => {

@@ -31,15 +31,15 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
     readers(1),
   ],
   faults: [
-    at('1s', 'lose-responses', leaderOf('t', 0)),
+    at('1s', 'lost-response', leaderOf('t', 0)),
     // Over processes the leader may be the active controller as well: another one is elected before it can be fenced.
     // The cut comes before the first retries: they begin when the time-out of what the leader slept over has passed.
     at('2s', 'pause', leaderOf('t', 0), { until: '5800ms' }),
     at('5400ms', 'cut', leaderOf('t', 0), { until: '9s', params: { peers: 'clients' } }),
     at('7200ms', 'elect-preferred', 'cluster'),
-    at('11s', 'lose-responses', leaderOf('t', 1)),
-    at('11010ms', 'crash', leaderOf('t', 1), { until: '14s' }),
-    at('14s', 'lose-responses', leaderOf('t', 2)),
+    at('11s', 'lost-response', leaderOf('t', 1)),
+    at('11010ms', 'kill', leaderOf('t', 1), { until: '14s' }),
+    at('14s', 'lost-response', leaderOf('t', 2)),
   ],
   chaos: '16s',
   expect: [

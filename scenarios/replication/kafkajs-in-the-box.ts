@@ -17,10 +17,10 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   topics: [topic('t')],
   workload: [kafkajs({ name: 'box' }), readers(1)],
   faults: [
-    at('2s', 'lose-responses', leaderOf('t', 0)),
-    at('3s', 'lose-responses', leaderOf('t', 1)),
-    at('5s', 'crash', leaderOf('t', 0), { until: '8s' }),
-    at('9s', 'lose-responses', leaderOf('t', 2)),
+    at('2s', 'lost-response', leaderOf('t', 0)),
+    at('3s', 'lost-response', leaderOf('t', 1)),
+    at('5s', 'kill', leaderOf('t', 0), { until: '8s' }),
+    at('9s', 'lost-response', leaderOf('t', 2)),
   ],
   chaos: '12s',
   expect: [

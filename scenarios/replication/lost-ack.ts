@@ -16,7 +16,7 @@ export const lostAck = scenario('lost-ack', {
   topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [1, 2, 3, 4, 5, 6].map((second) =>
-    at(`${second}s`, 'lose-responses', leaderOf('t', second % 3)),
+    at(`${second}s`, 'lost-response', leaderOf('t', second % 3)),
   ),
   chaos: '9s',
   expect: [

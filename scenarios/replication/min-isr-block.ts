@@ -24,8 +24,8 @@ export const minIsrBlock = scenario('min-isr-block', {
     readers(1, { partitions: [0] }),
   ],
   faults: [
-    at('2s', 'crash', followerOf('t', 0, 0), { until: `${BACK_MS}ms` }),
-    at('2100ms', 'crash', followerOf('t', 0, 1), { until: `${BACK_MS}ms` }),
+    at('2s', 'kill', followerOf('t', 0, 0), { until: `${BACK_MS}ms` }),
+    at('2100ms', 'kill', followerOf('t', 0, 1), { until: `${BACK_MS}ms` }),
   ],
   chaos: '13s',
   expect: [

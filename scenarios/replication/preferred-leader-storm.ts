@@ -50,7 +50,7 @@ export const preferredLeaderStorm = scenario('preferred-leader-storm', {
 
 function departures(): readonly Fault[] {
   return every(SHUTDOWN_MS, CHAOS_MS - SHUTDOWN_MS).map((atMs, index) =>
-    at(atMs, 'shutdown', `any-broker(${index})`, { until: atMs + AWAY_MS }),
+    at(atMs, 'stop', `any-broker(${index})`, { until: atMs + AWAY_MS }),
   )
 }
 

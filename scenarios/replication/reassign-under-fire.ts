@@ -21,7 +21,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
     // The move that it is about: whatever the controller had placed where is over by now.
     at('5s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '3 4 5' } }),
     // Dead, and not fenced yet: the controller adds it all the same, and waits.
-    at('4950ms', 'crash', 'b4', { until: '8s' }),
+    at('4950ms', 'kill', 'b4', { until: '8s' }),
   ],
   chaos: '13s',
   expect: [

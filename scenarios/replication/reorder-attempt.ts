@@ -22,7 +22,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
   ],
   faults: [
     ...[1000, 1400, 1800, 2200, 2600].map((ms) => at(ms, 'reset', leaderOf('t', 0))),
-    ...[3200, 3600, 4000].map((ms) => at(ms, 'lose-responses', leaderOf('t', 0))),
+    ...[3200, 3600, 4000].map((ms) => at(ms, 'lost-response', leaderOf('t', 0))),
     at('5s', 'hold', 'producer-1', { until: '7s' }),
     at('8s', 'hold', 'producer-2', { until: '10s' }),
   ],

@@ -17,9 +17,9 @@ export const rollingRestart = scenario('rolling-restart', {
   topics: [topic('t')],
   workload: [producers(3), readers(1)],
   faults: [
-    at('1s', 'shutdown', 'n1', { until: '2s' }),
-    at('8s', 'shutdown', 'n2', { until: '9s' }),
-    at('15s', 'shutdown', 'n3', { until: '16s' }),
+    at('1s', 'stop', 'n1', { until: '2s' }),
+    at('8s', 'stop', 'n2', { until: '9s' }),
+    at('15s', 'stop', 'n3', { until: '16s' }),
   ],
   chaos: '19s',
   expect: [
@@ -40,9 +40,9 @@ export const rollingRestart = scenario('rolling-restart', {
       change: (plan) => ({
         ...plan,
         faults: [
-          at('1s', 'shutdown', 'n1', { until: '4s' }),
-          at('1500ms', 'shutdown', 'n2', { until: '4500ms' }),
-          at('2s', 'shutdown', 'n3', { until: '5s' }),
+          at('1s', 'stop', 'n1', { until: '4s' }),
+          at('1500ms', 'stop', 'n2', { until: '4500ms' }),
+          at('2s', 'stop', 'n3', { until: '5s' }),
         ],
       }),
       mustFail: ['no ISR below two', 'no send fails'],

@@ -51,7 +51,7 @@ export const staleHw = scenario('stale-hw', {
       until: '2100ms',
       params: { direction: 'in', peers: 'brokers' },
     }),
-    at('2s', 'crash', leaderOf('t', 0), { until: '7s' }),
+    at('2s', 'kill', leaderOf('t', 0), { until: '7s' }),
   ],
   chaos: '10s',
   expect: [

@@ -35,8 +35,8 @@ export const uncleanElection = scenario('unclean-election', {
   faults: [
     // The last by id, so that the one that dies with the leader is the other.
     at('1s', 'cut', followerOf('t', 0, 1), { until: '9s', params: { peers: 'brokers' } }),
-    at('5s', 'crash', followerOf('t', 0, 0), { until: '10s' }),
-    at('5100ms', 'crash', leaderOf('t', 0), { until: '10s' }),
+    at('5s', 'kill', followerOf('t', 0, 0), { until: '10s' }),
+    at('5100ms', 'kill', leaderOf('t', 0), { until: '10s' }),
   ],
   chaos: '13s',
   expect: [

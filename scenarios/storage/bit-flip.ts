@@ -40,11 +40,11 @@ export const bitFlip = scenario('bit-flip', {
     readers(1, { name: 'late', partitions: [0] }),
   ],
   faults: [
-    at('3s', 'bit-flip', followerOf('t', 0, 0), { params: { where: 'closed', topic: 't' } }),
-    at('4500ms', 'bit-flip', leaderOf('t', 0), { params: { where: 'closed', topic: 't' } }),
+    at('3s', 'corrupt', followerOf('t', 0, 0), { params: { where: 'closed', topic: 't' } }),
+    at('4500ms', 'corrupt', leaderOf('t', 0), { params: { where: 'closed', topic: 't' } }),
     at('6s', 'wipe-disk', followerOf('t', 0, 0), { until: '6500ms' }),
-    at('7500ms', 'client-crash', 'late', { until: '8s' }),
-    at('10s', 'crash', leaderOf('t', 0), { until: '12s' }),
+    at('7500ms', 'client-kill', 'late', { until: '8s' }),
+    at('10s', 'kill', leaderOf('t', 0), { until: '12s' }),
   ],
   chaos: '15s',
   expect: [

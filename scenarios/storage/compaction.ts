@@ -34,7 +34,7 @@ export const compaction = scenario('compaction', {
   ],
   faults: [
     at('1s', 'client-pause', 'sleeper', { until: '9s' }),
-    at('4s', 'crash', leaderOf('t', 0), { until: '6s' }),
+    at('4s', 'kill', leaderOf('t', 0), { until: '6s' }),
   ],
   chaos: '12s',
   expect: [

@@ -74,7 +74,9 @@ export const crashEverywhere = scenario('crash-everywhere', {
 })
 
 function sweepOf({ events, fired }: Evidence): { operations: number; crashes: number } {
-  const counts = fired.map(({ row }) => Number(row.params?.['afterOperations'] ?? 0))
+  const counts = fired.map(({ row }) =>
+    row.kind === 'crash' || row.kind === 'power-cut' ? (row.params?.afterOperations ?? 0) : 0,
+  )
   return {
     // The last run of each way to end is the one that finds no operation left.
     operations: Math.max(0, ...counts) - 1,

@@ -17,7 +17,7 @@ export const fsyncFails = scenario('fsync-fails', {
   cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '8000' } })],
   workload: [producers(3), readers(1)],
-  faults: [at('2s', 'fsync-error', leaderOf('t', 0))],
+  faults: [at('2s', 'failing-sync', leaderOf('t', 0))],
   chaos: '10s',
   expect: [
     sometimes('log.flush-failed'),

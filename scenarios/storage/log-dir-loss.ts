@@ -37,8 +37,8 @@ export const logDirLoss = scenario('log-dir-loss', {
   workload: [producers(3, { partitions: PARTITIONS }), readers(2, { partitions: PARTITIONS })],
   faults: [
     at('2s', 'log-dir-failure', 'b1', { until: '6s' }),
-    at('7s', 'shutdown', 'b1', { until: '8s' }),
-    at('9s', 'crash', leaderOf('t', 1), { until: '10s' }),
+    at('7s', 'stop', 'b1', { until: '8s' }),
+    at('9s', 'kill', leaderOf('t', 1), { until: '10s' }),
   ],
   chaos: '12s',
   expect: [

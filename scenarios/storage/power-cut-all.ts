@@ -34,7 +34,7 @@ export const powerCutAll = scenario('power-cut-all', {
       says: 'processes die, their machines do not: the page cache has it all',
       change: (plan) => ({
         ...plan,
-        faults: [at('4s', 'crash', 'all', { until: `${BACK_MS}ms` })],
+        faults: [at('4s', 'kill', 'all', { until: `${BACK_MS}ms` })],
       }),
       mustFail: ['acked records are lost, and listed'],
       mustShow: [LOSES_NOTHING],

@@ -28,7 +28,7 @@ export const slowDisk = scenario('slow-disk', {
     readers(1, { partitions: [0] }),
   ],
   faults: [
-    at('2s', 'slow-disk', followerOf('t', 0), { until: '12s', params: { stallMs: 10_000 } }),
+    at('2s', 'disk-delay', followerOf('t', 0), { until: '12s', params: { stallMs: 10_000 } }),
     at('2s', 'slow-node', followerOf('t', 0), { until: '12s', params: { factor: 200_000 } }),
   ],
   chaos: '18s',

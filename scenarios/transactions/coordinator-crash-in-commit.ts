@@ -28,13 +28,13 @@ export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', 
     readers(1, { isolation: 'read_committed' }),
   ],
   faults: [
-    at('1s', 'crash', txnCoordinatorOf('payer'), { until: '3s', atProbe: STARTED }),
+    at('1s', 'kill', txnCoordinatorOf('payer'), { until: '3s', atProbe: STARTED }),
     at('5s', 'cut', leaderOf('t', 1), {
       until: '6s',
       params: { peers: txnCoordinatorOf('payer') },
     }),
-    at('5300ms', 'crash', txnCoordinatorOf('payer'), { until: '7s' }),
-    at('9s', 'crash', txnCoordinatorOf('payer'), { until: '11s', atProbe: STARTED }),
+    at('5300ms', 'kill', txnCoordinatorOf('payer'), { until: '7s' }),
+    at('9s', 'kill', txnCoordinatorOf('payer'), { until: '11s', atProbe: STARTED }),
   ],
   chaos: '13s',
   expect: [

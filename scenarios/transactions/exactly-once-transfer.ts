@@ -36,14 +36,14 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
     readers(1, { topic: 'copy', isolation: 'read_committed' }),
   ],
   faults: [
-    at('1s', 'crash', txnCoordinatorOf('copier'), { until: '3500ms' }),
+    at('1s', 'kill', txnCoordinatorOf('copier'), { until: '3500ms' }),
     // Early enough to be a member again, and at work, when the next broker dies.
-    at('3300ms', 'client-crash', 'kjs', { until: '3400ms' }),
-    at('4500ms', 'client-crash', 'copier', { until: '4700ms' }),
-    at('6s', 'crash', leaderOf('copy', 0), { until: '8s' }),
-    at('9s', 'lose-responses', coordinatorOf('copier')),
-    at('9200ms', 'client-crash', 'copier', { until: '9300ms' }),
-    at('10s', 'crash', coordinatorOf('copier'), { until: '12s' }),
+    at('3300ms', 'client-kill', 'kjs', { until: '3400ms' }),
+    at('4500ms', 'client-kill', 'copier', { until: '4700ms' }),
+    at('6s', 'kill', leaderOf('copy', 0), { until: '8s' }),
+    at('9s', 'lost-response', coordinatorOf('copier')),
+    at('9200ms', 'client-kill', 'copier', { until: '9300ms' }),
+    at('10s', 'kill', coordinatorOf('copier'), { until: '12s' }),
   ],
   chaos: '13s',
   expect: [

@@ -44,7 +44,7 @@ export const hangingTransaction = scenario('hanging-transaction', {
     transactional('steady', { everyMs: 20 }),
     readers(1, { isolation: 'read_committed' }),
   ],
-  faults: [at('2s', 'client-crash', 'dying', { until: '10s' })],
+  faults: [at('2s', 'client-kill', 'dying', { until: '10s' })],
   chaos: '11s',
   expect: [sometimes('transaction.timed-out'), GO_ON, commitsAtLeast(20)],
   invariants: ['T6', 'T5', 'T1', 'T2', 'L6'],

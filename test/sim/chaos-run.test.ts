@@ -120,13 +120,13 @@ describe('a fault of kind', () => {
   it.each(FAULT_KINDS.map((kind) => ({ kind })))(
     '$kind fires, and the cluster recovers',
     ({ kind }) => {
-      const fault: Fault = {
+      const fault = {
         atMs: 800,
         kind,
         target: 'leader(t-0)',
         ...(ENDLESS.has(kind) ? {} : { untilMs: 2800 }),
         ...ROWS[kind],
-      }
+      } as Fault
       const properties = { 'log.dirs': '/data-1,/data-2' }
       const several = kind === 'log-dir-failure' ? { properties } : {}
       const plan = chaosPlan({ faults: [fault], chaosMs: 4000, ...several })

@@ -9,7 +9,7 @@ import { chaosPlan } from '../support/chaos/chaos-plan.ts'
 
 const COPIER = copier({ library: 'kafkajs', protocol: 1, everyMs: 100, abortPermille: 300 })
 const PLAN: Plan = {
-  ...chaosPlan({ faults: [at('600ms', 'client-crash', 'copier', { until: '700ms' })] }),
+  ...chaosPlan({ faults: [at('600ms', 'client-kill', 'copier', { until: '700ms' })] }),
   topics: [topic('t'), topic('copy')],
   workload: [...producers(1, { everyMs: 100 }), COPIER],
   chaosMs: 2000,

@@ -3,7 +3,10 @@ import type { Fault } from '../../../../checker/plan/fault.ts'
 import { FaultSchedule } from '../../../../chaos/run/fault-schedule.ts'
 import { Scheduler } from '../../../../src/sim/scheduler.ts'
 
-const row = (atMs: number, more: Partial<Fault> = {}): Fault => ({
+const row = (
+  atMs: number,
+  more: Partial<Pick<Fault, 'target' | 'untilMs' | 'atProbe'>> = {},
+): Fault => ({
   atMs,
   kind: 'crash',
   target: 'b1',

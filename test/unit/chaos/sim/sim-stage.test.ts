@@ -31,7 +31,7 @@ class StageWorld {
 
   inject(kind: Fault['kind'], target: string, more: Partial<Fault> = {}): string {
     const before = this.stage.fired.length
-    this.stage.inject({ atMs: 0, kind, target, ...more })
+    this.stage.inject({ atMs: 0, kind, target, ...more } as Fault)
     return this.stage.fired
       .slice(before)
       .map(({ node, isIdle }) => (isIdle ? `${node} idle` : node))
@@ -145,7 +145,7 @@ describe('a simulated stage', () => {
         .disk.tree.open(path)
         .append([Buffer.alloc(64)])
     }
-    const flip = { params: { where: 'any', topic: 't', partition: 0 } }
+    const flip = { params: { where: 'any', topic: 't', partition: 0 } } as const
     for (const name of ['b1', 'b2', 'b3', 'b1']) staged.inject('bit-flip', name, flip)
     expect(damaged()).toBe(2)
     staged.inject('bit-flip', 'b3', { params: { ...flip.params, isOverBudget: true } })

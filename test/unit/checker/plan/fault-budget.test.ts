@@ -4,8 +4,8 @@ import { budgetOf } from '../../../../checker/plan/fault-budget.ts'
 import type { Fault } from '../../../../checker/plan/fault.ts'
 import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 
-const powerCut: Fault = { atMs: 1000, kind: 'power-cut', target: 'leader(t-0)', untilMs: 2000 }
-const crash: Fault = { atMs: 3000, kind: 'crash', target: 'follower(t-0,0)', untilMs: 4000 }
+const powerCut = { atMs: 1000, kind: 'power-cut', target: 'leader(t-0)', untilMs: 2000 } as const
+const crash = { atMs: 3000, kind: 'crash', target: 'follower(t-0,0)', untilMs: 4000 } as const
 const LONG_MS = 60_000
 
 const HOLDS = { holdsDurability: true, isUnclean: false, holdsQuorum: true }

@@ -1,9 +1,7 @@
-// Goal: a schedule survives its file, and whatever is wrong with a file is told in one line.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ConfigError } from '../../../../src/base/errors.ts'
-import { FAULT_KINDS, type Fault } from '../../../../checker/plan/fault.ts'
-import { ruleOf } from '../../../../checker/plan/fault-rules.ts'
+import { FAULT_KINDS, faultName, FAULTS, type Fault } from '../../../../checker/plan/fault.ts'
 import { parseSchedule, printSchedule } from '../../../../checker/plan/plan-file.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
 import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
@@ -28,11 +26,12 @@ const fault: fc.Arbitrary<Fault> = fc
     probe: fc.option(fc.record({ name: fc.constant('replica.truncated'), hit: fc.nat(3) })),
   })
   .map(({ atMs, kind, nodeTarget, lengthMs, probe }) => {
-    const { aim, lasts, requires } = ruleOf(kind)
+    const { targets, lasts, params: schemas = {} } = FAULTS[kind]
+    const requires = Object.keys(schemas).filter((name) => schemas[name]?.type !== 'optional')
     const params = Object.fromEntries(
       requires.map((name) => [name, REQUIRED[name as keyof typeof REQUIRED]]),
     )
-    const target = { node: nodeTarget, machine: nodeTarget, client: 'producer', cluster: 't' }[aim]
+    const target = targets === 'client' ? 'producer' : targets === 'topic' ? 't' : nodeTarget
     return {
       atMs,
       kind,
@@ -40,7 +39,7 @@ const fault: fc.Arbitrary<Fault> = fc
       ...(lasts ? { untilMs: atMs + lengthMs } : {}),
       ...(requires.length > 0 ? { params } : {}),
       ...(probe === null ? {} : { atProbe: { ...probe, hit: probe.hit + 1 } }),
-    }
+    } as Fault
   })
 
 describe('a schedule', () => {
@@ -56,6 +55,31 @@ describe('a schedule', () => {
     )
   })
 
+  it('accepts a fault by name and stores its kind', () => {
+    fc.assert(
+      fc.property(fault, (row) => {
+        const text = printSchedule({ plan: chaosPlan({ faults: [row] }), expect: EXPECT })
+        const byName = text.replace(`"kind": "${row.kind}"`, `"kind": "${faultName(row.kind)}"`)
+        expect(printSchedule(parseSchedule(byName))).toBe(text)
+      }),
+    )
+  })
+
+  it('keeps the order of parameters, which is part of the trace', () => {
+    const params = { peers: 'nodes', direction: 'in' } as const
+    const plan = validatePlan(
+      chaosPlan({ faults: [{ atMs: 0, kind: 'cut', target: 'b1', params }] }),
+    )
+    expect(Object.keys(plan.faults[0]?.params ?? {})).toEqual(['peers', 'direction'])
+  })
+
+  it('reports a deeply nested value without printing it', () => {
+    const nested = '['.repeat(100_000) + ']'.repeat(100_000)
+    expect(() => parseSchedule(`{"format":${nested}}`)).toThrow(
+      'schedule.format: expected kafkette-schedule, found an array',
+    )
+  })
+
   it('has one text, whatever the order of its fields', () => {
     const plan = chaosPlan()
     const turned = Object.fromEntries(Object.entries(plan).toReversed()) as unknown as Plan
@@ -65,22 +89,22 @@ describe('a schedule', () => {
   })
 
   it.each([
-    ['', 'schedule: not JSON ('],
-    ['{', 'schedule: not JSON ('],
-    ['[]', 'schedule: expected an object, not []'],
-    ['{"format":"kafkette-schedule","version":1,"plan":{}}', 'schedule: "expect" is missing'],
-    ['{"format":"x","version":1}', 'schedule.format: expected one of kafkette-schedule, not "x"'],
+    ['', 'schedule: invalid JSON ('],
+    ['{', 'schedule: invalid JSON ('],
+    ['[]', 'schedule: expected an object, found an empty array'],
+    ['{"format":"kafkette-schedule","version":1,"plan":{}}', 'schedule: missing field "expect"'],
+    ['{"format":"x","version":1}', 'schedule.format: expected kafkette-schedule, found "x"'],
     [
       '{"format":"kafkette-schedule","version":2,"plan":{},"expect":{}}',
-      'schedule.version: expected one of 1, not 2',
+      'schedule.version: expected 1, found 2',
     ],
     ['{"formt":"x"}', 'schedule: unknown field "formt" (did you mean "format"?)'],
-  ])('refuses %j', (text, message) => {
+  ])('rejects %j', (text, message) => {
     expect(() => parseSchedule(text)).toThrow(ConfigError)
     expect(() => parseSchedule(text)).toThrow(message)
   })
 
-  it('refuses any cut of its text, and never with another error', () => {
+  it('rejects any prefix of its text, and never with another error', () => {
     const text = printSchedule({ plan: chaosPlan(), expect: EXPECT })
     for (let length = 0; length < text.length - 1; length += 7) {
       let problem: unknown = null
@@ -103,43 +127,57 @@ describe('a plan', () => {
     [
       'an unknown kind',
       { ...crash, kind: 'crsh' },
-      'there is no fault "crsh" (did you mean "crash"?)',
+      'plan.faults[0].kind: unknown value "crsh" (did you mean "crash"?)',
     ],
-    ['an unknown node', { ...crash, target: 'b9' }, 'there is no node or client "b9"'],
-    ['a symbol that is none', { ...crash, target: 'leader(t)' }, '"leader(t)" is no target'],
-    ['an unknown topic', { ...crash, target: 'leader(u-0)' }, 'there is no topic "u"'],
-    ['an unknown group', { ...crash, target: 'coordinator(g)' }, 'there is no group "g"'],
+    ['an unknown node', { ...crash, target: 'b9' }, 'unknown node or client "b9"'],
+    [
+      'an invalid selector',
+      { ...crash, target: 'leader(t)' },
+      'any-broker(0), all, found "leader(t)"',
+    ],
+    ['an unknown topic', { ...crash, target: 'leader(u-0)' }, 'unknown topic "u"'],
+    ['an unknown group', { ...crash, target: 'coordinator(g)' }, 'unknown group "g"'],
     ['a client where a node must be', { ...crash, target: 'reader' }, '"reader" is a client'],
     [
       'a node where a client must be',
       { ...crash, kind: 'client-crash' },
-      'client-crash is for clients, "b1" is a node',
+      'client-kill applies to clients, but "b1" is a node',
     ],
-    ['an end before its begin', { ...crash, untilMs: 5 }, 'ends at 5 ms, before it begins'],
     [
-      'an end of what is over at once',
+      'an end before its start',
+      { ...crash, untilMs: 5 },
+      'untilMs: expected a time after atMs (5), found 5',
+    ],
+    [
+      'an end for an instantaneous fault',
       { ...crash, kind: 'reset', untilMs: 9 },
-      'reset is over at once, untilMs means nothing',
+      'reset has no duration; remove untilMs',
     ],
     [
       'a parameter of another kind',
       { ...crash, params: { factor: 3 } },
-      'crash takes no params.factor',
+      'params: unknown field "factor"; known fields: isSilent, afterOperations',
     ],
     [
       'a parameter of the wrong type',
       { ...crash, kind: 'slow-node', params: { factor: 'x' } },
-      'params.factor should be a number, not "x"',
+      'params.factor: expected a number, found "x"',
     ],
-    ['a parameter that is missing', { ...crash, kind: 'clock-jump' }, 'clock-jump needs params.ms'],
+    ['a parameter that is missing', { ...crash, kind: 'clock-jump' }, 'params: missing field "ms"'],
+    ['an array of parameters', { ...crash, params: [] }, 'params: expected an object'],
+    [
+      'a misspelt required field',
+      { atMs: 5, kind: 'crash', traget: 'b1' },
+      'did you mean "target"?',
+    ],
     ['a field that is unknown', { ...crash, untillMs: 9 }, 'did you mean "untilMs"?'],
-    ['no target', { atMs: 5, kind: 'crash' }, 'plan.faults[0]: "target" is missing'],
+    ['no target', { atMs: 5, kind: 'crash' }, 'plan.faults[0]: missing field "target"'],
     [
       'one disk for all',
       { ...crash, kind: 'wipe-disk', target: 'all' },
-      'wipe-disk takes one node at a time',
+      'wipe-disk applies to one node at a time',
     ],
-  ])('is refused with %s', (_, row, message) => {
+  ])('is rejected with %s', (_, row, message) => {
     expect(() => validatePlan(withFault(row))).toThrow(ConfigError)
     expect(() => validatePlan(withFault(row))).toThrow(message)
   })
@@ -148,35 +186,35 @@ describe('a plan', () => {
     [
       'more replicas than brokers',
       (plan) => ({ ...plan, topics: [{ ...plan.topics[0], replicationFactor: 4 }] }),
-      '"t" has 4 replicas on 3 brokers',
+      'plan.topics[0].replicationFactor: expected at most cluster.brokers (3), found 4',
     ],
     [
-      'a topic that is there twice',
+      'a duplicate topic',
       (plan) => ({ ...plan, topics: [plan.topics[0], plan.topics[0]] }),
-      '"t" is there twice',
+      'plan.topics: duplicate name "t"',
     ],
     [
-      'a client of no topic',
+      'a client of an unknown topic',
       (plan) => ({ ...plan, topics: [plan.topics[1]] }),
-      'there is no topic "t"',
+      'unknown topic "t"',
     ],
     [
       'two clients of one name',
       (plan) => ({ ...plan, workload: [plan.workload[0], plan.workload[0]] }),
-      'the name "producer" is there twice',
+      'duplicate name "producer"',
     ],
     [
       'faults out of order',
       (plan) => ({ ...plan, faults: [{ ...crash, atMs: 9 }, crash] }),
-      'is at 5 ms, after one at 9 ms',
+      'faults must be sorted by time, but 5 follows 9',
     ],
     [
       'a negative time',
       (plan) => ({ ...plan, chaosMs: -1 }),
-      'plan.chaosMs: expected a whole number from 0',
+      'plan.chaosMs: expected an integer from 0',
     ],
-    ['no plan at all', () => null, 'plan: expected an object, not null'],
-  ])('is refused with %s', (_, change, message) => {
+    ['no plan at all', () => null, 'plan: expected an object, found null'],
+  ])('is rejected with %s', (_, change, message) => {
     expect(() => validatePlan(change(chaosPlan()))).toThrow(ConfigError)
     expect(() => validatePlan(change(chaosPlan()))).toThrow(message)
   })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseTarget, SYMBOLS } from '../../../../checker/plan/target.ts'
+import { parseTarget, SELECTORS } from '../../../../checker/plan/target.ts'
 
 describe('a target', () => {
   it.each([
@@ -29,7 +29,7 @@ describe('a target', () => {
     expect(parseTarget(text)).toBeNull()
   })
 
-  it('lists only symbols that it understands', () => {
-    for (const symbol of SYMBOLS) expect(parseTarget(symbol)).not.toBeNull()
+  it('lists only selectors that it understands', () => {
+    for (const selector of Object.keys(SELECTORS)) expect(parseTarget(selector)).not.toBeNull()
   })
 })

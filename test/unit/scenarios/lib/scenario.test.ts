@@ -21,7 +21,7 @@ import { at, c3, leaderOf, producers, topic } from '../../../../scenarios/lib/pl
 import { scenario } from '../../../../scenarios/lib/scenario.ts'
 import { timelineOf } from '../../../../scenarios/lib/timeline.ts'
 
-const fault = at('2s', 'crash', leaderOf('t', 0), { until: '6s' })
+const fault = at('2s', 'kill', leaderOf('t', 0), { until: '6s' })
 const example = scenario('example', {
   section: 'A',
   number: 0,

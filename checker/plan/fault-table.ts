@@ -1,0 +1,237 @@
+import * as v from 'valibot'
+import { boolean, number, oneOf, string } from './schema.ts'
+
+export interface FaultDefinition {
+  /** The name that users see, if it differs from the kind that schedules and traces store. */
+  readonly name?: string
+  readonly effect: string
+  /** The closest equivalent in the test fixture, as Markdown. */
+  readonly fixture?: string
+  /** `one-node` excludes the target `all`. A `machine` is a node or a client. */
+  readonly targets: 'node' | 'one-node' | 'machine' | 'client' | 'topic'
+  /** Whether the fault can be undone at `untilMs`. */
+  readonly lasts?: true
+  readonly params?: v.ObjectEntries
+}
+
+export const FAULT_DEFAULTS = { stallMs: 300, index: 2 } as const
+
+const required = <Schema extends v.GenericSchema>(schema: Schema, description: string) =>
+  v.pipe(schema, v.description(description))
+const optional = <Schema extends v.GenericSchema>(schema: Schema, description: string) =>
+  required(v.optional(schema), description)
+
+const afterOperations = optional(number, 'wait for this many more disk operations first')
+const factor = optional(number, 'the slowdown (default 50; 5 with real processes)')
+const peers = optional(string, 'the other end of the connections')
+const topic = optional(string, 'the topic (default: the target)')
+const onlyTopic = optional(string, 'affect only this topic')
+const ms = required(number, 'the offset, which may be negative')
+
+/**
+ * Every fault, keyed by its stored kind. Seeds sample the kinds in this order, so reordering the
+ * table changes the plan of every seed.
+ */
+export const FAULT_TABLE = {
+  crash: {
+    name: 'kill',
+    effect: 'Kills the process. The page cache survives.',
+    fixture: '`k.broker(id).kill()`',
+    targets: 'node',
+    lasts: true,
+    params: { isSilent: optional(boolean, 'peers get no connection reset'), afterOperations },
+  },
+  'power-cut': {
+    effect: 'Kills the machine. Unsynced writes may be lost or torn.',
+    fixture: 'none; `k.diskFault({ torn: true })` tears only the last batch of a log',
+    targets: 'one-node',
+    lasts: true,
+    params: {
+      tear: optional(oneOf(['ordered', 'any']), 'whether the surviving writes are a prefix'),
+      afterOperations,
+    },
+  },
+  'power-cut-all': {
+    effect: 'Cuts the power of every node. They restart in random order.',
+    targets: 'node',
+    lasts: true,
+    params: { spreadMs: optional(number, 'the restarts are spread over this time (default 1000)') },
+  },
+  pause: {
+    effect: 'Suspends the process, like SIGSTOP. Its clock keeps running.',
+    fixture: '`k.broker(id).pause()`',
+    targets: 'node',
+    lasts: true,
+  },
+  shutdown: {
+    name: 'stop',
+    effect: 'Performs a controlled shutdown.',
+    fixture: '`k.broker(id).stop()`',
+    targets: 'one-node',
+    lasts: true,
+  },
+  'slow-node': { effect: 'Slows down the CPU.', targets: 'node', lasts: true, params: { factor } },
+  'wipe-disk': {
+    effect: 'Kills the node and erases its disk.',
+    targets: 'one-node',
+    lasts: true,
+    params: { isWithinBudget: optional(boolean, 'the other voters have all metadata') },
+  },
+  'stale-disk': {
+    effect: 'Kills the node and restores its disk from a backup.',
+    targets: 'one-node',
+    lasts: true,
+    params: { ageMs: optional(number, 'the age of the backup (default 1000)') },
+  },
+  'bit-flip': {
+    name: 'corrupt',
+    effect: 'Flips one bit in a log segment.',
+    fixture: '`k.diskFault({ corrupt: true })`, on reads only',
+    targets: 'node',
+    params: {
+      where: optional(oneOf(['closed', 'tail', 'any']), 'the segment; `tail` is the active one'),
+      topic: onlyTopic,
+      partition: optional(number, 'affect only this partition'),
+      isOverBudget: optional(boolean, 'corrupt even the last intact in-sync replica'),
+    },
+  },
+  'lose-write': { effect: 'The next append reports success but is lost.', targets: 'node' },
+  'misdirect-write': { effect: 'The next append goes to the wrong position.', targets: 'node' },
+  'read-error': {
+    name: 'failing-read',
+    effect: 'The next read fails with EIO.',
+    fixture: "`k.diskFault({ fails: 'read' })`, until removed",
+    targets: 'node',
+  },
+  'write-error': {
+    name: 'failing-write',
+    effect: 'The next append fails with EIO.',
+    fixture: "`k.diskFault({ fails: 'write' })`, until removed",
+    targets: 'node',
+  },
+  'fsync-error': {
+    name: 'failing-sync',
+    effect: 'The next fsync fails with EIO. Later ones succeed.',
+    fixture: "`k.diskFault({ fails: 'sync' })`, until removed",
+    targets: 'node',
+  },
+  'lying-fsync': {
+    effect: 'Every fsync reports success without making anything durable.',
+    targets: 'node',
+    lasts: true,
+  },
+  'disk-full': {
+    effect: 'The disk runs out of space.',
+    fixture: '`k.diskFault({ full: true })`',
+    targets: 'node',
+    lasts: true,
+    params: { freeBytes: optional(number, 'the space that remains (default 1024)') },
+  },
+  'slow-disk': {
+    name: 'disk-delay',
+    effect: 'Delays every fsync.',
+    fixture: '`k.diskFault({ delayMs })`',
+    targets: 'node',
+    lasts: true,
+    params: { stallMs: optional(number, `the delay (default ${FAULT_DEFAULTS.stallMs})`) },
+  },
+  'log-dir-failure': {
+    effect: 'One log directory fails. Once repaired, it is used after the next restart.',
+    fixture: "`k.diskFault({ fails: 'write', directory })`",
+    targets: 'node',
+    lasts: true,
+    params: {
+      index: optional(number, `its position in \`log.dirs\` (default ${FAULT_DEFAULTS.index})`),
+    },
+  },
+  'corrupt-index': {
+    effect: "Kills the node and corrupts one partition's indexes, snapshots and epoch checkpoint.",
+    targets: 'one-node',
+    lasts: true,
+    params: {
+      how: optional(oneOf(['delete', 'garble']), 'chosen at random for each file by default'),
+      topic: onlyTopic,
+    },
+  },
+  latency: { effect: 'Slows down all links.', targets: 'machine', lasts: true, params: { factor } },
+  cut: {
+    effect: 'Partitions the network between the target and its peers.',
+    fixture: '`k.cut({ between })`, `k.cut({ from, to })`',
+    targets: 'machine',
+    lasts: true,
+    params: { direction: optional(oneOf(['out', 'in', 'both']), 'default `both`'), peers },
+  },
+  reset: { effect: 'Resets the open connections.', targets: 'machine', params: { peers } },
+  'lose-responses': {
+    name: 'lost-response',
+    effect: 'Drops the responses on open connections and resets them.',
+    fixture: '`k.fault(faults.lostResponse(api))`, for one API',
+    targets: 'node',
+    params: { peers },
+  },
+  hold: {
+    effect: 'Holds back the data on open connections. New connections work.',
+    targets: 'machine',
+    lasts: true,
+    params: { peers },
+  },
+  clog: {
+    effect: 'Cuts off several machines one by one and reconnects them in a different order.',
+    targets: 'machine',
+    lasts: true,
+    params: {
+      count: optional(number, 'how many of the targets'),
+      everyMs: optional(number, 'the interval between them (default 200)'),
+    },
+  },
+  'clock-skew': {
+    effect: 'Shifts the wall clock temporarily.',
+    fixture: '`k.clock.skew(id, duration)`',
+    targets: 'machine',
+    lasts: true,
+    params: { ms },
+  },
+  'clock-jump': {
+    effect: 'Shifts the wall clock permanently.',
+    targets: 'machine',
+    params: { ms },
+  },
+  'clock-drift': {
+    effect: 'Changes the rate of the clock.',
+    targets: 'machine',
+    lasts: true,
+    params: { permille: required(number, 'the rate, where 1000 is normal') },
+  },
+  'elect-preferred': {
+    effect: 'Runs a preferred leader election for all partitions.',
+    targets: 'topic',
+    params: { topic: optional(string, 'ignored') },
+  },
+  'create-partitions': {
+    effect: 'Adds partitions to a topic.',
+    targets: 'topic',
+    params: { topic, count: required(number, 'the new total') },
+  },
+  'recreate-topic': {
+    effect: 'Deletes a topic and creates it again.',
+    targets: 'topic',
+    params: { topic },
+  },
+  'reassign-topic': {
+    effect: 'Reassigns all partitions of a topic.',
+    targets: 'topic',
+    params: { topic, replicas: required(string, 'broker IDs, such as `"3 4 5"`') },
+  },
+  'alter-topic': {
+    effect: 'Changes one topic configuration.',
+    targets: 'topic',
+    params: { topic, name: required(string, 'its name'), value: required(string, 'its new value') },
+  },
+  'client-crash': {
+    name: 'client-kill',
+    effect: 'Kills a client.',
+    targets: 'client',
+    lasts: true,
+  },
+  'client-pause': { effect: 'Suspends a client.', targets: 'client', lasts: true },
+} as const satisfies Record<string, FaultDefinition>

@@ -1,0 +1,11 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { faultReference } from '../../../tools/fault-reference.ts'
+
+test.each([['faults.md', faultReference]])(
+  'docs/reference/%s is up to date (npm run generate)',
+  (name, generate) => {
+    const file = new URL(`../../../docs/reference/${name}`, import.meta.url)
+    expect(readFileSync(file, 'utf8')).toBe(generate())
+  },
+)
