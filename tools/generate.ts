@@ -7,7 +7,8 @@ import { controlApi } from './control-api.ts'
 import { faultReference } from './fault-reference.ts'
 import { generateConfigKeys } from './generate-configs.ts'
 import { generateReleases } from './generate-releases.ts'
-import { plantedBugs } from './planted-bugs.ts'
+import { invariantReference } from './invariant-reference.ts'
+import { mutantReference } from './mutant-reference.ts'
 import { generateProtocol } from './protocol-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
@@ -21,7 +22,8 @@ files.set('docs/reference/api-coverage.md', apiCoverage())
 files.set('docs/reference/connect-settings.md', connectSettings())
 files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
-files.set('docs/reference/planted-bugs.md', plantedBugs())
+files.set('docs/reference/invariants.md', invariantReference())
+files.set('docs/reference/mutants.md', mutantReference())
 for (const folder of OWNED_FOLDERS) {
   mkdirSync(join(ROOT, folder), { recursive: true })
   for (const name of readdirSync(join(ROOT, folder))) {

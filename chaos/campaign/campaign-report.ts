@@ -1,3 +1,4 @@
+import { invariantLabel, invariantName } from '../../checker/invariants.ts'
 import { FAULT_KINDS, faultName } from '../../checker/plan/fault.ts'
 import type { Probe } from '../probes/probe.ts'
 import type { Verdict } from '../run/run-result.ts'
@@ -7,7 +8,7 @@ import { coverageOf, type Coverage } from './coverage.ts'
 import { groupFailures, type FailureGroup } from './failure-groups.ts'
 import { isFailure, type SeedOutcome } from './seed-outcome.ts'
 
-/** From so many seeds on, an invariant that was never looked at fails the campaign (X2). */
+/** With at least this many seeds, an invariant that was never evaluated fails the campaign. */
 export const SEEDS_FOR_X2 = 200
 const VERDICTS: readonly Verdict[] = ['pass', 'fail', 'stuck', 'unavailable', 'harness-error']
 const COMMANDS_SHOWN = 20
@@ -20,9 +21,9 @@ export interface CampaignReport extends Swarm {
   readonly failures: readonly ReportedFailure[]
   readonly coverage: Coverage
   readonly wallMs: number
-  /** Of the seeds of this run, not of a resumed one before. */
+  /** Excludes seeds loaded by `--resume`. */
   readonly seedsPerMinute: number
-  /** Virtual seconds that one worker ran in a second. */
+  /** Per worker. */
   readonly virtualSecondsPerSecond: number
   readonly isGood: boolean
 }
@@ -36,7 +37,6 @@ export interface ReportedFailure {
   readonly replay: string
 }
 
-/** What a campaign found, as data. */
 export function reportOf(
   swarm: Swarm,
   result: CampaignResult,
@@ -65,12 +65,11 @@ export function reportOf(
   }
 }
 
-/** The command that runs one seed again. */
 export function replayCommand(seed: number, swarm: Swarm): string {
   return `npm run sim -- --seed ${seed} ${swarmFlags(swarm).join(' ')}`
 }
 
-/** The report for people; what went wrong comes last, where it is read. */
+/** Formats the report. Failures come last so that they stay on screen. */
 export function reportLines(report: CampaignReport): readonly string[] {
   const { verdicts, coverage } = report
   const counts = VERDICTS.filter((verdict) => verdicts[verdict] > 0)
@@ -80,14 +79,14 @@ export function reportLines(report: CampaignReport): readonly string[] {
     ...invariantLines(report),
     ...failureLines(report),
     `${report.seeds} seeds of ${swarmText(report)}: ${counts.map((verdict) => `${verdicts[verdict]} ${verdict}`).join(', ')}`,
-    `${report.seedsPerMinute} seeds a minute, ${report.virtualSecondsPerSecond} virtual seconds a second and worker`,
+    `${report.seedsPerMinute} seeds per minute, ${report.virtualSecondsPerSecond} virtual seconds per second per worker`,
   ]
 }
 
 function faultLines({ faults }: Coverage): readonly string[] {
   const width = Math.max(...FAULT_KINDS.map((kind) => faultName(kind).length))
   return [
-    'Faults'.padEnd(width) + '   seeds   fired    idle',
+    'Faults'.padEnd(width) + '   seeds   fired   no-op',
     ...faults.map(
       ({ kind, seeds, fired, idle }) =>
         faultName(kind).padEnd(width) +
@@ -113,8 +112,8 @@ function invariantLines({ coverage, seeds }: CampaignReport): readonly string[] 
   const lines = [`Invariants: ${Object.values(evaluated).filter((n) => n > 0).length} evaluated`]
   if (never.length > 0) {
     const weight =
-      seeds >= SEEDS_FOR_X2 ? 'this fails the campaign' : 'with so few seeds no failure'
-    lines.push(`  never evaluated (${weight}): ${never.join(', ')}`)
+      seeds >= SEEDS_FOR_X2 ? 'this fails the campaign' : 'not a failure with so few seeds'
+    lines.push(`  never evaluated (${weight}): ${never.map(invariantName).join(', ')}`)
   }
   return [...lines, '']
 }
@@ -126,9 +125,9 @@ function failureLines({ groups, failures }: CampaignReport): readonly string[] {
     'Failures',
     ...groups.map(
       ({ verdict, invariant, role, sentence, count, seeds }) =>
-        `  ${count} x ${invariant ?? verdict} (${role}): ${sentence}  [seeds ${seeds.join(', ')}${count > seeds.length ? ', ...' : ''}]`,
+        `  ${count} x ${invariantLabel(invariant ?? verdict)}${role === 'no node' ? '' : ` on a ${role}`}: ${sentence}  [seeds ${seeds.join(', ')}${count > seeds.length ? ', ...' : ''}]`,
     ),
-    'Run them again with',
+    'To reproduce them, run:',
     ...shown.map(({ replay }) => `  ${replay}`),
     ...(failures.length > shown.length ? [`  and ${failures.length - shown.length} more`] : []),
     '',

@@ -17,7 +17,7 @@ const FILE = 'seeds.jsonl'
 const CHUNK_BYTES = 1_048_576
 const NEWLINE = 0x0a
 
-/** What a state file is about; its first line. Results of another code are no results of this one. */
+/** The first line of a state file. Results from another commit cannot be reused. */
 export interface CampaignHeader extends Swarm {
   readonly commit: string
 }
@@ -30,7 +30,7 @@ export class CampaignState {
     this.path = path
   }
 
-  /** Begins anew in this folder. */
+  /** Starts a new state file, replacing any existing one. */
   static create(folder: string, header: CampaignHeader): CampaignState {
     const state = new CampaignState(join(folder, FILE))
     mkdirSync(dirname(state.path), { recursive: true })
@@ -38,7 +38,7 @@ export class CampaignState {
     return state
   }
 
-  /** Goes on with what is there. Throws `ConfigError` when that is another campaign's. */
+  /** Loads the existing state. Throws `ConfigError` if it belongs to another campaign. */
   static resume(
     folder: string,
     header: CampaignHeader,
@@ -47,18 +47,18 @@ export class CampaignState {
     if (!existsSync(state.path)) return { state: CampaignState.create(folder, header), done: [] }
     const lines = jsonLines(state.path)
     const found = lines.next().value as CampaignHeader | undefined
-    const what = found === undefined ? 'nothing' : whatOf(found)
-    if (what !== whatOf(header)) {
+    const what = found === undefined ? 'nothing' : describe(found)
+    if (what !== describe(header)) {
       throw new ConfigError(
-        `${state.path} holds ${what}, not ${whatOf(header)}: leave out --resume to begin anew`,
+        `${state.path} contains ${what}, not ${describe(header)}; omit --resume to start over`,
       )
     }
     const done = [...lines] as readonly SeedOutcome[]
-    // A line that was cut by the end of the process must not be continued by the next one.
-    const whole = `${state.path}.tmp`
-    writeFileSync(whole, '')
-    for (const value of [found, ...done]) appendFileSync(whole, `${JSON.stringify(value)}\n`)
-    renameSync(whole, state.path)
+    // Rewrite the file so that new lines are not appended to a partially written one.
+    const temporary = `${state.path}.tmp`
+    writeFileSync(temporary, '')
+    for (const value of [found, ...done]) appendFileSync(temporary, `${JSON.stringify(value)}\n`)
+    renameSync(temporary, state.path)
     return { state, done }
   }
 
@@ -67,11 +67,11 @@ export class CampaignState {
   }
 }
 
-function whatOf(header: CampaignHeader): string {
-  return `${swarmText(header)} of commit ${header.commit}`
+function describe(header: CampaignHeader): string {
+  return `${swarmText(header)} at commit ${header.commit}`
 }
 
-/** The values of the lines, up to the first that is none. A hundred thousand seeds are more than one string can hold. */
+/** Streams values up to the first invalid line. A large file does not fit in one string. */
 function* jsonLines(path: string): Generator<unknown, undefined> {
   const file = openSync(path, 'r')
   try {

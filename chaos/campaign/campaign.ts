@@ -3,33 +3,32 @@ import type { Swarm } from '../swarm/swarm-profile.ts'
 import { harnessError, isFailure, type SeedOutcome } from './seed-outcome.ts'
 import type { SeedWorker } from './worker-process.ts'
 
-/** Failures after which no new seed is begun, unless the campaign is to keep going. */
+/** No new seed starts after this many failures, unless `keepGoing` is set. */
 export const MAX_FAILURES = 20
 
 export interface CampaignOptions {
   readonly swarm: Swarm
-  /** In this order; the ones in `done` are not run again. */
+  /** Run in this order, skipping those in `done`. */
   readonly seeds: readonly number[]
   readonly done: readonly SeedOutcome[]
   readonly workers: number
   readonly keepGoing: boolean
   readonly createWorker: () => SeedWorker
-  /** Each new outcome as it comes. */
   readonly onOutcome: (outcome: SeedOutcome) => void
-  /** When it is aborted, seeds under way are given up and nothing new is begun. */
+  /** Aborting abandons the running seeds and starts no new ones. */
   readonly signal: AbortSignal
 }
 
 export interface CampaignResult {
-  /** In the order of the seeds, without those that were not run. */
+  /** In seed order, without the seeds that were not run. */
   readonly outcomes: readonly SeedOutcome[]
   readonly ending: 'complete' | 'interrupted' | 'too-many-failures'
   readonly wallMs: number
-  /** Of those in `outcomes`, so many were run this time. */
+  /** Number of outcomes that were not loaded by `--resume`. */
   readonly ranNow: number
 }
 
-/** Runs seeds on several workers. Each seed ends with an outcome, whatever its worker does. */
+/** Runs seeds on several workers. A seed gets an outcome even if its worker dies. */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
   const fromMs = performance.now()
   const outcomes = new Map(options.done.map((outcome) => [outcome.seed, outcome]))
@@ -68,7 +67,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   }
 }
 
-/** One worker at a time; a new one takes the place of one that died. */
+/** Holds one worker and replaces it when it dies. */
 class WorkerSlot {
   readonly #options: CampaignOptions
   #worker: SeedWorker | null = null

@@ -15,16 +15,16 @@ export interface KindCoverage {
 
 export interface Coverage {
   readonly faults: readonly KindCoverage[]
-  /** Hits by probe, all known ones. */
+  /** Hit counts of all known probes. */
   readonly probes: Readonly<Record<string, number>>
   /** Expected in a profile that was run, and not seen in any seed. */
   readonly probesNeverHit: readonly string[]
-  /** Looks with something to find, by invariant. */
+  /** Evaluations that could have failed, by invariant. */
   readonly evaluated: Readonly<Record<string, number>>
   readonly invariantsNeverEvaluated: readonly InvariantId[]
 }
 
-/** What a campaign has reached; without it a green one proves nothing. */
+/** Summarizes what a campaign exercised, which shows how much a pass proves. */
 export function coverageOf(
   outcomes: readonly SeedOutcome[],
   known: readonly Probe[] = PROBES,
@@ -47,16 +47,16 @@ export function coverageOf(
   }
 }
 
-/** The invariants that plans of these profiles give something to look at for. */
+/** Returns the invariants that plans of these profiles should exercise. */
 export function expectedInvariants(profiles: ReadonlySet<Profile>): readonly InvariantId[] {
   const has = (...names: readonly Profile[]): boolean => names.some((name) => profiles.has(name))
   return (Object.keys(INVARIANTS) as InvariantId[]).filter((id) => {
     if (id.startsWith('G')) return has('groups')
     if (id.startsWith('T')) return has('transactions')
     if (id.startsWith('S')) return has('shares')
-    // Of groups it is G9.
+    // For consumer groups, liveness is covered by group-stabilizes instead.
     if (id.startsWith('C') || id === 'L5') return has('connect')
-    // The quorum's workload has too few records for what needs several producers, readers or segments.
+    // The quorum profile has too few records to need several producers, readers or segments.
     return id.startsWith('Q') || id.startsWith('L') ? profiles.size > 0 : has('data', 'groups')
   })
 }

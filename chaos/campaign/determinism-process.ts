@@ -14,7 +14,7 @@ const OTHER_NODES = [22, 24, 26] as const
 
 const run = promisify(execFile)
 
-/** Carries out a task in a fresh process. */
+/** Runs a task in a fresh process. */
 export async function askProcess<Answer>(
   task: DeterminismTask,
   where: Surroundings,
@@ -37,7 +37,7 @@ export async function askProcess<Answer>(
   return JSON.parse(stdout) as Answer
 }
 
-/** The other supported Nodes that can be had here, and a line about each that cannot. */
+/** Returns the other supported Node versions, with a message for each one that is unavailable. */
 export async function otherNodes(
   signal: AbortSignal,
 ): Promise<{ readonly found: readonly Surroundings[]; readonly skipped: readonly string[] }> {
@@ -52,9 +52,7 @@ export async function otherNodes(
       found.push({ ...PLAIN, name: `Node ${major}`, execPath: stdout.trim() })
     } catch (error) {
       const why = messageOf(error).split('\n', 1)[0] ?? ''
-      skipped.push(
-        `Node ${major}: skipped, it cannot be had here ("npx --yes node@${major}" brings it): ${why}`,
-      )
+      skipped.push(`Skipped Node ${major} because "npx --yes node@${major}" failed: ${why}`)
     }
   }
   return { found, skipped }

@@ -2,26 +2,26 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { Swarm } from '../swarm/swarm-profile.ts'
 import type { DeterminismTask, SeedHash, SeedTrace } from './determinism-messages.ts'
 
-/** A process is slow at first, so a long check has few; a short one has small batches for both workers. */
+/** Processes start slowly, so long checks use large batches and short ones use small batches. */
 const BATCHES = 50
 const MIN_BATCH_SEEDS = 5
 const MAX_BATCH_SEEDS = 200
-/** An interpreter without its compiler is ten times slower. */
+/** V8 is ten times slower without its JIT compiler. */
 const SLOW_SAMPLE = 3
 const VARIANT_SAMPLE = 20
 const ROWS_PER_CHECKPOINT = 10_000
 const ROWS_SHOWN = 3
 const LINES_OF_FAILURE = 12
 
-/** A way to run a process: another environment that a trace must not depend on. */
+/** A process environment that must not affect the trace. */
 export interface Surroundings {
   readonly name: string
   readonly execArgv: readonly string[]
   readonly env: Readonly<Record<string, string>>
-  /** Another Node; null is this one. */
+  /** Path of another Node binary, or null for the current one. */
   readonly execPath: string | null
   readonly isSlow: boolean
-  /** It runs the sources without their types: there is no WebAssembly to strip them. */
+  /** Runs pre-stripped sources, because type stripping needs WebAssembly. */
   readonly isPlain: boolean
 }
 
@@ -34,7 +34,7 @@ export const PLAIN: Surroundings = {
   isPlain: false,
 }
 
-/** Everything but other Nodes, which have to be found first. */
+/** Other Node versions are added at run time. */
 export const VARIANTS: readonly Surroundings[] = [
   { ...PLAIN, name: 'TZ=Asia/Kolkata', env: { TZ: 'Asia/Kolkata' } },
   { ...PLAIN, name: 'LANG=tr_TR.UTF-8', env: { LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8' } },
@@ -49,7 +49,7 @@ export const VARIANTS: readonly Surroundings[] = [
 /** Two runs of one seed that were not the same. */
 export interface Difference {
   readonly seed: number
-  /** What the second run had that the first had not. */
+  /** How the second run differed from the first. */
   readonly where: string
   readonly story: readonly string[]
 }
@@ -61,7 +61,7 @@ export interface DeterminismOptions {
   readonly surroundings: readonly Surroundings[]
   /** Runs a task in a process of its own. */
   readonly ask: <Answer>(task: DeterminismTask, where: Surroundings) => Promise<Answer>
-  /** So many of `totalRuns` are done. */
+  /** Reports how many of `totalRuns` are done. */
   readonly onRuns: (count: number) => void
   readonly onDifference: (difference: Difference) => void
   readonly signal: AbortSignal
@@ -82,16 +82,16 @@ interface Batch {
 }
 
 /**
- * Runs every seed twice in one process with another seed between (A-B-A), the first of each process twice in a
- * row, and all once more in a second process in which other seeds came before; and a sample in other
- * surroundings. All hashes of a seed must be equal.
+ * Runs every seed twice in one process with another seed in between (A-B-A), and once more in a
+ * second process in reverse order. The first seed of each process also runs twice in a row, and a
+ * sample runs in other environments. All hashes of a seed must be equal.
  */
 export async function checkDeterminism(options: DeterminismOptions): Promise<DeterminismResult> {
   const batches = batchesOf(options)
   const reference = new Map<number, string>()
   const differences: Difference[] = []
   let runs = 0
-  // The first process of each seed comes before all others, for these are compared with it.
+  // The first round provides the reference hashes for the second.
   for (const round of [batches.first, batches.others]) {
     const left = [...round]
     const lane = async (): Promise<void> => {
@@ -133,7 +133,7 @@ function onceEach(order: readonly number[], where: Surroundings): Batch {
   return { order, names: order.map(() => where.name), where }
 }
 
-/** A A B A C B D C D: each again after another one, the first also in a row. */
+/** Orders runs as A A B A C B D C D. */
 function repeated(seeds: readonly number[]): Batch {
   const order: number[] = []
   const names: string[] = []
@@ -165,7 +165,7 @@ async function differencesIn(
     answers = await options.ask({ kind: 'hashes', swarm, seeds: order }, where)
   } catch (error) {
     if (options.signal.aborted) return []
-    // A process that fails has shown nothing about its seeds, which must not pass for equal.
+    // A failed process proves nothing, so it must not count as equal.
     const story = messageOf(error).split('\n').slice(0, LINES_OF_FAILURE)
     return [{ seed: order[0] ?? -1, where: `the process of ${where.name}`, story }]
   }
@@ -180,7 +180,7 @@ async function differencesIn(
   return found
 }
 
-/** Makes both runs again, finds the first checkpoint that differs, and in its rows the first that do. */
+/** Repeats both runs and narrows the difference to a checkpoint and then to its rows. */
 async function explain(
   seed: number,
   before: readonly number[],
@@ -194,7 +194,7 @@ async function explain(
     )
   const none = { fromRow: 0, toRow: 0 }
   const [one, other] = await Promise.all([trace(none, false), trace(none, true)])
-  if (one.hash === other.hash) return ['the difference did not show again when both were repeated']
+  if (one.hash === other.hash) return ['the difference did not recur when both runs were repeated']
   const length = Math.max(one.checkpoints.length, other.checkpoints.length)
   let block = 0
   while (block < length && one.checkpoints[block] === other.checkpoints[block]) block += 1
@@ -212,7 +212,7 @@ export function firstDifference(
   const length = Math.max(left.length, right.length)
   let index = 0
   while (index < length && left[index] === right[index]) index += 1
-  if (index === length) return [`no row from ${fromRow} on that is kept differs`]
+  if (index === length) return [`no retained row from ${fromRow} onwards differs`]
   return [
     `the first row that differs is ${fromRow + index}`,
     ...left.slice(Math.max(0, index - ROWS_SHOWN), index).map((row) => `    ${row}`),

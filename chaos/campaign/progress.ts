@@ -1,19 +1,18 @@
 import { createLogUpdate } from 'log-update'
 
 const BAR_CHARS = 24
-/** Without a terminal, a line each so often: a log is read afterwards. */
+/** Interval between progress lines when the output is not a terminal. */
 const LINE_EVERY_MS = 10_000
 const BAR_EVERY_MS = 100
 
 export interface Progress {
-  /** So many are done; `note` says more. */
   show(done: number, note: string): void
-  /** Lines that stay, above the bar. */
+  /** Prints a permanent line above the bar. */
   print(line: string): void
   end(): void
 }
 
-/** A bar on a terminal, plain lines elsewhere, both on standard error: standard output is the result's. */
+/** Shows a bar on a terminal and plain lines otherwise. Standard output is left for the result. */
 export function createProgress(total: number, unit: string, stream = process.stderr): Progress {
   return stream.isTTY ? new BarProgress(total, unit, stream) : new LineProgress(total, unit, stream)
 }
@@ -76,12 +75,12 @@ class LineProgress implements Progress {
   }
 
   end(): void {
-    // Every line is whole already.
+    // There is no bar to finish.
   }
 }
 
 function timeLeft(done: number, total: number, tookMs: number): string {
-  if (done === 0) return 'beginning'
+  if (done === 0) return 'starting'
   const seconds = Math.ceil(((tookMs / done) * (total - done)) / 1000)
   const minutes = Math.floor(seconds / 60)
   return minutes === 0 ? `${seconds} s left` : `${minutes} min ${seconds % 60} s left`

@@ -14,11 +14,11 @@ import type { SeedRequest } from './worker-messages.ts'
 
 let sharedKafkajs: KafkajsFactory | null = null
 
-/** Carries out a plan in the simulated world, in the way that its clients need. */
+/** Simulates a plan, asynchronously if its clients use promises. */
 export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   if (!needsTurns(plan)) return runPlan(plan, options)
   if (!plan.workload.some(usesKafkajs)) return runPlanAsync(plan, options)
-  // Compiled once a process, and only when it is needed: kafkajs is not there for all who run plans.
+  // kafkajs is optional, so it is compiled on first use and shared within the process.
   const create = (sharedKafkajs ??= createKafkajsFactory())
   return runPlanAsync(plan, {
     createKafkajs: (client, context) => [create(client, context)],
@@ -26,7 +26,7 @@ export async function runAnyPlan(plan: Plan, options: RunOptions = {}): Promise<
   })
 }
 
-/** One seed, as the workers of a campaign run it. What the harness throws is the verdict of that seed. */
+/** Runs one seed of a campaign. An exception in the harness becomes its verdict. */
 export async function runSeed({ seed, swarm, keepGoing }: SeedRequest): Promise<SeedOutcome> {
   const fromMs = performance.now()
   try {
@@ -38,7 +38,7 @@ export async function runSeed({ seed, swarm, keepGoing }: SeedRequest): Promise<
   }
 }
 
-/** The trace of a seed, with the rows from `fromRow` up to before `toRow` that are kept. */
+/** Returns a seed's trace with the retained rows in [fromRow, toRow). */
 export async function traceSeed(
   seed: number,
   swarm: Swarm,
@@ -53,7 +53,7 @@ export async function traceSeed(
   const found: Trace = present<Trace>(trace, 'the trace of a simulated run')
   const rows = found.rows().filter(({ seq }) => seq >= fromRow && seq < toRow)
   return {
-    // The verdict is no part of the trace, and has to be the same all the same.
+    // The reason is not part of the trace, but must be deterministic too.
     hash: `${found.hash()} ${verdict} ${reason ?? ''}`,
     rowCount: found.rowCount,
     checkpoints: found.checkpoints(),

@@ -3,19 +3,19 @@ import type { Plan, Profile } from '../../checker/plan/plan.ts'
 import { usesPromises } from '../run/client-roles.ts'
 import type { RunResult, Verdict } from '../run/run-result.ts'
 
-/** How often faults of one kind fired, and how often they found nothing to do. */
+/** How often faults of one kind took effect, and how often they did not apply. */
 export interface KindCount {
   readonly fired: number
   readonly idle: number
 }
 
-/** What is kept of one seed: plain data, one line of the state file. */
+/** The result of one seed, stored as one line of the state file. */
 export interface SeedOutcome {
   readonly seed: number
   readonly profile: Profile | null
   readonly verdict: Verdict
   readonly invariant: string | null
-  /** All that were found broken, when the run went on after the first. */
+  /** Every violated invariant, if the run continued after the first. */
   readonly broken: readonly string[]
   readonly reason: string | null
   readonly atMs: number
@@ -30,7 +30,7 @@ export interface SeedOutcome {
 
 const BAD: ReadonlySet<Verdict> = new Set(['fail', 'stuck', 'harness-error'])
 
-/** `unavailable` is no failure: the plan took more away than can be brought back. */
+/** `unavailable` is not a failure: the plan destroyed more than can be recovered. */
 export function isFailure({ verdict }: Pick<SeedOutcome, 'verdict'>): boolean {
   return BAD.has(verdict)
 }
@@ -61,7 +61,7 @@ export function outcomeOf(result: RunResult, wallMs: number): SeedOutcome {
   }
 }
 
-/** A seed that gave no result: its worker died, hung or threw. */
+/** The outcome of a seed whose worker died, hung or threw. */
 export function harnessError(seed: number, reason: string, wallMs: number): SeedOutcome {
   return {
     seed,
@@ -81,7 +81,7 @@ export function harnessError(seed: number, reason: string, wallMs: number): Seed
   }
 }
 
-/** Plans with clients that run on promises are carried out in turns of the real event loop. */
+/** Whether the plan has promise-based clients, which need the real event loop. */
 export function needsTurns(plan: Plan): boolean {
   return plan.workload.some(usesPromises)
 }

@@ -8,28 +8,26 @@ import type { SeedRequest } from './worker-messages.ts'
 const MAIN = fileURLToPath(new URL('worker-main.ts', import.meta.url))
 const STDERR_KEPT_CHARS = 4000
 
-/** Something that runs seeds, one at a time. */
+/** Runs seeds one at a time. */
 export interface SeedWorker {
-  /** Rejects when the worker died or took too long; then it is of no more use. */
+  /** Rejects if the worker dies or times out, after which it cannot be reused. */
   run(seed: number, swarm: Swarm): Promise<SeedOutcome>
   close(): void
 }
 
 export interface WorkerProcessOptions {
-  /** A seed that takes longer is given up, and its process killed. */
+  /** The process is killed if a seed takes longer. */
   readonly wallLimitMs: number
   /** URL of the module whose `runSeed` is called. */
   readonly runner?: string
-  /** Runs go on after a broken invariant. */
+  /** Continues a run after an invariant is violated. */
   readonly keepGoing?: boolean
-  /** Options of Node for the process. */
   readonly execArgv?: readonly string[]
   readonly env?: NodeJS.ProcessEnv
-  /** Another Node than this one. */
   readonly execPath?: string
 }
 
-/** A worker in a process of its own: what it does to its memory, or to itself, is no other seed's concern. */
+/** Runs seeds in a child process, so that a crash or leak cannot affect the campaign. */
 export class WorkerProcess implements SeedWorker {
   readonly #child: ChildProcess
   readonly #wallLimitMs: number
@@ -52,7 +50,7 @@ export class WorkerProcess implements SeedWorker {
     })
     this.#child.on('message', (outcome) => this.#settle((it) => it.resolve(outcome as SeedOutcome)))
     this.#child.on('error', (error) => this.#end(error.message))
-    this.#child.on('close', (code, signal) => this.#end(`ended with ${signal ?? `code ${code}`}`))
+    this.#child.on('close', (code, signal) => this.#end(`exited with ${signal ?? `code ${code}`}`))
   }
 
   async run(seed: number, swarm: Swarm): Promise<SeedOutcome> {
@@ -60,7 +58,7 @@ export class WorkerProcess implements SeedWorker {
     const waiting = Promise.withResolvers<SeedOutcome>()
     this.#waiting = waiting
     const timer = setTimeout(() => {
-      this.#end(`gave no answer in ${this.#wallLimitMs} ms and was killed`)
+      this.#end(`did not respond within ${this.#wallLimitMs} ms and was killed`)
       this.#child.kill('SIGKILL')
     }, this.#wallLimitMs)
     const request: SeedRequest = { seed, swarm, keepGoing: this.#keepGoing }

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { invariantLabel } from '../../checker/invariants.ts'
 import { present } from '../../src/base/assert.ts'
 import { MAX_FAILURES, runCampaign, type CampaignResult } from '../campaign/campaign.ts'
 import { reportLines, reportOf } from '../campaign/campaign-report.ts'
@@ -11,7 +12,7 @@ import { WorkerProcess } from '../campaign/worker-process.ts'
 import { swarmFlags } from '../swarm/swarm-profile.ts'
 import type { SimOptions } from './options.ts'
 
-/** Runs a campaign and prints its report; false when it found something or is not complete. */
+/** Runs a campaign and prints its report. Returns false if it failed or is incomplete. */
 export async function campaignCommand(options: SimOptions, signal: AbortSignal): Promise<boolean> {
   const { profile, size, from, workers, wallLimit, runner } = options
   const swarm = { profile, size }
@@ -28,7 +29,8 @@ export async function campaignCommand(options: SimOptions, signal: AbortSignal):
   const known = done.filter(({ seed }) => wanted.has(seed))
   const progress = createProgress(count, 'seeds')
   const tally = { done: known.length, failures: known.filter(isFailure).length }
-  if (known.length > 0) progress.print(`${known.length} seeds are known from ${state.path}`)
+  if (known.length > 0)
+    progress.print(`Loaded the results of ${known.length} seeds from ${state.path}`)
   const result = await runCampaign({
     swarm,
     seeds,
@@ -50,13 +52,13 @@ export async function campaignCommand(options: SimOptions, signal: AbortSignal):
   const report = reportOf(swarm, result)
   const lines = options.json === true ? [JSON.stringify(report, null, 2)] : reportLines(report)
   process.stdout.write(`${lines.join('\n')}\n`)
-  tellEnding(result, options, folder)
+  printResumeHint(result, options, folder)
   return report.isGood
 }
 
-function tellEnding({ ending }: CampaignResult, options: SimOptions, folder: string): void {
+function printResumeHint({ ending }: CampaignResult, options: SimOptions, folder: string): void {
   if (ending === 'complete') return
-  const why = ending === 'interrupted' ? 'Interrupted' : `Ended after ${MAX_FAILURES} failures`
+  const why = ending === 'interrupted' ? 'Interrupted' : `Stopped after ${MAX_FAILURES} failures`
   const flags = [
     `--seeds ${options.seeds}`,
     ...(options.from === 1 ? [] : [`--from ${options.from}`]),
@@ -65,7 +67,7 @@ function tellEnding({ ending }: CampaignResult, options: SimOptions, folder: str
     '--resume',
     ...(ending === 'interrupted' ? [] : ['--keep-going']),
   ]
-  process.stderr.write(`${why}; go on with: npm run sim -- ${flags.join(' ')}\n`)
+  process.stderr.write(`${why}. To resume, run: npm run sim -- ${flags.join(' ')}\n`)
 }
 
 function outcomeLine({
@@ -77,7 +79,7 @@ function outcomeLine({
   atMs,
   wallMs,
 }: SeedOutcome): string {
-  const what = invariant === null ? verdict : `${verdict} ${invariant}`
+  const what = invariant === null ? verdict : `${verdict} ${invariantLabel(invariant)}`
   const why =
     reason === null ? '' : ` at ${(atMs / 1000).toFixed(3)} s: ${reason.split('\n', 1)[0]}`
   return `seed ${seed} (${profile ?? 'no plan'}, ${Math.round(wallMs)} ms): ${what}${why}`

@@ -4,7 +4,7 @@ import { plainSources } from '../campaign/plain-sources.ts'
 import { createProgress } from '../campaign/progress.ts'
 import type { SimOptions } from './options.ts'
 
-/** Compares the traces of equal seeds; true when all were equal. */
+/** Returns whether every seed gave the same trace in all of its runs. */
 export async function determinismCommand(
   options: SimOptions,
   count: number,
@@ -44,7 +44,8 @@ export async function determinismCommand(
   }
   process.stdout.write(
     [
-      `Each seed ${ways.join(', ')}; a sample with ${sampled.join(', ')}`,
+      'Each seed ran twice in one process, after a different seed, and in a fresh process.',
+      `A sample also ran with: ${sampled.join(', ')}`,
       `${result.seeds} seeds, ${result.runs} of ${total} runs, ${result.differences.length} differences`,
       `verdict: ${isGood ? 'pass' : 'fail'}`,
       '',
@@ -54,5 +55,5 @@ export async function determinismCommand(
 }
 
 function differenceLines({ seed, where, story }: Difference): readonly string[] {
-  return [`seed ${seed}: ${where} is not like the first run`, ...story.map((line) => `  ${line}`)]
+  return [`seed ${seed}: ${where} differs from the first run`, ...story.map((line) => `  ${line}`)]
 }

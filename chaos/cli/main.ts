@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { enableCompileCache } from 'node:module'
 
-// Compiled code is kept between runs, as in cli/main.ts.
+// Enable the compile cache before loading the program, as cli/main.ts does.
 enableCompileCache()
 const { run } = await import('./program.ts')
 await run(process.argv)

@@ -1,3 +1,4 @@
+import { invariantName } from '../../checker/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { commitHere } from '../campaign/commit-here.ts'
@@ -11,7 +12,7 @@ import type { SimOptions } from './options.ts'
 
 const MAX_SEEDS = 1000
 
-/** Plants the bugs one after another; true when every one of them was found. */
+/** Runs each mutant in turn. Returns whether all were killed. */
 export async function mutantsCommand(options: SimOptions, signal: AbortSignal): Promise<boolean> {
   const mutants = chosen(options.only)
   const progress = createProgress(mutants.length, 'mutants')
@@ -48,7 +49,7 @@ export function listMutantsCommand({ json }: SimOptions): void {
   }
   const lines = MUTANTS.map(
     ({ name, says, profile, invariants, file }) =>
-      `${name}\n  ${says}\n  ${file}, profile ${profile}, breaks ${invariants.join(' or ')}`,
+      `${name}\n  ${says}\n  ${file}, profile ${profile}, violates ${invariants.map(invariantName).join(' or ')}`,
   )
   process.stdout.write(`${lines.join('\n')}\n${MUTANTS.length} mutants\n`)
 }
@@ -58,7 +59,7 @@ function chosen(names: readonly string[] | undefined): readonly Mutant[] {
   for (const name of names ?? []) {
     if (!known.includes(name)) {
       throw new ConfigError(
-        `there is no mutant "${name}"${didYouMean(name, known)}; see --list-mutants`,
+        `unknown mutant "${name}"${didYouMean(name, known)}; see --list-mutants`,
       )
     }
   }

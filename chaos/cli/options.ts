@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option } from 'commander'
 import { SWARM_PROFILES, type Swarm } from '../swarm/swarm-profile.ts'
 import { SWARM_SIZES } from '../swarm/swarm-size.ts'
 
-/** The command line, as commander leaves it. */
+/** The options as parsed by commander. */
 export interface SimOptions extends Swarm {
   readonly seeds?: number
   readonly from: number
@@ -12,7 +12,7 @@ export interface SimOptions extends Swarm {
   readonly keepGoing?: true
   readonly seed?: number
   readonly replay?: string
-  /** With a file name or without. */
+  /** The output file, or true for the default name. */
   readonly shrink?: string | true
   readonly determinism?: number
   readonly mutants?: true
@@ -30,58 +30,65 @@ export interface SimOptions extends Swarm {
 const DEFAULT_WORKERS = 2
 const DEFAULT_WALL_LIMIT_SECONDS = 120
 
-/** What is to be done: one of these. */
+/** Mutually exclusive modes. */
 export const MODES: readonly Option[] = [
-  new Option('--seeds <count>', 'a campaign: run this many seeds').argParser(count),
-  new Option('--seed <seed>', 'run one seed and tell what happened').argParser(whole),
-  new Option('--replay <file>', 'carry out a schedule file and tell what happened'),
+  new Option('--seeds <count>', 'run a campaign of this many seeds').argParser(parseCount),
+  new Option('--seed <seed>', 'run one seed and print its timeline').argParser(parseInteger),
+  new Option('--replay <file>', 'run a schedule file and print its timeline'),
   new Option(
     '--determinism <seeds>',
-    'run each of so many seeds several times, in several ways, and compare the traces',
-  ).argParser(count),
-  new Option('--mutants', 'plant each bug of the catalogue and run seeds until one of them fails'),
-  new Option('--list-mutants', 'list the planted bugs'),
+    'run this many seeds repeatedly in different environments and compare their traces',
+  ).argParser(parseCount),
+  new Option('--mutants', 'apply each mutant (a deliberate bug) and run seeds until one fails'),
+  new Option('--list-mutants', 'list the mutants'),
 ]
 
-/** How it is to be done. */
 export const DETAILS: readonly Option[] = [
-  new Option('--from <seed>', 'the first seed').argParser(whole).default(1),
-  new Option('--profile <name>', 'what the plans are about').choices(SWARM_PROFILES).default('all'),
-  new Option('--size <name>', 'how much a seed holds: small ones take a quarter of the time')
+  new Option('--from <seed>', 'the first seed').argParser(parseInteger).default(1),
+  new Option('--profile <name>', 'the kind of workload to generate')
+    .choices(SWARM_PROFILES)
+    .default('all'),
+  new Option('--size <name>', 'the size of each run; "small" takes about a quarter of the time')
     .choices(SWARM_SIZES)
     .default('full'),
-  new Option('--workers <count>', 'processes at a time').argParser(count).default(DEFAULT_WORKERS),
+  new Option('--workers <count>', 'number of worker processes')
+    .argParser(parseCount)
+    .default(DEFAULT_WORKERS),
   new Option(
     '--shrink [file]',
-    'with --seed or --replay: make a failing schedule small and write it, its story and a diagram',
+    'with --seed or --replay: minimize a failing schedule and save it with its timeline and a sequence diagram',
   ),
-  new Option('--resume', 'go on with a campaign that was interrupted'),
+  new Option('--resume', 'resume an interrupted campaign'),
   new Option(
     '--out <folder>',
-    'where a campaign keeps its state (default: in the temporary folder)',
+    'directory for campaign state (default: under the system temporary directory)',
   ),
   new Option(
     '--keep-going',
-    'do not end a campaign after 20 failures; with --mutants: hunt each bug until every check that it names has found it',
+    'continue a campaign after 20 failures; with --mutants: continue until every expected invariant has detected the mutant',
   ),
-  new Option('--only <names...>', 'with --mutants: only these'),
-  new Option('--record', 'with --mutants: note each hunt in docs/reference/planted-bugs.json'),
-  new Option('--mutant <name>', 'with --seed or --replay: with this bug planted'),
-  new Option('--max-seeds <count>', 'with --mutants: a mutant survives after so many').argParser(
-    count,
-  ),
-  new Option('--wall-limit <seconds>', 'a seed that takes longer is given up')
-    .argParser(count)
+  new Option('--only <names...>', 'with --mutants: run only these mutants'),
+  new Option('--record', 'with --mutants: save the results in docs/reference/mutants.json'),
+  new Option('--mutant <name>', 'with --seed or --replay: apply this mutant'),
+  new Option(
+    '--max-seeds <count>',
+    'with --mutants: the number of seeds after which a mutant counts as surviving',
+  ).argParser(parseCount),
+  new Option('--wall-limit <seconds>', 'wall-clock timeout for each seed')
+    .argParser(parseCount)
     .default(DEFAULT_WALL_LIMIT_SECONDS),
   new Option('--json', 'print the result as JSON'),
-  new Option('--verbose', 'a line for each seed; with --seed, every row of the trace'),
-  new Option('--runner <module>', 'another module to run seeds with, for tests').hideHelp(),
+  new Option(
+    '--verbose',
+    'print a line for each seed; with --seed or --replay: print the full trace',
+  ),
+  new Option('--runner <module>', 'module that runs the seeds, for tests').hideHelp(),
 ]
 
 const MODE_NAMES = ['seeds', 'seed', 'replay', 'determinism', 'mutants', 'listMutants'] as const
 
-/** The modes that were asked for, as flags. */
-export function askedModes(options: SimOptions): readonly string[] {
+/** Returns the flags of the selected modes. */
+export function selectedModes(options: SimOptions): readonly string[] {
   return MODE_NAMES.filter((name) => options[name] !== undefined).map(flagOf)
 }
 
@@ -89,16 +96,16 @@ function flagOf(name: (typeof MODE_NAMES)[number]): string {
   return name === 'listMutants' ? '--list-mutants' : `--${name}`
 }
 
-function whole(text: string): number {
+function parseInteger(text: string): number {
   const value = Number(text)
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value)) {
-    throw new InvalidArgumentError('expected a whole number')
+    throw new InvalidArgumentError('Expected a non-negative integer.')
   }
   return value
 }
 
-function count(text: string): number {
-  const value = whole(text)
-  if (value === 0) throw new InvalidArgumentError('expected a whole number from 1 on')
+function parseCount(text: string): number {
+  const value = parseInteger(text)
+  if (value === 0) throw new InvalidArgumentError('Expected a positive integer.')
   return value
 }

@@ -5,11 +5,11 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { MUTANTS } from '../mutants/mutants.ts'
 import { plantedStart } from '../mutants/planted-process.ts'
 
-/** Runs the same command line in a process with this bug planted; its exit code. */
+/** Reruns the command line in a process with the mutant applied. Returns its exit code. */
 export async function plantedCommand(name: string, argv: readonly string[]): Promise<number> {
   const names = MUTANTS.map((mutant) => mutant.name)
   if (!names.includes(name)) {
-    throw new ConfigError(`there is no mutant "${name}"${didYouMean(name, names)}`)
+    throw new ConfigError(`unknown mutant "${name}"${didYouMean(name, names)}`)
   }
   const { execArgv, env } = plantedStart(name)
   const [, main = '', ...rest] = argv

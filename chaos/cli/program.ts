@@ -1,32 +1,32 @@
 import { Command, CommanderError } from 'commander'
 import { ConfigError, KafketteError, messageOf } from '../../src/base/errors.ts'
 import { PLANT_VARIABLE } from '../mutants/planted-process.ts'
-import { askedModes, DETAILS, MODES, type SimOptions } from './options.ts'
+import { selectedModes, DETAILS, MODES, type SimOptions } from './options.ts'
 
-/** Exit codes: 0 all well, 1 something was found, 2 the command line was wrong, 130 after Ctrl-C. */
 const FAILED = 1
 const USAGE = 2
 const INTERRUPTED = 130
 
 const EXAMPLES = `
 Examples:
-  npm run sim -- --seeds 1000                        a campaign over all profiles
+  npm run sim -- --seeds 1000                  run a campaign over all profiles
   npm run sim -- --seeds 1000 --from 5001 --profile quorum --keep-going
-  npm run sim -- --seeds 1000 --resume               go on after Ctrl-C
-  npm run sim -- --seed 42 --profile data            one seed, as the report of a campaign names it
-  npm run sim -- --seed 42 --profile data --shrink found.json    the fewest faults that still fail
-  npm run sim -- --replay found.json                 that failure again
-  npm run sim -- --determinism 100                   the same seed gives the same trace, everywhere
-  npm run sim -- --mutants                           do the checkers find the bugs that are planted?
+  npm run sim -- --seeds 1000 --resume         resume after Ctrl-C
+  npm run sim -- --seed 42 --profile data      rerun one seed from a campaign report
+  npm run sim -- --seed 42 --shrink bug.json   minimize a failure and save its schedule
+  npm run sim -- --replay bug.json             reproduce that failure
+  npm run sim -- --determinism 100             check that each seed always gives the same trace
+  npm run sim -- --mutants                     check that the invariants detect deliberate bugs
 
-Exit codes: 0 all well, 1 something was found, 2 the command line was wrong, 130 after Ctrl-C.
+Exit codes: 0 success, 1 a failure was found, 2 invalid arguments or schedule, 130 interrupted.
+See invariants.md, faults.md and mutants.md in docs/reference.
 `
 
-/** Carries out one command line; the exit code is left in `process.exitCode`. */
+/** Runs one command line and sets `process.exitCode`. */
 export async function run(argv: readonly string[]): Promise<void> {
   const program = new Command('npm run sim --')
     .description(
-      'Runs clusters in a simulated world, under faults, and checks what must always hold.',
+      'Runs Kafka clusters in a deterministic simulation, injects faults and checks invariants.',
     )
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')
@@ -37,12 +37,12 @@ export async function run(argv: readonly string[]): Promise<void> {
   for (const option of DETAILS) program.addOption(option)
   const interrupt = new AbortController()
   process.on('SIGINT', () => {
-    // The second one does not wait for the summary.
+    // A second Ctrl-C exits without waiting for the summary.
     if (interrupt.signal.aborted) process.exit(INTERRUPTED)
     interrupt.abort()
   })
   program.action(async (options: SimOptions) => {
-    process.exitCode = await carryOut(options, program, interrupt.signal)
+    process.exitCode = await dispatch(options, program, interrupt.signal)
     if (interrupt.signal.aborted) process.exitCode = INTERRUPTED
   })
   try {
@@ -52,18 +52,18 @@ export async function run(argv: readonly string[]): Promise<void> {
   }
 }
 
-async function carryOut(
+async function dispatch(
   options: SimOptions,
   program: Command,
   signal: AbortSignal,
 ): Promise<number> {
-  const modes = askedModes(options)
+  const modes = selectedModes(options)
   if (modes.length > 1) throw new ConfigError(`${modes.join(' and ')} cannot be used together`)
   if (options.mutant !== undefined && process.env[PLANT_VARIABLE] !== options.mutant) {
     const { plantedCommand } = await import('./planted-command.ts')
     return await plantedCommand(options.mutant, process.argv)
   }
-  // Each way loads only what it needs, so that help and mistakes are answered at once.
+  // Modes are imported lazily so that help and usage errors are fast.
   if (options.seeds !== undefined) {
     const { campaignCommand } = await import('./campaign-command.ts')
     return (await campaignCommand(options, signal)) ? 0 : FAILED
@@ -76,7 +76,7 @@ async function carryOut(
     const { replayCommand } = await import('./replay-command.ts')
     return (await replayCommand(options, options.replay)) ? 0 : FAILED
   }
-  if (options.shrink !== undefined) throw new ConfigError('--shrink needs --seed or --replay')
+  if (options.shrink !== undefined) throw new ConfigError('--shrink requires --seed or --replay')
   if (options.determinism !== undefined) {
     const { determinismCommand } = await import('./determinism-command.ts')
     return (await determinismCommand(options, options.determinism, signal)) ? 0 : FAILED

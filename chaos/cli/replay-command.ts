@@ -8,7 +8,7 @@ import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
 import { tellRun, verdictOf } from './tell-run.ts'
 
-/** Carries out a schedule file, tells it and says whether it ends as the file has it; true when it passed. */
+/** Runs a schedule file and compares the verdict with the expected one. Returns true on a pass. */
 export async function replayCommand(options: SimOptions, file: string): Promise<boolean> {
   const schedule = readSchedule(file)
   if (options.shrink !== undefined) return shrinkCommand(options, schedule.plan)
@@ -36,7 +36,7 @@ function readSchedule(file: string): Schedule {
   try {
     text = readFileSync(file, 'utf8')
   } catch (error) {
-    throw new ConfigError(`${file} cannot be read: ${messageOf(error)}`)
+    throw new ConfigError(`cannot read ${file}: ${messageOf(error)}`)
   }
   return parseSchedule(text)
 }

@@ -5,7 +5,7 @@ import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
 import { tellRun } from './tell-run.ts'
 
-/** Runs one seed and tells what happened, or shrinks it; true when it passed. */
+/** Runs one seed and prints its timeline, or shrinks it. Returns true on a pass. */
 export async function seedCommand(options: SimOptions, seed: number): Promise<boolean> {
   const plan = planOfSeed(seed, options)
   if (options.shrink !== undefined) return shrinkCommand(options, plan)

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { invariantLabel } from '../../checker/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
@@ -13,15 +14,15 @@ import { tellRun } from './tell-run.ts'
 const MAX_RUNS = 300
 
 /**
- * Makes a failing plan small, writes it as a schedule file with its story and sequence diagram beside it, and
- * shows the story. True when the plan passes: then there is nothing to shrink.
+ * Minimizes a failing plan, saves it as a schedule with a Markdown report beside it, and prints its
+ * timeline. Returns true if the plan passes, in which case there is nothing to shrink.
  */
 export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<boolean> {
   const file = typeof options.shrink === 'string' ? options.shrink : `${plan.name}.schedule.json`
   const limitMs = options.wallLimit * 1000
   const first = await runAnyPlan(plan)
   if (first.verdict === 'pass') {
-    process.stdout.write(`${plan.name} passes: there is nothing to shrink\n`)
+    process.stdout.write(`${plan.name} passes, so there is nothing to shrink\n`)
     return true
   }
   const fromMs = performance.now()
@@ -44,12 +45,11 @@ export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<bo
   return false
 }
 
-/** The story of a schedule lies beside it. */
 export function storyFile(file: string): string {
   return file.replace(/(?:\.json)?$/, '.md')
 }
 
-/** A smaller plan may be no valid one. */
+/** Returns null if shrinking has made the plan invalid. */
 async function tolerantRun(plan: Plan): Promise<RunResult | null> {
   try {
     return await runAnyPlan(plan)
@@ -62,11 +62,18 @@ async function tolerantRun(plan: Plan): Promise<RunResult | null> {
 function summary(plan: Plan, shrunk: Shrunk, file: string): string {
   const others = [...shrunk.others.keys()]
   return [
-    `${failureOf(shrunk.result)}: ${sizeOf(plan)} became ${sizeOf(shrunk.plan)} in ${shrunk.runs} runs`,
-    ...others.map((other) => `on the way another failure came up: ${other}`),
+    `${describe(failureOf(shrunk.result))}: reduced from ${sizeOf(plan)} to ${sizeOf(shrunk.plan)} in ${shrunk.runs} runs`,
+    ...others.map(
+      (other) => `a different failure also occurred while shrinking: ${describe(other)}`,
+    ),
     `schedule: ${file}`,
     `replay: npm run sim -- --replay ${file}`,
   ].join('\n')
+}
+
+/** Adds the invariant's name to a failure such as `fail R14`. */
+function describe(failure: string): string {
+  return failure.split(' ').map(invariantLabel).join(' ')
 }
 
 function sizeOf({ faults, workload, cluster }: Plan): string {

@@ -1,3 +1,4 @@
+import { invariantLabel } from '../../checker/invariants.ts'
 import { faultName } from '../../checker/plan/fault.ts'
 import { encodeRow, type Trace, type TraceRow } from '../../src/sim/trace.ts'
 import { runAnyPlan } from '../campaign/run-seed.ts'
@@ -6,27 +7,25 @@ import type { Expectation } from '../../checker/plan/plan-file.ts'
 import type { FiredFault, RunResult } from '../run/run-result.ts'
 import { sequenceDiagram, type TimedEvent } from '../story/sequence-diagram.ts'
 
-/** What tells a story; all else is detail. */
+/** The event kinds that the timeline shows. */
 const STORY =
   /^(node\.|fault\.|disk\.|partition\.(leader-changed|isr-|offline)|quorum\.(elected|resigned|truncated|failed)|controller\.(activated|resigned|broker-fenced)|replica\.truncated|coordinator\.(loaded|unloaded|load-failed)|group\.state|broker\.fenced|log\.(flush-failed|storage-error|tail-cut)|run\.phase)/
-/** A replica that follows a new leader says what the leader says. */
+/** A follower's leader change only repeats the leader's. */
 const ECHO = 'follower'
 
-/** A run and how it is told. */
 export interface ToldRun {
   readonly result: RunResult
-  /** For a terminal: the plan, what happened, line by line, and the verdict. */
+  /** The plan, timeline and verdict for a terminal. */
   readonly text: string
-  /** The same as a page, with a sequence diagram. */
+  /** The same with a sequence diagram. */
   readonly markdown: string
 }
 
 export interface TellOptions {
-  /** Every row of the trace that is kept, not only those that tell the story. */
+  /** Shows every retained trace row instead of only the main events. */
   readonly isVerbose?: boolean
 }
 
-/** Carries out a plan and tells it. */
 export async function tellRun(
   plan: Plan,
   { isVerbose = false }: TellOptions = {},
@@ -55,17 +54,16 @@ export async function tellRun(
   }
 }
 
-/** `pass`, `fail (R14)`. */
+/** Returns text such as `pass` or `fail (R14)`. */
 export function verdictOf({ verdict, invariant }: Expectation): string {
   return invariant === null ? verdict : `${verdict} (${invariant})`
 }
 
-/** The run as a page: what broke, the plan and the story, and the picture. */
 function pageOf(result: RunResult, body: readonly string[], events: readonly TimedEvent[]): string {
   return [
-    `# ${result.plan.name}: ${verdictOf(result)}`,
+    `# ${result.plan.name}: ${result.verdict}`,
     '',
-    ...(result.reason === null ? [] : [firstLine(result.reason), '']),
+    ...(result.reason === null ? [] : [firstLine(reasonOf(result)), '']),
     '```',
     ...body,
     '```',
@@ -88,7 +86,7 @@ function planLines({ name, cluster, topics, workload, faults, chaosMs }: Plan): 
       ? `${brokers} combined nodes, ${controllers} of them voters`
       : `${brokers} brokers, ${controllers} controllers`
   return [
-    `plan ${name}: ${size}, ${chaosMs / 1000} s of chaos, ${faults.length} faults`,
+    `plan ${name}: ${size}, ${chaosMs / 1000} s chaos phase, ${faults.length} faults`,
     ...topics.map(
       (topic) =>
         `  topic ${topic.name}: ${topic.partitions} partitions, ${topic.replicationFactor} replicas, ${JSON.stringify(topic.configs)}`,
@@ -103,18 +101,23 @@ function storyLine({ atUs, node, kind, fields }: TraceRow): string {
 }
 
 function firedLine({ row, node, atMs, isIdle }: FiredFault): string {
-  const idle = isIdle ? ' (did not apply)' : ''
-  return `${seconds(atMs)}  fault ${faultName(row.kind)} of ${row.target} on ${node}${idle}`
+  const where = node === '' || node === row.target ? row.target : `${node} (${row.target})`
+  const idle = isIdle ? ': had no effect' : ''
+  return `${seconds(atMs)}  fault ${faultName(row.kind)} on ${where}${idle}`
 }
 
 function endingOf(result: RunResult, wallMs: number): readonly string[] {
   const { reason, atMs, virtualMs, eventsRun, traceHash } = result
   return [
-    ...(reason === null ? [] : [`${seconds(atMs)}  ${reason}`]),
+    ...(reason === null ? [] : [`${seconds(atMs)}  ${reasonOf(result)}`]),
     `${(virtualMs / 1000).toFixed(1)} virtual seconds, ${eventsRun} events in ${Math.round(wallMs)} ms`,
     `trace: ${traceHash ?? 'none'}`,
     `verdict: ${verdictOf(result)}`,
   ]
+}
+
+function reasonOf({ invariant, reason }: RunResult): string {
+  return [invariant === null ? null : invariantLabel(invariant), reason].filter(Boolean).join(': ')
 }
 
 function firstLine(text: string): string {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import type { Hunt } from './hunt.ts'
 import { MUTANTS } from './mutants.ts'
 
-const FILE = new URL('../../docs/reference/planted-bugs.json', import.meta.url)
+const FILE = new URL('../../docs/reference/mutants.json', import.meta.url)
 
 interface Entry {
   readonly name: string
@@ -12,7 +12,7 @@ interface Entry {
 
 export type RecordedKill = Entry & Pick<Hunt, 'ending' | 'seeds' | 'seed' | 'invariant'>
 
-/** The latest hunt of each planted bug, of which `docs/reference/planted-bugs.md` is made. */
+/** The latest hunt of each planted bug, of which `docs/reference/mutants.md` is made. */
 export interface HuntRecord {
   readonly hunts: readonly RecordedKill[]
   /** Those with `--keep-going`. */

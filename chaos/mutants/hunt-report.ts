@@ -1,3 +1,4 @@
+import { invariantName } from '../../checker/invariants.ts'
 import type { Hunt } from './hunt.ts'
 
 /** One line about a mutant. */
@@ -5,10 +6,13 @@ export function huntLine({ mutant, ending, seeds, seed, ...hunt }: Hunt): string
   const seconds = (hunt.wallMs / 1000).toFixed(1)
   const name = mutant.name.padEnd(40)
   if (ending === 'killed') {
-    const odd = hunt.isAsExpected ? '' : `, expected ${mutant.invariants.join(' or ')}`
+    const odd = hunt.isAsExpected
+      ? ''
+      : `, expected ${mutant.invariants.map(invariantName).join(' or ')}`
     const others = Object.keys(hunt.foundBy).filter((id) => id !== hunt.invariant)
-    const also = others.length === 0 ? '' : `, found by ${others.join(', ')} as well`
-    return `${name} killed by ${hunt.invariant ?? 'a stuck cluster'} after ${seeds} seeds (seed ${seed}, ${seconds} s${odd}${also}): ${firstLine(hunt.reason)}`
+    const also =
+      others.length === 0 ? '' : `, also detected by ${others.map(invariantName).join(', ')}`
+    return `${name} killed by ${invariantName(hunt.invariant ?? 'a stuck cluster')} after ${seeds} seeds (seed ${seed}, ${seconds} s${odd}${also}): ${firstLine(hunt.reason)}`
   }
   if (ending === 'broken') return `${name} BROKEN: ${firstLine(hunt.reason)}`
   if (ending === 'interrupted') return `${name} interrupted after ${seeds} seeds`
@@ -21,7 +25,7 @@ export function huntSummary(hunts: readonly Hunt[], wanted: number): readonly st
   const counts = killed.map(({ seeds }) => seeds).toSorted((a, b) => a - b)
   const median = counts[Math.floor((counts.length - 1) / 2)]
   return [
-    ...(median === undefined ? [] : [`median: ${median} seeds to the kill`]),
+    ...(median === undefined ? [] : [`median: ${median} seeds per kill`]),
     `${killed.length} of ${wanted} mutants killed`,
   ]
 }

@@ -78,9 +78,10 @@ export class ClientProgress {
       for (const [key, place] of ends) {
         if (place.topic !== topic || !readsPartition(who, key)) continue
         const next = this.#nextOf(who).get(key) ?? 0
-        if (next < place.end) return `${who} is at ${next} of ${place.end} of ${key}`
+        if (next < place.end)
+          return `${who} is at offset ${next} of ${key}, which ends at ${place.end}`
         if (this.#groups.has(who) && !this.#isGiven(who, key))
-          return `${who} has given ${key} to nobody`
+          return `${who} has not assigned ${key} to any member`
       }
     }
     return this.#shareGroupBehind(ends)
@@ -92,7 +93,7 @@ export class ClientProgress {
     for (const { groupId, topic } of this.#shareGroups) {
       for (const [key, place] of ends) {
         const open = place.topic === topic ? this.#shared.firstOpen(groupId, key, place.end) : null
-        if (open !== null) return `share group ${groupId} is not through with ${key}@${open}`
+        if (open !== null) return `share group ${groupId} has not accepted ${key}@${open}`
       }
     }
     return null

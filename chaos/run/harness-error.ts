@@ -1,13 +1,13 @@
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 
-/** Something that the harness itself did wrong: says nothing about the system under test. */
+/** A bug in the harness, which says nothing about the system under test. */
 export class HarnessError extends KafketteError {
   constructor(message: string, options?: { readonly cause?: unknown }) {
     super('HARNESS', message, options)
   }
 }
 
-/** Runs the harness's own code in the middle of a node's step, so that its mistakes are not taken for the node's. */
+/** Runs harness code inside a node's step, so that its errors are not blamed on the node. */
 export function asHarness<T>(fn: () => T): T {
   try {
     return fn()
@@ -16,7 +16,7 @@ export function asHarness<T>(fn: () => T): T {
   }
 }
 
-/** What the harness's own code has thrown, marked as such. For code that runs too often for `asHarness`. */
+/** Wraps an error of the harness. For hot paths that cannot afford `asHarness`. */
 export function harnessErrorOf(error: unknown): HarnessError {
   return error instanceof HarnessError
     ? error

@@ -5,7 +5,7 @@ import type { ReadRecord } from '../../checker/history/operation.ts'
 
 type Fields = Readonly<Record<string, EventField>>
 
-/** Kinds of row by operation and kind of entry: made once, as texts that are made anew are dear to look up. */
+/** Precomputed row kinds, because looking up newly built strings is slow. */
 const ROW_KINDS: ReadonlyMap<string, Readonly<Record<EntryKind, string>>> = new Map(
   ['send', 'poll', 'list-offsets', 'commit', 'committed', 'assigned', 'revoked', 'lost'].map(
     (op) => [op, rowKinds(op)] as const,
@@ -29,7 +29,7 @@ function rowKinds(op: string): Readonly<Record<EntryKind, string>> {
   return { invoke: `${row}-invoke`, ok: `${row}-ok`, fail: `${row}-fail`, info: `${row}-info` }
 }
 
-/** What stands for many records: number, first offset, and a sum over all of them that depends on their order. */
+/** Summarizes records by count, first offset and an order-dependent hash. */
 function digestOf(records: readonly ReadRecord[]): Fields {
   let digest = 0x811c9dc5
   for (const { offset, value } of records) {

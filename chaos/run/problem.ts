@@ -1,17 +1,16 @@
 import type { InvariantId } from '../../checker/invariants.ts'
 
-/** What a cluster still lacks, and which invariant of liveness asks for it. */
+/** An unmet recovery condition and the liveness invariant that requires it. */
 export interface Problem {
   readonly invariant: InvariantId & `L${number}`
   readonly reason: string
   /**
-   * Who has it waits for records that were acknowledged, such as the settings, keys and lines of a Connect group, or
-   * the epoch by which a coordinator can end a transaction: no failure where the plan may cost some.
+   * Recovery depends on acknowledged records, such as Connect's configurations or a transaction's
+   * producer epoch. The problem is then not a failure if the plan may lose data.
    */
   readonly needsRecords?: boolean
 }
 
-/** No problem when there is no reason. */
 export function problemOf(
   invariant: Problem['invariant'],
   reason: string | null | undefined,

@@ -18,27 +18,27 @@ export interface RunOptions {
   readonly keepHistory?: boolean
   /** Go on after a broken invariant; false. */
   readonly keepGoing?: boolean
-  /** Is given the trace before the run begins. */
+  /** Receives the trace before the run starts. */
   readonly onTrace?: (trace: Trace) => void
-  /** Hears every event of every node. */
+  /** Receives the events of all nodes. */
   readonly onEvent?: (event: NodeEvent) => void
-  /** Makes the actors of `kafkajs` plans. */
+  /** Creates the actors of `kafkajs` plans. */
   readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
 }
 
 /**
- * Carries out a plan in a world of its own, synchronously. The same plan gives the same trace. Throws `ConfigError` for
- * a plan that cannot be carried out, or one whose clients await (see `runPlanAsync`).
+ * Simulates a plan synchronously. The same plan always gives the same trace. Throws `ConfigError`
+ * if the plan is invalid or its clients use promises (see `runPlanAsync`).
  */
 export function runPlan(plan: Plan, options: RunOptions = {}): RunResult {
   const awaiting = plan.workload.find(usesPromises)
   if (awaiting !== undefined) {
-    throw new ConfigError(`"${awaiting.name}" is a client that awaits: use runPlanAsync`)
+    throw new ConfigError(`Client "${awaiting.name}" uses promises; use runPlanAsync`)
   }
   return finished(drive(prepared(plan, options)), options)
 }
 
-/** Lets the world go on as the run asks, to its end. */
+/** Advances the simulation until the run ends. */
 export function drive(run: SimRun): RunResult {
   try {
     const steps = run.steps()
@@ -53,7 +53,7 @@ export function drive(run: SimRun): RunResult {
   }
 }
 
-/** As `runPlan`, with promises of clients settled after each of their events. */
+/** Like `runPlan`, but settles the clients' promises after each of their events. */
 export async function runPlanAsync(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
   const run = prepared(plan, options)
   try {
@@ -81,13 +81,13 @@ function prepared(plan: Plan, options: RunOptions): SimRun {
   return run
 }
 
-/** An exception out of a node (or a client of ours) is a bug of it; only the harness's own are not. */
+/** An exception from a node or client is a failure; one from the harness is a harness error. */
 function broken(run: SimRun, error: unknown): RunResult {
   const { nowUs, nowMs } = run.world.scheduler
-  // Settings that a node refuses are a mistake of the plan.
+  // A configuration that a node rejects is an error in the plan.
   const isHarness = error instanceof HarnessError || error instanceof ConfigError
   const cause = error instanceof HarnessError ? (error.cause ?? error) : error
-  // The engine's own texts change with its version, so they stay out of the trace.
+  // V8 error messages vary between versions, so they stay out of the trace.
   const isOurs = cause instanceof KafketteError || cause instanceof AssertionError
   const message = isOurs ? messageOf(cause) : cause instanceof Error ? cause.name : 'not an error'
   run.world.trace.add(nowUs, 'run', 'run.broken', { message })

@@ -5,40 +5,40 @@ import type { Plan } from '../../checker/plan/plan.ts'
 
 export type Verdict =
   | 'pass'
-  /** An invariant was broken. */
+  /** An invariant was violated. */
   | 'fail'
-  /** Healed, and it did not become whole; `reason` is what was still pending. */
+  /** The cluster did not recover after healing; `reason` says what was still pending. */
   | 'stuck'
-  /** It could not become whole by design: all replicas of a range are lost. */
+  /** Recovery was impossible because every replica of some data was lost. */
   | 'unavailable'
-  /** A check answered `unknown`, or the harness itself failed. */
+  /** A check was inconclusive, or the harness itself failed. */
   | 'harness-error'
 
-/** A fault as it fired: its symbols resolved. */
+/** A fault that fired, with its target resolved. */
 export interface FiredFault {
   readonly row: Fault
   readonly node: string
   readonly atMs: number
-  /** It did not apply: the node was already down, there was no leader. */
+  /** The fault had no effect, for example because the node was already down. */
   readonly isIdle: boolean
 }
 
 export interface RunResult {
   readonly plan: Plan
   readonly verdict: Verdict
-  /** The invariant of a `fail`: `R14`, `CRASH` for an exception in a node; of `stuck`: `L2`. Null on pass. */
+  /** The code of the violated invariant, `CRASH` for an exception, or null on a pass. */
   readonly invariant: string | null
-  /** All that were found broken: one, unless the run was to go on after the first. */
+  /** Every violated invariant. There is at most one unless `keepGoing` is set. */
   readonly broken: readonly string[]
   readonly reason: string | null
-  /** Milliseconds after the begin of the run at which it was found. */
+  /** Time of the verdict, relative to the start of the run. */
   readonly atMs: number
   readonly virtualMs: number
   readonly eventsRun: number
-  /** Of the whole trace; null in real mode. */
+  /** Null with real processes. */
   readonly traceHash: string | null
   readonly outcomes: readonly CheckOutcome[]
-  /** Non-vacuous looks by invariant, state and history checks together. */
+  /** Evaluations that could have failed, by invariant, over state and history checks. */
   readonly evaluated: Readonly<Record<string, number>>
   /** Hits by probe. */
   readonly probes: Readonly<Record<string, number>>

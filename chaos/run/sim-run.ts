@@ -41,7 +41,7 @@ const ARRIVAL_LIMITS = 5
 const IDLE_MS = 500
 const STORM_EVENTS_PER_SECOND = 500
 
-const UNSTABLE: Problem = { invariant: 'L2', reason: 'it does not stay whole' }
+const UNSTABLE: Problem = { invariant: 'L2', reason: 'the cluster does not stay healthy' }
 
 /** The run wants the world to go on until this holds, or for so long. */
 export interface Wait {
@@ -209,7 +209,7 @@ export class SimRun {
     const { stage } = this
     stage.cluster.start()
     const notUp = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
-    if (notUp !== null) return this.#stuck(notUp, 'the cluster does not come up: ')
+    if (notUp !== null) return this.#stuck(notUp, 'the cluster did not start: ')
     let missing = this.#plan.topics.length
     for (const topic of this.#plan.topics) {
       stage.admin.ensureTopic(topic, () => {
@@ -217,9 +217,9 @@ export class SimRun {
       })
     }
     const areMade = yield* this.#wait(() => missing === 0, SETUP_LIMIT_MS)
-    if (!areMade) return this.#stuck({ invariant: 'L3', reason: 'the topics cannot be created' })
+    if (!areMade) return this.#stuck({ invariant: 'L3', reason: 'the topics could not be created' })
     const notWhole = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
-    if (notWhole !== null) return this.#stuck(notWhole, 'the topics do not come up: ')
+    if (notWhole !== null) return this.#stuck(notWhole, 'the topics did not become ready: ')
     for (const plan of this.#plan.workload) {
       for (const actor of this.#actorsOf(plan)) {
         this.#clients.push({ plan, actor })
@@ -233,7 +233,7 @@ export class SimRun {
   *#warmUp(): Steps<Ending | null> {
     const isWarm = (): boolean => this.#progress.silentProducer() === null
     if (yield* this.#wait(isWarm, WARM_UP_LIMIT_MS)) return null
-    const reason = `nothing of producer ${this.#progress.silentProducer()} is acknowledged`
+    const reason = `no record of producer ${this.#progress.silentProducer()} was acknowledged`
     return this.#stuck({ invariant: 'L3', reason })
   }
 
@@ -331,7 +331,10 @@ export class SimRun {
     const limit = STORM_EVENTS_PER_SECOND * this.stage.cluster.nodes.length
     this.#watch.evaluated('L8')
     if (perSecond > limit) {
-      this.#watch.violated('L8', `${perSecond} events a second in an idle cluster, over ${limit}`)
+      this.#watch.violated(
+        'L8',
+        `an idle cluster ran ${perSecond} events per second; the limit is ${limit}`,
+      )
     }
     const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>
       this.stage.restlessness(),
@@ -348,7 +351,7 @@ export class SimRun {
   #actorsOf(plan: WorkloadPlan): readonly Actor[] {
     const { createKafkajs } = this.#options
     if (plan.kind === 'kafkajs' && createKafkajs === null) {
-      throw new ConfigError(`"${plan.name}" needs kafkajs: the run must be given \`createKafkajs\``)
+      throw new ConfigError(`Client "${plan.name}" uses kafkajs; pass the createKafkajs option`)
     }
     return createActors(plan, {
       ...this.#context,
@@ -366,7 +369,7 @@ export class SimRun {
         if (reason === null) continue
         const invariant = isMember(plan) ? 'L5' : 'L3'
         const needsRecords = plan.kind === 'connect-group' || hasTransactions(plan)
-        return { invariant, reason: `${actor.name} does not stop: ${reason}`, needsRecords }
+        return { invariant, reason: `${actor.name} did not stop: ${reason}`, needsRecords }
       }
       return null
     })

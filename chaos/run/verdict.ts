@@ -1,7 +1,7 @@
+import { invariantName } from '../../checker/invariants.ts'
 import type { CheckOutcome } from '../../checker/checks/history-check.ts'
 import type { Verdict } from './run-result.ts'
 
-/** How a run ended, in the fields of its result. */
 export interface Ending {
   readonly verdict: Verdict
   readonly invariant: string | null
@@ -10,9 +10,9 @@ export interface Ending {
 }
 
 /**
- * What the checks of the history make of a run that came to `ending` (null: to its end). A broken invariant says more
- * than that the cluster did not recover; a check that could not judge is a failure of the harness, unless the
- * run has another reason to end early.
+ * Combines the history checks with `ending`, which is null if the run completed. A violation takes
+ * precedence over a failure to recover. An inconclusive check is a harness error, unless the run
+ * ended early for another reason.
  */
 export function judged(
   ending: Ending | null,
@@ -33,6 +33,6 @@ export function judged(
   const unknown = outcomes.find(({ verdict }) => verdict === 'unknown')
   if (unknown === undefined) return { verdict: 'pass', invariant: null, reason: null, atMs: nowMs }
   const { invariant } = unknown
-  const reason = `${invariant} could not be judged by the history`
+  const reason = `the history has too little evidence to check ${invariantName(invariant)}`
   return { verdict: 'harness-error', invariant, reason, atMs: nowMs }
 }

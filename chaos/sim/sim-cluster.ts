@@ -176,7 +176,7 @@ export class SimCluster {
   /** Empties the disk and the store of a node that is down. */
   wipe(name: string): void {
     const member = this.#member(name)
-    assert(!member.machine.isUp, `wipe of ${name}, which is up`)
+    assert(!member.machine.isUp, `cannot wipe the disk of ${name} while it is running`)
     member.machine.wipe()
     this.noteLostDisk(name)
   }

@@ -166,7 +166,7 @@ export class SimStage implements Stage {
 
   pending(): Problem | null {
     const [topic] = this.lostTopics
-    const lost = topic === undefined ? null : `topic ${topic} is not in the metadata any more`
+    const lost = topic === undefined ? null : `topic ${topic} is no longer in the metadata`
     return wholenessProblem(this.cluster) ?? problemOf('L2', lost)
   }
 

@@ -37,10 +37,10 @@ export function restProblem(
         const replica = cluster.views.get(id)?.partition(leader.key)?.log
         if (replica === undefined) return `broker ${id} does not host ${leader.key}`
         if (replica.logEndOffset !== end) {
-          return `broker ${id} has ${leader.key} up to ${replica.logEndOffset} of ${end}`
+          return `broker ${id} has ${leader.key} up to offset ${replica.logEndOffset}, expected ${end}`
         }
         if (replica.highWatermark !== end) {
-          return `the high watermark of ${leader.key} on broker ${id} is ${replica.highWatermark} of ${end}`
+          return `the high watermark of ${leader.key} on broker ${id} is ${replica.highWatermark}, expected ${end}`
         }
       }
     }
@@ -54,7 +54,7 @@ export function openTransaction(cluster: SimCluster): Problem | null {
     for (const { isLeader, key, log } of view.partitions()) {
       if (!isLeader || log.lastStableOffset === log.highWatermark) continue
       const { lastStableOffset: stable, highWatermark } = log
-      const reason = `a transaction is open on ${key} since offset ${stable} of ${highWatermark}`
+      const reason = `a transaction is open on ${key} since offset ${stable} (high watermark ${highWatermark})`
       // Only its coordinator's log knows that it has to be ended.
       return { invariant: 'L6', reason, needsRecords: true }
     }
@@ -66,7 +66,7 @@ function downProblem(cluster: SimCluster): string | null {
   for (const { name } of cluster.nodes) {
     if (!cluster.isRunning(name)) {
       const refusal = cluster.refusal(name)
-      return refusal === null ? `${name} is down` : `${name} does not start: ${refusal}`
+      return refusal === null ? `${name} is down` : `${name} failed to start: ${refusal}`
     }
     if (cluster.machine(name).isPaused) return `${name} is paused`
   }
@@ -81,7 +81,7 @@ function controllerProblem(cluster: SimCluster): string | null {
       return `controllers ${active.nodeId} and ${view.nodeId} are both active`
     }
     if (view.quorum.leaderId !== active.nodeId) {
-      return `node ${view.nodeId} takes ${view.quorum.leaderId} for the controller, not ${active.nodeId}`
+      return `node ${view.nodeId} believes that the controller is ${view.quorum.leaderId}, not ${active.nodeId}`
     }
   }
   return null
@@ -97,7 +97,7 @@ function brokerProblem(cluster: SimCluster): string | null {
     const view = cluster.views.get(nodeId)
     if (view?.isUnfenced !== true) return `broker ${nodeId} does not know that it is unfenced`
     if (view.brokerEpoch !== registration.epoch) {
-      return `broker ${nodeId} is of epoch ${view.brokerEpoch}, registered with ${registration.epoch}`
+      return `broker ${nodeId} has epoch ${view.brokerEpoch} but is registered with ${registration.epoch}`
     }
   }
   return null
@@ -120,8 +120,8 @@ function reassignmentProblem(cluster: SimCluster): string | null {
   for (const topic of activeController(cluster)?.image.topicsByName.values() ?? []) {
     for (const { partition, addingReplicas, removingReplicas } of topic.partitions.values()) {
       if (addingReplicas.length + removingReplicas.length === 0) continue
-      const moves = `adds [${addingReplicas.join()}] and removes [${removingReplicas.join()}]`
-      return `partition ${topic.name}-${partition} still ${moves}`
+      const moves = `is adding replicas [${addingReplicas.join()}] and removing [${removingReplicas.join()}]`
+      return `partition ${topic.name}-${partition} ${moves}`
     }
   }
   return null
@@ -135,7 +135,7 @@ function partitionProblem(cluster: SimCluster): string | null {
       const key = `${topic.name}-${state.partition}`
       if (state.leader === -1) return `partition ${key} has no leader`
       if (state.isr.length < state.replicas.length) {
-        return `partition ${key} has the ISR [${state.isr.join()}] of [${state.replicas.join()}]`
+        return `partition ${key} has ISR [${state.isr.join()}] but replicas [${state.replicas.join()}]`
       }
       const leader = cluster.views.get(state.leader)?.partition(key)
       if (leader?.isLeader !== true || leader.leaderEpoch !== state.leaderEpoch) {

@@ -1,10 +1,11 @@
+import { invariantLabel } from '../../checker/invariants.ts'
 import { faultName } from '../../checker/plan/fault.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { HistoryEntry } from '../../checker/history/history.ts'
 import type { RunResult } from '../run/run-result.ts'
 
-/** More changes of role than this nobody looks at: the first and the last ones are shown. */
+/** With more role changes than this, only the first and last ones are shown. */
 const CHANGES_MAX = 50
 const CHANGES_AT_BEGIN = 15
 
@@ -14,15 +15,15 @@ interface Row {
   readonly participants: readonly string[]
 }
 
-/** An event with its time on the clock of the run. */
+/** An event with its time since the start of the run. */
 export interface TimedEvent {
   readonly atMs: number
   readonly event: NodeEvent
 }
 
 /**
- * A run as a Mermaid sequence diagram: faults and changes of role as notes over nodes, and those requests of
- * clients that the verdict's reason names, or all when there are few, as arrows to the leader of that moment.
+ * Renders a run as a Mermaid sequence diagram. Faults and role changes are notes on nodes, and
+ * sends are arrows to the leader at that time.
  */
 export function sequenceDiagram(result: RunResult, events: readonly TimedEvent[]): string {
   const changes = events.flatMap(({ atMs, event }) => eventRows(atMs, event))
@@ -51,12 +52,16 @@ function eventRows(atMs: number, { node, kind, fields }: NodeEvent): readonly Ro
     case 'node.crashed':
       return [note(atMs, node, 'is down')]
     case 'node.restarted':
-      return [note(atMs, node, 'starts again')]
+      return [note(atMs, node, 'restarts')]
     case 'quorum.elected':
       return [note(atMs, node, `leads the quorum, epoch ${String(fields['epoch'])}`)]
     case 'quorum.truncated':
       return [
-        note(atMs, node, `metadata cut from ${String(fields['from'])} to ${String(fields['to'])}`),
+        note(
+          atMs,
+          node,
+          `truncates the metadata log from ${String(fields['from'])} to ${String(fields['to'])}`,
+        ),
       ]
     case 'partition.leader-changed':
       return fields['role'] === 'leader'
@@ -70,7 +75,7 @@ function eventRows(atMs: number, { node, kind, fields }: NodeEvent): readonly Ro
         note(
           atMs,
           node,
-          `${partition} cut from ${String(fields['from'])} to ${String(fields['to'])}`,
+          `truncates ${partition} from ${String(fields['from'])} to ${String(fields['to'])}`,
         ),
       ]
     default:
@@ -78,7 +83,7 @@ function eventRows(atMs: number, { node, kind, fields }: NodeEvent): readonly Ro
   }
 }
 
-/** Sends of the values that the reason names; of the last few when it names none. */
+/** Shows the sends that the failure message names, or else the last five. */
 function requestRows(result: RunResult, events: readonly TimedEvent[]): readonly Row[] {
   const sends = result.history.filter(
     ({ kind, operation }) => operation.op === 'send' && kind !== 'invoke',
@@ -86,8 +91,8 @@ function requestRows(result: RunResult, events: readonly TimedEvent[]): readonly
   const named = sends.filter(
     ({ operation }) => operation.op === 'send' && isNamed(operation.value, result.reason),
   )
-  const asked = named.length > 0 ? named : sends.slice(-5)
-  return asked.flatMap((entry) => {
+  const shown = named.length > 0 ? named : sends.slice(-5)
+  return shown.flatMap((entry) => {
     const begin = result.history[entry.of]
     return begin === undefined ? [] : arrows(begin, entry, events)
   })
@@ -145,7 +150,11 @@ function leaderAt(
 function verdictRow(result: RunResult, rows: readonly Row[]): Row {
   const [sentence = ''] = (result.reason ?? '').split('\n')
   const over = rows.at(-1)?.participants[0] ?? 'cluster'
-  return note(result.atMs, over, `${result.invariant ?? result.verdict}: ${sentence}`)
+  return note(
+    result.atMs,
+    over,
+    `${invariantLabel(result.invariant ?? result.verdict)}: ${sentence}`,
+  )
 }
 
 function note(atMs: number, node: string, text: string): Row {
@@ -176,7 +185,7 @@ function withIds(text: string, ids: ReadonlyMap<string, string>): string {
   return text.replaceAll(/<([^<>]+)>/g, (whole, name: string) => ids.get(name) ?? whole)
 }
 
-/** Mermaid ends a line at a semicolon and a number sign begins an entity. */
+/** In Mermaid, a semicolon ends a line and a number sign starts an entity. */
 function clean(text: string): string {
   return text.replaceAll(/[;#<>]/g, ' ')
 }

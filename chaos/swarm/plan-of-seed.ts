@@ -93,6 +93,6 @@ function withinBudget(plan: Plan): Plan {
   const { holdsDurability, holdsQuorum } = budgetOf(plan)
   if (holdsDurability && holdsQuorum) return plan
   const last = plan.faults.findLastIndex(({ kind }: Fault) => DAMAGE_KINDS.has(kind))
-  assert(last >= 0, `${plan.name} is over the budget without any damage`)
+  assert(last >= 0, `${plan.name} exceeds the fault budget without any corrupting fault`)
   return withinBudget({ ...plan, faults: plan.faults.toSpliced(last, 1) })
 }

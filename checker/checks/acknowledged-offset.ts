@@ -1,5 +1,6 @@
 import type { HistoryRule } from './history-rule.ts'
-import type { HistoryIndex, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Send } from './indexed-operations.ts'
 import type { Finding } from './finding.ts'
 import { isCommitted } from './partition-history.ts'
 
@@ -37,7 +38,7 @@ function checkRepeat({ operation, offset, endedMs }: Send, finding: Finding): vo
   if (offset === originalOffset) return
   finding.violated(
     endedMs,
-    `${value} is at offset ${originalOffset} of ${topic}-${partition}; a repeat was answered with ${offset}`,
+    `${value} is at offset ${originalOffset} of ${topic}-${partition}; a retry was acknowledged at ${offset}`,
   )
 }
 
@@ -52,6 +53,6 @@ function checkPlace(history: HistoryIndex, send: Send, finding: Finding): void {
   if (found === send.offset || log.finalLog.get(send.offset)?.value === value) return
   finding.violated(
     send.endedMs,
-    `${value} was acknowledged at offset ${send.offset} of ${topic}-${partition} and is at ${found}`,
+    `${value} was acknowledged at offset ${send.offset} of ${topic}-${partition} but is at ${found}`,
   )
 }

@@ -1,5 +1,5 @@
 import type { HistoryRule } from './history-rule.ts'
-import type { Send } from './history-index.ts'
+import type { Send } from './indexed-operations.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import type { Finding } from './finding.ts'
 
@@ -50,7 +50,7 @@ function checkOffsets(partition: PartitionHistory, finding: Finding): void {
       if (send.operation.value === value) continue
       finding.violated(
         atMs,
-        `${send.operation.value} was acknowledged at offset ${offset} of ${partition.name}, read there was ${value}`,
+        `${send.operation.value} was acknowledged at offset ${offset} of ${partition.name}, but ${value} was read there`,
       )
     }
   }
@@ -76,7 +76,7 @@ function checkOrder(partition: PartitionHistory, finding: Finding): void {
     const { value } = send.operation
     finding.violated(
       send.endedMs,
-      `${value} was sent after ${last.operation.value} was acknowledged at offset ${last.offset} of ${partition.name}, and is at ${offset}`,
+      `${value} was sent after ${last.operation.value} was acknowledged at offset ${last.offset} of ${partition.name}, but is at offset ${offset}`,
     )
   }
 }

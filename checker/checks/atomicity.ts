@@ -1,7 +1,7 @@
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import { NEVER, type Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
-import { NEVER } from './never.ts'
 import type { Transaction } from './transaction-index.ts'
 
 /**
@@ -41,7 +41,7 @@ export const noEarlyReads: HistoryRule = {
       const isEarly = transaction.fate !== 'aborted' && transaction.commitAskedIndex > index
       if (!isEarly) return
       const { name } = transaction
-      finding.violated(atMs, `${value} was ${where} before the commit of ${name} was asked for`)
+      finding.violated(atMs, `${value} was ${where} before the commit of ${name} was requested`)
     })
   },
 }
@@ -70,7 +70,7 @@ export const zombiesFenced: HistoryRule = {
         if (kind !== 'ok') continue
         finding.violated(
           atMs,
-          `${value} of ${session} was taken by ${topic}-${partition} after a newer session had begun`,
+          `${value} of ${session} was accepted by ${topic}-${partition} after a newer session had begun`,
         )
       }
     }
@@ -131,12 +131,12 @@ function checkWhole(
   const present = sends.find(isThere)
   const value = (send: Send | undefined): string => send?.operation.value ?? ''
   if (fate === 'committed' && missing !== undefined) {
-    finding.violated(endedMs, `${name} was committed, and its ${value(missing)} is not there`)
+    finding.violated(endedMs, `${name} was committed, but its record ${value(missing)} is missing`)
   } else if (fate === 'aborted' && present !== undefined) {
-    finding.violated(endedMs, `${name} was aborted, and its ${value(present)} is there`)
+    finding.violated(endedMs, `${name} was aborted, but its record ${value(present)} is visible`)
   } else if (missing !== undefined && present !== undefined) {
-    const halves = `${value(present)} is there, ${value(missing)} is not`
-    finding.violated(endedMs, `${name} is torn: its ${halves}`)
+    const halves = `${value(present)} is visible but ${value(missing)} is not`
+    finding.violated(endedMs, `${name} is not atomic: ${halves}`)
   }
 }
 

@@ -1,6 +1,6 @@
 import type { CommitOperation } from '../history/operation.ts'
 import type { HistoryIndex } from './history-index.ts'
-import { NEVER } from './never.ts'
+import { NEVER } from './indexed-operations.ts'
 
 /** An OffsetCommit for one partition, from invocation to completion. */
 export interface Commit {

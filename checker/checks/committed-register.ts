@@ -9,8 +9,8 @@ import { commitsOf, type Commit } from './commits.ts'
 import type { Finding } from './finding.ts'
 import { Greatest } from './greatest.ts'
 import type { HistoryIndex } from './history-index.ts'
+import { NEVER } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
-import { NEVER } from './never.ts'
 
 /**
  * Once any member has its assignment in a newer generation, commits from older generations and lost
@@ -31,7 +31,9 @@ export const staleCommits: HistoryRule = {
       finding.look()
       if (kind !== 'ok') continue
       const now =
-        current > generation ? `which was in ${current}` : 'when it was no member any more'
+        current > generation
+          ? `which was already in generation ${current}`
+          : 'when it was no longer a member'
       finding.violated(atMs, `${member} committed in generation ${generation} of ${group}, ${now}`)
     }
     checkProbes(history, finding)
@@ -70,7 +72,7 @@ function checkProbes(history: HistoryIndex, finding: Finding): void {
     const { group, topic, partition } = operation
     finding.violated(
       atMs,
-      `a commit to ${group} that had to be refused took effect on ${topic}-${partition}`,
+      `a commit to ${group} that should have been rejected took effect on ${topic}-${partition}`,
     )
   }
 }
@@ -177,11 +179,11 @@ class Register {
     const where = `committed offset of ${group} for ${topic}-${partition}`
     const written = this.#written.get(offset)
     if (written === undefined) {
-      return finding?.violated(atMs, `the ${where} is ${offset}, which nobody committed`)
+      return finding?.violated(atMs, `the ${where} is ${offset}, which was never committed`)
     }
     this.#latest.raise(written.firstInvoked)
     if (written.lastEnded >= latest) return
     const newer = this.#commits.get(latest)?.operation.offset ?? offset
-    finding?.violated(atMs, `the ${where} is ${offset}, after ${newer} was committed later`)
+    finding?.violated(atMs, `the ${where} is ${offset}, although ${newer} was committed later`)
   }
 }

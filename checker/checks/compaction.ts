@@ -1,4 +1,5 @@
-import type { HistoryIndex, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 
@@ -24,7 +25,7 @@ export const compaction: HistoryRule = {
         if ((kept.get(operation.key) ?? -1) > offset) continue
         finding.violated(
           endedMs,
-          `${operation.value} at offset ${offset} of ${partition.name} is the newest record of ${operation.key} and was compacted away`,
+          `${operation.value} at offset ${offset} of ${partition.name} is the newest record of key ${operation.key} but was removed by compaction`,
         )
       }
     }

@@ -3,7 +3,8 @@ import type { ConnectorChangeOperation, TaskRunOperation } from '../history/oper
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { ConnectGroupPlan } from '../plan/workload-plan.ts'
 import type { Finding } from './finding.ts'
-import type { EntryOf, HistoryIndex } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { EntryOf } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /** Time allowed for a status to be written, replicated and read. */
@@ -40,7 +41,7 @@ function checkSequences(task: string, found: readonly number[], finding: Finding
   finding.look(sorted.length)
   let next = 0
   for (const sequence of sorted) {
-    if (sequence < next) finding.violated(0, `line ${sequence} of ${task} is there twice`)
+    if (sequence < next) finding.violated(0, `line ${sequence} of ${task} is in Kafka twice`)
     else if (sequence > next) finding.violated(0, `line ${next} of ${task} is missing`)
     next = Math.max(next, sequence + 1)
   }
@@ -65,9 +66,9 @@ export const oneWorkerATask: HistoryRule = {
       last.set(task, entry)
       if (before === undefined || actorOf(before.process) === actorOf(entry.process)) continue
       finding.look()
-      const where = `${task} began on ${entry.process}`
+      const where = `${task} started on ${entry.process}`
       if (generation >= 0 && before.operation.generation === generation) {
-        const text = `${where} in generation ${generation}, in which ${before.process} had it`
+        const text = `${where} in generation ${generation}, in which ${before.process} already ran it`
         finding.violated(entry.atMs, text)
       }
       if (before.operation.op === 'task-stopped' || crashed.has(actorOf(before.process))) continue
@@ -99,12 +100,12 @@ export const settledConnectors: HistoryRule = {
       const found = new Set(own.flatMap(([, each]) => [...each]))
       if (found.size === 0) continue
       finding.look()
-      const told = `${connector} runs with editions ${[...found].join(', ')} of its settings`
-      if (found.size > 1) finding.violated(0, told)
+      const description = `${connector} runs with configuration versions ${[...found].join(', ')}`
+      if (found.size > 1) finding.violated(0, description)
       const lastKnown = changes.findLast(({ isUnknown }) => isUnknown !== true)?.edition
       const isUnsure = changes.some(({ isUnknown }) => isUnknown === true)
       if (isUnsure || lastKnown === undefined || found.has(lastKnown)) continue
-      finding.violated(0, `${told}, the last that hold are ${lastKnown}`)
+      finding.violated(0, `${description}, but the last accepted version is ${lastKnown}`)
     }
   },
 }
@@ -118,8 +119,8 @@ export const ownStatuses: HistoryRule = {
       finding.look()
       const { task, state, isHere } = operation
       if (isHere && state === 'RUNNING') continue
-      const told = isHere ? state : `${state} on another worker`
-      finding.violated(atMs, `${task} runs on ${process}, and is said to be ${told}`)
+      const description = isHere ? state : `${state} on another worker`
+      finding.violated(atMs, `${task} runs on ${process}, but its status is ${description}`)
     }
   },
 }
@@ -139,13 +140,13 @@ export const deadLetters: HistoryRule = {
       finding.look()
       const line = `${operation.task}#${operation.sequence}`
       if (queue.has(line)) continue
-      finding.violated(atMs, `${line} was refused and is not in ${DEAD_LETTERS}`)
+      finding.violated(atMs, `${line} was rejected by the sink but is not in ${DEAD_LETTERS}`)
     }
     for (const line of queue) {
       if (!LINE.test(line)) continue
       finding.look()
       if (groups.some((group) => isPoison(group, line))) continue
-      finding.violated(0, `${line} is in ${DEAD_LETTERS}, though the sink can use it`)
+      finding.violated(0, `${line} is in ${DEAD_LETTERS}, although it is a valid record`)
     }
   },
 }

@@ -62,7 +62,7 @@ export const sunkLines: HistoryRule = {
     for (const { operation } of history.lines) {
       if (operation.op !== 'line-committed') sunk.add(`${operation.task}#${operation.sequence}`)
     }
-    checkAll(furthest, (line) => sunk.has(line), 'was never sunk', finding)
+    checkAll(furthest, (line) => sunk.has(line), 'never reached the sink', finding)
   },
 }
 
@@ -127,7 +127,10 @@ function checkAll(
     for (let each = 0; each <= sequence; each += 1) {
       finding.look()
       if (has(`${task}#${each}`)) continue
-      finding.violated(atMs, `line ${each} of ${task} ${problem}; it had got to ${sequence}`)
+      finding.violated(
+        atMs,
+        `line ${each} of ${task} ${problem}; the task had reached line ${sequence}`,
+      )
     }
   }
 }

@@ -36,7 +36,10 @@ export const readBackSettings: HistoryRule = {
         const since = changes.get(`${connector} ${held.get(`${connector} ${process}`)}`)
         const problem = problemOf(change, since)
         if (problem !== null) {
-          finding.violated(atMs, `${process} reads edition ${edition} of ${connector}, ${problem}`)
+          finding.violated(
+            atMs,
+            `${process} read configuration version ${edition} of ${connector}, ${problem}`,
+          )
         }
       } else if (change !== undefined && !('isUnknown' in operation)) {
         change.ended = index
@@ -48,10 +51,10 @@ export const readBackSettings: HistoryRule = {
 }
 
 function problemOf(found: Change | undefined, since: Change | undefined): string | null {
-  if (found === undefined) return 'which nobody asked for'
-  if (found.isRefused) return 'which was refused'
+  if (found === undefined) return 'which was never requested'
+  if (found.isRefused) return 'which was rejected'
   const isStale = since !== undefined && found.ended < since.asked
-  return isStale ? 'though a later one holds' : null
+  return isStale ? 'although a later one was accepted' : null
 }
 
 function isAboutSettings(
@@ -84,7 +87,7 @@ export const isolatedTasks: HistoryRule = {
         if (!hasLine(history, task, atMs - FLOWING_MS, atMs)) continue
         finding.look()
         if (hasLine(history, task, atMs, untilMs)) continue
-        const text = `${task} stands still after the failure of ${operation.task}`
+        const text = `${task} stalled after the failure of ${operation.task}`
         finding.violated(atMs, `${text} on the same worker ${process}`)
       }
     }

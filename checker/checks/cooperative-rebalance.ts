@@ -22,8 +22,8 @@ export const cooperativeRebalance: HistoryRule = {
         finding.violated(
           atMs,
           next === process
-            ? `${process} gave up ${name} of ${group}, which stayed with it in generation ${generation + 1}`
-            : `${next} was given ${name} of ${group} in generation ${generation + 1}, the round that took it from ${process}`,
+            ? `${process} revoked ${name} of ${group}, but was assigned it again in generation ${generation + 1}`
+            : `${next} was assigned ${name} of ${group} in generation ${generation + 1}, the same rebalance that revoked it from ${process}`,
         )
       }
     }

@@ -1,6 +1,7 @@
 import type { GroupPlan } from '../plan/workload-plan.ts'
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Poll } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Poll } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 
@@ -83,7 +84,7 @@ function checkSeen(
     if (offsets.has(offset)) continue
     finding.violated(
       log.polls.at(-1)?.atMs ?? 0,
-      `${value} at offset ${offset} of ${log.name} was never given to ${groupId}, which went on to ${reached}`,
+      `${value} at offset ${offset} of ${log.name} was never delivered to ${groupId}, which reached offset ${reached}`,
     )
   }
 }

@@ -1,5 +1,6 @@
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { ReadRanges } from './read-ranges.ts'
@@ -49,10 +50,10 @@ function checkFinal(partition: PartitionHistory, acked: readonly Send[], finding
   for (const { operation, offset, endedMs } of acked) {
     const found = partition.finalLog.get(offset)
     if (found?.value === operation.value) continue
-    const instead = found === undefined ? 'is gone' : `was replaced by ${found.value}`
+    const instead = found === undefined ? 'is missing' : `was replaced by ${found.value}`
     finding.violated(
       endedMs,
-      `${operation.value} was acknowledged at offset ${offset} of ${partition.name} and ${instead}`,
+      `${operation.value} was acknowledged at offset ${offset} of ${partition.name} but ${instead}`,
     )
   }
 }
@@ -63,7 +64,7 @@ function checkRead(partition: PartitionHistory, acked: readonly Send[], finding:
     if (!ranges.includes(offset) || ranges.wasRead(offset)) continue
     finding.violated(
       endedMs,
-      `${operation.value} was acknowledged at offset ${offset} of ${partition.name}; readers went past it and none saw it`,
+      `${operation.value} was acknowledged at offset ${offset} of ${partition.name}; readers passed that offset without receiving it`,
     )
   }
 }

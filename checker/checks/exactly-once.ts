@@ -49,7 +49,7 @@ function checkAnswers(
     finding.look()
     const where = `the committed offset of ${groupId} for ${topic}-${partition}`
     if (offset >= 0 && !own.some((each) => mayBeSeen(each, offset, index))) {
-      finding.violated(atMs, `${where} is ${offset}, which no committed transaction had`)
+      finding.violated(atMs, `${where} is ${offset}, which no committed transaction contains`)
     }
     const newest = Math.max(-1, ...own.filter((each) => isOver(each, of)).map(offsetOf))
     if (offset >= newest) continue
@@ -91,7 +91,8 @@ function checkCopies(
     finding.look()
     const what = `the record at ${offset} of ${source.name}`
     if (seen.has(offset)) finding.violated(last, `${what} is in ${into} twice`)
-    else if (offset < before) finding.violated(last, `${what} was copied after that at ${before}`)
+    else if (offset < before)
+      finding.violated(last, `${what} was copied after the record at ${before}`)
     seen.add(offset)
     before = offset
   }

@@ -20,37 +20,11 @@ import type {
   SettingsOperation,
 } from '../history/operation.ts'
 import type { HistoryEvidence } from './history-check.ts'
-import { NEVER } from './never.ts'
+import { NEVER, type EntryOf, type Poll, type Send } from './indexed-operations.ts'
 import { PartitionHistory } from './partition-history.ts'
 import { PlanFacts } from './plan-facts.ts'
 import { TransactionIndex } from './transaction-index.ts'
 import { withoutGarble } from './unchecked-reads.ts'
-
-/** A send from invocation to completion. */
-export interface Send {
-  readonly process: string
-  operation: SendOperation
-  readonly invokedIndex: number
-  readonly invokedMs: number
-  /** `NEVER` if the send never completed. */
-  endedIndex: number
-  endedMs: number
-  /** `info` if the send never completed. */
-  kind: 'ok' | 'fail' | 'info'
-  /** The acknowledged offset, or -1. */
-  offset: number
-}
-
-export interface Poll {
-  readonly operation: PollOperation
-  readonly process: string
-  /** History index of the completion. */
-  readonly index: number
-  readonly atMs: number
-  readonly isRefused: boolean
-}
-
-export type EntryOf<T> = HistoryEntry & { readonly operation: T }
 
 /** A history indexed by partition and operation type, shared by all rules. */
 export class HistoryIndex {
@@ -201,7 +175,7 @@ export class HistoryIndex {
       this.#partition(operation.topic, operation.partition).sends.push(send)
       return
     }
-    const send = present(openSends.get(entry.of), 'the invocation of a send that ended')
+    const send = present(openSends.get(entry.of), 'the invocation of a completed send')
     openSends.delete(entry.of)
     send.endedIndex = entry.index
     send.endedMs = entry.atMs

@@ -12,7 +12,7 @@ export const answered: HistoryRule = {
     const lastLives = lastLivesOf(history.evidence.entries.map(({ process }) => process))
     for (const { process, operation, atMs } of history.unended) {
       if (lastLives.get(actorOf(process)) !== process) continue
-      finding.violated(atMs, `${operation.op} of ${process} was never answered`)
+      finding.violated(atMs, `${operation.op} of ${process} never completed`)
     }
   },
 }
@@ -40,7 +40,7 @@ export const reachedEnd: HistoryRule = {
       if (next >= end) return
       finding.violated(
         log.polls.at(-1)?.atMs ?? 0,
-        `${who} got to ${next} of ${log.name}, which ends at ${end}`,
+        `${who} only reached offset ${next} of ${log.name}, which ends at ${end}`,
       )
     }
     for (const { name, topic, partitions, isolation } of facts.readers) {

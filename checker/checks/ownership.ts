@@ -153,7 +153,7 @@ function checkComplete(
   for (const name of missing) {
     finding.violated(
       final.atMs,
-      `nobody was given ${name} in generation ${last.generation} of ${group}, its last`,
+      `${name} is unassigned in the last generation (${last.generation}) of ${group}`,
     )
   }
 }

@@ -1,5 +1,5 @@
 import type { PollOperation, ReadRecord, SendOperation } from '../history/operation.ts'
-import type { Poll, Send } from './history-index.ts'
+import type { Poll, Send } from './indexed-operations.ts'
 import { withoutFlippedBits } from './unchecked-reads.ts'
 
 /** The sends to and polls of one partition. */

@@ -1,6 +1,7 @@
 import type { SendOperation } from '../history/operation.ts'
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 
@@ -35,7 +36,7 @@ export const noGaps: HistoryRule = {
       const { value, topic, partition } = operation
       finding.violated(
         endedMs,
-        `a repeat of ${value} to ${topic}-${partition} was refused as out of order`,
+        `a retry of ${value} to ${topic}-${partition} was rejected as out of order`,
       )
     }
   },
@@ -79,7 +80,7 @@ function checkOwners(history: HistoryIndex, finding: Finding): void {
     else if (owner !== process) {
       finding.violated(
         invokedMs,
-        `${owner} and ${process} were both given producer id ${producerId}`,
+        `${owner} and ${process} were both assigned producer id ${producerId}`,
       )
     }
   }
@@ -155,7 +156,7 @@ function checkSessions(history: HistoryIndex, partition: PartitionHistory, findi
     if (offset > before.offset) continue
     finding.violated(
       send.invokedMs,
-      `${value} was sent after ${before.value} in one session and is at ${offset} of ${partition.name}, the other at ${before.offset}`,
+      `${value} was sent after ${before.value} in the same session but is at offset ${offset} of ${partition.name}, not after ${before.offset}`,
     )
   }
 }

@@ -1,5 +1,6 @@
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Poll, Send } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Poll, Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
 import { countUpTo } from './read-ranges.ts'
@@ -118,7 +119,8 @@ class OrderCheck {
     const { nextOffset = 0 } = poll.operation
     for (const { offset } of records) {
       this.#finding.look()
-      if (offset < next) this.#violated(poll, cursor, `read offset ${offset} when ${next} was due`)
+      if (offset < next)
+        this.#violated(poll, cursor, `read offset ${offset} when ${next} was expected`)
       else this.#checkGap(poll, cursor, next, offset)
       next = Math.max(next, offset + 1)
     }
@@ -139,7 +141,11 @@ class OrderCheck {
     this.#finding.look()
     if (committed < 0) return this.#checkGap(poll, cursor, 0, position)
     if (position === committed || this.#history.facts.mayExpire(this.#partition.topic)) return
-    this.#violated(poll, cursor, `began at ${position}, committed was ${committed}`)
+    this.#violated(
+      poll,
+      cursor,
+      `started at ${position}, but the committed offset was ${committed}`,
+    )
   }
 
   /** Checks that there is no visible record in [from, to). */
@@ -151,7 +157,11 @@ class OrderCheck {
     const begin = this.#history.facts.mayExpire(topic) ? Math.max(from, logStart) : from
     const first = visible[countUpTo(visible, begin - 1)]
     if (first === undefined || first >= to) return
-    this.#violated(poll, cursor, `went on from ${from} to ${to} and skipped the record at ${first}`)
+    this.#violated(
+      poll,
+      cursor,
+      `advanced from ${from} to ${to} and skipped the record at ${first}`,
+    )
   }
 
   #violated(poll: Poll, cursor: Cursor, what: string): void {

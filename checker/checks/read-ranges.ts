@@ -1,4 +1,4 @@
-import type { Poll } from './history-index.ts'
+import type { Poll } from './indexed-operations.ts'
 
 /** The offset ranges that polls covered, and the offsets that they returned. */
 export class ReadRanges {

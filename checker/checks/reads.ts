@@ -1,6 +1,7 @@
 import type { ReadRecord } from '../history/operation.ts'
 import type { Finding } from './finding.ts'
-import type { HistoryIndex, Poll } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { Poll } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
 
@@ -15,13 +16,17 @@ export const noPhantoms: HistoryRule = {
         finding.look()
         const sent = history.sendOf.get(value)?.operation
         const where = `at offset ${offset} of ${name}`
-        if (sent === undefined) return finding.violated(atMs, `nobody sent ${value}, read ${where}`)
+        if (sent === undefined)
+          return finding.violated(atMs, `${value} was read ${where} but never sent`)
         if (sent.topic !== topic || sent.partition !== partition.partition) {
           const target = `${sent.topic}-${sent.partition}`
           return finding.violated(atMs, `${value} was sent to ${target} and read ${where}`)
         }
         if (sent.key === key) return
-        finding.violated(atMs, `${value} was sent with key ${sent.key}, read ${where} was ${key}`)
+        finding.violated(
+          atMs,
+          `${value} was sent with key ${sent.key} but read ${where} with key ${key}`,
+        )
       })
     }
   },
@@ -78,7 +83,7 @@ export const readableBytes: HistoryRule = {
       if (!isRefused || operation.error !== 'CORRUPT_MESSAGE') continue
       finding.violated(
         atMs,
-        `what was served at offset ${operation.position} of ${operation.topic}-${operation.partition} cannot be read`,
+        `the data served at offset ${operation.position} of ${operation.topic}-${operation.partition} cannot be decoded`,
       )
     }
   },
@@ -102,7 +107,7 @@ function checkAgreement(partition: PartitionHistory, finding: Finding): void {
     if (known === value) return
     finding.violated(
       atMs,
-      `at offset ${offset} of ${partition.name} was read ${known}, later ${value}`,
+      `offset ${offset} of ${partition.name} was first read as ${known} and later as ${value}`,
     )
   })
 }
@@ -117,7 +122,7 @@ function checkFinal(history: HistoryIndex, partition: PartitionHistory, finding:
     const isCommittedOnly = operation.isolation === 'read_committed' && partition.hasCommittedRead
     const isHidden = isCommittedOnly && !partition.committedOffsets.has(offset)
     if (finalLog.has(offset) && !isHidden) return
-    const what = isHidden && finalLog.has(offset) ? 'is not committed any more' : 'is gone'
-    finding.violated(atMs, `${value} was read at offset ${offset} of ${name} and ${what}`)
+    const what = isHidden && finalLog.has(offset) ? 'is no longer committed' : 'is missing'
+    finding.violated(atMs, `${value} was read at offset ${offset} of ${name} but ${what}`)
   })
 }

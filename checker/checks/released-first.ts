@@ -2,7 +2,7 @@ import { Holdings } from '../history/holdings.ts'
 import { commitsOf } from './commits.ts'
 import type { Finding } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
-import { NEVER } from './never.ts'
+import { NEVER } from './indexed-operations.ts'
 
 /** A partition that one member still held when it was assigned to another. */
 interface Doubt {
@@ -34,7 +34,7 @@ export function checkReleasedFirst(history: HistoryIndex, finding: Finding): voi
     if (doubt === undefined) continue
     finding.violated(
       atMs,
-      `${process} still owned ${name} in ${operation.group} when ${doubt.next} was given it, and could commit`,
+      `${process} still owned ${name} in ${operation.group} when ${doubt.next} was assigned it, and its commit was accepted`,
     )
   }
 }

@@ -1,7 +1,8 @@
 import type { SharedRecordOperation } from '../history/operation.ts'
 import { SharedOffsets } from '../history/shared-offsets.ts'
 import { SHARE_DELIVERY_LIMIT } from '../plan/share-group-settings.ts'
-import type { EntryOf, HistoryIndex } from './history-index.ts'
+import type { HistoryIndex } from './history-index.ts'
+import type { EntryOf } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /** An accepted record is not redelivered, and no record exceeds the delivery limit. */
@@ -19,11 +20,11 @@ export const sharedOnce: HistoryRule = {
       finding.look()
       const count = operation.deliveryCount ?? 1
       if (count > SHARE_DELIVERY_LIMIT) {
-        finding.violated(atMs, `${name} was delivered for the ${count}th time`)
+        finding.violated(atMs, `${name} was delivered ${count} times, more than the limit`)
       }
       // A zombie leader may deliver from stale state.
       if (accepted.has(name) && history.seesNoZombies(atMs)) {
-        finding.violated(atMs, `${name} was accepted, and delivered again`)
+        finding.violated(atMs, `${name} was accepted and then delivered again`)
       }
     }
   },

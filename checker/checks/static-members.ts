@@ -42,7 +42,7 @@ function checkRestarts(history: HistoryIndex, finding: Finding): void {
     finding.look()
     const problem = differenceOf(before, operation)
     if (problem !== null)
-      finding.violated(atMs, `${process} is back within its session, ${problem}`)
+      finding.violated(atMs, `${process} returned within its session timeout, ${problem}`)
   }
 }
 
@@ -70,14 +70,14 @@ function differenceOf(
   { generation, topic, partitions }: OwnershipOperation,
 ): string | null {
   if (generation !== before.generation) {
-    return `and the group went from generation ${before.generation} to ${generation}`
+    return `but the group went from generation ${before.generation} to ${generation}`
   }
   const isSame =
     partitions.length === before.partitions.size &&
     partitions.every((partition) => before.partitions.has(`${topic}-${partition}`))
   return isSame
     ? null
-    : `and has ${partitions.join(',')} instead of ${[...before.partitions].join()}`
+    : `but has ${partitions.join(',')} instead of ${[...before.partitions].join()}`
 }
 
 /** Returns the time of each process's last successful operation. */
@@ -105,7 +105,7 @@ function checkTakeovers(history: HistoryIndex, plan: GroupPlan, finding: Finding
     if (taken === undefined || joinAfterMs > 0 || invokedIndex < taken.index) continue
     finding.look()
     if (kind !== 'ok') continue
-    finding.violated(atMs, `${process} could commit after ${taken.by} had come as ${instanceId}`)
+    finding.violated(atMs, `${process} committed after ${taken.by} had taken over ${instanceId}`)
   }
 }
 

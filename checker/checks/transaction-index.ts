@@ -3,8 +3,7 @@ import type {
   OffsetInTransactionOperation,
   SessionOperation,
 } from '../history/operation.ts'
-import type { EntryOf, Send } from './history-index.ts'
-import { NEVER } from './never.ts'
+import { NEVER, type EntryOf, type Send } from './indexed-operations.ts'
 
 /** The period during which a producer owns its transactional ID. */
 export interface Session {

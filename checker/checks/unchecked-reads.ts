@@ -1,6 +1,6 @@
 import type { ReadRecord } from '../history/operation.ts'
 import { FILLER, END_OF_VALUE } from '../history/payload.ts'
-import type { Poll } from './history-index.ts'
+import type { Poll } from './indexed-operations.ts'
 
 /** An ASCII character with its high bit flipped decodes to U+FFFD. */
 const NO_LETTER = 0xfffd

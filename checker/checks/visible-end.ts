@@ -42,7 +42,10 @@ function checkLatest(history: HistoryIndex, finding: Finding): void {
     if (floor < 0) continue
     finding.look()
     if (operation.offset >= floor) continue
-    finding.violated(atMs, `the latest offset of ${name} was ${floor}, later ${operation.offset}`)
+    finding.violated(
+      atMs,
+      `the latest offset of ${name} was ${floor} and later ${operation.offset}`,
+    )
   }
 }
 
@@ -56,7 +59,7 @@ function checkRanges(history: HistoryIndex, finding: Finding): void {
       if (!isRefused || operation.error !== 'OFFSET_OUT_OF_RANGE') continue
       finding.violated(
         atMs,
-        `position ${operation.position} of ${partition.name} was refused as out of range, and nothing was deleted`,
+        `position ${operation.position} of ${partition.name} was rejected as out of range, although nothing was deleted`,
       )
     }
   }

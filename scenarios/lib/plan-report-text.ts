@@ -1,4 +1,5 @@
 import Table from 'cli-table3'
+import { invariantLabel, invariantName } from '../../checker/invariants.ts'
 import { faultName } from '../../checker/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
 import type { PlanReport } from './plan-run.ts'
@@ -22,7 +23,7 @@ export function planReportText(report: PlanReport, isVerbose: boolean): string {
   if (report.skipped.length > 0) {
     parts.push(`skipped, cannot be injected here: ${report.skipped.map(faultName).join(', ')}`)
   }
-  if (report.reason !== null) parts.push(colors.red(`reason: ${report.reason}`))
+  if (report.reason !== null) parts.push(colors.red(`reason: ${reasonOf(report)}`))
   parts.push(`lesson: ${report.lesson}`)
   if (report.traceHash !== null) parts.push(`trace: ${report.traceHash}`)
   parts.push(verdictLine(report))
@@ -104,13 +105,19 @@ function figures({ figures: values }: PlanReport): string {
     .join(' | ')
 }
 
+/** The `verdict:` line has only the code of an invariant, so the reason adds its name. */
+function reasonOf({ broken, reason }: PlanReport): string {
+  const isInvariant = broken !== null && invariantName(broken) !== broken
+  return isInvariant ? `${invariantLabel(broken)}: ${reason}` : (reason ?? '')
+}
+
 function invariants(report: PlanReport): readonly string[] {
   const checked = Object.entries(report.invariants).filter(([, looks]) => looks !== null)
   const unseen = Object.entries(report.invariants).filter(([, looks]) => looks === null)
-  const texts = checked.map(([id, looks]) => `${id} ${looks}`)
+  const texts = checked.map(([id, looks]) => `${invariantName(id)} ${looks}`)
   const lines = [`invariants, with looks: ${texts.join(', ')}`]
   if (unseen.length > 0) {
-    const ids = unseen.map(([id]) => id).join(', ')
+    const ids = unseen.map(([id]) => invariantName(id)).join(', ')
     lines.push(`need a look into the nodes, so in simulation only: ${ids}`)
   }
   return lines

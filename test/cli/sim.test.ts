@@ -23,8 +23,8 @@ const campaign = (...args: readonly string[]): CliProcess =>
 const WRONG: readonly (readonly [string, string, RegExp])[] = [
   ['an unknown option', '--seds 3', /unknown option '--seds'\n\(Did you mean (one of )?--seeds?/],
   ['an unknown profile', '--seeds 3 --profile dta', /Allowed choices are data, groups/],
-  ['a number that is none', '--seeds many', /'many' is invalid. expected a whole number/],
-  ['no seed', '--seeds 0', /expected a whole number from 1 on/],
+  ['a number that is none', '--seeds many', /'many' is invalid. Expected a non-negative integer/],
+  ['no seed', '--seeds 0', /Expected a positive integer/],
   [
     'two things at once',
     '--seeds 3 --seed 4',
@@ -34,7 +34,7 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
   [
     'an unknown mutant',
     '--mutants --only ack-before-hv',
-    /^sim: there is no mutant "ack-before-hv" \(did you mean "ack-before-hw"\?\); see --list-mutants\n$/,
+    /^sim: unknown mutant "ack-before-hv" \(did you mean "ack-before-hw"\?\); see --list-mutants\n$/,
   ],
 ]
 
@@ -57,7 +57,7 @@ describe('npm run sim', () => {
     expect(asked.stdout).toContain('npm run sim -- --seeds 1000')
   })
 
-  it('lists the planted bugs, as data too', async () => {
+  it('lists the mutants, as data too', async () => {
     const [text, data] = await Promise.all([
       sim('--list-mutants').end(),
       sim('--list-mutants', '--json').end(),
@@ -73,8 +73,12 @@ describe('npm run sim', () => {
     expect(good.stdout).toContain('5 seeds of profile data: 5 pass')
     const bad = await campaign('--seeds', '3', '--from', '900').end()
     expect(bad.code).toBe(1)
-    expect(bad.stderr).toMatch(/seed 901 .*: fail D1 at 1.234 s: b2 lost offset 901/)
-    expect(bad.stdout).toContain('1 x D1 (broker): bN lost offset N of t-N  [seeds 901]')
+    expect(bad.stderr).toMatch(
+      /seed 901 .*: fail acknowledged-writes-survive \(D1\) at 1.234 s: b2 lost offset 901/,
+    )
+    expect(bad.stdout).toContain(
+      '1 x acknowledged-writes-survive (D1) on a broker: bN lost offset N of t-N  [seeds 901]',
+    )
     expect(bad.stdout).toContain('  npm run sim -- --seed 901 --profile data\n')
     expect(bad.stdout).toContain('3 seeds of profile data: 1 pass, 1 fail, 1 harness-error')
   })
@@ -99,11 +103,11 @@ describe('npm run sim', () => {
     expect(ended.code).toBe(130)
     expect(ended.stdout).toMatch(/\d+ seeds of profile data: \d+ pass/)
     expect(ended.stderr).toContain(
-      `Interrupted; go on with: npm run sim -- --seeds 60 --from 905 --profile data --out ${folder} --resume\n`,
+      `Interrupted. To resume, run: npm run sim -- --seeds 60 --from 905 --profile data --out ${folder} --resume\n`,
     )
     const rest = await campaign('--seeds', '10', '--from', '905', '--resume').end()
     expect(rest.code).toBe(0)
-    expect(rest.stderr).toMatch(/([3-9]|\d\d) seeds are known from /)
+    expect(rest.stderr).toMatch(/Loaded the results of ([3-9]|\d\d) seeds from /)
     expect(rest.stdout).toContain('10 seeds of profile data: 10 pass')
   })
 

@@ -52,7 +52,7 @@ describe('CampaignState', () => {
   it('refuses what another profile, size or commit has left', () => {
     CampaignState.create(folder, HEADER)
     expect(() => CampaignState.resume(folder, { ...HEADER, commit: 'def' })).toThrow(
-      /holds profile data of commit abc, not profile data of commit def/,
+      /contains profile data at commit abc, not profile data at commit def/,
     )
     expect(() => CampaignState.resume(folder, { ...HEADER, profile: 'all' })).toThrow(
       /not profile all of/,

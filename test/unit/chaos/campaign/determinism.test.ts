@@ -113,7 +113,7 @@ describe('checkDeterminism', () => {
       },
       [PLAIN],
     )
-    expect(differences[0]?.story[0]).toMatch(/did not show again/)
+    expect(differences[0]?.story[0]).toMatch(/did not recur/)
   })
 })
 
@@ -124,6 +124,6 @@ describe('firstDifference', () => {
       '    a',
       '  - b',
     ])
-    expect(firstDifference(['a'], ['a'], 5)).toEqual(['no row from 5 on that is kept differs'])
+    expect(firstDifference(['a'], ['a'], 5)).toEqual(['no retained row from 5 onwards differs'])
   })
 })

@@ -45,7 +45,9 @@ describe('huntMutants', () => {
   it('ends with the seed that fails and says whether it was the expected invariant', async () => {
     const killed = await hunt(failing('R14'))
     expect(killed).toMatchObject({ ending: 'killed', seeds: 4, seed: 4, isAsExpected: true })
-    expect(huntLine(killed)).toMatch(/^m +killed by R14 after 4 seeds \(seed 4, 0.0 s\): b1 cut/)
+    expect(huntLine(killed)).toMatch(
+      /^m +killed by safe-truncation after 4 seeds \(seed 4, 0.0 s\): b1 cut/,
+    )
     const odd = await hunt(failing('D1'))
     expect(odd).toMatchObject({ ending: 'killed', isAsExpected: false })
     expect(huntLine(odd)).toMatch(/killed by D1 .*expected R14/)
@@ -81,7 +83,7 @@ describe('huntMutants', () => {
     const named = { keepGoing: true, invariants: ['D1', 'R7', 'CRASH'] as const }
     const killed = await hunt(bad, undefined, named)
     expect(killed).toMatchObject({ ending: 'killed', seeds: 3, foundBy: { D1: 3, R7: 5 } })
-    expect(huntLine(killed)).toContain('found by R7 as well')
+    expect(huntLine(killed)).toContain('also detected by leader-completeness')
     const never = await hunt(bad, undefined, { ...named, invariants: ['D1', 'Q4'] })
     expect(never).toMatchObject({ ending: 'killed', seeds: 3, foundBy: { D1: 3, R7: 5 } })
     expect((await hunt(bad)).foundBy).toEqual({ D1: 3 })
@@ -100,7 +102,7 @@ describe('huntMutants', () => {
     const killed = await hunt(failing('R14'))
     const sooner = { ...killed, seeds: 2 }
     expect(huntSummary([killed, sooner], 2)).toEqual([
-      'median: 2 seeds to the kill',
+      'median: 2 seeds per kill',
       '2 of 2 mutants killed',
     ])
     expect(areAllKilled([killed, sooner], 2)).toBe(true)

@@ -106,14 +106,14 @@ describe('a run', () => {
       topics: topics.map((topic) => ({ ...topic, replicationFactor: 1, configs: {} })),
       healLimitMs: 5000,
     })
-    expect(reason).toBe('topic t is not in the metadata any more')
+    expect(reason).toBe('topic t is no longer in the metadata')
     expect({ verdict, invariant }).toEqual({ verdict: 'unavailable', invariant: 'L2' })
   })
 
   it('is stuck when a topic is gone although no voter lost anything', () => {
     const plan = { ...chaosPlan({ chaosMs: 6000 }), healLimitMs: 5000 }
     const { verdict, reason } = runWith(({ stage }) => stage.admin.deleteTopic('t', () => {}), plan)
-    expect(reason).toBe('topic t is not in the metadata any more')
+    expect(reason).toBe('topic t is no longer in the metadata')
     expect(verdict).toBe('stuck')
   })
 
@@ -131,7 +131,7 @@ describe('a run', () => {
       ),
     })
     expect(result.verdict).toBe('stuck')
-    expect(result.reason).toBe('nothing of producer producer is acknowledged')
+    expect(result.reason).toBe('no record of producer producer was acknowledged')
   })
 
   it('is a failure of the harness when a listener of it throws', () => {

@@ -54,9 +54,9 @@ describe('the sequence diagram of a run', () => {
         '    Note over P1: 0.005 s leads t-0, epoch 0',
         '    P0->>P1: 0.010 s send producer-1:1 to t-0',
         '    P1-->>P0: 0.020 s producer-1:1: ok, offset 7',
-        '    Note over P1: 0.100 s crash for 0.5 s',
+        '    Note over P1: 0.100 s kill for 0.5 s',
         '    Note over P2: 0.700 s leads t-0, epoch 1',
-        '    Note over P2: 1.000 s D1: producer-1:1 was acknowledged and is gone  see above  3',
+        '    Note over P2: 1.000 s acknowledged-writes-survive (D1): producer-1:1 was acknowledged and is gone  see above  3',
         '',
       ].join('\n'),
     )

@@ -179,7 +179,7 @@ describe('the story', () => {
       '2000 b1, leader(t-0), is killed',
       '2500 producer-1 gets TIMEOUT to a send with acks=all, the first of 2',
       '3500 t-0 is led by broker 2 in epoch 1, in sync: 2, 3',
-      '6000 b1: crash is over',
+      '6000 b1: kill is over',
       '6100 b1 cuts 4 records off its t-0: its leader has others, or none there',
     ])
     expect(rows[0]!.state).toEqual({ leader: 1, epoch: 0, isr: [1, 2, 3], highWatermark: 40 })
