@@ -9,7 +9,7 @@ import { groupFailures, type FailureGroup } from './failure-groups.ts'
 import { isFailure, type SeedOutcome } from './seed-outcome.ts'
 
 /** With at least this many seeds, an invariant that was never evaluated fails the campaign. */
-export const SEEDS_FOR_X2 = 200
+export const SEEDS_FOR_COVERAGE = 200
 const VERDICTS: readonly Verdict[] = ['pass', 'fail', 'stuck', 'unavailable', 'harness-error']
 const COMMANDS_SHOWN = 20
 
@@ -45,7 +45,7 @@ export function reportOf(
   const { outcomes, ending, wallMs, ranNow } = result
   const coverage = coverageOf(outcomes, probes)
   const failures = outcomes.filter(isFailure)
-  const misses = outcomes.length >= SEEDS_FOR_X2 ? coverage.invariantsNeverEvaluated.length : 0
+  const misses = outcomes.length >= SEEDS_FOR_COVERAGE ? coverage.invariantsNeverEvaluated.length : 0
   const busyMs = total(outcomes, (outcome) => outcome.wallMs)
   return {
     ...swarm,
@@ -112,7 +112,7 @@ function invariantLines({ coverage, seeds }: CampaignReport): readonly string[] 
   const lines = [`Invariants: ${Object.values(evaluated).filter((n) => n > 0).length} evaluated`]
   if (never.length > 0) {
     const weight =
-      seeds >= SEEDS_FOR_X2 ? 'this fails the campaign' : 'not a failure with so few seeds'
+      seeds >= SEEDS_FOR_COVERAGE ? 'this fails the campaign' : 'not a failure with so few seeds'
     lines.push(`  never evaluated (${weight}): ${never.map(invariantName).join(', ')}`)
   }
   return [...lines, '']

@@ -14,7 +14,7 @@ const ROWS_SHOWN = 3
 const LINES_OF_FAILURE = 12
 
 /** A process environment that must not affect the trace. */
-export interface Surroundings {
+export interface Environment {
   readonly name: string
   readonly execArgv: readonly string[]
   readonly env: Readonly<Record<string, string>>
@@ -25,7 +25,7 @@ export interface Surroundings {
   readonly isPlain: boolean
 }
 
-export const PLAIN: Surroundings = {
+export const PLAIN: Environment = {
   name: 'a fresh process',
   execArgv: [],
   env: {},
@@ -35,7 +35,7 @@ export const PLAIN: Surroundings = {
 }
 
 /** Other Node versions are added at run time. */
-export const VARIANTS: readonly Surroundings[] = [
+export const VARIANTS: readonly Environment[] = [
   { ...PLAIN, name: 'TZ=Asia/Kolkata', env: { TZ: 'Asia/Kolkata' } },
   { ...PLAIN, name: 'LANG=tr_TR.UTF-8', env: { LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8' } },
   {
@@ -58,9 +58,9 @@ export interface DeterminismOptions {
   readonly swarm: Swarm
   readonly seeds: readonly number[]
   readonly workers: number
-  readonly surroundings: readonly Surroundings[]
+  readonly environments: readonly Environment[]
   /** Runs a task in a process of its own. */
-  readonly ask: <Answer>(task: DeterminismTask, where: Surroundings) => Promise<Answer>
+  readonly runTask: <Result>(task: DeterminismTask, where: Environment) => Promise<Result>
   /** Reports how many of `totalRuns` are done. */
   readonly onRuns: (count: number) => void
   readonly onDifference: (difference: Difference) => void
@@ -78,7 +78,7 @@ interface Batch {
   readonly order: readonly number[]
   /** By the index in `order`. */
   readonly names: readonly string[]
-  readonly where: Surroundings
+  readonly where: Environment
 }
 
 /**
@@ -115,21 +115,21 @@ export function totalRuns(options: Pick<DeterminismOptions, 'seeds' | 'surroundi
   return [...first, ...others].reduce((sum, { order }) => sum + order.length, 0)
 }
 
-function batchesOf({ seeds, surroundings }: Pick<DeterminismOptions, 'seeds' | 'surroundings'>): {
+function batchesOf({ seeds, environments }: Pick<DeterminismOptions, 'seeds' | 'surroundings'>): {
   readonly first: readonly Batch[]
   readonly others: readonly Batch[]
 } {
   const share = Math.ceil(seeds.length / BATCHES)
   const parts = chunks(seeds, Math.min(MAX_BATCH_SEEDS, Math.max(MIN_BATCH_SEEDS, share)))
   const others = parts.map((part) => onceEach(part.toReversed(), PLAIN))
-  for (const where of surroundings) {
+  for (const where of environments) {
     const count = where.isSlow ? SLOW_SAMPLE : VARIANT_SAMPLE
     others.push(onceEach(seeds.slice(0, count), where))
   }
   return { first: parts.map(repeated), others }
 }
 
-function onceEach(order: readonly number[], where: Surroundings): Batch {
+function onceEach(order: readonly number[], where: Environment): Batch {
   return { order, names: order.map(() => where.name), where }
 }
 
@@ -160,16 +160,16 @@ async function differencesIn(
   const { swarm } = options
   const { order, names, where } = batch
   const found: Difference[] = []
-  let answers: readonly SeedHash[]
+  let hashes: readonly SeedHash[]
   try {
-    answers = await options.ask({ kind: 'hashes', swarm, seeds: order }, where)
+    hashes = await options.runTask({ kind: 'hashes', swarm, seeds: order }, where)
   } catch (error) {
     if (options.signal.aborted) return []
     // A failed process proves nothing, so it must not count as equal.
     const story = messageOf(error).split('\n').slice(0, LINES_OF_FAILURE)
     return [{ seed: order[0] ?? -1, where: `the process of ${where.name}`, story }]
   }
-  for (const [index, { seed, hash }] of answers.entries()) {
+  for (const [index, { seed, hash }] of hashes.entries()) {
     const expected = reference.get(seed)
     if (expected === undefined) reference.set(seed, hash)
     else if (expected !== hash) {
@@ -184,11 +184,11 @@ async function differencesIn(
 async function explain(
   seed: number,
   before: readonly number[],
-  where: Surroundings,
-  { ask, swarm }: DeterminismOptions,
+  where: Environment,
+  { runTask, swarm }: DeterminismOptions,
 ): Promise<readonly string[]> {
   const trace = (rows: { readonly fromRow: number; readonly toRow: number }, isOther: boolean) =>
-    ask<SeedTrace>(
+    runTask<SeedTrace>(
       { kind: 'trace', swarm, before: isOther ? before : [], seed, ...rows },
       isOther ? where : PLAIN,
     )

@@ -1,5 +1,5 @@
 import { checkDeterminism, totalRuns, VARIANTS, type Difference } from '../campaign/determinism.ts'
-import { askProcess, otherNodes } from '../campaign/determinism-process.ts'
+import { runInProcess, otherNodes } from '../campaign/determinism-process.ts'
 import { plainSources } from '../campaign/plain-sources.ts'
 import { createProgress } from '../campaign/progress.ts'
 import type { SimOptions } from './options.ts'
@@ -13,9 +13,9 @@ export async function determinismCommand(
   const { profile, size, from, workers } = options
   const nodes = await otherNodes(signal)
   using plain = plainSources()
-  const surroundings = [...VARIANTS, ...nodes.found]
+  const environments = [...VARIANTS, ...nodes.found]
   const seeds = Array.from({ length: count }, (_, index) => from + index)
-  const total = totalRuns({ seeds, surroundings })
+  const total = totalRuns({ seeds, environments })
   const progress = createProgress(total, 'runs')
   for (const line of nodes.skipped) progress.print(line)
   let differences = 0
@@ -23,9 +23,9 @@ export async function determinismCommand(
     swarm: { profile, size },
     seeds,
     workers,
-    surroundings,
+    environments,
     signal,
-    ask: (task, where) => askProcess(task, where, { plain, signal }),
+    runTask: (task, where) => runInProcess(task, where, { plain, signal }),
     onRuns: (runs) => progress.show(runs, `${differences} differences`),
     onDifference: (difference) => {
       differences += 1
@@ -34,7 +34,7 @@ export async function determinismCommand(
   })
   progress.end()
   const ways = ['twice in one process', 'A-B-A', 'in a fresh process']
-  const sampled = surroundings.map(({ name }) => name)
+  const sampled = environments.map(({ name }) => name)
   const isGood = result.differences.length === 0 && !signal.aborted
   if (options.json === true) {
     process.stdout.write(

@@ -6,7 +6,7 @@ import { MUTANTS } from '../mutants/mutants.ts'
 import { plantedStart } from '../mutants/planted-process.ts'
 
 /** Reruns the command line in a process with the mutant applied. Returns its exit code. */
-export async function plantedCommand(name: string, argv: readonly string[]): Promise<number> {
+export async function runWithMutant(name: string, argv: readonly string[]): Promise<number> {
   const names = MUTANTS.map((mutant) => mutant.name)
   if (!names.includes(name)) {
     throw new ConfigError(`unknown mutant "${name}"${didYouMean(name, names)}`)

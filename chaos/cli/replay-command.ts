@@ -6,7 +6,7 @@ import { parseSchedule, type Schedule } from '../../checker/plan/plan-file.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
-import { tellRun, verdictOf } from './tell-run.ts'
+import { runWithReport, verdictOf } from './tell-run.ts'
 
 /** Runs a schedule file and compares the verdict with the expected one. Returns true on a pass. */
 export async function replayCommand(options: SimOptions, file: string): Promise<boolean> {
@@ -19,7 +19,7 @@ export async function replayCommand(options: SimOptions, file: string): Promise<
     process.stdout.write(`${JSON.stringify({ ...shown, isReproduced }, null, 2)}\n`)
     return !isFailure(result)
   }
-  const { result, text } = await tellRun(schedule.plan, { isVerbose: options.verbose === true })
+  const { result, text } = await runWithReport(schedule.plan, { isVerbose: options.verbose === true })
   const seen = isAsExpected(schedule, result)
     ? 'as the schedule says'
     : `the schedule says ${verdictOf(schedule.expect)}`

@@ -3,7 +3,7 @@ import { isFailure } from '../campaign/seed-outcome.ts'
 import { planOfSeed } from '../swarm/plan-of-seed.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
-import { tellRun } from './tell-run.ts'
+import { runWithReport } from './tell-run.ts'
 
 /** Runs one seed and prints its timeline, or shrinks it. Returns true on a pass. */
 export async function seedCommand(options: SimOptions, seed: number): Promise<boolean> {
@@ -15,7 +15,7 @@ export async function seedCommand(options: SimOptions, seed: number): Promise<bo
     process.stdout.write(`${JSON.stringify(shown, null, 2)}\n`)
     return !isFailure(result)
   }
-  const { result, text } = await tellRun(plan, { isVerbose: options.verbose === true })
+  const { result, text } = await runWithReport(plan, { isVerbose: options.verbose === true })
   process.stdout.write(`${text}\n`)
   return !isFailure(result)
 }

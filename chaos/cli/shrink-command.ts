@@ -9,7 +9,7 @@ import { printSchedule } from '../../checker/plan/plan-file.ts'
 import type { RunResult } from '../run/run-result.ts'
 import { failureOf, shrinkPlan, type Shrunk } from '../shrink/shrink-plan.ts'
 import type { SimOptions } from './options.ts'
-import { tellRun } from './tell-run.ts'
+import { runWithReport } from './tell-run.ts'
 
 const MAX_RUNS = 300
 
@@ -36,16 +36,16 @@ export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<bo
     },
   })
   progress.end()
-  const told = await tellRun(shrunk.plan)
+  const report = await runWithReport(shrunk.plan)
   mkdirSync(dirname(file), { recursive: true })
   const { verdict, invariant } = shrunk.result
   writeFileSync(file, printSchedule({ plan: shrunk.plan, expect: { verdict, invariant } }))
-  writeFileSync(storyFile(file), told.markdown)
-  process.stdout.write(`${summary(plan, shrunk, file)}\n\n${told.text}\n`)
+  writeFileSync(reportFile(file), report.markdown)
+  process.stdout.write(`${summary(plan, shrunk, file)}\n\n${report.text}\n`)
   return false
 }
 
-export function storyFile(file: string): string {
+export function reportFile(file: string): string {
   return file.replace(/(?:\.json)?$/, '.md')
 }
 

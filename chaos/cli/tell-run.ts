@@ -8,12 +8,12 @@ import type { FiredFault, RunResult } from '../run/run-result.ts'
 import { sequenceDiagram, type TimedEvent } from '../story/sequence-diagram.ts'
 
 /** The event kinds that the timeline shows. */
-const STORY =
+const TIMELINE_KINDS =
   /^(node\.|fault\.|disk\.|partition\.(leader-changed|isr-|offline)|quorum\.(elected|resigned|truncated|failed)|controller\.(activated|resigned|broker-fenced)|replica\.truncated|coordinator\.(loaded|unloaded|load-failed)|group\.state|broker\.fenced|log\.(flush-failed|storage-error|tail-cut)|run\.phase)/
 /** A follower's leader change only repeats the leader's. */
 const ECHO = 'follower'
 
-export interface ToldRun {
+export interface RunReport {
   readonly result: RunResult
   /** The plan, timeline and verdict for a terminal. */
   readonly text: string
@@ -21,15 +21,15 @@ export interface ToldRun {
   readonly markdown: string
 }
 
-export interface TellOptions {
+export interface ReportOptions {
   /** Shows every retained trace row instead of only the main events. */
   readonly isVerbose?: boolean
 }
 
-export async function tellRun(
+export async function runWithReport(
   plan: Plan,
-  { isVerbose = false }: TellOptions = {},
-): Promise<ToldRun> {
+  { isVerbose = false }: ReportOptions = {},
+): Promise<RunReport> {
   const events: TimedEvent[] = []
   const kept: { trace: Trace | null } = { trace: null }
   const fromMs = performance.now()
@@ -43,10 +43,10 @@ export async function tellRun(
   })
   const wallMs = performance.now() - fromMs
   const rows = kept.trace?.rows() ?? []
-  const story = isVerbose
+  const timeline = isVerbose
     ? rows.map((row) => encodeRow(row).trimEnd())
-    : rows.filter(isTold).map(storyLine)
-  const body = [...planLines(plan), '', ...story, '', ...result.fired.map(firedLine)]
+    : rows.filter(isInTimeline).map(timelineLine)
+  const body = [...planLines(plan), '', ...timeline, '', ...result.fired.map(firedLine)]
   return {
     result,
     text: [...body, ...endingOf(result, wallMs)].join('\n'),
@@ -75,8 +75,8 @@ function pageOf(result: RunResult, body: readonly string[], events: readonly Tim
   ].join('\n')
 }
 
-function isTold({ kind, fields }: TraceRow): boolean {
-  return STORY.test(kind) && fields['role'] !== ECHO
+function isInTimeline({ kind, fields }: TraceRow): boolean {
+  return TIMELINE_KINDS.test(kind) && fields['role'] !== ECHO
 }
 
 function planLines({ name, cluster, topics, workload, faults, chaosMs }: Plan): readonly string[] {
@@ -95,9 +95,9 @@ function planLines({ name, cluster, topics, workload, faults, chaosMs }: Plan): 
   ]
 }
 
-function storyLine({ atUs, node, kind, fields }: TraceRow): string {
-  const told = Object.entries(fields).map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-  return `${seconds(atUs / 1000)}  ${node.padEnd(12)} ${kind.padEnd(24)} ${told.join(' ')}`
+function timelineLine({ atUs, node, kind, fields }: TraceRow): string {
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+  return `${seconds(atUs / 1000)}  ${node.padEnd(12)} ${kind.padEnd(24)} ${pairs.join(' ')}`
 }
 
 function firedLine({ row, node, atMs, isIdle }: FiredFault): string {

@@ -25,7 +25,7 @@ import { problemOf, type Problem } from './problem.ts'
 import type { RunResult } from './run-result.ts'
 import type { Actor } from './stage.ts'
 import { StateWatch } from './state-watch.ts'
-import { judged, type Ending } from './verdict.ts'
+import { finalVerdict, type Ending } from './verdict.ts'
 
 const SETUP_LIMIT_MS = 30_000
 const WARM_UP_LIMIT_MS = 20_000
@@ -121,7 +121,7 @@ export class SimRun {
           : { membersStoppedAtMs: this.#membersStoppedAtMs }),
       }),
     )
-    return this.result(this.#firstViolation() ?? judged(ending, outcomes, this.#nowMs()), outcomes)
+    return this.result(this.#firstViolation() ?? finalVerdict(ending, outcomes, this.#nowMs()), outcomes)
   }
 
   result(

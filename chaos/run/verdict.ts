@@ -14,7 +14,7 @@ export interface Ending {
  * precedence over a failure to recover. An inconclusive check is a harness error, unless the run
  * ended early for another reason.
  */
-export function judged(
+export function finalVerdict(
   ending: Ending | null,
   outcomes: readonly CheckOutcome[],
   nowMs: number,

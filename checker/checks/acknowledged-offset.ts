@@ -1,7 +1,7 @@
 import type { HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import { isCommitted } from './partition-history.ts'
 
 /**
@@ -10,48 +10,48 @@ import { isCommitted } from './partition-history.ts'
  */
 export const acknowledgedOffset: HistoryRule = {
   invariant: 'D6',
-  judge(history, finding) {
+  check(history, recorder) {
     for (const send of history.sends) {
       if (send.kind !== 'ok' || send.operation.acks === 0) continue
-      checkNumber(send, finding)
+      checkNumber(send, recorder)
       if (!history.isDurable || !history.isLasting(send.operation.topic)) continue
-      if (send.operation.expects === 'duplicate') checkRepeat(send, finding)
-      else checkPlace(history, send, finding)
+      if (send.operation.expects === 'duplicate') checkRetry(send, recorder)
+      else checkPosition(history, send, recorder)
     }
   },
 }
 
-function checkNumber({ operation, offset, endedMs }: Send, finding: Finding): void {
-  finding.look()
+function checkNumber({ operation, offset, endedMs }: Send, recorder: CheckRecorder): void {
+  recorder.evaluated()
   if (offset >= 0) return
   const { value, topic, partition } = operation
-  finding.violated(
+  recorder.violated(
     endedMs,
     `${value} was acknowledged by ${topic}-${partition} at offset ${offset}`,
   )
 }
 
-function checkRepeat({ operation, offset, endedMs }: Send, finding: Finding): void {
+function checkRetry({ operation, offset, endedMs }: Send, recorder: CheckRecorder): void {
   const { value, topic, partition, originalOffset } = operation
   if (originalOffset === undefined) return
-  finding.look()
+  recorder.evaluated()
   if (offset === originalOffset) return
-  finding.violated(
+  recorder.violated(
     endedMs,
     `${value} is at offset ${originalOffset} of ${topic}-${partition}; a retry was acknowledged at ${offset}`,
   )
 }
 
 /** A record that is missing altogether is left to the durability check. */
-function checkPlace(history: HistoryIndex, send: Send, finding: Finding): void {
+function checkPosition(history: HistoryIndex, send: Send, recorder: CheckRecorder): void {
   if (!isCommitted(send)) return
   const { value, topic, partition } = send.operation
   const log = history.partitions.get(`${topic}-${partition}`)
   const found = log?.finalOffsets.get(value)
   if (log === undefined || found === undefined) return
-  finding.look()
+  recorder.evaluated()
   if (found === send.offset || log.finalLog.get(send.offset)?.value === value) return
-  finding.violated(
+  recorder.violated(
     send.endedMs,
     `${value} was acknowledged at offset ${send.offset} of ${topic}-${partition} but is at ${found}`,
   )

@@ -1,7 +1,7 @@
 import type { HistoryRule } from './history-rule.ts'
 import type { Send } from './indexed-operations.ts'
 import { isCommitted, type PartitionHistory } from './partition-history.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 
 /**
  * Two acknowledged records never share an offset, and a read of that offset returns the record. An
@@ -9,9 +9,9 @@ import type { Finding } from './finding.ts'
  */
 export const offsetAssignment: HistoryRule = {
   invariant: 'R3',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    for (const partition of history.lastingPartitions()) checkOffsets(partition, finding)
+    for (const partition of history.lastingPartitions()) checkOffsets(partition, recorder)
   },
 }
 
@@ -22,22 +22,22 @@ export const offsetAssignment: HistoryRule = {
  */
 export const realTimeOrder: HistoryRule = {
   invariant: 'R4',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    for (const partition of history.lastingPartitions()) checkOrder(partition, finding)
+    for (const partition of history.lastingPartitions()) checkOrder(partition, recorder)
   },
 }
 
-function checkOffsets(partition: PartitionHistory, finding: Finding): void {
+function checkOffsets(partition: PartitionHistory, recorder: CheckRecorder): void {
   const acked = new Map<number, Send>()
   for (const send of partition.sends) {
     if (!isCommitted(send)) continue
-    finding.look()
+    recorder.evaluated()
     const { value } = send.operation
     const other = acked.get(send.offset)
     acked.set(send.offset, send)
     if (other === undefined || other.operation.value === value) continue
-    finding.violated(
+    recorder.violated(
       send.endedMs,
       `${value} and ${other.operation.value} were both acknowledged at offset ${send.offset} of ${partition.name}`,
     )
@@ -46,9 +46,9 @@ function checkOffsets(partition: PartitionHistory, finding: Finding): void {
     for (const { offset, value } of operation.records ?? []) {
       const send = acked.get(offset)
       if (send === undefined) continue
-      finding.look()
+      recorder.evaluated()
       if (send.operation.value === value) continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `${send.operation.value} was acknowledged at offset ${offset} of ${partition.name}, but ${value} was read there`,
       )
@@ -56,7 +56,7 @@ function checkOffsets(partition: PartitionHistory, finding: Finding): void {
   }
 }
 
-function checkOrder(partition: PartitionHistory, finding: Finding): void {
+function checkOrder(partition: PartitionHistory, recorder: CheckRecorder): void {
   const acked = partition.sends.filter(isCommitted).sort((a, b) => a.endedIndex - b.endedIndex)
   let next = 0
   let last: Send | undefined
@@ -71,10 +71,10 @@ function checkOrder(partition: PartitionHistory, finding: Finding): void {
       ? send.offset
       : partition.finalOffsets.get(send.operation.value)
     if (offset === undefined) continue
-    finding.look()
+    recorder.evaluated()
     if (offset > last.offset) continue
     const { value } = send.operation
-    finding.violated(
+    recorder.violated(
       send.endedMs,
       `${value} was sent after ${last.operation.value} was acknowledged at offset ${last.offset} of ${partition.name}, but is at offset ${offset}`,
     )

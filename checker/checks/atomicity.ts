@@ -1,4 +1,4 @@
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER, type Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -10,14 +10,14 @@ import type { Transaction } from './transaction-index.ts'
  */
 export const allOrNothing: HistoryRule = {
   invariant: 'T1',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     for (const transaction of history.transactions.byName.values()) {
       const sends = transaction.sends.filter((send) => isKept(history, send))
       if (sends.length === 0) continue
       if (sends.every((send) => hasCommittedRead(history, send))) {
-        checkWhole(history, transaction, sends, finding)
-      } else finding.unknown()
+        checkAtomic(history, transaction, sends, recorder)
+      } else recorder.unknown()
     }
   },
 }
@@ -25,10 +25,10 @@ export const allOrNothing: HistoryRule = {
 /** A read_committed consumer never receives a record of a transaction that was not committed. */
 export const noAbortedReads: HistoryRule = {
   invariant: 'T2',
-  judge(history, finding) {
-    eachCommittedRead(history, finding, ({ transaction, value, where, atMs }) => {
-      if (transaction.fate !== 'aborted') return
-      finding.violated(atMs, `${value} of the aborted transaction ${transaction.name} was ${where}`)
+  check(history, recorder) {
+    eachCommittedRead(history, recorder, ({ transaction, value, where, atMs }) => {
+      if (transaction.outcome !== 'aborted') return
+      recorder.violated(atMs, `${value} of the aborted transaction ${transaction.name} was ${where}`)
     })
   },
 }
@@ -36,12 +36,12 @@ export const noAbortedReads: HistoryRule = {
 /** A read_committed consumer never receives a record before its commit was requested. */
 export const noEarlyReads: HistoryRule = {
   invariant: 'T3',
-  judge(history, finding) {
-    eachCommittedRead(history, finding, ({ transaction, value, where, index, atMs }) => {
-      const isEarly = transaction.fate !== 'aborted' && transaction.commitAskedIndex > index
+  check(history, recorder) {
+    eachCommittedRead(history, recorder, ({ transaction, value, where, index, atMs }) => {
+      const isEarly = transaction.outcome !== 'aborted' && transaction.commitRequestedIndex > index
       if (!isEarly) return
       const { name } = transaction
-      finding.violated(atMs, `${value} was ${where} before the commit of ${name} was requested`)
+      recorder.violated(atMs, `${value} was ${where} before the commit of ${name} was requested`)
     })
   },
 }
@@ -49,7 +49,7 @@ export const noEarlyReads: HistoryRule = {
 /** Once a newer session of its transactional ID has begun, a producer cannot write or commit. */
 export const zombiesFenced: HistoryRule = {
   invariant: 'T4',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     const { sessions, byName } = history.transactions
     const fencedAt = fencesOf([...sessions.values()])
@@ -57,18 +57,18 @@ export const zombiesFenced: HistoryRule = {
       const session = transaction.session ?? sessionOf(transaction.name)
       const fenced = fencedAt.get(session)
       if (fenced === undefined) continue
-      const { name, commitAskedIndex, fate, endedMs, sends } = transaction
+      const { name, commitRequestedIndex: commitAskedIndex, outcome: fate, endedMs, sends } = transaction
       if (commitAskedIndex > fenced) {
-        finding.look()
+        recorder.evaluated()
         const what = `${session} committed ${name} after a newer session had begun`
-        if (fate === 'committed') finding.violated(endedMs, what)
+        if (fate === 'committed') recorder.violated(endedMs, what)
       }
       for (const { kind, invokedIndex, operation, endedMs: atMs } of sends) {
         if (invokedIndex < fenced) continue
-        finding.look()
+        recorder.evaluated()
         const { value, topic, partition } = operation
         if (kind !== 'ok') continue
-        finding.violated(
+        recorder.violated(
           atMs,
           `${value} of ${session} was accepted by ${topic}-${partition} after a newer session had begun`,
         )
@@ -106,7 +106,7 @@ function sessionOf(transaction: string): string {
 /** Whether only the isolation level, not retention or compaction, can hide the record. */
 function isKept(history: HistoryIndex, { kind, operation }: Send): boolean {
   const { topic } = operation
-  const { facts } = history
+  const { planInfo: facts } = history
   const isStable = !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
   return kind !== 'fail' && isStable
 }
@@ -116,27 +116,27 @@ function hasCommittedRead(history: HistoryIndex, { operation }: Send): boolean {
   return history.evidence.isFinalReadComplete && partition?.hasCommittedRead === true
 }
 
-function checkWhole(
+function checkAtomic(
   history: HistoryIndex,
-  { name, fate, endedMs }: Transaction,
+  { name, outcome: fate, endedMs }: Transaction,
   sends: readonly Send[],
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
-  finding.look()
-  const isThere = ({ operation }: Send): boolean => {
+  recorder.evaluated()
+  const isVisible = ({ operation }: Send): boolean => {
     const { topic, partition, value } = operation
     return history.partitions.get(`${topic}-${partition}`)?.committedValues.has(value) ?? false
   }
-  const missing = sends.find((send) => !isThere(send))
-  const present = sends.find(isThere)
+  const missing = sends.find((send) => !isVisible(send))
+  const present = sends.find(isVisible)
   const value = (send: Send | undefined): string => send?.operation.value ?? ''
   if (fate === 'committed' && missing !== undefined) {
-    finding.violated(endedMs, `${name} was committed, but its record ${value(missing)} is missing`)
+    recorder.violated(endedMs, `${name} was committed, but its record ${value(missing)} is missing`)
   } else if (fate === 'aborted' && present !== undefined) {
-    finding.violated(endedMs, `${name} was aborted, but its record ${value(present)} is visible`)
+    recorder.violated(endedMs, `${name} was aborted, but its record ${value(present)} is visible`)
   } else if (missing !== undefined && present !== undefined) {
     const halves = `${value(present)} is visible but ${value(missing)} is not`
-    finding.violated(endedMs, `${name} is not atomic: ${halves}`)
+    recorder.violated(endedMs, `${name} is not atomic: ${halves}`)
   }
 }
 
@@ -151,7 +151,7 @@ interface CommittedRead {
 /** Visits every transactional record that a read_committed consumer received. */
 function eachCommittedRead(
   history: HistoryIndex,
-  finding: Finding,
+  recorder: CheckRecorder,
   visit: (read: CommittedRead) => void,
 ): void {
   if (!history.isDurable || history.transactions.byName.size === 0) return
@@ -162,7 +162,7 @@ function eachCommittedRead(
       const send = history.sendOf.get(value)
       const transaction = send === undefined ? null : history.transactions.of(send)
       if (transaction === null) continue
-      finding.look()
+      recorder.evaluated()
       const where = `read by ${process} at offset ${offset} of ${topic}-${partition}`
       visit({ transaction, value, where, index, atMs })
     }

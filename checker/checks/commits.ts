@@ -15,7 +15,7 @@ export interface Commit {
 /** Returns the commits in invocation order. */
 export function commitsOf(history: HistoryIndex): readonly Commit[] {
   const commits = new Map<number, Commit>()
-  for (const { operation, process, kind, index, of, atMs } of history.others) {
+  for (const { operation, process, kind, index, of, atMs } of history.offsetOperations) {
     if (operation.op !== 'commit') continue
     let commit = commits.get(of)
     if (commit === undefined) {

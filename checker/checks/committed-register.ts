@@ -6,8 +6,8 @@ import {
   type CommittedOperation,
 } from '../history/operation.ts'
 import { commitsOf, type Commit } from './commits.ts'
-import type { Finding } from './finding.ts'
-import { Greatest } from './greatest.ts'
+import type { CheckRecorder } from './finding.ts'
+import { RunningMax } from './greatest.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -18,7 +18,7 @@ import type { HistoryRule } from './history-rule.ts'
  */
 export const staleCommits: HistoryRule = {
   invariant: 'G3',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     const newest = newestGenerations(history)
     for (const { operation, invokedIndex, endedIndex, kind, atMs } of commitsOf(history)) {
@@ -26,17 +26,17 @@ export const staleCommits: HistoryRule = {
       if (generation < 0 || endedIndex === NEVER) continue
       const current = newest.get(generationScope(operation))?.before(invokedIndex) ?? -1
       // Under KIP-848 an older epoch is still valid for partitions owned since that epoch.
-      const isJudged = current > generation && operation.isMemberEpoch !== true
-      if (!isJudged && expects === undefined) continue
-      finding.look()
+      const isStale = current > generation && operation.isMemberEpoch !== true
+      if (!isStale && expects === undefined) continue
+      recorder.evaluated()
       if (kind !== 'ok') continue
       const now =
         current > generation
           ? `which was already in generation ${current}`
           : 'when it was no longer a member'
-      finding.violated(atMs, `${member} committed in generation ${generation} of ${group}, ${now}`)
+      recorder.violated(atMs, `${member} committed in generation ${generation} of ${group}, ${now}`)
     }
-    checkProbes(history, finding)
+    checkProbes(history, recorder)
   },
 }
 
@@ -49,28 +49,28 @@ export const staleCommits: HistoryRule = {
  */
 export const committedRegister: HistoryRule = {
   invariant: 'G4',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     const registers = new Map<string, Register>()
     for (const commit of commitsOf(history)) registerOf(registers, commit.operation).add(commit)
-    for (const entry of history.others) {
+    for (const entry of history.offsetOperations) {
       const { operation } = entry
       if (operation.op === 'list-offsets' || !history.isLasting(operation.topic)) continue
       const register = registerOf(registers, operation)
-      const isMember = history.facts.groupOf(entry.process) !== null
-      const mayJudge = isMember || history.seesNoZombies(entry.atMs)
-      register.see(entry, operation, mayJudge ? finding : null)
+      const isMember = history.planInfo.groupOf(entry.process) !== null
+      const canCheck = isMember || history.seesNoZombies(entry.atMs)
+      register.observe(entry, operation, canCheck ? recorder : null)
     }
   },
 }
 
 /** No OffsetFetch returns an offset that only probes tried to commit. */
-function checkProbes(history: HistoryIndex, finding: Finding): void {
-  for (const { operation, kind, atMs } of history.others) {
+function checkProbes(history: HistoryIndex, recorder: CheckRecorder): void {
+  for (const { operation, kind, atMs } of history.offsetOperations) {
     if (operation.op !== 'committed' || kind !== 'ok') continue
     if ((operation.offset ?? -1) < PROBE_OFFSET) continue
     const { group, topic, partition } = operation
-    finding.violated(
+    recorder.violated(
       atMs,
       `a commit to ${group} that should have been rejected took effect on ${topic}-${partition}`,
     )
@@ -133,17 +133,17 @@ class Register {
   readonly #written = new Map<number, Written>([[-1, { firstInvoked: -1, lastEnded: -1 }]])
   readonly #commits = new Map<number, Commit>()
   /** Invocation index of the latest commit that must have taken effect by now. */
-  readonly #latest = new Greatest()
+  readonly #latest = new RunningMax()
   readonly #atInvoke = new Map<number, number>()
 
   add(commit: Commit): void {
     this.#commits.set(commit.invokedIndex, commit)
   }
 
-  see(
+  observe(
     { kind, index, of, atMs }: HistoryEntry,
     operation: CommitOperation | CommittedOperation,
-    finding: Finding | null,
+    recorder: CheckRecorder | null,
   ): void {
     if (operation.op === 'commit') {
       if (of === index) this.#begin(index)
@@ -154,7 +154,7 @@ class Register {
     if (kind !== 'ok' || operation.offset === undefined) return
     const latest = this.#atInvoke.get(of) ?? this.#latest.value
     this.#atInvoke.delete(of)
-    this.#checkAnswer(operation, operation.offset, latest, atMs, finding)
+    this.#checkResponse(operation, operation.offset, latest, atMs, recorder)
   }
 
   #begin(index: number): void {
@@ -167,23 +167,23 @@ class Register {
     } else known.lastEnded = Math.max(known.lastEnded, endedIndex)
   }
 
-  #checkAnswer(
+  #checkResponse(
     { group, topic, partition }: CommittedOperation,
     offset: number,
     latest: number,
     atMs: number,
-    finding: Finding | null,
+    recorder: CheckRecorder | null,
   ): void {
     if (this.#commits.size === 0) return
-    finding?.look()
+    recorder?.evaluated()
     const where = `committed offset of ${group} for ${topic}-${partition}`
     const written = this.#written.get(offset)
     if (written === undefined) {
-      return finding?.violated(atMs, `the ${where} is ${offset}, which was never committed`)
+      return recorder?.violated(atMs, `the ${where} is ${offset}, which was never committed`)
     }
     this.#latest.raise(written.firstInvoked)
     if (written.lastEnded >= latest) return
     const newer = this.#commits.get(latest)?.operation.offset ?? offset
-    finding?.violated(atMs, `the ${where} is ${offset}, although ${newer} was committed later`)
+    recorder?.violated(atMs, `the ${where} is ${offset}, although ${newer} was committed later`)
   }
 }

@@ -9,21 +9,21 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
  */
 export const compaction: HistoryRule = {
   invariant: 'R12',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {
       const { topic, finalLog } = partition
-      if (!history.facts.isCompacted(topic) || history.facts.mayExpire(topic)) continue
+      if (!history.planInfo.isCompacted(topic) || history.planInfo.mayExpire(topic)) continue
       if (!history.evidence.isFinalReadComplete || !partition.hasFinalRead) {
-        finding.unknown()
+        recorder.unknown()
         continue
       }
       const kept = newestKept(history, partition)
       for (const { operation, offset, endedMs } of newestAcked(history, partition)) {
-        finding.look(1)
+        recorder.evaluated(1)
         if (finalLog.get(offset)?.value === operation.value) continue
         if ((kept.get(operation.key) ?? -1) > offset) continue
-        finding.violated(
+        recorder.violated(
           endedMs,
           `${operation.value} at offset ${offset} of ${partition.name} is the newest record of key ${operation.key} but was removed by compaction`,
         )
@@ -49,7 +49,7 @@ function newestKept(
 ): ReadonlyMap<string | null, number> {
   const aborted = new Set<string>()
   for (const send of sends) {
-    if (history.transactions.of(send)?.fate === 'aborted') aborted.add(send.operation.value)
+    if (history.transactions.of(send)?.outcome === 'aborted') aborted.add(send.operation.value)
   }
   const newest = new Map<string | null, number>()
   for (const [offset, { key, value }] of finalLog) {

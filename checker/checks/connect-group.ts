@@ -2,7 +2,7 @@ import { actorOf } from '../history/process-name.ts'
 import type { ConnectorChangeOperation, TaskRunOperation } from '../history/operation.ts'
 import { DEAD_LETTERS } from '../plan/poison.ts'
 import type { ConnectGroupPlan } from '../plan/workload-plan.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { EntryOf } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -17,12 +17,12 @@ const LINE = /^[^:]+#\d+$/
 /** A read_committed consumer finds every source line exactly once, without gaps. */
 export const exactlyOnceLines: HistoryRule = {
   invariant: 'C3',
-  judge(history, finding) {
-    for (const { topic, name, exactlyOnce } of history.facts.connectGroups) {
+  check(history, recorder) {
+    for (const { topic, name, exactlyOnce } of history.planInfo.connectGroups) {
       if (!exactlyOnce || !keepsAll(history, topic)) continue
       const lines = committedValues(history, topic)
       if (lines === null) {
-        finding.unknown()
+        recorder.unknown()
         continue
       }
       const sequences = new Map<string, number[]>()
@@ -31,18 +31,18 @@ export const exactlyOnceLines: HistoryRule = {
         if (!task.startsWith(`${name}-`)) continue
         sequences.set(task, [...(sequences.get(task) ?? []), Number(sequence)])
       }
-      for (const [task, found] of sequences) checkSequences(task, found, finding)
+      for (const [task, found] of sequences) checkSequences(task, found, recorder)
     }
   },
 }
 
-function checkSequences(task: string, found: readonly number[], finding: Finding): void {
+function checkSequences(task: string, found: readonly number[], recorder: CheckRecorder): void {
   const sorted = found.toSorted((a, b) => a - b)
-  finding.look(sorted.length)
+  recorder.evaluated(sorted.length)
   let next = 0
   for (const sequence of sorted) {
-    if (sequence < next) finding.violated(0, `line ${sequence} of ${task} is in Kafka twice`)
-    else if (sequence > next) finding.violated(0, `line ${next} of ${task} is missing`)
+    if (sequence < next) recorder.violated(0, `line ${sequence} of ${task} is in Kafka twice`)
+    else if (sequence > next) recorder.violated(0, `line ${next} of ${task} is missing`)
     next = Math.max(next, sequence + 1)
   }
 }
@@ -51,9 +51,9 @@ function checkSequences(task: string, found: readonly number[], finding: Finding
  * A task starts on only one worker per generation. If no fault was active for a session timeout, it
  * also stops on one worker before it starts on another.
  */
-export const oneWorkerATask: HistoryRule = {
+export const oneWorkerPerTask: HistoryRule = {
   invariant: 'C5',
-  judge(history, finding) {
+  check(history, recorder) {
     const crashed = new Set(history.evidence.plan.faults.map(({ target }) => target))
     const last = new Map<string, EntryOf<TaskRunOperation>>()
     for (const entry of taskRunsOf(history)) {
@@ -65,15 +65,15 @@ export const oneWorkerATask: HistoryRule = {
       }
       last.set(task, entry)
       if (before === undefined || actorOf(before.process) === actorOf(entry.process)) continue
-      finding.look()
+      recorder.evaluated()
       const where = `${task} started on ${entry.process}`
       if (generation >= 0 && before.operation.generation === generation) {
         const text = `${where} in generation ${generation}, in which ${before.process} already ran it`
-        finding.violated(entry.atMs, text)
+        recorder.violated(entry.atMs, text)
       }
       if (before.operation.op === 'task-stopped' || crashed.has(actorOf(before.process))) continue
-      if (history.isQuietBut('', entry.atMs - SESSION_MS, entry.atMs)) {
-        finding.violated(entry.atMs, `${where} while ${before.process} still ran it`)
+      if (history.isQuietExcept('', entry.atMs - SESSION_MS, entry.atMs)) {
+        recorder.violated(entry.atMs, `${where} while ${before.process} still ran it`)
       }
     }
   },
@@ -85,7 +85,7 @@ export const oneWorkerATask: HistoryRule = {
  */
 export const settledConnectors: HistoryRule = {
   invariant: 'C6',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable || !history.evidence.isFinalReadComplete) return
     const editions = new Map<string, Set<number>>()
     for (const { operation } of taskRunsOf(history)) {
@@ -99,13 +99,13 @@ export const settledConnectors: HistoryRule = {
       )
       const found = new Set(own.flatMap(([, each]) => [...each]))
       if (found.size === 0) continue
-      finding.look()
+      recorder.evaluated()
       const description = `${connector} runs with configuration versions ${[...found].join(', ')}`
-      if (found.size > 1) finding.violated(0, description)
+      if (found.size > 1) recorder.violated(0, description)
       const lastKnown = changes.findLast(({ isUnknown }) => isUnknown !== true)?.edition
       const isUnsure = changes.some(({ isUnknown }) => isUnknown === true)
       if (isUnsure || lastKnown === undefined || found.has(lastKnown)) continue
-      finding.violated(0, `${description}, but the last accepted version is ${lastKnown}`)
+      recorder.violated(0, `${description}, but the last accepted version is ${lastKnown}`)
     }
   },
 }
@@ -113,14 +113,14 @@ export const settledConnectors: HistoryRule = {
 /** A running task's status is RUNNING and names its worker. */
 export const ownStatuses: HistoryRule = {
   invariant: 'C7',
-  judge(history, finding) {
+  check(history, recorder) {
     for (const { operation, process, atMs } of history.taskRuns) {
       if (operation.op !== 'task-status' || operation.forMs < STATUS_MS) continue
-      finding.look()
+      recorder.evaluated()
       const { task, state, isHere } = operation
       if (isHere && state === 'RUNNING') continue
       const description = isHere ? state : `${state} on another worker`
-      finding.violated(atMs, `${task} runs on ${process}, but its status is ${description}`)
+      recorder.violated(atMs, `${task} runs on ${process}, but its status is ${description}`)
     }
   },
 }
@@ -128,25 +128,25 @@ export const ownStatuses: HistoryRule = {
 /** The dead letter queue contains exactly the lines that the sink rejected. */
 export const deadLetters: HistoryRule = {
   invariant: 'C8',
-  judge(history, finding) {
-    const groups = history.facts.connectGroups.filter(
+  check(history, recorder) {
+    const groups = history.planInfo.connectGroups.filter(
       ({ poisonEvery }) => poisonEvery !== undefined,
     )
     if (groups.length === 0 || !keepsAll(history, DEAD_LETTERS)) return
     const queue = valuesOf(history, DEAD_LETTERS)
-    if (queue === null) return finding.unknown()
+    if (queue === null) return recorder.unknown()
     for (const { operation, atMs } of history.lines) {
       if (operation.op !== 'line-refused') continue
-      finding.look()
+      recorder.evaluated()
       const line = `${operation.task}#${operation.sequence}`
       if (queue.has(line)) continue
-      finding.violated(atMs, `${line} was rejected by the sink but is not in ${DEAD_LETTERS}`)
+      recorder.violated(atMs, `${line} was rejected by the sink but is not in ${DEAD_LETTERS}`)
     }
     for (const line of queue) {
       if (!LINE.test(line)) continue
-      finding.look()
+      recorder.evaluated()
       if (groups.some((group) => isPoison(group, line))) continue
-      finding.violated(0, `${line} is in ${DEAD_LETTERS}, although it is a valid record`)
+      recorder.violated(0, `${line} is in ${DEAD_LETTERS}, although it is a valid record`)
     }
   },
 }
@@ -176,7 +176,7 @@ function changesOf(
 }
 
 function keepsAll(history: HistoryIndex, topic: string): boolean {
-  const { facts, isDurable } = history
+  const { planInfo: facts, isDurable } = history
   return (
     isDurable && !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
   )

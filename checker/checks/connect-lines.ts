@@ -1,19 +1,19 @@
 import type { LineOperation, TaskFailureOperation } from '../history/operation.ts'
 import { PLANNED_FAILURE } from '../plan/planned-failure.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /** Every line up to the committed source offset is in Kafka, as `task#sequence`. */
 export const committedLines: HistoryRule = {
   invariant: 'C1',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!keepsLines(history)) return
     const furthest = furthestOf(history, ['line-committed'])
     if (furthest.size === 0) return
     const written = writtenLines(history)
-    if (written === null) return finding.unknown()
-    checkAll(furthest, (line) => written.has(line), 'is not in Kafka', finding)
+    if (written === null) return recorder.unknown()
+    checkAll(furthest, (line) => written.has(line), 'is not in Kafka', recorder)
   },
 }
 
@@ -23,10 +23,10 @@ export const committedLines: HistoryRule = {
  */
 export const sourceOffsets: HistoryRule = {
   invariant: 'C2',
-  judge(history, finding) {
+  check(history, recorder) {
     const last = new Map<string, number>()
-    const mayGoBack = history.facts.connectGroups.filter(
-      ({ exactlyOnce }) => !exactlyOnce && !history.facts.hasNoZombies,
+    const mayGoBack = history.planInfo.connectGroups.filter(
+      ({ exactlyOnce }) => !exactlyOnce && !history.planInfo.hasNoZombies,
     )
     const resets = history.taskRuns.filter(
       ({ operation: each }) =>
@@ -43,9 +43,9 @@ export const sourceOffsets: HistoryRule = {
       const before = last.get(task)
       last.set(task, Math.max(sequence, before ?? -1))
       if (before === undefined) continue
-      finding.look()
+      recorder.evaluated()
       if (sequence >= before) continue
-      finding.violated(atMs, `the source offset of ${task} went from ${before} back to ${sequence}`)
+      recorder.violated(atMs, `the source offset of ${task} went from ${before} back to ${sequence}`)
     }
   },
 }
@@ -53,16 +53,16 @@ export const sourceOffsets: HistoryRule = {
 /** After healing, the sink has received every line up to the last one committed or written. */
 export const sunkLines: HistoryRule = {
   invariant: 'C4',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!keepsLines(history)) return
     const furthest = furthestOf(history, ['line-committed', 'line-sunk', 'line-refused'])
     if (furthest.size === 0) return
-    if (!history.evidence.isFinalReadComplete) return finding.unknown()
+    if (!history.evidence.isFinalReadComplete) return recorder.unknown()
     const sunk = new Set<string>()
     for (const { operation } of history.lines) {
       if (operation.op !== 'line-committed') sunk.add(`${operation.task}#${operation.sequence}`)
     }
-    checkAll(furthest, (line) => sunk.has(line), 'never reached the sink', finding)
+    checkAll(furthest, (line) => sunk.has(line), 'never reached the sink', recorder)
   },
 }
 
@@ -72,27 +72,27 @@ export const sunkLines: HistoryRule = {
  */
 export const runningTasks: HistoryRule = {
   invariant: 'L5',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    finding.look(new Set(history.lines.map(({ operation }) => operation.task)).size)
+    recorder.evaluated(new Set(history.lines.map(({ operation }) => operation.task)).size)
     for (const { operation, atMs } of history.taskFailures) {
-      if (isNoFault(history, operation)) continue
-      finding.violated(atMs, `task ${operation.task} failed: ${operation.error}`)
+      if (isExpectedFailure(history, operation)) continue
+      recorder.violated(atMs, `task ${operation.task} failed: ${operation.error}`)
     }
   },
 }
 
 /** Planned failures are expected, and an exactly-once task must fail if fenced or timed out. */
-function isNoFault(history: HistoryIndex, { task, error }: TaskFailureOperation): boolean {
+function isExpectedFailure(history: HistoryIndex, { task, error }: TaskFailureOperation): boolean {
   if (error.includes(PLANNED_FAILURE)) return true
-  return history.facts.connectGroups.some(
+  return history.planInfo.connectGroups.some(
     ({ name, exactlyOnce }) => exactlyOnce && task.startsWith(`${name}-`),
   )
 }
 
 /** Whether every stored line stays readable until the end of the run. */
 function keepsLines(history: HistoryIndex): boolean {
-  const { facts, isDurable } = history
+  const { planInfo: facts, isDurable } = history
   const isKept = (topic: string): boolean =>
     !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
   return isDurable && [...facts.foreignTopics].every(isKept)
@@ -121,13 +121,13 @@ function checkAll(
   furthest: ReadonlyMap<string, Furthest>,
   has: (line: string) => boolean,
   problem: string,
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
   for (const [task, { sequence, atMs }] of furthest) {
     for (let each = 0; each <= sequence; each += 1) {
-      finding.look()
+      recorder.evaluated()
       if (has(`${task}#${each}`)) continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `line ${each} of ${task} ${problem}; the task had reached line ${sequence}`,
       )
@@ -141,7 +141,7 @@ function writtenLines(history: HistoryIndex): ReadonlySet<string> | null {
   const values = new Set<string>()
   let isRead = false
   for (const partition of history.lastingPartitions()) {
-    if (!history.facts.foreignTopics.has(partition.topic)) continue
+    if (!history.planInfo.foreignTopics.has(partition.topic)) continue
     isRead ||= partition.hasFinalRead
     for (const { value } of partition.finalLog.values()) values.add(value)
   }

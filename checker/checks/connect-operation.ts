@@ -3,15 +3,15 @@ import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
 /** How long other tasks may stall after a failure, since they may be reassigned. */
-const STANDSTILL_MS = 2500
+const MAX_STALL_MS = 2500
 const FLOWING_MS = 1000
 
 /** A configuration update, as history indexes. */
 interface Change {
-  readonly asked: number
+  readonly requested: number
   /** `Infinity` if the outcome is unknown. */
   ended: number
-  isRefused: boolean
+  isRejected: boolean
 }
 
 /**
@@ -20,7 +20,7 @@ interface Change {
  */
 export const readBackSettings: HistoryRule = {
   invariant: 'C9',
-  judge(history, finding) {
+  check(history, recorder) {
     const changes = new Map<string, Change>()
     /** The last successful update by connector and worker. */
     const held = new Map<string, number>()
@@ -30,21 +30,21 @@ export const readBackSettings: HistoryRule = {
       const key = `${connector} ${edition}`
       const change = changes.get(key)
       if (op === 'settings-asked') {
-        changes.set(key, { asked: index, ended: Infinity, isRefused: false })
+        changes.set(key, { requested: index, ended: Infinity, isRejected: false })
       } else if (op === 'settings-read') {
-        finding.look()
+        recorder.evaluated()
         const since = changes.get(`${connector} ${held.get(`${connector} ${process}`)}`)
         const problem = problemOf(change, since)
         if (problem !== null) {
-          finding.violated(
+          recorder.violated(
             atMs,
             `${process} read configuration version ${edition} of ${connector}, ${problem}`,
           )
         }
       } else if (change !== undefined && !('isUnknown' in operation)) {
         change.ended = index
-        change.isRefused = op === 'settings-refused'
-        if (!change.isRefused) held.set(`${connector} ${process}`, edition)
+        change.isRejected = op === 'settings-refused'
+        if (!change.isRejected) held.set(`${connector} ${process}`, edition)
       }
     }
   },
@@ -52,8 +52,8 @@ export const readBackSettings: HistoryRule = {
 
 function problemOf(found: Change | undefined, since: Change | undefined): string | null {
   if (found === undefined) return 'which was never requested'
-  if (found.isRefused) return 'which was rejected'
-  const isStale = since !== undefined && found.ended < since.asked
+  if (found.isRejected) return 'which was rejected'
+  const isStale = since !== undefined && found.ended < since.requested
   return isStale ? 'although a later one was accepted' : null
 }
 
@@ -69,8 +69,8 @@ function isAboutSettings(
  */
 export const isolatedTasks: HistoryRule = {
   invariant: 'C10',
-  judge(history, finding) {
-    const isSteady = history.facts.connectGroups.every(
+  check(history, recorder) {
+    const isSteady = history.planInfo.connectGroups.every(
       ({ steps, sinkOutage }) => steps === undefined && sinkOutage === undefined,
     )
     if (!isSteady) return
@@ -80,15 +80,15 @@ export const isolatedTasks: HistoryRule = {
       if (operation.op === 'task-started') running.set(operation.task, process)
       if (operation.op === 'task-stopped') running.delete(operation.task)
       if (operation.op !== 'task-misfortune') continue
-      const untilMs = atMs + STANDSTILL_MS
+      const untilMs = atMs + MAX_STALL_MS
       if (lastMs < untilMs || isDisturbed(history, atMs, untilMs)) continue
       for (const [task, owner] of running) {
         if (owner !== process || task === operation.task) continue
         if (!hasLine(history, task, atMs - FLOWING_MS, atMs)) continue
-        finding.look()
+        recorder.evaluated()
         if (hasLine(history, task, atMs, untilMs)) continue
         const text = `${task} stalled after the failure of ${operation.task}`
-        finding.violated(atMs, `${text} on the same worker ${process}`)
+        recorder.violated(atMs, `${text} on the same worker ${process}`)
       }
     }
   },

@@ -8,18 +8,18 @@ import type { HistoryRule } from './history-rule.ts'
  */
 export const cooperativeRebalance: HistoryRule = {
   invariant: 'G7',
-  judge(history, finding) {
-    const given = assignments(history)
+  check(history, recorder) {
+    const owners = assignments(history)
     for (const { operation, process, atMs } of history.ownerships) {
       const { op, group, generation, isLeaving = false } = operation
       if (op !== 'revoked' || isLeaving || generation < 0) continue
       if (!isCooperative(history, group)) continue
       for (const partition of operation.partitions) {
-        finding.look()
-        const next = given.get(`${group} ${generation + 1} ${partition}`)
+        recorder.evaluated()
+        const next = owners.get(`${group} ${generation + 1} ${partition}`)
         if (next === undefined) continue
         const name = `${operation.topic}-${partition}`
-        finding.violated(
+        recorder.violated(
           atMs,
           next === process
             ? `${process} revoked ${name} of ${group}, but was assigned it again in generation ${generation + 1}`
@@ -31,17 +31,17 @@ export const cooperativeRebalance: HistoryRule = {
 }
 
 function isCooperative(history: HistoryIndex, group: string): boolean {
-  const plan = history.facts.groups.get(group)
+  const plan = history.planInfo.groups.get(group)
   return plan?.assignor === 'cooperative-sticky' && (plan.groupProtocol ?? 'classic') === 'classic'
 }
 
 /** Returns the owner by group, generation and partition. */
 function assignments(history: HistoryIndex): ReadonlyMap<string, string> {
-  const given = new Map<string, string>()
+  const owners = new Map<string, string>()
   for (const { operation, process } of history.ownerships) {
     if (operation.op !== 'assigned') continue
     const { group, generation, partitions } = operation
-    for (const partition of partitions) given.set(`${group} ${generation} ${partition}`, process)
+    for (const partition of partitions) owners.set(`${group} ${generation} ${partition}`, process)
   }
-  return given
+  return owners
 }

@@ -1,5 +1,5 @@
 import type { GroupPlan } from '../plan/workload-plan.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -12,14 +12,14 @@ import type { PartitionHistory } from './partition-history.ts'
  */
 export const groupDelivery: HistoryRule = {
   invariant: 'G6',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     const polls = pollsByGroup(history)
-    for (const [group, plan] of history.facts.groups) {
+    for (const [group, plan] of history.planInfo.groups) {
       if (!history.isLasting(plan.topic)) continue
-      const given = polls.get(group) ?? []
-      if (plan.commit === 'before-processing') checkAtMostOnce(plan, given, finding)
-      else checkAtLeastOnce(history, plan, given, finding)
+      const groupPolls = polls.get(group) ?? []
+      if (plan.commit === 'before-processing') checkAtMostOnce(plan, groupPolls, recorder)
+      else checkAtLeastOnce(history, plan, groupPolls, recorder)
     }
   },
 }
@@ -27,8 +27,8 @@ export const groupDelivery: HistoryRule = {
 function pollsByGroup(history: HistoryIndex): ReadonlyMap<string, readonly Poll[]> {
   const polls = new Map<string, Poll[]>()
   for (const poll of history.polls) {
-    if (poll.operation.purpose !== 'group' || poll.isRefused) continue
-    const group = history.facts.groupOf(poll.process)
+    if (poll.operation.purpose !== 'group' || poll.isRejected) continue
+    const group = history.planInfo.groupOf(poll.process)
     if (group === null || group.topic !== poll.operation.topic) continue
     const list = polls.get(group.groupId) ?? []
     list.push(poll)
@@ -41,7 +41,7 @@ function checkAtLeastOnce(
   history: HistoryIndex,
   plan: GroupPlan,
   polls: readonly Poll[],
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
   const seen = new Map<number, Set<number>>()
   const reached = new Map<number, number>()
@@ -58,47 +58,47 @@ function checkAtLeastOnce(
     const log = history.partitions.get(`${plan.topic}-${partition}`)
     if (log === undefined) continue
     if (!history.evidence.isFinalReadComplete || !log.hasFinalRead) {
-      finding.unknown()
+      recorder.unknown()
       continue
     }
-    checkSeen(history, plan, { log, offsets, reached: reached.get(partition) ?? -1 }, finding)
+    checkSeen(history, plan, { log, offsets, reached: reached.get(partition) ?? -1 }, recorder)
   }
 }
 
 function checkSeen(
   history: HistoryIndex,
   { groupId, topic }: GroupPlan,
-  given: {
+  progress: {
     readonly log: PartitionHistory
     readonly offsets: Set<number>
     readonly reached: number
   },
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
-  const { log, offsets, reached } = given
-  if (history.facts.isCompacted(topic)) return
-  const start = history.facts.mayExpire(topic) ? log.logStart : 0
+  const { log, offsets, reached } = progress
+  if (history.planInfo.isCompacted(topic)) return
+  const start = history.planInfo.mayExpire(topic) ? log.logStart : 0
   for (const [offset, { value }] of log.finalLog) {
     if (offset > reached || offset < start) continue
-    finding.look()
+    recorder.evaluated()
     if (offsets.has(offset)) continue
-    finding.violated(
+    recorder.violated(
       log.polls.at(-1)?.atMs ?? 0,
       `${value} at offset ${offset} of ${log.name} was never delivered to ${groupId}, which reached offset ${reached}`,
     )
   }
 }
 
-function checkAtMostOnce(plan: GroupPlan, polls: readonly Poll[], finding: Finding): void {
+function checkAtMostOnce(plan: GroupPlan, polls: readonly Poll[], recorder: CheckRecorder): void {
   const processed = new Map<string, string>()
   for (const { operation, process, atMs } of polls) {
     for (const { offset } of operation.records ?? []) {
       const record = `offset ${offset} of ${plan.topic}-${operation.partition}`
       const other = processed.get(record)
       processed.set(record, process)
-      finding.look()
+      recorder.evaluated()
       if (other === undefined) continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `${record} was processed by ${other} and again by ${process} of ${plan.groupId}`,
       )

@@ -1,4 +1,4 @@
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -12,18 +12,18 @@ import { ReadRanges } from './read-ranges.ts'
  */
 export const durability: HistoryRule = {
   invariant: 'D1',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {
       const acked = expected(history, partition)
-      finding.look(acked.length)
+      recorder.evaluated(acked.length)
       if (acked.length === 0) continue
       // A read_committed consumer passes over aborted records without reading them.
       const shown = acked.filter((send) => history.transactions.isCommitted(send))
-      checkRead(partition, shown, finding)
+      checkRead(partition, shown, recorder)
       if (history.evidence.isFinalReadComplete && partition.hasFinalRead) {
-        checkFinal(partition, acked, finding)
-      } else finding.unknown()
+        checkFinal(partition, acked, recorder)
+      } else recorder.unknown()
     }
   },
 }
@@ -31,9 +31,9 @@ export const durability: HistoryRule = {
 /** Returns the acknowledged sends that retention and compaction cannot have removed. */
 function expected(history: HistoryIndex, partition: PartitionHistory): readonly Send[] {
   const { topic } = partition
-  const start = history.facts.mayExpire(topic) ? partition.logStart : 0
+  const start = history.planInfo.mayExpire(topic) ? partition.logStart : 0
   const acked = partition.sends.filter((send) => isCommitted(send) && send.offset >= start)
-  if (!history.facts.isCompacted(topic)) return acked
+  if (!history.planInfo.isCompacted(topic)) return acked
   const newest = new Map<string | null, number>()
   for (const [offset, { key }] of partition.finalLog) {
     newest.set(key, Math.max(offset, newest.get(key) ?? -1))
@@ -46,23 +46,23 @@ function expected(history: HistoryIndex, partition: PartitionHistory): readonly 
   )
 }
 
-function checkFinal(partition: PartitionHistory, acked: readonly Send[], finding: Finding): void {
+function checkFinal(partition: PartitionHistory, acked: readonly Send[], recorder: CheckRecorder): void {
   for (const { operation, offset, endedMs } of acked) {
     const found = partition.finalLog.get(offset)
     if (found?.value === operation.value) continue
     const instead = found === undefined ? 'is missing' : `was replaced by ${found.value}`
-    finding.violated(
+    recorder.violated(
       endedMs,
       `${operation.value} was acknowledged at offset ${offset} of ${partition.name} but ${instead}`,
     )
   }
 }
 
-function checkRead(partition: PartitionHistory, acked: readonly Send[], finding: Finding): void {
+function checkRead(partition: PartitionHistory, acked: readonly Send[], recorder: CheckRecorder): void {
   const ranges = new ReadRanges(partition.polls)
   for (const { operation, offset, endedMs } of acked) {
     if (!ranges.includes(offset) || ranges.wasRead(offset)) continue
-    finding.violated(
+    recorder.violated(
       endedMs,
       `${operation.value} was acknowledged at offset ${offset} of ${partition.name}; readers passed that offset without receiving it`,
     )

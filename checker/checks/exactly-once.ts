@@ -1,5 +1,5 @@
 import type { CopierPlan } from '../plan/workload-plan.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'
@@ -13,48 +13,48 @@ import type { OffsetInTransaction } from './transaction-index.ts'
  */
 export const exactlyOnce: HistoryRule = {
   invariant: 'T8',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    for (const copier of history.facts.copiers) {
+    for (const copier of history.planInfo.copiers) {
       const { topic, into } = copier
       const isKept = [topic, into].every(
         (name) =>
           history.isLasting(name) &&
-          !history.facts.mayExpire(name) &&
-          !history.facts.isCompacted(name),
+          !history.planInfo.mayExpire(name) &&
+          !history.planInfo.isCompacted(name),
       )
       if (!isKept) continue
-      const misled = checkAnswers(history, copier, finding)
+      const misled = checkFetchedOffsets(history, copier, recorder)
       for (const partition of copier.partitions) {
-        if (!misled.has(partition)) checkCopies(history, copier, partition, finding)
+        if (!misled.has(partition)) checkCopies(history, copier, partition, recorder)
       }
     }
   },
 }
 
 /** Returns the partitions for which a zombie coordinator gave the copier a stale offset. */
-function checkAnswers(
+function checkFetchedOffsets(
   history: HistoryIndex,
   { groupId, topic }: CopierPlan,
-  finding: Finding,
+  recorder: CheckRecorder,
 ): ReadonlySet<number> {
   const misled = new Set<number>()
   const written = [...history.transactions.byName.values()].flatMap(({ offsets }) =>
     offsets.filter(({ operation }) => operation.group === groupId && operation.topic === topic),
   )
-  for (const { operation, kind, of, index, atMs } of history.others) {
+  for (const { operation, kind, of, index, atMs } of history.offsetOperations) {
     if (operation.op !== 'committed' || operation.group !== groupId || kind !== 'ok') continue
     const { partition, offset = -1 } = operation
     const own = written.filter((each) => each.operation.partition === partition)
-    finding.look()
+    recorder.evaluated()
     const where = `the committed offset of ${groupId} for ${topic}-${partition}`
     if (offset >= 0 && !own.some((each) => mayBeSeen(each, offset, index))) {
-      finding.violated(atMs, `${where} is ${offset}, which no committed transaction contains`)
+      recorder.violated(atMs, `${where} is ${offset}, which no committed transaction contains`)
     }
-    const newest = Math.max(-1, ...own.filter((each) => isOver(each, of)).map(offsetOf))
+    const newest = Math.max(-1, ...own.filter((each) => isCommittedBefore(each, of)).map(offsetOf))
     if (offset >= newest) continue
     if (!history.seesNoZombies(atMs)) misled.add(partition)
-    else finding.violated(atMs, `${where} is ${offset}, after ${newest} was committed`)
+    else recorder.violated(atMs, `${where} is ${offset}, after ${newest} was committed`)
   }
   return misled
 }
@@ -64,42 +64,42 @@ function offsetOf({ operation }: OffsetInTransaction): number {
 }
 
 function mayBeSeen({ operation, transaction }: OffsetInTransaction, offset: number, at: number) {
-  const { fate, commitAskedIndex } = transaction
+  const { outcome: fate, commitRequestedIndex: commitAskedIndex } = transaction
   return operation.offset === offset && fate !== 'aborted' && commitAskedIndex < at
 }
 
 /** Whether the commit was acknowledged before the OffsetFetch was invoked. */
-function isOver({ transaction }: OffsetInTransaction, asked: number): boolean {
-  return transaction.fate === 'committed' && transaction.endedIndex < asked
+function isCommittedBefore({ transaction }: OffsetInTransaction, index: number): boolean {
+  return transaction.outcome === 'committed' && transaction.endedIndex < index
 }
 
 function checkCopies(
   history: HistoryIndex,
   { topic, into }: CopierPlan,
   partition: number,
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
   const source = history.partitions.get(`${topic}-${partition}`)
   if (source === undefined) return
   const isRead = history.evidence.isFinalReadComplete && source.hasCommittedRead
-  if (!isRead) return finding.unknown()
+  if (!isRead) return recorder.unknown()
   const copies = copiesOf(history, into, `${source.name}@`)
   const last = source.polls.at(-1)?.atMs ?? 0
   let before = -1
   const seen = new Set<number>()
   for (const offset of copies) {
-    finding.look()
+    recorder.evaluated()
     const what = `the record at ${offset} of ${source.name}`
-    if (seen.has(offset)) finding.violated(last, `${what} is in ${into} twice`)
+    if (seen.has(offset)) recorder.violated(last, `${what} is in ${into} twice`)
     else if (offset < before)
-      finding.violated(last, `${what} was copied after the record at ${before}`)
+      recorder.violated(last, `${what} was copied after the record at ${before}`)
     seen.add(offset)
     before = offset
   }
   for (const [offset, { value }] of committedLog(source)) {
     const sender = history.sendOf.get(value)?.process
-    if (sender === undefined || !history.facts.isWorkload(sender) || seen.has(offset)) continue
-    finding.violated(last, `${value} at ${offset} of ${source.name} is not in ${into}`)
+    if (sender === undefined || !history.planInfo.isWorkload(sender) || seen.has(offset)) continue
+    recorder.violated(last, `${value} at ${offset} of ${source.name} is not in ${into}`)
   }
 }
 

@@ -5,7 +5,7 @@ import type { CheckOutcome, Violation } from './history-check.ts'
 const VIOLATIONS_MAX = 20
 
 /** Collects the result of one rule while it runs. */
-export class Finding {
+export class CheckRecorder {
   readonly invariant: InvariantId
   readonly #violations: Violation[] = []
   #evaluated = 0
@@ -16,7 +16,7 @@ export class Finding {
   }
 
   /** Counts evaluations that could have failed, so that campaigns can detect vacuous checks. */
-  look(times = 1): void {
+  evaluated(times = 1): void {
     this.#evaluated += times
   }
 

@@ -1,5 +1,5 @@
 /** The greatest number seen so far; -1 before the first. */
-export class Greatest {
+export class RunningMax {
   #value = -1
 
   get value(): number {

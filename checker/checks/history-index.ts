@@ -6,7 +6,7 @@ import type {
   ConnectorChangeOperation,
   ConnectorStepOperation,
   LineOperation,
-  MisfortuneOperation,
+  PlannedFailureOperation,
   ListOffsetsOperation,
   OwnershipOperation,
   PollOperation,
@@ -22,19 +22,19 @@ import type {
 import type { HistoryEvidence } from './history-check.ts'
 import { NEVER, type EntryOf, type Poll, type Send } from './indexed-operations.ts'
 import { PartitionHistory } from './partition-history.ts'
-import { PlanFacts } from './plan-facts.ts'
+import { PlanInfo } from './plan-facts.ts'
 import { TransactionIndex } from './transaction-index.ts'
-import { withoutGarble } from './unchecked-reads.ts'
+import { withoutGarbledRecords } from './unchecked-reads.ts'
 
 /** A history indexed by partition and operation type, shared by all rules. */
 export class HistoryIndex {
   readonly evidence: HistoryEvidence
-  readonly facts: PlanFacts
+  readonly planInfo: PlanInfo
   /** In invocation order. */
   readonly sends: Send[] = []
   /** Successful and rejected polls in completion order. */
   readonly polls: Poll[] = []
-  readonly others: EntryOf<ListOffsetsOperation | CommitOperation | CommittedOperation>[] = []
+  readonly offsetOperations: EntryOf<ListOffsetsOperation | CommitOperation | CommittedOperation>[] = []
   readonly ownerships: EntryOf<OwnershipOperation>[] = []
   readonly lines: EntryOf<LineOperation>[] = []
   readonly taskFailures: EntryOf<TaskFailureOperation>[] = []
@@ -44,22 +44,22 @@ export class HistoryIndex {
     | ConnectorChangeOperation
     | ConnectorStepOperation
     | SettingsOperation
-    | MisfortuneOperation
+    | PlannedFailureOperation
   >[] = []
   readonly partitions = new Map<string, PartitionHistory>()
   /** First send of each value. */
   readonly sendOf = new Map<string, Send>()
   /** Invocations that never completed. */
-  readonly unended: readonly HistoryEntry[]
+  readonly pending: readonly HistoryEntry[]
   readonly #deleted = new Set<string>()
-  readonly #ofTransactions: EntryOf<
+  readonly #transactionEntries: EntryOf<
     SessionOperation | EndTransactionOperation | OffsetInTransactionOperation
   >[] = []
   #transactions: TransactionIndex | null = null
 
   constructor(evidence: HistoryEvidence) {
     this.evidence = evidence
-    this.facts = new PlanFacts(evidence.plan)
+    this.planInfo = new PlanInfo(evidence.plan)
     const open = new Map<number, HistoryEntry>()
     const openSends = new Map<number, Send>()
     for (const entry of evidence.entries) {
@@ -67,12 +67,12 @@ export class HistoryIndex {
       else open.delete(entry.of)
       this.#add(entry, openSends)
     }
-    this.unended = [...open.values()]
-    if (this.facts.bitFlips > 0) this.#mendUncheckedReads()
+    this.pending = [...open.values()]
+    if (this.planInfo.bitFlips > 0) this.#correctUncheckedReads()
   }
 
   get transactions(): TransactionIndex {
-    this.#transactions ??= new TransactionIndex(this.sends, this.#ofTransactions)
+    this.#transactions ??= new TransactionIndex(this.sends, this.#transactionEntries)
     return this.#transactions
   }
 
@@ -84,11 +84,11 @@ export class HistoryIndex {
 
   /** Whether a request at this time cannot reach a deposed leader or coordinator. */
   seesNoZombies(atMs: number): boolean {
-    return this.facts.hasNoZombies || atMs >= (this.evidence.healedAtMs ?? Infinity)
+    return this.planInfo.hasNoZombies || atMs >= (this.evidence.healedAtMs ?? Infinity)
   }
 
   /** Whether the interval had no faults except crashes of `client`. False if unknown. */
-  isQuietBut(client: string, fromMs: number, untilMs: number): boolean {
+  isQuietExcept(client: string, fromMs: number, untilMs: number): boolean {
     const { chaosAtMs, plan } = this.evidence
     if (chaosAtMs === undefined) return false
     return plan.faults.every((fault) => {
@@ -106,7 +106,7 @@ export class HistoryIndex {
   }
 
   isLasting(topic: string): boolean {
-    return !this.#deleted.has(topic) && !this.facts.isRecreated(topic)
+    return !this.#deleted.has(topic) && !this.planInfo.isRecreated(topic)
   }
 
   #add(entry: HistoryEntry, openSends: Map<number, Send>): void {
@@ -146,12 +146,12 @@ export class HistoryIndex {
       case 'list-offsets':
       case 'commit':
       case 'committed':
-        this.others.push({ ...entry, operation })
+        this.offsetOperations.push({ ...entry, operation })
         return
       case 'begin-session':
       case 'end-transaction':
       case 'offset-in-transaction':
-        this.#ofTransactions.push({ ...entry, operation })
+        this.#transactionEntries.push({ ...entry, operation })
         return
       default:
     }
@@ -187,26 +187,26 @@ export class HistoryIndex {
   #addPoll(entry: HistoryEntry, operation: PollOperation): void {
     if (entry.kind !== 'ok' && entry.kind !== 'fail') return
     const { process, index, atMs } = entry
-    const poll: Poll = { operation, process, index, atMs, isRefused: entry.kind === 'fail' }
+    const poll: Poll = { operation, process, index, atMs, isRejected: entry.kind === 'fail' }
     this.polls.push(poll)
     this.#partition(operation.topic, operation.partition).addPoll(poll)
   }
 
-  #mendUncheckedReads(): void {
+  #correctUncheckedReads(): void {
     const garbled = new Map<string, number>()
     for (const [at, poll] of this.polls.entries()) {
       const { process } = poll
-      if (!this.facts.skipsCrc(process)) continue
+      if (!this.planInfo.skipsCrc(process)) continue
       const partition = this.#partition(poll.operation.topic, poll.operation.partition)
-      const mended = partition.mend(poll)
-      this.polls[at] = mended
-      const sound = withoutGarble(mended)
+      const corrected = partition.correct(poll)
+      this.polls[at] = corrected
+      const valid = withoutGarbledRecords(corrected)
       const count = garbled.get(process) ?? 0
       // Each flipped bit is in one batch, so it excuses at most one poll per process.
-      if (sound === null || count >= this.facts.misleadingFlips(process)) continue
+      if (valid === null || count >= this.planInfo.misleadingFlips(process)) continue
       garbled.set(process, count + 1)
-      partition.replace(mended, sound)
-      this.polls[at] = sound
+      partition.replace(corrected, valid)
+      this.polls[at] = valid
     }
   }
 

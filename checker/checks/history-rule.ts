@@ -1,18 +1,18 @@
 import type { InvariantId } from '../invariants.ts'
-import { Finding } from './finding.ts'
+import { CheckRecorder } from './finding.ts'
 import type { CheckOutcome, HistoryCheck } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
 
 /** A check that runs on the shared `HistoryIndex`. */
 export interface HistoryRule {
   readonly invariant: InvariantId
-  judge(history: HistoryIndex, finding: Finding): void
+  check(history: HistoryIndex, recorder: CheckRecorder): void
 }
 
 export function outcomeOf(rule: HistoryRule, history: HistoryIndex): CheckOutcome {
-  const finding = new Finding(rule.invariant)
-  rule.judge(history, finding)
-  return finding.outcome()
+  const recorder = new CheckRecorder(rule.invariant)
+  rule.check(history, recorder)
+  return recorder.outcome()
 }
 
 /** Wraps a rule as a standalone check that builds its own index. */

@@ -6,7 +6,7 @@ import { committedLines, runningTasks, sourceOffsets, sunkLines } from './connec
 import {
   deadLetters,
   exactlyOnceLines,
-  oneWorkerATask,
+  oneWorkerPerTask,
   ownStatuses,
   settledConnectors,
 } from './connect-group.ts'
@@ -19,7 +19,7 @@ import { compaction } from './compaction.ts'
 import type { CheckOutcome, HistoryCheck, HistoryEvidence } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
 import { asCheck, outcomeOf, type HistoryRule } from './history-rule.ts'
-import { answered, reachedEnd } from './liveness.ts'
+import { requestsComplete, reachedEnd } from './liveness.ts'
 import { completeAssignment, singleOwner } from './ownership.ts'
 import { epochFencing, noDuplicates, noGaps, sessionOrder } from './producer-session.ts'
 import { readOrder } from './read-order.ts'
@@ -56,13 +56,13 @@ const RULES: readonly HistoryRule[] = [
   sunkLines,
   runningTasks,
   exactlyOnceLines,
-  oneWorkerATask,
+  oneWorkerPerTask,
   settledConnectors,
   ownStatuses,
   deadLetters,
   readBackSettings,
   isolatedTasks,
-  answered,
+  requestsComplete,
   reachedEnd,
   allOrNothing,
   noAbortedReads,

@@ -25,7 +25,7 @@ export interface Poll {
   /** History index of the completion. */
   readonly index: number
   readonly atMs: number
-  readonly isRefused: boolean
+  readonly isRejected: boolean
 }
 
 export type EntryOf<T> = HistoryEntry & { readonly operation: T }

@@ -4,15 +4,15 @@ import type { PartitionHistory } from './partition-history.ts'
 import { actorOf } from '../history/process-name.ts'
 
 /** After healing and shutdown, every operation of a live client has completed. */
-export const answered: HistoryRule = {
+export const requestsComplete: HistoryRule = {
   invariant: 'L3',
-  judge(history, finding) {
-    if (!history.evidence.isFinalReadComplete) return finding.unknown()
-    finding.look(history.sends.length)
-    const lastLives = lastLivesOf(history.evidence.entries.map(({ process }) => process))
-    for (const { process, operation, atMs } of history.unended) {
-      if (lastLives.get(actorOf(process)) !== process) continue
-      finding.violated(atMs, `${operation.op} of ${process} never completed`)
+  check(history, recorder) {
+    if (!history.evidence.isFinalReadComplete) return recorder.unknown()
+    recorder.evaluated(history.sends.length)
+    const lastProcesses = lastProcessesOf(history.evidence.entries.map(({ process }) => process))
+    for (const { process, operation, atMs } of history.pending) {
+      if (lastProcesses.get(actorOf(process)) !== process) continue
+      recorder.violated(atMs, `${operation.op} of ${process} never completed`)
     }
   },
 }
@@ -20,10 +20,10 @@ export const answered: HistoryRule = {
 /** After healing, every group and the last incarnation of every reader has reached the log end. */
 export const reachedEnd: HistoryRule = {
   invariant: 'L4',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    if (!history.evidence.isFinalReadComplete) return finding.unknown()
-    const { facts } = history
+    if (!history.evidence.isFinalReadComplete) return recorder.unknown()
+    const { planInfo: facts } = history
     const reached = furthest(history)
     const check = (
       who: string,
@@ -35,10 +35,10 @@ export const reachedEnd: HistoryRule = {
       if (log === undefined || !history.isLasting(topic)) return
       const end = workloadEnd(history, log, isCommittedOnly)
       if (end === 0) return
-      finding.look()
+      recorder.evaluated()
       const next = reached.get(`${who} ${log.name}`) ?? 0
       if (next >= end) return
-      finding.violated(
+      recorder.violated(
         log.polls.at(-1)?.atMs ?? 0,
         `${who} only reached offset ${next} of ${log.name}, which ends at ${end}`,
       )
@@ -62,12 +62,12 @@ function workloadEnd(
   { topic, finalLog, committedOffsets, hasCommittedRead }: PartitionHistory,
   isCommittedOnly: boolean,
 ): number {
-  const isForeign = history.facts.foreignTopics.has(topic)
+  const isForeign = history.planInfo.foreignTopics.has(topic)
   let end = 0
   for (const [offset, { value }] of finalLog) {
     if (isCommittedOnly && hasCommittedRead && !committedOffsets.has(offset)) continue
     const sender = history.sendOf.get(value)?.process
-    const counts = sender === undefined ? isForeign : history.facts.isWorkload(sender)
+    const counts = sender === undefined ? isForeign : history.planInfo.isWorkload(sender)
     if (counts) end = Math.max(end, offset + 1)
   }
   return end
@@ -75,14 +75,14 @@ function workloadEnd(
 
 /** Returns the position of each group and each reader's last incarnation, by partition. */
 function furthest(history: HistoryIndex): ReadonlyMap<string, number> {
-  const lastLives = lastLivesOf(history.polls.map(({ process }) => process))
+  const lastProcesses = lastProcessesOf(history.polls.map(({ process }) => process))
   const reached = new Map<string, number>()
-  for (const { operation, process, isRefused } of history.polls) {
+  for (const { operation, process, isRejected: isRefused } of history.polls) {
     const { topic, partition, purpose, position, records = [] } = operation
     if (isRefused || purpose === 'final') continue
     const actor = actorOf(process)
-    if (purpose === 'reader' && lastLives.get(actor) !== process) continue
-    const group = purpose === 'group' ? history.facts.groupOf(process)?.groupId : undefined
+    if (purpose === 'reader' && lastProcesses.get(actor) !== process) continue
+    const group = purpose === 'group' ? history.planInfo.groupOf(process)?.groupId : undefined
     const who = group === undefined ? `reader ${actor}` : `group ${group}`
     const key = `${who} ${topic}-${partition}`
     const next = Math.max((records.at(-1)?.offset ?? -1) + 1, position, operation.nextOffset ?? 0)
@@ -92,7 +92,7 @@ function furthest(history: HistoryIndex): ReadonlyMap<string, number> {
 }
 
 /** The newest process of each actor. */
-function lastLivesOf(processes: readonly string[]): ReadonlyMap<string, string> {
+function lastProcessesOf(processes: readonly string[]): ReadonlyMap<string, string> {
   const last = new Map<string, string>()
   for (const process of processes) last.set(actorOf(process), process)
   return last

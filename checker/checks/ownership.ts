@@ -3,7 +3,7 @@ import type { OwnershipOperation } from '../history/operation.ts'
 import { sessionTimeoutMs } from '../plan/consumer-group-settings.ts'
 import { hasMemberEpochs, plannedMember } from '../plan/group-members.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 import { checkReleasedFirst } from './released-first.ts'
@@ -15,15 +15,15 @@ import { actorOf } from '../history/process-name.ts'
  */
 export const singleOwner: HistoryRule = {
   invariant: 'G1',
-  judge(history, finding) {
+  check(history, recorder) {
     const owners = new Owners((process) => instanceOf(history, process))
-    checkReleasedFirst(history, finding)
+    checkReleasedFirst(history, recorder)
     for (const { operation, process, atMs } of history.ownerships) {
       if (operation.isMemberEpoch === true) continue
       for (const { name, other } of owners.apply(process, operation)) {
-        finding.look()
+        recorder.evaluated()
         if (other === null) continue
-        finding.violated(
+        recorder.violated(
           atMs,
           `${process} and ${other} both own ${name} in generation ${operation.generation} of ${operation.group}`,
         )
@@ -38,8 +38,8 @@ const QUIET_SESSIONS = 3
 /** A stable generation assigns every partition. Members that stop at the end start no new one. */
 export const completeAssignment: HistoryRule = {
   invariant: 'G9',
-  judge(history, finding) {
-    for (const [group, plan] of history.facts.groups) checkComplete(history, group, plan, finding)
+  check(history, recorder) {
+    for (const [group, plan] of history.planInfo.groups) checkComplete(history, group, plan, recorder)
   },
 }
 
@@ -60,7 +60,7 @@ class Owners {
   readonly #holdings = new Map<string, Holding>()
   /** By group, generation and partition. */
   readonly #owners = new Map<string, string>()
-  readonly #lives = new Map<string, string>()
+  readonly #processes = new Map<string, string>()
   readonly #identityOf: (process: string) => string
 
   /** A later process with the same identity replaces the earlier one. */
@@ -72,7 +72,7 @@ class Owners {
     process: string,
     { op, group, generation, topic, partitions }: OwnershipOperation,
   ): Acquired[] {
-    if (op === 'assigned') this.#endEarlierLife(process)
+    if (op === 'assigned') this.#releasePredecessor(process)
     const held = this.#holdings.get(process) ?? { group, generation, partitions: new Set() }
     this.#holdings.set(process, held)
     const names = partitions.map((partition) => `${topic}-${partition}`)
@@ -105,10 +105,10 @@ class Owners {
   }
 
   /** A crashed client revokes nothing, nor does a static member that is not yet fenced. */
-  #endEarlierLife(process: string): void {
+  #releasePredecessor(process: string): void {
     const identity = this.#identityOf(process)
-    const earlier = this.#lives.get(identity)
-    this.#lives.set(identity, process)
+    const earlier = this.#processes.get(identity)
+    this.#processes.set(identity, process)
     if (earlier === undefined || earlier === process) return
     const held = this.#holdings.get(earlier)
     for (const name of [...(held?.partitions ?? [])]) if (held) this.#release(earlier, held, name)
@@ -119,7 +119,7 @@ class Owners {
 /** Returns the group.instance.id of a static member, or the actor name of any other client. */
 function instanceOf(history: HistoryIndex, process: string): string {
   const actor = actorOf(process)
-  const plan = history.facts.groupOf(process)
+  const plan = history.planInfo.groupOf(process)
   if (plan === null) return actor
   const { instanceId } = plannedMember(plan, Number(actor.slice(plan.name.length + 1)))
   return instanceId ?? actor
@@ -129,10 +129,10 @@ function checkComplete(
   history: HistoryIndex,
   group: string,
   plan: GroupPlan,
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
   const final = history.polls.find(({ operation }) => operation.purpose === 'final')
-  if (final === undefined || !history.evidence.isFinalReadComplete) return finding.unknown()
+  if (final === undefined || !history.evidence.isFinalReadComplete) return recorder.unknown()
   const { healedAtMs = 0, membersStoppedAtMs = final.atMs } = history.evidence
   const last = hasMemberEpochs(plan)
     ? lastHoldings(history, plan, membersStoppedAtMs)
@@ -143,15 +143,15 @@ function checkComplete(
   const lasted = (fromMs: number): boolean => fromMs + quietMs <= membersStoppedAtMs
   if (!lasted(beganMs)) return
   const names = Array.from(
-    { length: history.facts.partitionsOf(plan.topic) },
+    { length: history.planInfo.partitionsOf(plan.topic) },
     (_, index) => `${plan.topic}-${index}`,
   )
   const missing = names.filter((name) => !owned.has(name))
   // If faults delayed the next generation, the group gets the same time again after healing.
   if (missing.length > 0 && !lasted(healedAtMs)) return
-  finding.look()
+  recorder.evaluated()
   for (const name of missing) {
-    finding.violated(
+    recorder.violated(
       final.atMs,
       `${name} is unassigned in the last generation (${last.generation}) of ${group}`,
     )
@@ -159,14 +159,14 @@ function checkComplete(
 }
 
 /** The assignment of a group after its last change. */
-interface LastShares {
+interface LastAssignment {
   readonly generation: number
   readonly owned: ReadonlySet<string>
   /** Null if there never was an assignment. */
   readonly beganMs: number | null
 }
 
-function lastGeneration(history: HistoryIndex, { groupId }: GroupPlan): LastShares {
+function lastGeneration(history: HistoryIndex, { groupId }: GroupPlan): LastAssignment {
   let last = { generation: -1, owned: new Set<string>(), beganMs: null as number | null }
   for (const { operation, atMs } of history.ownerships) {
     const { group, op, generation, topic, partitions } = operation
@@ -182,7 +182,7 @@ function lastHoldings(
   history: HistoryIndex,
   { groupId }: GroupPlan,
   stoppedAtMs: number,
-): LastShares {
+): LastAssignment {
   const holdings = new Holdings()
   let beganMs: number | null = null
   for (const { operation, process, atMs } of history.ownerships) {

@@ -50,13 +50,13 @@ export class PartitionHistory {
   }
 
   /** Corrects flipped bits in a poll by a client that skips CRCs. Needs the complete history. */
-  mend(poll: Poll): Poll {
-    const mended = withoutFlippedBits(
+  correct(poll: Poll): Poll {
+    const corrected = withoutFlippedBits(
       poll,
       (offset) => this.finalLog.get(offset) ?? this.#acknowledgedAt(offset),
     )
-    if (mended !== poll) this.replace(poll, mended)
-    return mended
+    if (corrected !== poll) this.replace(poll, corrected)
+    return corrected
   }
 
   replace(poll: Poll, by: Poll): void {
@@ -66,7 +66,7 @@ export class PartitionHistory {
 
   addPoll(poll: Poll): void {
     this.polls.push(poll)
-    const { operation, isRefused } = poll
+    const { operation, isRejected: isRefused } = poll
     if (isRefused) return
     this.logStart = Math.max(this.logStart, operation.logStartOffset ?? 0)
     if (operation.purpose !== 'final') return

@@ -32,7 +32,7 @@ const WITHOUT_ZOMBIES: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'client-pause',
 ])
 
-const DAMAGE: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const CORRUPTING: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'bit-flip',
   'lose-write',
   'misdirect-write',
@@ -41,12 +41,12 @@ const DAMAGE: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 /** The properties of a plan that decide which guarantees apply to its history. */
-export class PlanFacts {
+export class PlanInfo {
   /** No live leader is deposed without knowing it. */
   readonly hasNoZombies: boolean
   readonly bitFlips: number
   /** No fault changes stored bytes. */
-  readonly hasNoDamage: boolean
+  readonly hasNoCorruption: boolean
   readonly groups: ReadonlyMap<string, GroupPlan>
   readonly readers: readonly ReaderPlan[]
   readonly shareGroups: readonly ShareGroupPlan[]
@@ -63,30 +63,30 @@ export class PlanFacts {
   constructor(plan: Plan) {
     this.#plan = plan
     this.hasNoZombies = plan.faults.every(({ kind }) => WITHOUT_ZOMBIES.has(kind))
-    this.hasNoDamage = plan.faults.every(({ kind }) => !DAMAGE.has(kind))
+    this.hasNoCorruption = plan.faults.every(({ kind }) => !CORRUPTING.has(kind))
     this.bitFlips = plan.faults.filter(({ kind }) => kind === 'bit-flip').length
-    const groups = plan.workload.filter((part): part is GroupPlan => part.kind === 'group')
+    const groups = plan.workload.filter((client): client is GroupPlan => client.kind === 'group')
     this.groups = new Map(groups.map((group) => [group.groupId, group]))
-    this.readers = plan.workload.filter((part): part is ReaderPlan => part.kind === 'reader')
+    this.readers = plan.workload.filter((client): client is ReaderPlan => client.kind === 'reader')
     this.shareGroups = plan.workload.filter(
-      (part): part is ShareGroupPlan => part.kind === 'share-group',
+      (client): client is ShareGroupPlan => client.kind === 'share-group',
     )
-    this.copiers = plan.workload.filter((part): part is CopierPlan => part.kind === 'copier')
+    this.copiers = plan.workload.filter((client): client is CopierPlan => client.kind === 'copier')
     this.foreignTopics = new Set(
-      plan.workload.flatMap((part) => {
-        if (part.kind === 'connect') return [part.topic]
-        if (part.kind !== 'connect-group') return []
-        return part.poisonEvery === undefined ? [part.topic] : [part.topic, DEAD_LETTERS]
+      plan.workload.flatMap((client) => {
+        if (client.kind === 'connect') return [client.topic]
+        if (client.kind !== 'connect-group') return []
+        return client.poisonEvery === undefined ? [client.topic] : [client.topic, DEAD_LETTERS]
       }),
     )
     this.connectGroups = plan.workload.filter(
-      (part): part is ConnectGroupPlan => part.kind === 'connect-group',
+      (client): client is ConnectGroupPlan => client.kind === 'connect-group',
     )
     this.#doesAllExpire = Object.keys(plan.cluster.properties).some(
       (name) => name.startsWith('log.retention.') && !name.startsWith('log.retention.check.'),
     )
     for (const topic of plan.topics) {
-      for (const [name, value] of Object.entries(topic.configs)) this.#note(topic.name, name, value)
+      for (const [name, value] of Object.entries(topic.configs)) this.#applyConfig(topic.name, name, value)
     }
     this.#readFaults()
   }
@@ -141,13 +141,13 @@ export class PlanFacts {
     for (const fault of this.#plan.faults) {
       const { kind, params } = fault
       if (kind === 'recreate-topic') this.#recreated.add(faultTopic(fault))
-      if (kind === 'alter-topic') this.#note(faultTopic(fault), params.name, params.value)
+      if (kind === 'alter-topic') this.#applyConfig(faultTopic(fault), params.name, params.value)
       const isJump = kind === 'clock-jump' || kind === 'clock-skew'
       if (isJump && Math.abs(params.ms) > EXPIRING_JUMP_MS) this.#doesAllExpire = true
     }
   }
 
-  #note(topic: string, name: string, value: string): void {
+  #applyConfig(topic: string, name: string, value: string): void {
     if (name.startsWith('retention.') && value !== '-1') this.#expiring.add(topic)
     if (name === 'cleanup.policy' && value.includes('compact')) this.#compacted.add(topic)
   }

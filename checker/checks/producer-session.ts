@@ -1,5 +1,5 @@
 import type { SendOperation } from '../history/operation.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -12,12 +12,12 @@ import { isCommitted, type PartitionHistory } from './partition-history.ts'
  */
 export const noDuplicates: HistoryRule = {
   invariant: 'P1',
-  judge(history, finding) {
-    if (history.evidence.budget.holdsQuorum) checkOwners(history, finding)
+  check(history, recorder) {
+    if (history.evidence.budget.holdsQuorum) checkOwners(history, recorder)
     for (const partition of history.lastingPartitions()) {
-      checkOnce(history, partition, finding)
+      checkOnce(history, partition, recorder)
       const isSent = partition.sends.some(({ operation }) => hasKnownSession(operation))
-      if (isSent && !isFinal(history, partition)) finding.unknown()
+      if (isSent && !isFinal(history, partition)) recorder.unknown()
     }
   },
 }
@@ -25,16 +25,16 @@ export const noDuplicates: HistoryRule = {
 /** A sequence gap is rejected and not appended; a duplicate is not reported as a gap. */
 export const noGaps: HistoryRule = {
   invariant: 'P2',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    checkProbes(history, 'gap', 'a sequence far beyond the next one', finding)
+    checkProbes(history, 'gap', 'a sequence far beyond the next one', recorder)
     for (const { kind, operation, endedMs } of history.sends) {
       if (operation.expects !== 'duplicate' || !history.isLasting(operation.topic)) continue
       if (kind === 'info') continue
-      finding.look()
+      recorder.evaluated()
       if (kind === 'ok' || operation.error !== 'OUT_OF_ORDER_SEQUENCE_NUMBER') continue
       const { value, topic, partition } = operation
-      finding.violated(
+      recorder.violated(
         endedMs,
         `a retry of ${value} to ${topic}-${partition} was rejected as out of order`,
       )
@@ -45,18 +45,18 @@ export const noGaps: HistoryRule = {
 /** A batch with an older producer epoch is rejected and not appended. */
 export const epochFencing: HistoryRule = {
   invariant: 'P3',
-  judge(history, finding) {
-    if (history.isDurable) checkProbes(history, 'fenced', 'an older producer epoch', finding)
+  check(history, recorder) {
+    if (history.isDurable) checkProbes(history, 'fenced', 'an older producer epoch', recorder)
   },
 }
 
 /** The records of a producer session are in the log in send order. */
 export const sessionOrder: HistoryRule = {
   invariant: 'P5',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {
-      checkSessions(history, partition, finding)
+      checkSessions(history, partition, recorder)
     }
   },
 }
@@ -69,7 +69,7 @@ function isFinal(history: HistoryIndex, partition: PartitionHistory): boolean {
   return history.evidence.isFinalReadComplete && partition.hasFinalRead
 }
 
-function checkOwners(history: HistoryIndex, finding: Finding): void {
+function checkOwners(history: HistoryIndex, recorder: CheckRecorder): void {
   const owners = new Map<number, string>()
   for (const { operation, process, invokedMs } of history.sends) {
     // A new owner of a transactional ID inherits its producer ID, with the next epoch.
@@ -78,7 +78,7 @@ function checkOwners(history: HistoryIndex, finding: Finding): void {
     const owner = owners.get(producerId)
     if (owner === undefined) owners.set(producerId, process)
     else if (owner !== process) {
-      finding.violated(
+      recorder.violated(
         invokedMs,
         `${owner} and ${process} were both assigned producer id ${producerId}`,
       )
@@ -87,7 +87,7 @@ function checkOwners(history: HistoryIndex, finding: Finding): void {
 }
 
 /** If data may be lost, only the final read counts: a lost record may be appended again. */
-function checkOnce(history: HistoryIndex, partition: PartitionHistory, finding: Finding): void {
+function checkOnce(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
   const places = new Map<string, number>()
   for (const { operation, atMs } of partition.polls) {
     if (!history.isDurable && operation.purpose !== 'final') continue
@@ -96,9 +96,9 @@ function checkOnce(history: HistoryIndex, partition: PartitionHistory, finding: 
       if (sent === undefined || !hasKnownSession(sent)) continue
       const known = places.get(value)
       places.set(value, offset)
-      finding.look()
+      recorder.evaluated()
       if (known === undefined || known === offset) continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `${value} is in the log twice, at ${known} and at ${offset} of ${partition.name}`,
       )
@@ -110,7 +110,7 @@ function checkProbes(
   history: HistoryIndex,
   expects: 'gap' | 'fenced',
   what: string,
-  finding: Finding,
+  recorder: CheckRecorder,
 ): void {
   const probes = new Map<string, Send>()
   for (const send of history.sends) {
@@ -118,9 +118,9 @@ function checkProbes(
     if (operation.expects !== expects || !history.isLasting(operation.topic)) continue
     const { value, topic, partition } = operation
     probes.set(value, send)
-    finding.look()
+    recorder.evaluated()
     if (kind !== 'ok') continue
-    finding.violated(
+    recorder.violated(
       endedMs,
       `${value} was sent to ${topic}-${partition} with ${what} and acknowledged at offset ${offset}`,
     )
@@ -130,7 +130,7 @@ function checkProbes(
     for (const { offset, value } of operation.records ?? []) {
       if (!probes.has(value)) continue
       const { topic, partition } = operation
-      finding.violated(
+      recorder.violated(
         atMs,
         `${value} was sent with ${what} and read at offset ${offset} of ${topic}-${partition}`,
       )
@@ -138,7 +138,7 @@ function checkProbes(
   }
 }
 
-function checkSessions(history: HistoryIndex, partition: PartitionHistory, finding: Finding): void {
+function checkSessions(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
   const isRead = isFinal(history, partition)
   const last = new Map<string, { readonly value: string; readonly offset: number }>()
   for (const send of partition.sends) {
@@ -149,12 +149,12 @@ function checkSessions(history: HistoryIndex, partition: PartitionHistory, findi
     if (offset === undefined) continue
     const session = `${producerId}:${producerEpoch}`
     const before = last.get(session)
-    if (!isRead) finding.unknown()
+    if (!isRead) recorder.unknown()
     if (before === undefined || offset > before.offset) last.set(session, { value, offset })
     if (before === undefined) continue
-    finding.look()
+    recorder.evaluated()
     if (offset > before.offset) continue
-    finding.violated(
+    recorder.violated(
       send.invokedMs,
       `${value} was sent after ${before.value} in the same session but is at offset ${offset} of ${partition.name}, not after ${before.offset}`,
     )

@@ -1,4 +1,4 @@
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll, Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -13,35 +13,35 @@ import { countUpTo } from './read-ranges.ts'
  */
 export const readOrder: HistoryRule = {
   invariant: 'D5',
-  judge(history, finding) {
+  check(history, recorder) {
     const starts = new CommittedStarts(history)
     for (const partition of history.lastingPartitions()) {
-      new OrderCheck(history, partition, starts, finding).run()
+      new OrderCheck(history, partition, starts, recorder).run()
     }
   },
 }
 
 /** The committed offsets that each process fetched, by partition and history index. */
 class CommittedStarts {
-  readonly #answers = new Map<string, { readonly indexes: number[]; readonly offsets: number[] }>()
+  readonly #responses = new Map<string, { readonly indexes: number[]; readonly offsets: number[] }>()
 
   constructor(history: HistoryIndex) {
-    for (const { operation, kind, process, index } of history.others) {
+    for (const { operation, kind, process, index } of history.offsetOperations) {
       if (operation.op !== 'committed' || kind !== 'ok' || operation.offset === undefined) continue
       const key = `${process} ${operation.topic}-${operation.partition}`
-      let answers = this.#answers.get(key)
-      if (answers === undefined) this.#answers.set(key, (answers = { indexes: [], offsets: [] }))
-      answers.indexes.push(index)
-      answers.offsets.push(operation.offset)
+      let responses = this.#responses.get(key)
+      if (responses === undefined) this.#responses.set(key, (responses = { indexes: [], offsets: [] }))
+      responses.indexes.push(index)
+      responses.offsets.push(operation.offset)
     }
   }
 
   /** Returns the last offset fetched between two history indexes, or null. */
   between(process: string, name: string, after: number, before: number): number | null {
-    const answers = this.#answers.get(`${process} ${name}`)
-    if (answers === undefined) return null
-    const place = countUpTo(answers.indexes, before) - 1
-    return (answers.indexes[place] ?? -1) < after ? null : (answers.offsets[place] ?? null)
+    const responses = this.#responses.get(`${process} ${name}`)
+    if (responses === undefined) return null
+    const place = countUpTo(responses.indexes, before) - 1
+    return (responses.indexes[place] ?? -1) < after ? null : (responses.offsets[place] ?? null)
   }
 }
 
@@ -50,14 +50,14 @@ interface Cursor {
   next: number | null
   lastIndex: number
   /** Remaining tolerated violations: one per flipped bit if the reader does not verify CRCs. */
-  excuses: number
+  tolerated: number
 }
 
 class OrderCheck {
   readonly #history: HistoryIndex
   readonly #partition: PartitionHistory
   readonly #starts: CommittedStarts
-  readonly #finding: Finding
+  readonly #recorder: CheckRecorder
   readonly #visible: Record<'all' | 'committed', readonly number[]>
   readonly #cursors = new Map<string, Cursor>()
 
@@ -65,13 +65,13 @@ class OrderCheck {
     history: HistoryIndex,
     partition: PartitionHistory,
     starts: CommittedStarts,
-    finding: Finding,
+    recorder: CheckRecorder,
   ) {
     this.#history = history
     this.#partition = partition
     this.#starts = starts
-    this.#finding = finding
-    const maySkip = !history.isDurable || history.facts.isCompacted(partition.topic)
+    this.#recorder = recorder
+    const maySkip = !history.isDurable || history.planInfo.isCompacted(partition.topic)
     this.#visible = {
       all: maySkip ? [] : visibleOffsets(partition, () => true),
       committed: maySkip
@@ -89,10 +89,10 @@ class OrderCheck {
       const key = `${poll.process} ${poll.operation.purpose}`
       let cursor = this.#cursors.get(key)
       if (cursor === undefined) {
-        const excuses = this.#history.facts.misleadingFlips(poll.process)
-        this.#cursors.set(key, (cursor = { next: null, lastIndex: -1, excuses }))
+        const tolerated = this.#history.planInfo.misleadingFlips(poll.process)
+        this.#cursors.set(key, (cursor = { next: null, lastIndex: -1, tolerated }))
       }
-      if (!poll.isRefused) this.#checkPoll(poll, cursor)
+      if (!poll.isRejected) this.#checkPoll(poll, cursor)
       else if (poll.operation.error === 'OFFSET_OUT_OF_RANGE') this.#reset(poll, cursor)
     }
   }
@@ -110,7 +110,7 @@ class OrderCheck {
     const { position, isFirst, records = [] } = poll.operation
     if (isFirst) this.#checkStart(poll, cursor)
     else if (cursor.next !== null) {
-      this.#finding.look()
+      this.#recorder.evaluated()
       if (position < cursor.next) {
         this.#violated(poll, cursor, `went back from ${cursor.next} to ${position}`)
       } else this.#checkGap(poll, cursor, cursor.next, position)
@@ -118,7 +118,7 @@ class OrderCheck {
     let next = position
     const { nextOffset = 0 } = poll.operation
     for (const { offset } of records) {
-      this.#finding.look()
+      this.#recorder.evaluated()
       if (offset < next)
         this.#violated(poll, cursor, `read offset ${offset} when ${next} was expected`)
       else this.#checkGap(poll, cursor, next, offset)
@@ -133,14 +133,14 @@ class OrderCheck {
     const { operation, process, index } = poll
     const { position } = operation
     if (operation.purpose !== 'group') {
-      this.#finding.look()
+      this.#recorder.evaluated()
       return this.#checkGap(poll, cursor, 0, position)
     }
     const committed = this.#starts.between(process, this.#partition.name, cursor.lastIndex, index)
     if (committed === null) return
-    this.#finding.look()
+    this.#recorder.evaluated()
     if (committed < 0) return this.#checkGap(poll, cursor, 0, position)
-    if (position === committed || this.#history.facts.mayExpire(this.#partition.topic)) return
+    if (position === committed || this.#history.planInfo.mayExpire(this.#partition.topic)) return
     this.#violated(
       poll,
       cursor,
@@ -154,7 +154,7 @@ class OrderCheck {
     const { topic, logStart } = this.#partition
     const isCommittedOnly = poll.operation.isolation === 'read_committed'
     const visible = isCommittedOnly ? this.#visible.committed : this.#visible.all
-    const begin = this.#history.facts.mayExpire(topic) ? Math.max(from, logStart) : from
+    const begin = this.#history.planInfo.mayExpire(topic) ? Math.max(from, logStart) : from
     const first = visible[countUpTo(visible, begin - 1)]
     if (first === undefined || first >= to) return
     this.#violated(
@@ -165,9 +165,9 @@ class OrderCheck {
   }
 
   #violated(poll: Poll, cursor: Cursor, what: string): void {
-    cursor.excuses -= 1
-    if (cursor.excuses >= 0) return
-    this.#finding.violated(poll.atMs, `${poll.process} on ${this.#partition.name} ${what}`)
+    cursor.tolerated -= 1
+    if (cursor.tolerated >= 0) return
+    this.#recorder.violated(poll.atMs, `${poll.process} on ${this.#partition.name} ${what}`)
   }
 }
 

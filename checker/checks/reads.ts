@@ -1,5 +1,5 @@
 import type { ReadRecord } from '../history/operation.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
@@ -8,22 +8,22 @@ import type { PartitionHistory } from './partition-history.ts'
 /** Every record read was sent to that partition with that key. */
 export const noPhantoms: HistoryRule = {
   invariant: 'D2',
-  judge(history, finding) {
+  check(history, recorder) {
     for (const partition of history.lastingPartitions()) {
-      if (history.facts.foreignTopics.has(partition.topic)) continue
+      if (history.planInfo.foreignTopics.has(partition.topic)) continue
       const { topic, name } = partition
       eachRecord(partition, ({ offset, value, key }, { atMs }) => {
-        finding.look()
+        recorder.evaluated()
         const sent = history.sendOf.get(value)?.operation
         const where = `at offset ${offset} of ${name}`
         if (sent === undefined)
-          return finding.violated(atMs, `${value} was read ${where} but never sent`)
+          return recorder.violated(atMs, `${value} was read ${where} but never sent`)
         if (sent.topic !== topic || sent.partition !== partition.partition) {
           const target = `${sent.topic}-${sent.partition}`
-          return finding.violated(atMs, `${value} was sent to ${target} and read ${where}`)
+          return recorder.violated(atMs, `${value} was sent to ${target} and read ${where}`)
         }
         if (sent.key === key) return
-        finding.violated(
+        recorder.violated(
           atMs,
           `${value} was sent with key ${sent.key} but read ${where} with key ${key}`,
         )
@@ -35,15 +35,15 @@ export const noPhantoms: HistoryRule = {
 /** A record that was read is in the final log at the same offset, and all reads of it agree. */
 export const consistentReads: HistoryRule = {
   invariant: 'D3',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     for (const partition of history.lastingPartitions()) {
-      checkAgreement(partition, finding)
+      checkAgreement(partition, recorder)
       const isRead = partition.polls.some(({ operation }) => (operation.records ?? []).length > 0)
       if (!isRead) continue
       if (history.evidence.isFinalReadComplete && partition.hasFinalRead) {
-        checkFinal(history, partition, finding)
-      } else finding.unknown()
+        checkFinal(history, partition, recorder)
+      } else recorder.unknown()
     }
   },
 }
@@ -51,17 +51,17 @@ export const consistentReads: HistoryRule = {
 /** A send that definitely failed is never read. A duplicate probe counts as its original. */
 export const noFailedReads: HistoryRule = {
   invariant: 'D4',
-  judge(history, finding) {
+  check(history, recorder) {
     let failed = 0
     for (const { kind } of history.sendOf.values()) failed += kind === 'fail' ? 1 : 0
     if (failed === 0) return
     for (const partition of history.partitions.values()) {
       eachRecord(partition, ({ offset, value }, { atMs }) => {
-        finding.look()
+        recorder.evaluated()
         const send = history.sendOf.get(value)
         if (send?.kind !== 'fail') return
         const why = send.operation.error ?? 'an error'
-        finding.violated(
+        recorder.violated(
           atMs,
           `${value} failed with ${why} and was read at offset ${offset} of ${partition.name}`,
         )
@@ -76,12 +76,12 @@ export const noFailedReads: HistoryRule = {
  */
 export const readableBytes: HistoryRule = {
   invariant: 'D7',
-  judge(history, finding) {
-    if (!history.facts.hasNoDamage) return
-    for (const { operation, isRefused, atMs } of history.polls) {
-      finding.look()
+  check(history, recorder) {
+    if (!history.planInfo.hasNoCorruption) return
+    for (const { operation, isRejected: isRefused, atMs } of history.polls) {
+      recorder.evaluated()
       if (!isRefused || operation.error !== 'CORRUPT_MESSAGE') continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `the data served at offset ${operation.position} of ${operation.topic}-${operation.partition} cannot be decoded`,
       )
@@ -98,31 +98,31 @@ function eachRecord(
   }
 }
 
-function checkAgreement(partition: PartitionHistory, finding: Finding): void {
+function checkAgreement(partition: PartitionHistory, recorder: CheckRecorder): void {
   const first = new Map<number, string>()
   eachRecord(partition, ({ offset, value }, { atMs }) => {
     const known = first.get(offset)
     if (known === undefined) return void first.set(offset, value)
-    finding.look()
+    recorder.evaluated()
     if (known === value) return
-    finding.violated(
+    recorder.violated(
       atMs,
       `offset ${offset} of ${partition.name} was first read as ${known} and later as ${value}`,
     )
   })
 }
 
-function checkFinal(history: HistoryIndex, partition: PartitionHistory, finding: Finding): void {
+function checkFinal(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
   const { topic, name, finalLog } = partition
-  if (history.facts.isCompacted(topic)) return
-  const start = history.facts.mayExpire(topic) ? partition.logStart : 0
+  if (history.planInfo.isCompacted(topic)) return
+  const start = history.planInfo.mayExpire(topic) ? partition.logStart : 0
   eachRecord(partition, ({ offset, value }, { operation, atMs }) => {
     if (operation.purpose === 'final' || offset < start) return
-    finding.look()
+    recorder.evaluated()
     const isCommittedOnly = operation.isolation === 'read_committed' && partition.hasCommittedRead
     const isHidden = isCommittedOnly && !partition.committedOffsets.has(offset)
     if (finalLog.has(offset) && !isHidden) return
     const what = isHidden && finalLog.has(offset) ? 'is no longer committed' : 'is missing'
-    finding.violated(atMs, `${value} was read at offset ${offset} of ${name} but ${what}`)
+    recorder.violated(atMs, `${value} was read at offset ${offset} of ${name} but ${what}`)
   })
 }

@@ -8,7 +8,7 @@ import type { HistoryRule } from './history-rule.ts'
 /** An accepted record is not redelivered, and no record exceeds the delivery limit. */
 export const sharedOnce: HistoryRule = {
   invariant: 'S2',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
     const accepted = new Set<string>()
     for (const { operation, atMs } of sharedRecords(history)) {
@@ -17,14 +17,14 @@ export const sharedOnce: HistoryRule = {
         if (operation.isUnknown !== true) accepted.add(name)
         continue
       }
-      finding.look()
+      recorder.evaluated()
       const count = operation.deliveryCount ?? 1
       if (count > SHARE_DELIVERY_LIMIT) {
-        finding.violated(atMs, `${name} was delivered ${count} times, more than the limit`)
+        recorder.violated(atMs, `${name} was delivered ${count} times, more than the limit`)
       }
       // A zombie leader may deliver from stale state.
       if (accepted.has(name) && history.seesNoZombies(atMs)) {
-        finding.violated(atMs, `${name} was accepted and then delivered again`)
+        recorder.violated(atMs, `${name} was accepted and then delivered again`)
       }
     }
   },
@@ -33,20 +33,20 @@ export const sharedOnce: HistoryRule = {
 /** After healing, every record has been accepted or has reached the delivery limit. */
 export const sharedAll: HistoryRule = {
   invariant: 'S3',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    if (!history.evidence.isFinalReadComplete) return finding.unknown()
+    if (!history.evidence.isFinalReadComplete) return recorder.unknown()
     const settled = new SharedOffsets(SHARE_DELIVERY_LIMIT)
     for (const { operation } of sharedRecords(history)) settled.note(operation)
-    for (const { groupId: group, topic } of history.facts.shareGroups) {
+    for (const { groupId: group, topic } of history.planInfo.shareGroups) {
       for (const partition of history.lastingPartitions()) {
         if (partition.topic !== topic) continue
         for (const [offset, { value }] of partition.finalLog) {
           const sender = history.sendOf.get(value)?.process
-          if (sender === undefined || !history.facts.isWorkload(sender)) continue
-          finding.look()
+          if (sender === undefined || !history.planInfo.isWorkload(sender)) continue
+          recorder.evaluated()
           if (settled.has(group, partition.name, offset)) continue
-          finding.violated(0, `${partition.name}@${offset} was never accepted by ${group}`)
+          recorder.violated(0, `${partition.name}@${offset} was never accepted by ${group}`)
         }
       }
     }

@@ -4,7 +4,7 @@ import { actorOf } from '../history/process-name.ts'
 import { plannedMember } from '../plan/group-members.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
 import { commitsOf } from './commits.ts'
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 
@@ -14,35 +14,35 @@ import type { HistoryRule } from './history-rule.ts'
  */
 export const staticMembers: HistoryRule = {
   invariant: 'G8',
-  judge(history, finding) {
-    const plans = [...history.facts.groups.values()].filter(({ isStatic }) => isStatic)
+  check(history, recorder) {
+    const plans = [...history.planInfo.groups.values()].filter(({ isStatic }) => isStatic)
     if (plans.length === 0) return
-    checkRestarts(history, finding)
+    checkRestarts(history, recorder)
     for (const plan of plans) {
-      if (plan.late?.takesOver === true) checkTakeovers(history, plan, finding)
+      if (plan.late?.takesOver === true) checkTakeovers(history, plan, recorder)
     }
   },
 }
 
-function checkRestarts(history: HistoryIndex, finding: Finding): void {
-  const lives = new Map<string, string>()
+function checkRestarts(history: HistoryIndex, recorder: CheckRecorder): void {
+  const processes = new Map<string, string>()
   const seenMs = lastSeen(history)
   for (const { operation, process, atMs } of history.ownerships) {
-    const plan = history.facts.groupOf(process)
+    const plan = history.planInfo.groupOf(process)
     if (plan === null || !plan.isStatic || plan.churnEveryMs > 0) continue
-    const earlier = lives.get(actorOf(process)) ?? process
-    lives.set(actorOf(process), process)
+    const earlier = processes.get(actorOf(process)) ?? process
+    processes.set(actorOf(process), process)
     if (earlier === process) continue
     const lastSeenMs = seenMs.get(earlier) ?? 0
     // The last heartbeat may have been up to a quarter of the session timeout earlier.
     const isInSession = atMs - lastSeenMs < plan.sessionTimeoutMs / 2
-    const isQuiet = history.isQuietBut(actorOf(process), lastSeenMs - plan.sessionTimeoutMs, atMs)
+    const isQuiet = history.isQuietExcept(actorOf(process), lastSeenMs - plan.sessionTimeoutMs, atMs)
     const before = isInSession && isQuiet ? holdingAt(history, plan, earlier, lastSeenMs) : null
     if (before === null) continue
-    finding.look()
+    recorder.evaluated()
     const problem = differenceOf(before, operation)
     if (problem !== null)
-      finding.violated(atMs, `${process} returned within its session timeout, ${problem}`)
+      recorder.violated(atMs, `${process} returned within its session timeout, ${problem}`)
   }
 }
 
@@ -60,9 +60,9 @@ function holdingAt(
   }
   const holding = holdings.of(process)
   const all = holdings.ofGroup(groupId)
-  const isWhole =
+  const isStable =
     all.length === members && all.every(({ generation }) => generation === holding?.generation)
-  return isWhole ? holding : null
+  return isStable ? holding : null
 }
 
 function differenceOf(
@@ -90,22 +90,22 @@ function lastSeen(history: HistoryIndex): ReadonlyMap<string, number> {
 }
 
 /** Once the newer member with an instance ID has its assignment, the older one cannot commit. */
-function checkTakeovers(history: HistoryIndex, plan: GroupPlan, finding: Finding): void {
+function checkTakeovers(history: HistoryIndex, plan: GroupPlan, recorder: CheckRecorder): void {
   const takenAt = new Map<string, { readonly index: number; readonly by: string }>()
   for (const { operation, process, index } of history.ownerships) {
-    if (history.facts.groupOf(process) !== plan || operation.op !== 'assigned') continue
+    if (history.planInfo.groupOf(process) !== plan || operation.op !== 'assigned') continue
     const { instanceId, joinAfterMs } = memberOf(plan, process)
     if (instanceId === null || joinAfterMs === 0 || takenAt.has(instanceId)) continue
     takenAt.set(instanceId, { index, by: process })
   }
   for (const { operation, process, invokedIndex, kind, atMs } of commitsOf(history)) {
-    if (history.facts.groupOf(process) !== plan || operation.expects !== undefined) continue
+    if (history.planInfo.groupOf(process) !== plan || operation.expects !== undefined) continue
     const { instanceId, joinAfterMs } = memberOf(plan, process)
     const taken = takenAt.get(instanceId ?? '')
     if (taken === undefined || joinAfterMs > 0 || invokedIndex < taken.index) continue
-    finding.look()
+    recorder.evaluated()
     if (kind !== 'ok') continue
-    finding.violated(atMs, `${process} committed after ${taken.by} had taken over ${instanceId}`)
+    recorder.violated(atMs, `${process} committed after ${taken.by} had taken over ${instanceId}`)
   }
 }
 

@@ -27,10 +27,10 @@ export interface Transaction {
   /** Null if the client never tried to end the transaction. */
   session: string | null
   /** History index of the commit request, or `NEVER`, in which case it cannot be committed. */
-  commitAskedIndex: number
+  commitRequestedIndex: number
   /** History index at which the commit or abort was acknowledged. */
   endedIndex: number
-  fate: 'committed' | 'aborted' | 'unknown'
+  outcome: 'committed' | 'aborted' | 'unknown'
   endedMs: number
 }
 
@@ -50,7 +50,7 @@ export class TransactionIndex {
     }
     for (const entry of entries) this.#add(entry)
     for (const transaction of this.byName.values()) {
-      if (transaction.commitAskedIndex === NEVER) transaction.fate = 'aborted'
+      if (transaction.commitRequestedIndex === NEVER) transaction.outcome = 'aborted'
     }
   }
 
@@ -64,7 +64,7 @@ export class TransactionIndex {
   /** Whether read_committed consumers must receive the record. */
   isCommitted(send: Send): boolean {
     const transaction = this.of(send)
-    return transaction === null || transaction.fate === 'committed'
+    return transaction === null || transaction.outcome === 'committed'
   }
 
   #transaction(name: string): Transaction {
@@ -75,9 +75,9 @@ export class TransactionIndex {
         sends: [],
         offsets: [],
         session: null,
-        commitAskedIndex: NEVER,
+        commitRequestedIndex: NEVER,
         endedIndex: NEVER,
-        fate: 'unknown',
+        outcome: 'unknown',
         endedMs: 0,
       }
       this.byName.set(name, transaction)
@@ -107,11 +107,11 @@ export class TransactionIndex {
         transaction.session = operation.session
         transaction.endedMs = atMs
         if (operation.isCommit && kind !== 'fail') {
-          transaction.commitAskedIndex = Math.min(transaction.commitAskedIndex, of)
+          transaction.commitRequestedIndex = Math.min(transaction.commitRequestedIndex, of)
         }
         if (kind !== 'ok') return
         transaction.endedIndex = index
-        transaction.fate = operation.isCommit ? 'committed' : 'aborted'
+        transaction.outcome = operation.isCommit ? 'committed' : 'aborted'
       }
     }
   }

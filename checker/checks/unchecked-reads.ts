@@ -3,7 +3,7 @@ import { FILLER, END_OF_VALUE } from '../history/payload.ts'
 import type { Poll } from './indexed-operations.ts'
 
 /** An ASCII character with its high bit flipped decodes to U+FFFD. */
-const NO_LETTER = 0xfffd
+const REPLACEMENT_CHARACTER = 0xfffd
 
 /**
  * kafkajs does not verify batch CRCs ("The library is currently not performing CRC validations")
@@ -32,13 +32,13 @@ export function withoutFlippedBits(
  * A flipped codec bit makes such a client parse compressed bytes as records with arbitrary offsets.
  * Drops the records at or beyond the high watermark; returns null if there are none.
  */
-export function withoutGarble(poll: Poll): Poll | null {
+export function withoutGarbledRecords(poll: Poll): Poll | null {
   const { operation } = poll
   const { records = [], highWatermark = Infinity } = operation
-  const sound = records.filter(({ offset }) => offset < highWatermark)
-  return sound.length === records.length
+  const valid = records.filter(({ offset }) => offset < highWatermark)
+  return valid.length === records.length
     ? null
-    : { ...poll, operation: { ...operation, records: sound } }
+    : { ...poll, operation: { ...operation, records: valid } }
 }
 
 function isFlipped(read: ReadRecord, stored: Pick<ReadRecord, 'key' | 'value'>): boolean {
@@ -58,10 +58,10 @@ function isOneBitFrom(read: string, stored: string): boolean {
   if (read.length !== stored.length) return false
   let differences = 0
   for (let index = 0; index < read.length; index += 1) {
-    const [letter, due] = [read.charCodeAt(index), stored.charCodeAt(index)]
-    if (letter === due) continue
-    const changed = letter ^ due
-    if (letter !== NO_LETTER && (changed & (changed - 1)) !== 0) return false
+    const [actual, expected] = [read.charCodeAt(index), stored.charCodeAt(index)]
+    if (actual === expected) continue
+    const changed = actual ^ expected
+    if (actual !== REPLACEMENT_CHARACTER && (changed & (changed - 1)) !== 0) return false
     differences += 1
   }
   return differences === 1

@@ -1,7 +1,7 @@
-import type { Finding } from './finding.ts'
+import type { CheckRecorder } from './finding.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
-import { Greatest } from './greatest.ts'
+import { RunningMax } from './greatest.ts'
 
 /**
  * The latest offset returned by ListOffsets never decreases in real time, and a reader that only
@@ -11,22 +11,22 @@ import { Greatest } from './greatest.ts'
  */
 export const visibleEnd: HistoryRule = {
   invariant: 'R11',
-  judge(history, finding) {
+  check(history, recorder) {
     if (!history.isDurable) return
-    checkLatest(history, finding)
-    checkRanges(history, finding)
+    checkLatest(history, recorder)
+    checkRanges(history, recorder)
   },
 }
 
-function checkLatest(history: HistoryIndex, finding: Finding): void {
-  const bySource = new Map<string, Greatest>()
+function checkLatest(history: HistoryIndex, recorder: CheckRecorder): void {
+  const bySource = new Map<string, RunningMax>()
   const floors = new Map<number, number>()
-  const seenBy = (key: string): Greatest => {
-    const seen = bySource.get(key) ?? new Greatest()
+  const seenBy = (key: string): RunningMax => {
+    const seen = bySource.get(key) ?? new RunningMax()
     bySource.set(key, seen)
     return seen
   }
-  for (const { operation, process, kind, index, of, atMs } of history.others) {
+  for (const { operation, process, kind, index, of, atMs } of history.offsetOperations) {
     if (operation.op !== 'list-offsets' || operation.which !== 'latest') continue
     if (!history.isLasting(operation.topic)) continue
     const name = `${operation.topic}-${operation.partition}`
@@ -40,24 +40,24 @@ function checkLatest(history: HistoryIndex, finding: Finding): void {
     own.raise(operation.offset)
     all.raise(operation.offset)
     if (floor < 0) continue
-    finding.look()
+    recorder.evaluated()
     if (operation.offset >= floor) continue
-    finding.violated(
+    recorder.violated(
       atMs,
       `the latest offset of ${name} was ${floor} and later ${operation.offset}`,
     )
   }
 }
 
-function checkRanges(history: HistoryIndex, finding: Finding): void {
+function checkRanges(history: HistoryIndex, recorder: CheckRecorder): void {
   for (const partition of history.lastingPartitions()) {
-    if (history.facts.mayExpire(partition.topic)) continue
-    for (const { operation, isRefused, atMs } of partition.polls) {
+    if (history.planInfo.mayExpire(partition.topic)) continue
+    for (const { operation, isRejected: isRefused, atMs } of partition.polls) {
       // A group member starts at the committed offset, not at a position that it has reached.
       if (operation.isFirst && operation.purpose === 'group') continue
-      finding.look()
+      recorder.evaluated()
       if (!isRefused || operation.error !== 'OFFSET_OUT_OF_RANGE') continue
-      finding.violated(
+      recorder.violated(
         atMs,
         `position ${operation.position} of ${partition.name} was rejected as out of range, although nothing was deleted`,
       )

@@ -30,7 +30,7 @@ export type Operation =
   | TaskRunOperation
   | ConnectorChangeOperation
   | SettingsOperation
-  | MisfortuneOperation
+  | PlannedFailureOperation
   | TaskStatusOperation
   | ConnectorStepOperation
   | SessionOperation
@@ -276,7 +276,7 @@ export interface SettingsOperation {
 }
 
 /** The plan makes a task throw or hang. */
-export interface MisfortuneOperation {
+export interface PlannedFailureOperation {
   readonly op: 'task-misfortune'
   readonly task: string
   readonly how: 'throw' | 'hang'

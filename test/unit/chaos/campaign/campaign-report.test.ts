@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { CampaignResult } from '../../../../chaos/campaign/campaign.ts'
-import { reportLines, reportOf, SEEDS_FOR_X2 } from '../../../../chaos/campaign/campaign-report.ts'
+import { reportLines, reportOf, SEEDS_FOR_COVERAGE } from '../../../../chaos/campaign/campaign-report.ts'
 import { expectedInvariants } from '../../../../chaos/campaign/coverage.ts'
 import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
 import type { Probe } from '../../../../chaos/probes/probe.ts'
@@ -82,15 +82,15 @@ describe('reportOf', () => {
     const { R14: _, ...others } = ALL_EVALUATED
     const good = reportOf(
       { profile: 'data', size: 'full' },
-      seeds(SEEDS_FOR_X2, ALL_EVALUATED),
+      seeds(SEEDS_FOR_COVERAGE, ALL_EVALUATED),
       PROBES,
     )
     expect(good.isGood).toBe(true)
-    const bad = reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_X2, others), PROBES)
+    const bad = reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE, others), PROBES)
     expect(bad).toMatchObject({ isGood: false, coverage: { invariantsNeverEvaluated: ['R14'] } })
     expect(reportLines(bad).join('\n')).toContain('never evaluated (this fails the campaign): R14')
     expect(
-      reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_X2 - 1, others), PROBES).isGood,
+      reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE - 1, others), PROBES).isGood,
     ).toBe(true)
   })
 

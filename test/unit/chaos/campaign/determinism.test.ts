@@ -13,15 +13,15 @@ import type {
   SeedHash,
   SeedTrace,
 } from '../../../../chaos/campaign/determinism-messages.ts'
-import type { Surroundings } from '../../../../chaos/campaign/determinism.ts'
+import type { Environment } from '../../../../chaos/campaign/determinism.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7]
 
 /** The hash of a run: of its seed, what ran before it in its process, and the surroundings. */
-type HashOf = (seed: number, before: readonly number[], where: Surroundings) => string
+type HashOf = (seed: number, before: readonly number[], where: Environment) => string
 
-async function check(hashOf: HashOf, surroundings: readonly Surroundings[] = VARIANTS) {
-  const ask = async (task: DeterminismTask, where: Surroundings): Promise<unknown> => {
+async function check(hashOf: HashOf, surroundings: readonly Environment[] = VARIANTS) {
+  const ask = async (task: DeterminismTask, where: Environment): Promise<unknown> => {
     if (task.kind === 'hashes') {
       const hashes: SeedHash[] = task.seeds.map((seed, index) => ({
         seed,
@@ -42,8 +42,8 @@ async function check(hashOf: HashOf, surroundings: readonly Surroundings[] = VAR
     swarm: { profile: 'data', size: 'full' },
     seeds: SEEDS,
     workers: 2,
-    surroundings,
-    ask: ask as DeterminismOptions['ask'],
+    environments: surroundings,
+    runTask: ask as DeterminismOptions['runTask'],
     onRuns: () => undefined,
     onDifference: () => undefined,
     signal: new AbortController().signal,

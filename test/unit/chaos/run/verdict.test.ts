@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { CheckOutcome } from '../../../../checker/checks/history-check.ts'
-import { judged, type Ending } from '../../../../chaos/run/verdict.ts'
+import { finalVerdict, type Ending } from '../../../../chaos/run/verdict.ts'
 
 const valid: CheckOutcome = { invariant: 'D2', verdict: 'valid', evaluated: 3, violations: [] }
 const unknown: CheckOutcome = { ...valid, invariant: 'D1', verdict: 'unknown' }
@@ -30,6 +30,6 @@ describe('the verdict of a run', () => {
       { verdict: 'harness-error', invariant: 'D1' },
     ],
   ])('is %s', (_, ending, outcomes, expected) => {
-    expect(judged(ending, outcomes, 9)).toMatchObject(expected)
+    expect(finalVerdict(ending, outcomes, 9)).toMatchObject(expected)
   })
 })

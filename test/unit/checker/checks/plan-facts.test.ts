@@ -1,17 +1,17 @@
 // Goal: only what lets records expire weakens the checks; how often retention looks does not.
 import { describe, expect, it } from 'vitest'
-import { PlanFacts } from '../../../../checker/checks/plan-facts.ts'
+import { PlanInfo } from '../../../../checker/checks/plan-facts.ts'
 import { planOfSeed } from '../../../../chaos/swarm/plan-of-seed.ts'
 
 const plan = planOfSeed(2, { profile: 'data', size: 'full' })
-const withProperties = (properties: Readonly<Record<string, string>>): PlanFacts =>
-  new PlanFacts({ ...plan, faults: [], cluster: { ...plan.cluster, properties } })
+const withProperties = (properties: Readonly<Record<string, string>>): PlanInfo =>
+  new PlanInfo({ ...plan, faults: [], cluster: { ...plan.cluster, properties } })
 
 describe('PlanFacts', () => {
   it('lets records expire by the retention of brokers or of the topic', () => {
     expect(withProperties({ 'log.retention.ms': '1000' }).mayExpire('t')).toBe(true)
     const topics = [{ ...plan.topics[0]!, configs: { 'retention.bytes': '3000' } }]
-    const facts = new PlanFacts({ ...plan, topics, faults: [] })
+    const facts = new PlanInfo({ ...plan, topics, faults: [] })
     expect([facts.mayExpire('t'), facts.mayExpire('r')]).toEqual([true, false])
   })
 
