@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 
-/** A seed means something only together with the code; outside of git there is nothing to compare with. */
+/** A seed is only reproducible with the same code, so results record the commit. */
 export function commitHere(): string {
   try {
     const answer = execFileSync('git', ['rev-parse', '--short=10', 'HEAD'], {

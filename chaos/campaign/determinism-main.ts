@@ -3,7 +3,7 @@ import { present } from '../../src/base/assert.ts'
 import type { DeterminismTask, SeedHash, SeedTrace, TraceTask } from './determinism-messages.ts'
 import { traceSeed } from './run-seed.ts'
 
-// One process of the determinism gate. The compile cache stays off: it would make the processes more alike.
+// One process of the determinism check. The compile cache stays off so that processes differ more.
 
 const STDOUT = 1
 

@@ -1,16 +1,16 @@
 import type { Swarm } from '../swarm/swarm-profile.ts'
 
-/** What a process of the determinism gate is asked: by its argument, as JSON. */
+/** Passed as a JSON argument to a process of the determinism check. */
 export type DeterminismTask = HashesTask | TraceTask
 
-/** Runs these seeds, in this order, and tells the hash of each run. */
+/** Runs the seeds in order and returns the hash of each run. */
 export interface HashesTask {
   readonly kind: 'hashes'
   readonly swarm: Swarm
   readonly seeds: readonly number[]
 }
 
-/** Runs the seeds before, then this one, and tells of its trace. */
+/** Runs the seeds in `before`, then `seed`, and returns its trace. */
 export interface TraceTask {
   readonly kind: 'trace'
   readonly swarm: Swarm
@@ -30,6 +30,6 @@ export interface SeedTrace {
   readonly rowCount: number
   /** Hash after every 10,000 rows. */
   readonly checkpoints: readonly string[]
-  /** Canonical text of the rows asked for, as far as they are kept. */
+  /** Canonical text of the requested rows that are still retained. */
   readonly rows: readonly string[]
 }

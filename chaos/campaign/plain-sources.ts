@@ -5,19 +5,19 @@ import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const FOLDERS = ['src', 'broker', 'connect', 'checker', 'fixture', 'chaos'] as const
-/** Below the packages, so that the copies find them. */
+/** Inside node_modules, so that the copies can resolve packages. */
 const PLACE = join(ROOT, 'node_modules', '.cache', 'kafkette-sim')
 const TYPESCRIPT_IMPORT = /((?:from|import)\s*\(?\s*['"]\.[^'"]*)\.ts(['"])/g
 
 /** The sources as JavaScript, in a folder of this process. */
 export interface PlainSources extends Disposable {
-  /** Where the copy of a file of ours is. */
+  /** Returns the path of a source file's copy. */
   pathOf(file: string): string
 }
 
 /**
- * Copies all sources without their types. Node's own stripper is WebAssembly, which there is none of with
- * `--jitless`.
+ * Copies all sources without types. Node's type stripping needs WebAssembly, which `--jitless`
+ * disables.
  */
 export function plainSources(): PlainSources {
   const folder = join(PLACE, String(process.pid))

@@ -1,11 +1,11 @@
 import { enableCompileCache } from 'node:module'
 import type { RunnerModule, SeedRequest } from './worker-messages.ts'
 
-// One worker of a campaign: a process that runs the seeds it is told, one after another, with the runner of
-// the module named by its argument. It ends when its parent does.
+// A campaign worker process. It runs the requested seeds one at a time, using the runner module
+// named by its argument, and exits with its parent.
 
 enableCompileCache()
-// Refused requests are thousands of errors whose stacks nobody reads, a tenth of the time; `--seed` has them.
+// Stack traces of rejected requests cost a tenth of the run time. `--seed` still has them.
 Error.stackTraceLimit = 0
 const [runner = new URL('run-seed.ts', import.meta.url).href] = process.argv.slice(2)
 const { runSeed } = (await import(runner)) as RunnerModule
@@ -17,5 +17,5 @@ process.on('message', (request: SeedRequest) => {
   })
 })
 process.on('disconnect', () => process.exit())
-// The terminal sends Ctrl-C to all processes of the group; what it means is the parent's to say.
+// Ctrl-C reaches the entire process group, and the parent decides how to handle it.
 process.on('SIGINT', () => undefined)

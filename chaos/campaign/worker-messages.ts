@@ -1,15 +1,14 @@
 import type { Swarm } from '../swarm/swarm-profile.ts'
 import type { SeedOutcome } from './seed-outcome.ts'
 
-/** What a campaign asks of a worker process; the answers come in the order of the questions. */
+/** A request to a worker process. Responses arrive in request order. */
 export interface SeedRequest {
   readonly seed: number
   readonly swarm: Swarm
-  /** After a broken invariant, to see which others notice. */
+  /** Continues after a violation, to see which other invariants detect it. */
   readonly keepGoing: boolean
 }
 
-/** A module that workers run seeds with: it exports `runSeed`. */
 export interface RunnerModule {
   readonly runSeed: (request: SeedRequest) => Promise<SeedOutcome>
 }

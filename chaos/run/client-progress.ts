@@ -6,21 +6,21 @@ import { actorOf } from '../../checker/history/process-name.ts'
 import { SHARE_DELIVERY_LIMIT } from '../../checker/plan/share-group-settings.ts'
 import type { ShareGroupPlan, WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 
-/** How far the clients of a workload have come, kept as their history grows. */
+/** Tracks the progress of the workload's clients as the history grows. */
 export class ClientProgress {
   readonly #readers = new Map<string, string>()
   readonly #groups = new Map<string, string>()
   readonly #producers = new Set<string>()
   readonly #acknowledged = new Set<string>()
-  /** Next offset by reader (in its last life) or group, and by partition. */
+  /** Next offset by group or reader (its last incarnation), and by partition. */
   readonly #next = new Map<string, Map<string, number>>()
-  /** What the newest generation of each group gave to its members. */
+  /** The partitions assigned in the newest generation of each group. */
   readonly #given = new Map<string, { generation: number; readonly keys: Set<string> }>()
-  /** What members with epochs of their own have (KIP-848). */
+  /** Assignments of KIP-848 members. */
   readonly #holdings = new Holdings()
   readonly #shareGroups: readonly ShareGroupPlan[]
   readonly #shared = new SharedOffsets(SHARE_DELIVERY_LIMIT)
-  /** The last life of each reader. */
+  /** The last incarnation of each reader. */
   readonly #lives = new Map<string, number>()
 
   constructor(workload: readonly WorkloadPlan[]) {
@@ -28,7 +28,7 @@ export class ClientProgress {
     for (const plan of workload) {
       if (plan.kind === 'producer' || plan.kind === 'transactional') this.#producers.add(plan.name)
       if (plan.kind === 'reader') this.#readers.set(plan.name, plan.topic)
-      // A group that stands still at what it cannot read does not come to the end.
+      // A group that blocks on a poison record never reaches the end.
       if (plan.kind === 'group' && plan.poison !== 'block') this.#groups.set(plan.name, plan.topic)
     }
   }
@@ -67,8 +67,8 @@ export class ClientProgress {
   }
 
   /**
-   * A reader or a group that is behind the ends (by `topic-partition`), or a group whose newest generation leaves a
-   * partition to nobody; null when there is none.
+   * Describes a reader or group that has not reached `ends`, or a group with an unassigned
+   * partition. Returns null if there is none.
    */
   behind(
     ends: ReadonlyMap<string, { readonly topic: string; readonly end: number }>,
@@ -104,7 +104,7 @@ export class ClientProgress {
     return this.#holdings.ofGroup(group).some(({ partitions }) => partitions.has(key))
   }
 
-  /** A reader that crashed begins at the beginning again; a group goes on where it was. */
+  /** A restarted reader starts from the beginning, whereas a group resumes. */
   #noteLife(actor: string, process: string): void {
     if (!this.#readers.has(actor)) return
     const life = lifeOf(process)

@@ -1,7 +1,6 @@
 import { usesKafkajs } from '../../checker/plan/client-names.ts'
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 
-/** Clients that add records; the others read what they wrote. */
 export function isWriter({ kind }: WorkloadPlan): boolean {
   switch (kind) {
     case 'producer':
@@ -17,7 +16,7 @@ export function isWriter({ kind }: WorkloadPlan): boolean {
   }
 }
 
-/** Writers that write what others have written: they are stopped after these, and go to the end first. */
+/** Copiers are stopped after the other writers, once they have caught up. */
 export function isCopier({ kind }: WorkloadPlan): boolean {
   return kind === 'copier'
 }
@@ -27,12 +26,12 @@ export function isSource(plan: WorkloadPlan): boolean {
   return isWriter(plan) && !isCopier(plan)
 }
 
-/** Clients that belong to a group, of consumers or of Connect. */
+/** Whether the client belongs to a consumer, share or Connect group. */
 export function isMember({ kind }: WorkloadPlan): boolean {
   return ['group', 'share-group', 'connect', 'connect-group', 'kafkajs'].includes(kind)
 }
 
-/** Clients that await promises: their world has to turn the event loop. */
+/** Whether the client uses promises, which need the real event loop. */
 export function usesPromises(plan: WorkloadPlan): boolean {
   const kinds = ['connect', 'connect-group', 'lag-watcher', 'offset-reset', 'share-group']
   return usesKafkajs(plan) || kinds.includes(plan.kind)

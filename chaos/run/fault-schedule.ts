@@ -2,7 +2,7 @@ import type { Fault } from '../../checker/plan/fault.ts'
 
 export interface FaultScheduleOptions {
   after(delayMs: number, fn: () => void): void
-  /** Injects; `isInStep` when it comes from inside a node's own step, by a probe. */
+  /** `isInStep` is true if a probe triggered the fault from inside a node's step. */
   fire(fault: Fault, isInStep: boolean): void
 }
 
@@ -12,7 +12,7 @@ interface Waiting {
   hitsLeft: number
 }
 
-/** When the faults of a plan fire: at their time, or at a hit of a probe after it. */
+/** Fires each fault at its time, or at a later hit of its probe. */
 export class FaultSchedule {
   readonly #options: FaultScheduleOptions
   readonly #waiting = new Map<string, Waiting[]>()
@@ -22,7 +22,7 @@ export class FaultSchedule {
     this.#options = options
   }
 
-  /** The times of the faults count from now on. */
+  /** Schedules the faults relative to now. */
   begin(faults: readonly Fault[]): void {
     for (const fault of faults) {
       this.#options.after(fault.atMs, () => {
@@ -33,13 +33,12 @@ export class FaultSchedule {
     }
   }
 
-  /** Nothing fires any more. */
+  /** Cancels the faults that have not fired. */
   end(): void {
     this.#isOver = true
     this.#waiting.clear()
   }
 
-  /** A probe was hit. */
   onProbe(name: string): void {
     const waiting = this.#waiting.get(name)
     if (waiting === undefined) return

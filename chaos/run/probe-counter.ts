@@ -11,7 +11,7 @@ const NONE: readonly Counted[] = []
 /** Counts the hits of probes over the events of a run. */
 export class ProbeCounter {
   readonly #all: readonly Counted[]
-  /** By the kind of event: most events are of no interest to any probe. */
+  /** Indexed by event kind, because most events match no probe. */
   readonly #byKind = new Map<string, Counted[]>()
   readonly #onHit: (name: string) => void
 
@@ -34,7 +34,7 @@ export class ProbeCounter {
     }
   }
 
-  /** Hits of every probe, also of those without any. */
+  /** Includes probes with no hits. */
   counts(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#all.map(({ probe, hits }) => [probe.name, hits]))
   }

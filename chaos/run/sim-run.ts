@@ -29,21 +29,20 @@ import { finalVerdict, type Ending } from './verdict.ts'
 
 const SETUP_LIMIT_MS = 30_000
 const WARM_UP_LIMIT_MS = 20_000
-/** What is under way when its client is told to stop ends within its own time-outs. */
+/** Long enough for a stopping client's requests to time out. */
 const STOP_LIMIT_MS = 30_000
-/** The cluster must stay whole for so long to count as whole. */
+/** How long the cluster must stay healthy to count as recovered. */
 const STABLE_MS = 300
-/** Between two looks at what is pending. */
 const POLL_MS = 20
-/** Readers and groups that come nearer to the end get so many times the limit of the heal. */
+/** Consumers that are still making progress get this multiple of `healLimitMs`. */
 const ARRIVAL_LIMITS = 5
-/** How long the idle cluster is listened to, and how many events of a node in a second are a storm. */
+/** How long the idle cluster is observed, and the limit on events per node and second. */
 const IDLE_MS = 500
 const STORM_EVENTS_PER_SECOND = 500
 
 const UNSTABLE: Problem = { invariant: 'L2', reason: 'the cluster does not stay healthy' }
 
-/** The run wants the world to go on until this holds, or for so long. */
+/** A request to advance the simulation until a condition holds or a time limit passes. */
 export interface Wait {
   readonly until: () => boolean
   readonly limitMs: number
@@ -53,7 +52,7 @@ type Steps<T> = Generator<Wait, T, boolean>
 
 export interface SimRunOptions {
   readonly probes: readonly EventProbe[]
-  /** Go on to the end after a broken invariant, to see which others notice. */
+  /** Continues after a violation, to see which other invariants detect it. */
   readonly keepGoing: boolean
   readonly onEvent: ((event: NodeEvent) => void) | null
   readonly createKafkajs:
@@ -61,7 +60,7 @@ export interface SimRunOptions {
     | null
 }
 
-/** One run of a plan in a world of its own. Who drives it lets the world go on as `steps` asks. */
+/** One simulated run of a plan. The caller advances the simulation as `steps` requests. */
 export class SimRun {
   readonly world: SimWorld
   readonly stage: SimStage
@@ -99,7 +98,6 @@ export class SimRun {
     this.#connect()
   }
 
-  /** All phases, one after the other. */
   *steps(): Steps<RunResult> {
     let ending: Ending | null = null
     for (const [name, phase] of this.#phases()) {
@@ -253,12 +251,12 @@ export class SimRun {
     return reason === null ? null : this.#stuck(reason)
   }
 
-  /** Writers stop first; readers and groups then get the time to come to the end. */
+  /** Stops the writers, then lets readers and groups catch up. */
   *#quiesce(): Steps<Ending | null> {
     const { stage } = this
     const notStopped = (yield* this.#stop(isSource)) ?? (yield* this.#stop(isCopier))
     if (notStopped !== null) return this.#stuck(notStopped)
-    // A send without acks is over for its client before it has arrived; the ends are taken after it.
+    // A send with acks=0 completes before it arrives, so wait before reading the log ends.
     const writers = this.#clients.filter(({ plan }) => isWriter(plan))
     const isUnderWay = (): boolean =>
       writers.some(({ actor }) => this.world.network.isUnderWayFrom(actor.name))
@@ -276,8 +274,8 @@ export class SimRun {
   }
 
   /**
-   * Waits until all readers and groups are at these ends, as long as they come nearer: a group that is always
-   * rebalancing may be slower than its producers were. Whoever does not arrive is judged by the history (L4).
+   * Waits for all readers and groups to reach `ends` while they make progress, since a group that
+   * keeps rebalancing may be slower than its producers. The history checks report any that do not.
    */
   *#arrival(ends: Parameters<ClientProgress['behind']>[0]): Steps<void> {
     const deadlineMs = this.#nowMs() + ARRIVAL_LIMITS * this.#plan.healLimitMs
@@ -293,7 +291,7 @@ export class SimRun {
     }
   }
 
-  /** L3: a fresh acks=all send to every partition. */
+  /** Sends a new record with acks=all to every partition. */
   *#verify(): Steps<Ending | null> {
     const topics = this.#plan.topics.map(({ name }) => name)
     if (topics.length === 0) return null
@@ -322,7 +320,7 @@ export class SimRun {
     return missing === null ? null : this.#stuck(missing)
   }
 
-  /** L8, and everything that is checked at rest. */
+  /** Checks that the cluster goes idle, then runs the checks that need an idle cluster. */
   *#rest(): Steps<Ending | null> {
     const { scheduler } = this.world
     const before = scheduler.eventsRun
@@ -359,7 +357,7 @@ export class SimRun {
     })
   }
 
-  /** Tells clients to stop; what is still pending at the limit, null when nothing is. */
+  /** Stops the selected clients. Returns the problem of one that did not stop in time, or null. */
   *#stop(isMeant: (plan: WorkloadPlan) => boolean): Steps<Problem | null> {
     const meant = this.#clients.filter(({ plan }) => isMeant(plan))
     for (const { actor } of meant) actor.stop()
@@ -375,7 +373,7 @@ export class SimRun {
     })
   }
 
-  /** Log ends of the plan's topics as their leaders have them. */
+  /** Returns the high watermark of each partition's leader. */
   #ends(): ReadonlyMap<string, { readonly topic: string; readonly end: number }> {
     const ends = new Map<string, { readonly topic: string; readonly end: number }>()
     for (const view of this.stage.cluster.views.values()) {
@@ -398,7 +396,7 @@ export class SimRun {
     return yield { until: isOver, limitMs }
   }
 
-  /** Waits until nothing has been pending for `stableMs`; what still is at the limit. */
+  /** Waits until nothing has been pending for `stableMs`. Returns the problem on a timeout. */
   *#settled(
     limitMs: number,
     stableMs: number,
@@ -421,7 +419,7 @@ export class SimRun {
   #stuck({ invariant, reason, needsRecords }: Problem, where = ''): Ending {
     const { holdsDurability, holdsQuorum } = this.#budget
     const { unrecoverable, lostTopics } = this.stage
-    // Topics and leaders are metadata: what voters lost with their disks takes along what could become whole again.
+    // A cluster cannot recover topics whose metadata the voters have lost.
     const isGone = this.#watch.isMetadataLost || lostTopics.length > 0
     const isByDesign =
       (isGone && !holdsQuorum) ||
@@ -437,7 +435,7 @@ export class SimRun {
     }
   }
 
-  /** Why the run ends here, if a state check is the reason. */
+  /** Returns the ending if a state check has failed and the run should stop. */
   #brokenInvariant(): Ending | null {
     return this.#options.keepGoing ? null : this.#firstViolation()
   }

@@ -6,37 +6,36 @@ import type { Problem } from './problem.ts'
 import type { FiredFault } from './run-result.ts'
 
 /**
- * Where a plan is carried out: the simulated world, real processes on sockets and files, or Apache Kafka.
- * Workload, history and history checks are the same on all of them.
+ * The backend that runs a plan: the simulation, real Kafkette processes or Apache Kafka. The
+ * workload, history and history checks are the same for all of them.
  */
 export interface Stage {
   readonly mode: 'sim' | 'real' | 'kafka'
-  /** Addresses that clients begin with. */
   readonly bootstrap: readonly Address[]
-  /** Milliseconds since the stage was made. */
+  /** Milliseconds since the stage was created. */
   nowMs(): number
-  /** The ports of a new life of this client; an earlier life has ended or ends now. */
+  /** Returns the ports for a new incarnation of the client, ending any previous one. */
   clientPorts(name: string): NodePorts
-  /** Events of the nodes, where they can be heard. */
+  /** Subscribes to node events, if the backend provides them. */
   onEvent(listener: (event: NodeEvent) => void): void
-  /** Resolves the target and injects; what does not apply comes back as idle. Undoing is the stage's: at `untilMs`. */
+  /** Resolves the target, injects the fault and undoes it at `untilMs`. */
   inject(fault: Fault): void
   readonly fired: readonly FiredFault[]
-  /** Undoes every fault, starts every node that is down. */
+  /** Undoes every fault and starts every node that is down. */
   heal(): void
-  /** Why the cluster is not whole; null when it is. */
+  /** Returns why the cluster is not healthy, or null. */
   pending(): Problem | null
 }
 
-/** A client of the workload: an actor on ports, of callbacks only. */
+/** A callback-driven client of the workload. */
 export interface Actor {
   readonly name: string
-  /** Begins a life on these ports; after a crash of the client it is called again with new ports. */
+  /** Starts an incarnation. After a crash it is called again with new ports. */
   start(ports: NodePorts): void
-  /** The faults are over: an easy pace, and no commotion of its own making (a group's churn), so that an end is in reach. */
+  /** Called when the faults end: slow down and stop any churn, so that the run can finish. */
   calm?(): void
-  /** Begins nothing new; what is under way ends. */
+  /** Starts no new operations and lets those in flight finish. */
   stop(): void
-  /** What is still under way after `stop`; null when nothing is. */
+  /** Describes what is still in flight after `stop`, or returns null. */
   pending(): string | null
 }

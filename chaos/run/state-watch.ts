@@ -6,7 +6,7 @@ import type { InvariantId } from '../../checker/invariants.ts'
 import type { StateCheck, StateReport } from '../state/state-check.ts'
 
 const EVENTS_PER_BARRIER = 2000
-/** At the next end of a step after one of these, whole logs are looked at. */
+/** After one of these events, entire logs are checked at the end of the step. */
 const BARRIER_EVENTS: ReadonlySet<string> = new Set([
   'partition.leader-changed',
   'quorum.leader-changed',
@@ -15,15 +15,15 @@ const BARRIER_EVENTS: ReadonlySet<string> = new Set([
 
 type Hook<Name extends keyof StateCheck> = NonNullable<StateCheck[Name]>
 
-/** Drives the state checks of a run: who is called, and when. What they find is collected here. */
+/** Calls the state checks of a run and collects their results. */
 export class StateWatch implements StateReport {
-  /** The first of each invariant: what is broken once is often found broken at every event that follows. */
+  /** Only the first violation of each invariant, since it often recurs on every later event. */
   readonly violations: Violation[] = []
-  /** Committed metadata were destroyed by faults over the budget. */
+  /** Faults beyond the budget destroyed committed metadata. */
   isMetadataLost = false
   readonly #nowMs: () => number
   readonly #evaluated = new Map<InvariantId, { looks: number }>()
-  /** The hooks of those that have them: these three are called all the time. */
+  /** These three hooks are hot, so only the checks that define them are listed. */
   #afterNode: readonly Hook<'afterNode'>[] = []
   #onEvent: readonly Hook<'onEvent'>[] = []
   #onHistory: readonly Hook<'onHistory'>[] = []
@@ -35,7 +35,7 @@ export class StateWatch implements StateReport {
     this.#nowMs = nowMs
   }
 
-  /** The checks report to this watch, so they are made after it. */
+  /** The checks report to this watch, so they are created after it. */
   use(checks: readonly StateCheck[]): void {
     this.#checks = checks
     this.#afterNode = checks.flatMap((check) => check.afterNode?.bind(check) ?? [])
@@ -62,12 +62,12 @@ export class StateWatch implements StateReport {
     this.isMetadataLost = true
   }
 
-  /** Looks by invariant. */
+  /** Evaluations by invariant. */
   counts(): ReadonlyMap<InvariantId, number> {
     return new Map([...this.#evaluated].map(([invariant, { looks }]) => [invariant, looks]))
   }
 
-  /** A step has ended; `view` is that of the node whose code ran, null when none did. */
+  /** `view` is the node that ran in the step, or null. */
   afterStep(view: NodeView | null): void {
     if (view !== null) for (const afterNode of this.#afterNode) afterNode(view)
     this.#stepsLeft -= 1

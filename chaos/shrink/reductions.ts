@@ -4,18 +4,18 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunResult } from '../run/run-result.ts'
 import { smallerLists } from './subsets.ts'
 
-/** Ways to make a plan smaller; each yields candidates, the boldest first. */
+/** Yields smaller candidate plans, the most aggressive first. */
 export type Reduction = (plan: Plan, result: RunResult) => Iterable<Plan>
 
 const PLAIN_NETWORK = { minUs: 200, maxUs: 200, tailPermille: 0, tailFactor: 1, cutPermille: 0 }
 const PLAIN_DISK = { fsyncMinUs: 500, fsyncMaxUs: 500, tailPermille: 0, tailFactor: 1 }
-/** Time after the last fault within which a failure shows. */
+/** Time after the last fault within which a failure should appear. */
 const TAIL_MS = 1000
-/** A producer is not slowed down beyond it. */
+/** The longest send interval that shrinking gives a producer. */
 const SLOWEST_MS = 1000
 const ROUND_MS = [1000, 100, 10]
 
-/** In this order: what saves most is tried first. */
+/** Ordered so that the largest savings are tried first. */
 export const REDUCTIONS: readonly Reduction[] = [
   withoutTail,
   withoutFaultKinds,
@@ -30,7 +30,7 @@ export const REDUCTIONS: readonly Reduction[] = [
   withSimplerActors,
 ]
 
-/** Nothing after the failure matters, and little before it. */
+/** Shortens the chaos phase to end soon after the failure. */
 function* withoutTail(plan: Plan, result: RunResult): Generator<Plan> {
   const last = result.fired.at(-1)
   for (const chaosMs of [0, plan.chaosMs / 4, plan.chaosMs / 2, lastRowMs(plan) + TAIL_MS]) {
@@ -60,7 +60,7 @@ function* withoutActors(plan: Plan): Generator<Plan> {
   for (const workload of smallerLists(plan.workload)) yield { ...plan, workload }
 }
 
-/** The nodes that the symbols stood for, so that a smaller plan does not hit others. */
+/** Replaces selectors with the nodes they resolved to, so that smaller plans hit the same ones. */
 function* withLiteralTargets(plan: Plan, result: RunResult): Generator<Plan> {
   const nodes = new Map(result.fired.map(({ row, node }) => [JSON.stringify(row), node]))
   const faults = plan.faults.map((fault) => {

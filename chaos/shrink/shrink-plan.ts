@@ -3,13 +3,12 @@ import type { RunResult } from '../run/run-result.ts'
 import { REDUCTIONS } from './reductions.ts'
 
 export interface ShrinkOptions {
-  /** Carries a plan out; null when the plan is not a valid one. */
+  /** Returns null if the plan is invalid. */
   readonly run: (plan: Plan) => RunResult | null | Promise<RunResult | null>
-  /** At most so many runs. */
   readonly maxRuns: number
-  /** Asked before each run: true ends the shrinking with what there is. */
+  /** Checked before each run. Returning true ends with the smallest plan so far. */
   readonly isOutOfTime?: () => boolean
-  /** Hears of every run; `plan` is the smallest so far. */
+  /** Called after every run with the smallest plan so far. */
   readonly onProgress?: (progress: ShrinkProgress) => void
 }
 
@@ -22,19 +21,18 @@ export interface Shrunk {
   readonly plan: Plan
   readonly result: RunResult
   readonly runs: number
-  /** Other failures that came up on the way, one plan each: finds of their own. */
+  /** Different failures found while shrinking, with one plan for each. */
   readonly others: ReadonlyMap<string, Plan>
 }
 
-/** A failure is the same when its verdict and its invariant are. */
+/** Two failures are the same if their verdict and invariant are. */
 export function failureOf(result: RunResult): string {
   return `${result.verdict} ${result.invariant ?? ''}`.trim()
 }
 
 /**
- * Makes a failing plan as small as it gets while it fails in the same way: greedy delta debugging over
- * faults, actors, nodes, settings and times. Every subset of a schedule is a schedule, so there are no
- * invalid steps among its faults.
+ * Minimizes a plan while it still fails in the same way, by greedy delta debugging over faults,
+ * clients, nodes, settings and times.
  */
 export async function shrinkPlan(failing: RunResult, options: ShrinkOptions): Promise<Shrunk> {
   const wanted = failureOf(failing)
@@ -65,7 +63,7 @@ export async function shrinkPlan(failing: RunResult, options: ShrinkOptions): Pr
   while (isSmaller && !isOver()) {
     isSmaller = false
     for (const reduction of REDUCTIONS) {
-      // After a success the same reduction goes on from the smaller plan.
+      // After a success, the same reduction restarts from the smaller plan.
       let hasShrunk = true
       while (hasShrunk && !isOver()) {
         hasShrunk = false

@@ -1,6 +1,6 @@
 /**
- * The lists to try in place of `items`, as delta debugging does: without a half, a quarter, ... down to
- * without a single one; the largest cuts first. What is left out last in time is left out first.
+ * Yields `items` without a half, then a quarter and so on down to a single item, as in delta
+ * debugging. Later items are removed first.
  */
 export function* smallerLists<T>(items: readonly T[]): Generator<readonly T[]> {
   if (items.length === 0) return

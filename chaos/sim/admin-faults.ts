@@ -17,7 +17,7 @@ type AdminInjectors = {
   ) => Injected
 }
 
-/** E: what an administrator does at a bad moment. All of it is in the history. */
+/** Admin operations, all of which are recorded in the history. */
 export const ADMIN_FAULTS: AdminInjectors = {
   'elect-preferred': (context, admin) => {
     recorded(context, { op: 'elect', topic: '' }, (done) => admin.electPreferred(done))
@@ -57,7 +57,7 @@ export const ADMIN_FAULTS: AdminInjectors = {
   },
 }
 
-/** The topic must be there again at the end, so creating it is tried until it is. */
+/** Retries, because the topic must exist again at the end of the run. */
 function createAgain(
   context: FaultContext,
   admin: ClusterAdmin,

@@ -1,6 +1,5 @@
 import type { Injectors } from './fault-context.ts'
 
-/** F: clients. */
 export const CLIENT_FAULTS: Injectors = {
   'client-crash': (context, _fault, name) => {
     const machine = context.world.node(name)

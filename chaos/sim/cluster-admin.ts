@@ -21,7 +21,7 @@ const PREFERRED = 0
 
 export type AdminDone = (error: Error | null) => void
 
-/** Administration of a cluster by callbacks. One attempt each, unless it says otherwise. */
+/** A callback-based admin client. Operations are not retried unless stated. */
 export class ClusterAdmin {
   readonly #link: ClientLink
 
@@ -35,7 +35,7 @@ export class ClusterAdmin {
     })
   }
 
-  /** Tries again until the topic is there. */
+  /** Retries until the topic exists. */
   ensureTopic(topic: TopicPlan, done: () => void): void {
     this.createTopic(topic, (error) => {
       if (error === null || isCode(error, ErrorCode.TOPIC_ALREADY_EXISTS)) return done()
@@ -91,7 +91,7 @@ export class ClusterAdmin {
     )
   }
 
-  /** Moves replicas; fails with the error of the first partition that was refused. */
+  /** Fails with the error of the first rejected partition. */
   reassign(wanted: readonly MovedPartition[], done: AdminDone): void {
     const topics = wanted.map(({ topic, partition, replicas }) => ({
       name: topic,
@@ -123,7 +123,6 @@ export class ClusterAdmin {
     )
   }
 
-  /** Preferred leaders for all partitions. */
   electPreferred(done: AdminDone): void {
     const body = { electionType: PREFERRED, topicPartitions: null, timeoutMs: REQUEST_TIMEOUT_MS }
     this.#ask(

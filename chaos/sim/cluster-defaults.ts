@@ -11,33 +11,33 @@ import type { ClusterPlan } from '../../checker/plan/plan.ts'
 const MAX_OFFSETS_REPLICAS = 3
 
 /**
- * What the harness sets below a plan's own properties. Time-outs are a tenth of Kafka's or less, so that a fail-over
- * takes about 2 s of a run of 60 s; polls of an idle cluster are as long as that allows, since each costs events.
+ * Defaults that a plan's properties override. Timeouts are a tenth of Kafka's or less, so a
+ * failover takes about 2 s. Idle polls are as long as that allows, because each costs events.
  */
 const DEFAULTS: Readonly<Record<string, string>> = {
-  // Fencing takes a session; two heartbeats fit into one, and no link loses single messages.
+  // Two heartbeats per session are enough, because links never drop single messages.
   'broker.session.timeout.ms': '1500',
   'broker.heartbeat.interval.ms': '700',
-  // A lost controller is noticed after a fetch time-out; idle fetches of the metadata log wait nearly half of it.
+  // A lost controller is detected after a fetch timeout. Idle fetches wait nearly half of it.
   'controller.quorum.fetch.timeout.ms': '2000',
   'metadata.max.idle.interval.ms': '900',
-  // A voter that is down refuses every try; one in 20 ms tells nothing more than one in 200.
+  // A voter that is down rejects every attempt, so faster retries would only add events.
   'controller.quorum.retry.backoff.ms': '200',
   'controller.quorum.election.timeout.ms': '300',
   'controller.quorum.election.backoff.max.ms': '300',
   'controller.quorum.request.timeout.ms': '1000',
   // A dead follower leaves the ISR after this, unless its broker is fenced sooner.
   'replica.lag.time.max.ms': '3000',
-  // New data ends the wait; it is only idle partitions that pay less for a longer one.
+  // New data ends the wait, so a long one only makes idle partitions cheaper.
   'replica.fetch.wait.max.ms': '1000',
   'replica.fetch.backoff.ms': '100',
-  // Longer than the fetch wait: how long a follower believes in a leader that is cut off from it.
+  // Must exceed the fetch wait. It bounds how long a follower waits for an unreachable leader.
   'replica.socket.timeout.ms': '2000',
-  // Requests to the controller that are not answered are sent again after this.
+  // Requests to the controller are retried after this timeout.
   'request.timeout.ms': '2000',
   'unclean.leader.election.interval.ms': '2000',
   'log.retention.check.interval.ms': '10000',
-  // Runs with tiny segments would pile up files for a minute, and every list of a directory has them all.
+  // With tiny segments, the default would pile up files and slow down directory listings.
   'log.segment.delete.delay.ms': '2000',
   'group.initial.rebalance.delay.ms': '200',
   'group.min.session.timeout.ms': '500',
@@ -45,7 +45,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   'offsets.topic.num.partitions': '2',
   ...SHARE_GROUP_SETTINGS,
   'transaction.state.log.num.partitions': '2',
-  // A transaction times out after a second or more, so the coordinator looks as often.
+  // Transaction timeouts can be as short as one second.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
   'auto.create.topics.enable': 'false',
 }

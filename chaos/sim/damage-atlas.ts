@@ -6,12 +6,12 @@ const LOG_FILE = /^(.+-\d+)\/\d{20}\.log$/
 const METADATA_DIRECTORY = '__cluster_metadata-0'
 
 export interface FlipRequest {
-  /** `closed`: a segment that takes no more records; `tail`: the newest one. */
+  /** `closed` is a rolled segment, `tail` the active one. */
   readonly where: string
   readonly topic: string | null
-  /** -1: any. */
+  /** -1 means any partition. */
   readonly partition: number
-  /** Damage although no good copy may be left. */
+  /** Corrupts the replica even if no intact copy remains. */
   readonly isOverBudget: boolean
 }
 
@@ -22,13 +22,13 @@ interface LogFile {
 }
 
 /**
- * Which replicas have been damaged. A partition keeps at least one copy that is in sync, running and whole, so
- * that what was acknowledged can be had again (the fault atlas of the simulator's notes).
+ * Tracks corrupted replicas, so that every partition keeps one running, intact, in-sync copy from
+ * which acknowledged records can be recovered.
  */
 export class DamageAtlas {
   readonly #cluster: SimCluster
   readonly #random: SimRandom
-  /** Names of the nodes by partition. */
+  /** Node names by partition. */
   readonly #damaged = new Map<string, Set<string>>()
 
   constructor(cluster: SimCluster, random: SimRandom) {
@@ -36,7 +36,7 @@ export class DamageAtlas {
     this.#random = random
   }
 
-  /** Flips one bit of a log of the node; false when there is none that may be damaged. */
+  /** Flips one bit in one of the node's logs. Returns false if no log is eligible. */
   flip(name: string, request: FlipRequest): boolean {
     const candidates = this.#filesOf(name, request).filter(
       ({ partition }) => request.isOverBudget || this.#maySpare(name, partition),
@@ -51,7 +51,6 @@ export class DamageAtlas {
     return true
   }
 
-  /** All damage was repaired. */
   clear(): void {
     this.#damaged.clear()
   }

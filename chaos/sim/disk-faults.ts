@@ -7,7 +7,6 @@ const FREE_BYTES = 1024
 const INDEX_FILE = /\.(index|timeindex|txnindex|snapshot)$|\/leader-epoch-checkpoint$/
 const METADATA_DIRECTORY = '__cluster_metadata-0'
 
-/** B: disks. */
 export const DISK_FAULTS: Injectors = {
   'bit-flip': (context, fault, name) =>
     context.atlas.flip(name, {
@@ -72,7 +71,7 @@ function failNext({ world }: FaultContext, name: string, operation: DiskOperatio
   return null
 }
 
-/** While the node is down, the files that can be made again from the log of one partition are lost or garbage. */
+/** Kills the node and deletes or garbles the files that one partition can rebuild from its log. */
 function corruptIndex(
   context: FaultContext,
   fault: Fault<'corrupt-index'>,

@@ -10,29 +10,25 @@ import type { DamageAtlas } from './damage-atlas.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
-/** What the families of faults work on. */
 export interface FaultContext {
   readonly plan: Plan
   readonly world: SimWorld
   readonly cluster: SimCluster
   readonly history: History
   readonly bootstrap: readonly Address[]
-  /** Choices that a fault leaves open; one stream for all. */
+  /** One stream for the random choices of all faults. */
   readonly random: SimRandom
   readonly holds: Holds
   readonly atlas: DamageAtlas
   /** Clients by name. */
   readonly actors: ReadonlyMap<string, Actor>
-  /** Disks as they were, for `stale-disk`. */
+  /** Disk backups for `stale-disk`. */
   readonly backups: Map<Fault, ReadonlyMap<string, ReturnType<SimNode['backup']>>>
-  /** A new life of a client on its machine. */
+  /** Starts a new incarnation of a client. */
   reviveClient(name: string): void
 }
 
-/**
- * What an injection left behind: `idle` when the fault did not apply, otherwise how it is undone, or null when it is
- * over already.
- */
+/** `idle` if the fault did not apply, otherwise its undo function, or null if it needs none. */
 export type Injected = 'idle' | (() => void) | null
 
 /** For each kind, the function that injects a fault on the named machine. */

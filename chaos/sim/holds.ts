@@ -1,6 +1,6 @@
 import type { SimWorld } from '../../src/sim/sim-world.ts'
 
-/** A state of the world that several faults may want at the same time; it ends with the last of them. */
+/** Reference-counts conditions that overlapping faults share. Methods return an undo function. */
 export class Holds {
   readonly #world: SimWorld
   readonly #counts = new Map<string, number>()
@@ -10,7 +10,7 @@ export class Holds {
     this.#world = world
   }
 
-  /** Cuts one direction; the result joins it again. */
+  /** Cuts one direction of a link. */
   cut(from: string, to: string): () => void {
     const { network } = this.#world
     return this.#counted(
@@ -20,7 +20,7 @@ export class Holds {
     )
   }
 
-  /** Holds what is under way between two hosts, both ways. */
+  /** Holds back the data in flight between two hosts, in both directions. */
   hold(one: string, other: string): () => void {
     const { network } = this.#world
     const [a, b] = one < other ? [one, other] : [other, one]
@@ -31,7 +31,7 @@ export class Holds {
     )
   }
 
-  /** While several lasts, the newest value counts; `apply` is told of each change, last of `usual`. */
+  /** The newest active value wins. `apply` gets every change, and `usual` when none is left. */
   value(key: string, value: number, usual: number, apply: (value: number) => void): () => void {
     const values = this.#values.get(key) ?? []
     this.#values.set(key, values)

@@ -5,7 +5,6 @@ import { resolveTarget } from './resolve-target.ts'
 const LATENCY_FACTOR = 50
 const CLOG_STEP_MS = 200
 
-/** C: links between machines. */
 export const NETWORK_FAULTS: Injectors = {
   latency: ({ holds, world }, fault, name) => {
     const factor = fault.params?.factor ?? LATENCY_FACTOR
@@ -38,8 +37,8 @@ export const NETWORK_FAULTS: Injectors = {
 }
 
 /**
- * Stalls the links of some of `names` one after the other in seeded order and frees them, when it is undone, in another
- * (FoundationDB's swizzle-clogging).
+ * Cuts off some of `names` one by one in random order, and reconnects them in a different order
+ * when undone (FoundationDB's swizzle-clogging).
  */
 export function clog(
   context: FaultContext,
@@ -75,7 +74,7 @@ export function clog(
   }
 }
 
-/** The machines that `params.peers` names: all others, those of a role, or a list of names and symbols. */
+/** Resolves `params.peers`: all other machines, a role, or a list of names and selectors. */
 function peersOf(
   context: FaultContext,
   fault: Fault<'cut' | 'reset' | 'lose-responses' | 'hold'>,
@@ -99,7 +98,7 @@ function peersOf(
       return others(cluster.nodes.filter((node) => node.isController).map((node) => node.name))
     default: {
       const clients = [...actors.keys()]
-      // A comma inside brackets belongs to a symbol.
+      // A comma inside parentheses belongs to a selector.
       const parts = wanted.split(/\s*,\s*(?![^(]*\))/)
       return others([...new Set(parts.flatMap((part) => resolveTarget(part, cluster, clients)))])
     }

@@ -3,10 +3,9 @@ import type { Fault } from '../../checker/plan/fault.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 
 const POWER_LOSS = { losesUnsynced: true, isSilent: true } as const
-/** After a cut of all power the nodes come back within this, in seeded order. */
+/** After `power-cut-all`, the nodes restart at random times within this period. */
 const RESTART_SPREAD_MS = 1000
 
-/** A: processes and whole machines. */
 export const PROCESS_FAULTS: Injectors = {
   crash: (context, fault, name) =>
     down(context, fault, name, { isSilent: fault.params?.isSilent === true }),
@@ -49,7 +48,7 @@ function down(
   return cluster.crash(name, options) ? () => cluster.restart(name) : 'idle'
 }
 
-/** In the middle of whatever the node does then: right after so many more operations that change its disk. */
+/** Crashes the node immediately after `count` more operations that change its disk. */
 function downAfter(
   { cluster, world }: FaultContext,
   count: number,
@@ -89,7 +88,7 @@ function pause({ world }: FaultContext, name: string): Injected {
   }
 }
 
-/** Started again when both have happened: it is down, and its time is over. */
+/** The node restarts once the shutdown has finished and the fault has ended. */
 function shutdown({ cluster }: FaultContext, name: string): Injected {
   let isDown = false
   let isOver = false

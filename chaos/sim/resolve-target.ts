@@ -7,8 +7,8 @@ const OFFSETS_TOPIC = '__consumer_offsets'
 const TRANSACTIONS_TOPIC = '__transaction_state'
 
 /**
- * Names of the machines that a target means at this moment: none when there is no such thing now (no leader,
- * no active controller). What is meant is read from the newest metadata that any running node has.
+ * Resolves a target against the newest metadata on any running node. The result is empty if, for
+ * example, the partition has no leader.
  */
 export function resolveTarget(
   text: string,
@@ -86,14 +86,14 @@ function replicaIdOf(
   if (state === undefined || state === null) return null
   if (target.kind === 'leader') return state.leader === -1 ? null : state.leader
   if (target.kind === 'replica') return state.replicas[target.index % state.replicas.length] ?? null
-  // Those in sync first, each part by id: the order does not hang on the history of the ISR.
+  // ISR members come first, each group sorted by ID, so the order of the ISR does not matter.
   const followers = state.replicas
     .filter((id) => id !== state.leader)
     .sort((a, b) => Number(state.isr.includes(b)) - Number(state.isr.includes(a)) || a - b)
   return followers[target.index % Math.max(1, followers.length)] ?? null
 }
 
-/** The broker that leads the key's partition of a coordinators' topic. */
+/** Returns the leader of the key's partition of a coordinator topic. */
 function coordinatorOf(topic: string, key: string, cluster: SimCluster): number | null {
   const view = newestView(cluster)
   const count = view?.image.topicsByName.get(topic)?.partitions.size ?? 0

@@ -9,14 +9,14 @@ import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
 
 const CLUSTER_ID = 'SimulatedClusterAAAAAA'
-/** An orderly shutdown that takes longer is killed, as service managers do. */
+/** A clean shutdown that takes longer is killed, as a service manager would do. */
 const SHUTDOWN_LIMIT_MS = 10_000
 
-/** What a life of a node began with less than the life before had. */
+/** The data that a node lost between two incarnations. */
 export interface LifeLosses {
-  /** The disk is empty, or an older one. */
+  /** The disk was wiped or restored from a backup. */
   readonly lostDisk: boolean
-  /** What was not synced may be gone. */
+  /** Unsynced writes may be gone. */
   readonly lostTail: boolean
 }
 
@@ -30,12 +30,12 @@ interface Member {
   node: BrokerNode | null
   lostDisk: boolean
   lostTail: boolean
-  /** Its last start was refused, or its last life ended, by what is on its disk. */
+  /** The disk problem that prevented the last start or ended the last incarnation. */
   refusal: string | null
   isEnding: boolean
 }
 
-/** The nodes of a plan's cluster, one life after the other, in a simulated world. */
+/** Starts, stops and restarts the simulated nodes of a plan. */
 export class SimCluster {
   readonly world: SimWorld
   readonly nodes: readonly PlannedNode[]
@@ -67,12 +67,11 @@ export class SimCluster {
     }
   }
 
-  /** Hears of every life, before it has run. */
+  /** The listener is called for every incarnation, before it runs. */
   onStart(listener: StartListener): void {
     this.#startListeners.push(listener)
   }
 
-  /** Hears of the end of every life. */
   onStop(listener: (node: PlannedNode) => void): void {
     this.#stopListeners.push(listener)
   }
@@ -90,7 +89,6 @@ export class SimCluster {
     return this.#member(name).machine
   }
 
-  /** The machine of a node id. */
   machineOf(nodeId: number): SimNode {
     const node = this.nodes.find((each) => each.nodeId === nodeId)
     return this.machine(present(node, `node ${nodeId}`).name)
@@ -100,19 +98,19 @@ export class SimCluster {
     return this.#member(name).planned
   }
 
-  /** Where on the node's disk its log directory of this number lies, from 2 on: the first is the disk itself. */
+  /** Returns the folder of the n-th log directory, for n >= 2. The first is the disk's root. */
   logFolder(name: string, index: number): string | null {
     const paths = (this.#member(name).properties['log.dirs'] ?? '').split(',')
     const path = index < 2 ? undefined : paths[index - 1]
     return path === undefined ? null : folderOf(path)
   }
 
-  /** Bytes of a file of a log, in whichever of the node's log directories it lies. */
+  /** Reads a log file from whichever log directory hosts it. */
   written(nodeId: number, path: string, position: number, length: number): Buffer {
     const { disk, name } = this.machineOf(nodeId)
     const further = this.#member(name).properties['log.dirs']?.split(',').slice(1) ?? []
     for (const logDir of further) {
-      // A directory that has failed keeps the log of an earlier topic of this name.
+      // A failed directory may still hold the log of an earlier topic with this name.
       const hosting = this.views.get(nodeId)?.logDirOf(path.slice(0, path.indexOf('/'))) ?? logDir
       if (hosting !== logDir) continue
       const elsewhere = `${folderOf(logDir)}/${path}`
@@ -129,7 +127,7 @@ export class SimCluster {
     return this.viewsByName.get(name) ?? null
   }
 
-  /** Why the node could not be started the last time, or go on since; null when it could. */
+  /** Returns why the node failed to start or exited, or null. */
   refusal(name: string): string | null {
     return this.#member(name).refusal
   }
@@ -153,7 +151,7 @@ export class SimCluster {
     return true
   }
 
-  /** Ends the node in order; `done` when it is down. False when it is down or ending already. */
+  /** Shuts the node down cleanly. Returns false if it is already down or shutting down. */
   shutdown(name: string, done: () => void): boolean {
     const member = this.#member(name)
     const { node, machine } = member
@@ -165,7 +163,7 @@ export class SimCluster {
       done()
     }
     const { scheduler } = this.world
-    // The process ends in an event of its own: what calls `done` is still inside the node.
+    // Exit in a separate event, because the callback still runs inside the node.
     node.shutdown('controlled', () => {
       scheduler.after(0, 'cluster.exit', exit)
     })
@@ -181,7 +179,7 @@ export class SimCluster {
     this.noteLostDisk(name)
   }
 
-  /** The next life begins with an empty or an older disk. */
+  /** Records that the next incarnation starts with a wiped or stale disk. */
   noteLostDisk(name: string): void {
     const member = this.#member(name)
     member.lostDisk = true
@@ -203,9 +201,9 @@ export class SimCluster {
         machine.ports,
       )
     } catch (error) {
-      // A fault at a probe may have ended this life within its own start.
+      // A fault triggered by a probe may have killed the node during startup.
       if (!machine.isUp) return
-      // What a disk brings up ends the process; all else is a bug and ends the run.
+      // Disk problems end the process. Any other exception is a bug and ends the run.
       if (!(error instanceof DiskError || error instanceof CorruptionError)) throw error
       member.refusal = messageOf(error)
       machine.ports.events.emit('node.start-refused', { reason: member.refusal })
@@ -225,11 +223,11 @@ export class SimCluster {
     node.start()
   }
 
-  /** The node cannot go on (its disk failed): a process that exits by itself. */
+  /** The node exits on its own after a fatal error such as a disk failure. */
   #onFatal(member: Member, error: Error): void {
     if (!member.machine.isUp) return
     member.machine.ports.events.emit('node.exited', { reason: messageOf(error) })
-    // Logs of partitions are opened once the node has started; what is wrong in them will be so the next time.
+    // Partition logs are opened after startup, and their corruption will recur on the next one.
     if (error instanceof CorruptionError) member.refusal = messageOf(error)
     this.crash(member.planned.name)
   }

@@ -25,14 +25,14 @@ import { TIME_FAULTS } from './time-faults.ts'
 import { openTransaction, restProblem, wholenessProblem } from './wholeness.ts'
 
 const ADMIN_MACHINE = 'harness'
-/** Kinds whose effect is the more telling the earlier: they happen inside the step that hit the probe. */
+/** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
 const IMMEDIATE: ReadonlySet<string> = new Set(['crash', 'power-cut', 'power-cut-all'])
 const OFFLINE: ReadonlySet<string> = new Set(['partition.offline', 'log-directory.offline'])
 const BACKUP_AGE_MS = 1000
-/** After the heal a node that went down by itself is started again, so often at most. */
+/** Maximum number of restarts of a node that exits on its own after healing. */
 const REVIVALS = 10
 const REVIVAL_MS = 500
-/** A node that its disk keeps down gets a new one, like a machine whose disk was replaced. */
+/** A node that cannot start because of its disk gets a new disk after this many attempts. */
 const REVIVALS_BEFORE_NEW_DISK = 2
 
 const MACHINE_FAULTS: Injectors = {
@@ -43,7 +43,7 @@ const MACHINE_FAULTS: Injectors = {
   ...CLIENT_FAULTS,
 }
 
-/** Carries out a plan's faults on a simulated cluster. */
+/** Injects a plan's faults into a simulated cluster. */
 export class SimStage implements Stage {
   readonly mode = 'sim'
   readonly world: SimWorld
@@ -54,10 +54,10 @@ export class SimStage implements Stage {
   readonly #context: FaultContext
   readonly #actors = new Map<string, Actor>()
   readonly #begun = new Set<string>()
-  /** How to undo what lasts, oldest first. */
+  /** Undo functions of the active faults, oldest first. */
   readonly #undos = new Set<() => void>()
   readonly #revivals = new Map<string, number>()
-  /** Nodes with a log directory or a replica that is offline for the rest of this life. */
+  /** Nodes with a log directory or replica that stays offline until they restart. */
   readonly #withOffline = new Set<string>()
   #isHealed = false
 
@@ -108,7 +108,7 @@ export class SimStage implements Stage {
     this.world.onEvent(listener)
   }
 
-  /** Makes a client known, so that faults can hit it; begins its first life. */
+  /** Registers a client as a fault target and starts it. */
   startClient(actor: Actor): void {
     this.#actors.set(actor.name, actor)
     actor.start(this.clientPorts(actor.name))
@@ -124,7 +124,7 @@ export class SimStage implements Stage {
     return machine.restart()
   }
 
-  /** The faults of a plan are at times from now on; what they need from before is put aside. */
+  /** Schedules the faults relative to now, along with the backups that they need. */
   begin(faults: readonly Fault[]): void {
     this.schedule.begin(faults)
     for (const fault of faults) {
@@ -151,7 +151,7 @@ export class SimStage implements Stage {
     for (const { name } of this.cluster.nodes) {
       const machine = this.cluster.machine(name)
       if (machine.isUp && machine.isPaused) machine.resume()
-      // Only a start opens the log again, as for whoever has mended a disk.
+      // A repaired log directory is only reopened by a restart.
       if (this.#withOffline.has(name)) this.cluster.crash(name)
       if (!this.cluster.restart(name)) continue
       if (this.cluster.refusal(name) !== null) this.#reviveLater(name)
@@ -170,7 +170,7 @@ export class SimStage implements Stage {
     return wholenessProblem(this.cluster) ?? problemOf('L2', lost)
   }
 
-  /** Why the cluster is not at rest although nobody asks for anything; of these topics only. */
+  /** Returns why the selected topics have not converged although the clients are idle. */
   restlessness(isMeant?: (topic: string) => boolean): Problem | null {
     return (
       this.pending() ??
@@ -186,7 +186,7 @@ export class SimStage implements Stage {
       .map(({ name }) => name)
   }
 
-  /** Topics of the plan that the metadata does not have after the heal: only their maker can bring them back. */
+  /** Topics of the plan that are missing from the metadata after healing. */
   get lostTopics(): readonly string[] {
     const image = this.#isHealed ? activeController(this.cluster)?.image : undefined
     if (image === undefined) return []
@@ -196,7 +196,7 @@ export class SimStage implements Stage {
 
   #fire(fault: Fault, isInStep: boolean): void {
     if (!isInStep || IMMEDIATE.has(fault.kind)) return this.#injectNow(fault)
-    // What is in the middle of its step is not called into.
+    // Never re-enter a node in the middle of its step.
     this.world.scheduler.after(0, 'fault', () => this.#injectNow(fault))
   }
 
@@ -261,7 +261,7 @@ export class SimStage implements Stage {
 
   #reviveClient(name: string): void {
     this.#actors.get(name)?.start(this.clientPorts(name))
-    // Promises settle only after an event of a node that awaits, and the end of a fault is none.
+    // Promises settle only after an event of their own node, so schedule one.
     const { mayAwait, ports } = this.world.node(name)
     if (mayAwait) ports.clock.after(0, 'client.revived', () => undefined)
   }
@@ -281,7 +281,7 @@ export class SimStage implements Stage {
     })
   }
 
-  /** A node with several log directories goes on without a ruined one, so it is stopped for its new disk. */
+  /** A node keeps running without a failed log directory, so it is stopped to replace the disk. */
   #replaceDiskLater(name: string): void {
     if (!this.#mayReplaceDisk()) return
     this.world.scheduler.after(REVIVAL_MS * 1000, 'fault.replace-disk', () => {
@@ -296,7 +296,7 @@ export class SimStage implements Stage {
     this.cluster.wipe(name)
   }
 
-  /** Only when a fault of the plan can have ruined a disk; otherwise a node that refuses its own disk is a bug. */
+  /** Unless a fault can have corrupted a disk, a node that rejects its disk has a bug. */
   #mayReplaceDisk(): boolean {
     return this.#context.plan.faults.some(
       ({ kind }) =>

@@ -2,7 +2,6 @@ import type { Injectors } from './fault-context.ts'
 
 const USUAL_PERMILLE = 1000
 
-/** D: clocks. */
 export const TIME_FAULTS: Injectors = {
   'clock-skew': ({ world }, fault, name) => {
     const machine = world.node(name)

@@ -4,9 +4,8 @@ import { activeController } from './resolve-target.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
 /**
- * Why the cluster is not whole, in the words that a stuck run is reported with; null when it is. All nodes run, they
- * know one controller and have the same metadata (L1), and every partition has a leader with all its
- * replicas in sync (L2).
+ * Returns why the cluster is not healthy, or null. In a healthy cluster all nodes run, agree on the
+ * controller and have the same metadata, and every partition has a leader and a full ISR.
  */
 export function wholenessProblem(cluster: SimCluster): Problem | null {
   const quorum =
@@ -22,8 +21,8 @@ export function wholenessProblem(cluster: SimCluster): Problem | null {
 }
 
 /**
- * With nothing under way any more: replicas have the same end, all of it committed, everywhere known. As long as groups
- * commit, only the topics that are written by the workload can be `meant`.
+ * Checks that all replicas of an idle partition have the same log end offset and high watermark.
+ * While groups still commit, callers must select only the workload's topics.
  */
 export function restProblem(
   cluster: SimCluster,
@@ -48,14 +47,14 @@ export function restProblem(
   return null
 }
 
-/** A transaction that nobody has ended holds up all readers of committed records; null when there is none. */
+/** Finds an open transaction, which would block read_committed consumers. */
 export function openTransaction(cluster: SimCluster): Problem | null {
   for (const view of cluster.views.values()) {
     for (const { isLeader, key, log } of view.partitions()) {
       if (!isLeader || log.lastStableOffset === log.highWatermark) continue
       const { lastStableOffset: stable, highWatermark } = log
       const reason = `a transaction is open on ${key} since offset ${stable} (high watermark ${highWatermark})`
-      // Only its coordinator's log knows that it has to be ended.
+      // Only the transaction log records that it has to be ended.
       return { invariant: 'L6', reason, needsRecords: true }
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Moments of the protocol at which the swarm places faults (`atProbe`): names of probes, each between two
- * steps that belong together. Where one does not occur any more, its row does nothing.
+ * Probes between two related protocol steps, at which generated plans place faults (`atProbe`). A
+ * fault whose probe is never hit does nothing.
  */
 export const BOUNDARY_PROBES: readonly string[] = [
   'isr.shrunk',
@@ -39,7 +39,7 @@ export const BOUNDARY_PROBES: readonly string[] = [
   'coordinator.unloaded',
 ]
 
-/** The same of transactions: between what a coordinator decides and what comes of it. */
+/** Probes between a transaction coordinator's decision and its effects. */
 export const TRANSACTION_BOUNDARY_PROBES: readonly string[] = [
   'transaction.began',
   'transaction.commit-decided',
@@ -51,7 +51,7 @@ export const TRANSACTION_BOUNDARY_PROBES: readonly string[] = [
   'transaction.session-began',
 ]
 
-/** The same of snapshots of the metadata, for a cluster that takes any. */
+/** Probes for clusters that take metadata snapshots. */
 export const SNAPSHOT_BOUNDARY_PROBES: readonly string[] = [
   'quorum.snapshot-taken',
   'quorum.snapshot-fetching',

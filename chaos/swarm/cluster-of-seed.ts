@@ -15,7 +15,6 @@ const SNAPSHOTS_PERMILLE = 150
 
 export const BYTES_BETWEEN_SNAPSHOTS = 'metadata.log.max.record.bytes.between.snapshots'
 
-/** Size, layout, time-outs, limits, links and disks of the cluster of a seed. */
 export function clusterOfSeed(draw: Draw, profile: Profile, rule: SizeRule): ClusterPlan {
   const brokers = draw.weighted('brokers', rule.brokers)
   const layout = draw.weighted('layout', rule.layouts)
@@ -31,7 +30,7 @@ export function clusterOfSeed(draw: Draw, profile: Profile, rule: SizeRule): Clu
   }
 }
 
-/** An even number of voters has no more to lose than one less; it is left to the scenarios. */
+/** An even number of voters tolerates no more failures than one fewer, so it is not generated. */
 function combinedControllers(drawn: number, brokers: number): number {
   if (drawn <= brokers) return drawn
   return brokers >= 3 ? 3 : 1
@@ -47,7 +46,7 @@ function propertiesOf(
   const lagMs = draw.pick('lag', [500, 800, 1500])
   const consumerSessionMs = draw.pick('consumer session', [800, 1600, 4000])
   const values: Readonly<Record<string, number | boolean>> = {
-    // Of what a broker asks the controller.
+    // Applies to a broker's requests to the controller.
     'request.timeout.ms': draw.pick('request timeout', [400, 1000, 30_000]),
     'broker.heartbeat.interval.ms': draw.pick('heartbeat', [100, 200, 300]),
     'broker.session.timeout.ms': draw.pick('session', [600, 900, 1500]),
@@ -62,7 +61,7 @@ function propertiesOf(
     'replica.fetch.backoff.ms': draw.pick('fetch backoff', [5, 50, 200]),
     'replica.fetch.max.bytes': draw.pick('fetch bytes', [0, 1, 300, 4096, 1_048_576, 1_048_576]),
     'replica.fetch.response.max.bytes': draw.pick('response bytes', [1, 2000, 10_485_760]),
-    // Who waits for more bytes longer than a client waits for its answer lets none of its sends succeed.
+    // If followers wait for more bytes longer than a client's timeout, no send ever succeeds.
     'replica.fetch.min.bytes': fetchWaitMs > 100 ? 1 : draw.pick('fetch min', [1, 100]),
     'replica.socket.timeout.ms': draw.pick('replica socket', [1000, 3000]),
     'replica.high.watermark.checkpoint.interval.ms': draw.pick('checkpoint', [100, 1000, 5000]),
@@ -78,7 +77,7 @@ function propertiesOf(
     'offsets.topic.replication.factor': Math.min(3, brokers),
     'offsets.topic.num.partitions': draw.between('offsets partitions', 1, 3),
     'offsets.commit.timeout.ms': draw.pick('commit timeout', [500, 2000, 5000]),
-    // Of the internal topic too: with 2, a coordinator's append can be refused.
+    // This also covers the internal topics, so with 2 a coordinator's append can be rejected.
     'min.insync.replicas': Math.min(brokers, draw.pick('min.isr', [1, 2])),
     'auto.create.topics.enable': false,
   }
@@ -91,14 +90,14 @@ function propertiesOf(
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, String(value)]))
 }
 
-/** A topic that is there to be compacted needs a cleaner that comes in time. */
+/** A compacted topic needs a log cleaner that runs before the run ends. */
 export function withCleaner(cluster: ClusterPlan, topics: readonly TopicPlan[]): ClusterPlan {
   if (topics.every(({ name }) => name !== KEYED_TOPIC)) return cluster
   const eager = { 'log.cleaner.backoff.ms': '100', 'log.cleaner.min.cleanable.ratio': '0.01' }
   return { ...cluster, properties: { ...cluster.properties, ...eager } }
 }
 
-/** At Kafka's own pace nothing would be compacted before the end; the offsets of groups are compacted in any case. */
+/** With Kafka's defaults nothing, not even the offsets topic, would be compacted within a run. */
 function cleanerOf(draw: Draw): Readonly<Record<string, number>> {
   if (!draw.chance('eager', EAGER_CLEANER_PERMILLE)) return {}
   return {
@@ -108,7 +107,7 @@ function cleanerOf(draw: Draw): Readonly<Record<string, number>> {
   }
 }
 
-/** With Kafka's 20 MiB between them no seed would see a snapshot of the metadata. */
+/** With Kafka's default of 20 MiB between snapshots, no run would take one. */
 function snapshotsOf(draw: Draw): Readonly<Record<string, number>> {
   if (!draw.chance('frequent', SNAPSHOTS_PERMILLE)) return {}
   return {

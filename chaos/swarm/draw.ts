@@ -2,8 +2,8 @@ import { present } from '../../src/base/assert.ts'
 import { SimRandom } from '../../src/sim/sim-random.ts'
 
 /**
- * What one part of a plan is drawn from. Each question has a label and a stream of its own, so that a new
- * question, or one more draw behind an old one, leaves every other answer of the seed as it was.
+ * The source of random choices for a plan. Each choice has its own labelled stream, so adding a
+ * choice leaves every other choice of the seed unchanged.
  */
 export class Draw {
   readonly #random: SimRandom
@@ -16,12 +16,12 @@ export class Draw {
     return new Draw(SimRandom.ofSeed(seed))
   }
 
-  /** The questions below a label. */
+  /** Returns a nested namespace of labels. */
   part(label: string): Draw {
     return new Draw(this.#random.fork(label))
   }
 
-  /** Yes in `permille` of a thousand seeds. */
+  /** Returns true with a probability of `permille` / 1000. */
   chance(label: string, permille: number): boolean {
     return this.#random.fork(label).chance(permille)
   }
@@ -47,7 +47,7 @@ export class Draw {
     return this.pick(label, values)[0]
   }
 
-  /** `count` of the values, or all, in the order given. */
+  /** Returns up to `count` of the values, in their original order. */
   some<T>(label: string, values: readonly T[], count: number): readonly T[] {
     const ranked = values.map((value, index) => ({
       value,
@@ -61,7 +61,7 @@ export class Draw {
       .map(({ value }) => value)
   }
 
-  /** One stream, for draws whose number is not known beforehand. */
+  /** Returns a stream for an unknown number of samples. */
   stream(label: string): SimRandom {
     return this.#random.fork(label)
   }

@@ -2,17 +2,17 @@ import type { Fault } from '../../checker/plan/fault.ts'
 import type { Draw } from './draw.ts'
 import { aClient, aController, aPartition, followerOf, type FaultField } from './fault-target.ts'
 
-/** Two or three faults that belong together; times count from the begin of their round. */
+/** Two or three related faults, timed from the start of their round. */
 export interface EvilPair {
   readonly name: string
-  /** All must be enabled for the pair to be drawn. */
+  /** The kinds that must be enabled for the pair to be chosen. */
   readonly kinds: readonly Fault['kind'][]
-  /** It may lose an unsynced tail of a replica. */
+  /** Whether a replica may lose unsynced data. */
   readonly isDamage: boolean
   draw(draw: Draw, field: FaultField, lengthMs: number): readonly Fault[]
 }
 
-/** Combinations that found real bugs in other systems (H of the catalogue of faults). */
+/** Combinations that found real bugs in other systems. */
 export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a zombie leader: paused, deposed, awake again',
@@ -365,8 +365,8 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
 ]
 
 /**
- * The preferred leader is back and whole, is cut off for `leastLagMs` or longer, is elected all the same, and dies before
- * anybody has followed it.
+ * The preferred leader recovers, is cut off for at least `leastLagMs`, is elected anyway, and dies
+ * before any follower has fetched from it.
  */
 function reignOfOneThatLags(
   draw: Draw,

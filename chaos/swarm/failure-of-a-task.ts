@@ -2,12 +2,12 @@ import type { Plan } from '../../checker/plan/plan.ts'
 import type { Draw } from './draw.ts'
 
 const EVERY_MS = 100
-/** For the line of the failure to come, and for as long after it as other tasks may stand still. */
+/** Long enough to reach the failing line and then to see whether other tasks stall. */
 const CHAOS_MS = 8000
 
 /**
- * The same plan as a calm one in which a task of a Connect group fails beside others on its worker. What C10 promises is
- * looked at only when nothing else is going on, which by chance is rare.
+ * Replaces the faults with the failure of one Connect task that shares its worker with others.
+ * task-isolation is only checked without other faults, which rarely happens by chance.
  */
 export function withTaskFailureOnly(draw: Draw, plan: Plan): Plan {
   const group = plan.workload.find((part) => part.kind === 'connect-group')

@@ -10,7 +10,7 @@ const node = (draw: Draw, field: FaultField) => ({ target: anyNode(draw, field) 
 const broker = (draw: Draw, field: FaultField) => ({ target: aBroker(draw, field) })
 const client = (draw: Draw, field: FaultField) => ({ target: aClient(draw, field) })
 
-/** On whom each kind of fault falls, and how hard; a new kind needs a line here to be drawn at all. */
+/** Chooses the target and parameters for each kind of fault. */
 export const FAULT_GENERATORS: {
   readonly [K in FaultKind]: (draw: Draw, field: FaultField) => GeneratedFault<K>
 } = {
@@ -96,7 +96,7 @@ export const FAULT_GENERATORS: {
   'client-pause': client,
 }
 
-/** The catalogue's shapes: whole, one-way, from the brokers only, from the controllers only. */
+/** Generates a full, one-way or role-specific network partition. */
 function drawCut(draw: Draw, field: FaultField): GeneratedFault<'cut'> {
   const target = anyNode(draw, field)
   const direction = draw.pick('direction', ['both', 'in', 'out'] as const)
@@ -109,7 +109,7 @@ function drawCut(draw: Draw, field: FaultField): GeneratedFault<'cut'> {
   return { target, params: peers === 'all' ? { direction } : { direction, peers } }
 }
 
-/** Only changes that leave every promise that was made before as it is: min.isr is raised, never lowered. */
+/** Changes must not weaken earlier guarantees, so min.insync.replicas is only ever raised. */
 function drawAlterTopic(draw: Draw, { topics }: FaultField): GeneratedFault<'alter-topic'> {
   const replicas = topics[0]?.replicationFactor ?? 1
   const [name, value] = draw.pick('setting', [

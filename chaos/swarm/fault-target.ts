@@ -4,7 +4,7 @@ import type { ClusterPlan, TopicPlan } from '../../checker/plan/plan.ts'
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { Draw } from './draw.ts'
 
-/** What the faults of a plan can be aimed at. */
+/** The possible targets of a plan's faults. */
 export interface FaultField {
   readonly cluster: ClusterPlan
   readonly topics: readonly TopicPlan[]
@@ -56,7 +56,7 @@ export function aPartition(draw: Draw, { topics }: FaultField): TargetPartition 
   return { topic, key: `${topic.name}-${draw.between('partition', 0, topic.partitions - 1)}` }
 }
 
-/** A follower of the partition, or its leader when nobody follows. */
+/** A follower of the partition, or its leader if it has no followers. */
 export function followerOf(draw: Draw, key: string, topic: TopicPlan): string {
   if (topic.replicationFactor === 1) return `leader(${key})`
   return `follower(${key},${draw.between('follower', 0, topic.replicationFactor - 2)})`

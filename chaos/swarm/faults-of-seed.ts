@@ -7,8 +7,8 @@ import { aBroker, type FaultField } from './fault-target.ts'
 
 const ENABLED_PERMILLE = 500
 /**
- * What moves leaders, controllers and coordinators, and what makes clients begin again: most planted bugs need several
- * such moves to show.
+ * Faults that move leaders, controllers and coordinators or restart clients. Most mutants need
+ * several such moves to be detected.
  */
 const MOVERS: ReadonlySet<FaultKind> = new Set([
   'crash',
@@ -21,20 +21,20 @@ const MOVERS: ReadonlySet<FaultKind> = new Set([
 const MOVER_ENABLED_PERMILLE = 750
 const MOVER_WEIGHT = 3
 const PAIR_PERMILLE = 400
-/** The first round finds the cluster whole, which most pairs begin from. */
+/** The cluster is healthy in the first round, which most pairs assume. */
 const FIRST_PAIR_PERMILLE = 700
 const DAMAGE_PERMILLE = 350
 const AT_PROBE_PERMILLE = 120
 /** A node that is down for the rest of the chaos leaves less to test. */
 const FOR_GOOD_PERMILLE = 80
-/** Long enough for the in-sync sets to be whole before a disk loses something. */
+/** Long enough for all ISRs to be full before a disk loses data. */
 const CALM_AROUND_DAMAGE_MS = 2500
 const LAST_ROUND_MS = 1500
 const LEAST_MS = 100
 
 /**
- * Faults that take bytes away which were acknowledged, on one replica. Within the budget they come in rounds
- * of their own, with the cluster whole before and after; over it, at any time.
+ * Faults that destroy acknowledged data on one replica. Within the budget they get their own
+ * rounds, with a healthy cluster before and after; beyond it they may occur at any time.
  */
 export const DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set([
   'power-cut',
@@ -45,7 +45,7 @@ export const DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set([
   'misdirect-write',
   'lying-fsync',
 ])
-/** No number of replicas stands this without an fsync before the acknowledgement. */
+/** No replication factor survives this without an fsync before the acknowledgement. */
 const ALWAYS_OVER: ReadonlySet<FaultKind> = new Set(['power-cut-all'])
 const ADMIN_KINDS: ReadonlySet<FaultKind> = new Set([
   'elect-preferred',
@@ -59,15 +59,15 @@ export interface FaultWishes {
   readonly isOverBudget: boolean
   readonly enabled: ReadonlySet<FaultKind>
   readonly chaosMs: number
-  /** Of a thousand rounds, so many have no fault. */
+  /** The share of rounds without faults. */
   readonly calmPermille: number
   /** The first round begins before this. */
   readonly firstRoundMs: number
-  /** Moments of the protocol at which a fault can be placed. */
+  /** Probes at which a fault can be placed. */
   readonly probes: readonly string[]
 }
 
-/** Which kinds exist in a seed at all: leaving some out finds more than always having all. */
+/** Each seed enables only some kinds, which finds more bugs than always enabling all. */
 export function enabledKinds(
   draw: Draw,
   { recreatedPermille }: { readonly recreatedPermille: number },
@@ -75,7 +75,7 @@ export function enabledKinds(
 ): ReadonlySet<FaultKind> {
   const permilleOf = (kind: FaultKind): number => {
     if (kind === 'recreate-topic') return recreatedPermille
-    // The only one of a node cannot fail without the node.
+    // A node cannot outlive its only log directory.
     if (kind === 'log-dir-failure' && properties['log.dirs'] === undefined) return 0
     return MOVERS.has(kind) ? MOVER_ENABLED_PERMILLE : ENABLED_PERMILLE
   }
@@ -83,14 +83,14 @@ export function enabledKinds(
 }
 
 /**
- * The schedule of a seed: rounds with a few faults (sometimes none), each followed by a calm window, because
- * a cluster that is always down shows nothing.
+ * Generates rounds of a few faults, each followed by a quiet period, because a cluster that is
+ * always down tests nothing.
  */
 export function faultsOfSeed(draw: Draw, field: FaultField, wishes: FaultWishes): readonly Fault[] {
   const faults: Fault[] = []
   const intensity = draw.pick('intensity', [1, 2, 3, 5])
   let beginMs = draw.between('first', 0, wishes.firstRoundMs)
-  // A node that stays down, or a fault whose moment is open, may fall together with any later round.
+  // A node that stays down, or a fault that waits for a probe, may overlap any later round.
   let isWhole = true
   for (let round = 0; beginMs < wishes.chaosMs - LAST_ROUND_MS; round += 1) {
     const part = draw.part(`round ${round}`)
@@ -138,7 +138,7 @@ function plainRound(
   })
 }
 
-/** One fault that takes something away, or a pair that does; nothing when the budget has no room for it. */
+/** Returns one data-destroying fault or pair, or nothing if the budget does not allow it. */
 function damageRound(
   draw: Draw,
   field: FaultField,
@@ -155,7 +155,7 @@ function damageRound(
   if (kinds.length === 0) return []
   const kind = draw.pick('kind', kinds)
   const fault = oneFault(draw.part(kind), field, { wishes, lengthMs, kind })
-  // A disk of a voter holds votes too; within the budget only brokers lose theirs.
+  // A voter's disk also holds votes, so within the budget only brokers lose theirs.
   const target = wishes.isOverBudget ? fault.target : aBroker(draw.part('broker'), field)
   const { atProbe: _, ...row } = fault
   return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
@@ -166,21 +166,21 @@ function isPlain(kind: FaultKind, wishes: FaultWishes): boolean {
   return !DAMAGE_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
 }
 
-/** Votes are synced before they count, so a voter stands a power cut, and no other loss. */
+/** Votes are synced before they count, so a voter survives a power cut but no other data loss. */
 function isSafeFor(kind: FaultKind, { cluster }: FaultField): boolean {
   return kind === 'power-cut' || cluster.layout === 'separate'
 }
 
 function aPair(draw: Draw, { enabled }: FaultWishes, isDamage: boolean): EvilPair | null {
   const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
-  // Rounds of damage are few, and their kinds seldom on together: one brings the other along.
+  // Data-loss rounds are rare, so one enabled kind is enough to allow a pair.
   const possible = EVIL_PAIRS.filter((pair) => pair.isDamage === isDamage).filter(({ kinds }) =>
     isDamage ? kinds.some(isEnabled) : kinds.every(isEnabled),
   )
   return possible.length === 0 ? null : draw.pick('which pair', possible)
 }
 
-/** Gaps are drawn without a look at the length of the round; each fault of a pair gets its moment. */
+/** Gaps are chosen regardless of the round's length, so each fault gets a minimum duration. */
 function rowsOf(pair: EvilPair, draw: Draw, field: FaultField, lengthMs: number): readonly Fault[] {
   return pair.draw(draw.part(pair.name), field, lengthMs).map((row) => {
     if (row.untilMs === undefined) return row
@@ -223,7 +223,7 @@ function later(fault: Fault, byMs: number): Fault {
   }
 }
 
-/** What would begin after the chaos has ended begins at its end; what would be undone then is undone by the heal. */
+/** Clamps the start to the chaos phase, and leaves a later end to the heal phase. */
 function clipped(fault: Fault, chaosMs: number): Fault {
   const atMs = Math.min(fault.atMs, chaosMs - 1)
   if (fault.untilMs === undefined || fault.untilMs < chaosMs) return { ...fault, atMs }

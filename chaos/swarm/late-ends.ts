@@ -8,8 +8,8 @@ const ROUNDS = 12
 const ROUND_MS = 700
 
 /**
- * The same cluster with one transactional producer, whose requests to its coordinator are held until just after their
- * retries (KAFKA-17754). That an old EndTxn meets the very next transaction is rare by chance.
+ * Reduces the plan to one transactional producer whose coordinator requests are held until just
+ * after their retries (KAFKA-17754). An old EndTxn rarely meets the next transaction by chance.
  */
 export function withLateEndsOnly(draw: Draw, plan: Plan): Plan {
   const producer = plan.workload.find((part) => part.kind === 'transactional')

@@ -2,7 +2,7 @@ import type { Fault, FaultKind } from '../../checker/plan/fault.ts'
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 
-/** After these a request is carried out soon, or never: its bytes do not wait anywhere. */
+/** Faults that never delay a request: it is handled promptly or not at all. */
 const PROMPT: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'crash',
   'power-cut',
@@ -13,12 +13,12 @@ const PROMPT: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'elect-preferred',
   'client-crash',
 ])
-/** A client that waits longer than any link takes never sends a request twice that was only slow. */
+/** With this timeout, a client never retries a request that was merely slow. */
 const PATIENT_MS = 3000
 
 /**
- * Clients of the first transaction protocol cannot tell a request that comes late from one of the next transaction
- * (KAFKA-17754), so they are only where none does. In all other seeds they speak the second.
+ * Transaction protocol 1 cannot distinguish a delayed request from one of the next transaction
+ * (KAFKA-17754), so plans that may delay requests use protocol 2.
  */
 export function withoutLateRequests(
   workload: readonly WorkloadPlan[],

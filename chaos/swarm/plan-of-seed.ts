@@ -27,9 +27,8 @@ const LATE_ENDS_ONLY_PERMILLE = 50
 const HEAL_LIMIT_MS = 60_000
 
 /**
- * The plan of a seed: first which features and faults exist at all, then how strong they are (swarm testing).
- * Everything comes from labelled streams of the seed, so that one question more shifts no other answer.
- * Throws `ConfigError` for a profile that cannot be run yet.
+ * Generates the plan of a seed by swarm testing: it first chooses which features and faults are
+ * enabled, then their intensity. Throws `ConfigError` for an unsupported profile.
  */
 export function planOfSeed(seed: number, swarm: Swarm): Plan {
   const rule = SIZE_RULES[swarm.size]
@@ -88,7 +87,7 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
   return isOfOneTask ? withTaskFailureOnly(draw.part('task failure'), allowed) : allowed
 }
 
-/** Leaves out damage, from the end, until what is left costs no acknowledged record. */
+/** Removes data-destroying faults, last first, until the plan is within the budget. */
 function withinBudget(plan: Plan): Plan {
   const { holdsDurability, holdsQuorum } = budgetOf(plan)
   if (holdsDurability && holdsQuorum) return plan

@@ -7,8 +7,8 @@ const SESSION_MS = 3000
 const FIRST_MS = 2500
 
 /**
- * The same plan as a calm one in which members of a static group restart. What G8 promises is promised only when nothing
- * else is going on, which by chance is rare.
+ * Replaces the faults with restarts of static members. static-membership is only checked without
+ * other faults, which rarely happens by chance.
  */
 export function withRestartsOnly(draw: Draw, plan: Plan): Plan {
   const group = plan.workload.find((part): part is GroupPlan => part.kind === 'group')

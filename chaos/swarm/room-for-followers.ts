@@ -4,15 +4,15 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 const FETCH_BYTES = 'replica.fetch.max.bytes'
 const RESPONSE_BYTES = 'replica.fetch.response.max.bytes'
 const AMPLE_BYTES = '1048576'
-/** What a batch and a record of it take besides the value, roughly. */
+/** Approximate overhead of a batch and of a record. */
 const BATCH_BYTES = 70
 const RECORD_BYTES = 20
-/** Of what a follower can fetch, producers may send so much: it has to catch up, too, and what comes in pieces takes longer. */
+/** The share of follower throughput that producers may use, leaving room to catch up. */
 const LOAD_PERMILLE = 400
 
 /**
- * Limits so low that a fetch brings a batch or two, over links so slow that producers send more than that meanwhile,
- * leave followers behind for ever: nothing is ever committed, with no fault at all. Then the limits are ample.
+ * Raises the fetch limits if followers could not keep up with the producers over the plan's links.
+ * Otherwise nothing would ever be committed, even without faults.
  */
 export function withRoomForFollowers(
   cluster: ClusterPlan,
@@ -32,7 +32,7 @@ export function withRoomForFollowers(
   const { minUs, maxUs, tailPermille, tailFactor } = network
   const tail = 1 + (tailPermille * (tailFactor - 1)) / 1000
   const fetchesPerSecond = 1_000_000 / ((minUs + maxUs) * tail)
-  // At least one batch comes with each.
+  // Every fetch returns at least one batch.
   const batchesPerFetch = Math.max(1, (limitBytes * batchesPerSecond) / bytesPerSecond)
   if (batchesPerSecond * 1000 <= fetchesPerSecond * batchesPerFetch * LOAD_PERMILLE) return cluster
   return {

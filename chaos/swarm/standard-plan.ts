@@ -5,12 +5,12 @@ import type { ProducerPlan, ReaderPlan, WorkloadPlan } from '../../checker/plan/
 const PARTITIONS = [0, 1, 2, 3] as const
 const CHAOS_MS = 60_000
 
-/** A producer and a consumer with Kafka's usual settings, or three producers, two readers and a watcher of offsets. */
+/** `native`: a producer and a consumer. `six`: three producers, two readers and a watcher. */
 export type StandardClients = 'native' | 'six'
 
 /**
- * The schedule that speed is measured by: 60 virtual seconds of three brokers and three controllers, four
- * partitions and native clients, with a few faults. Only its randomness depends on the seed.
+ * The benchmark plan: 60 virtual seconds with three brokers, three controllers, four partitions and
+ * a few faults. The seed affects only the simulation's randomness.
  */
 export function standardPlan(seed: number, clients: StandardClients = 'native'): Plan {
   return {

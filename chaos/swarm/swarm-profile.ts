@@ -2,7 +2,6 @@ import type { Profile } from '../../checker/plan/plan.ts'
 import type { Draw } from './draw.ts'
 import type { SwarmSize } from './swarm-size.ts'
 
-/** What a campaign can be asked for. */
 export const SWARM_PROFILES = [
   'data',
   'groups',
@@ -14,7 +13,7 @@ export const SWARM_PROFILES = [
 ] as const
 export type SwarmProfile = Profile | 'all'
 
-/** What the seeds of a campaign are drawn from: the same seed of another swarm is another plan. */
+/** The settings that, together with a seed, determine a plan. */
 export interface Swarm {
   readonly profile: SwarmProfile
   readonly size: SwarmSize
@@ -28,17 +27,15 @@ const ALL: readonly (readonly [Profile, number])[] = [
   ['transactions', 15],
 ]
 
-/** As people call it: the size only when it is not the usual one. */
 export function swarmText({ profile, size }: Swarm): string {
   return size === 'full' ? `profile ${profile}` : `profile ${profile} (${size})`
 }
 
-/** What `npm run sim` has to be told to draw from it. */
+/** Returns the `npm run sim` flags that select this swarm. */
 export function swarmFlags({ profile, size }: Swarm): readonly string[] {
   return [`--profile ${profile}`, ...(size === 'full' ? [] : [`--size ${size}`])]
 }
 
-/** Which profile a seed of `asked` runs. */
 export function profileOf(asked: SwarmProfile, draw: Draw): Profile {
   return asked === 'all' ? draw.weighted('profile', ALL) : asked
 }

@@ -1,34 +1,34 @@
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 
-/** How much a seed holds: `full` is what the swarm is about, `small` what many more seeds can be run of. */
+/** `small` runs are shorter, so a campaign covers more seeds in the same time. */
 export const SWARM_SIZES = ['full', 'small'] as const
 export type SwarmSize = (typeof SWARM_SIZES)[number]
 
 type Weights<T> = readonly (readonly [T, number])[]
 
-/** What depends on the size of a seed; everything else is drawn alike. */
+/** The distributions that depend on the size. */
 export interface SizeRule {
   /**
-   * Time-outs are a tenth of Kafka's, so a few seconds hold an election and what comes of it. Many short schedules
-   * find more in the same time than few long ones; the long ones are for what only piles up slowly.
+   * Timeouts are a tenth of Kafka's, so a few seconds cover an election and its effects. Many short
+   * runs find more than a few long ones, which are for problems that build up slowly.
    */
   readonly chaosMs: Weights<number>
-  /** Of a thousand rounds, so many have no fault. */
+  /** The share of rounds without faults. */
   readonly calmPermille: number
   /** The first round begins before this. */
   readonly firstRoundMs: number
-  /** Of a thousand seeds, so many have a topic that can be deleted and created again, with a producer of its own. */
+  /** The share of seeds with a topic that can be re-created, which has its own producer. */
   readonly recreatedPermille: number
   readonly brokers: Weights<number>
   readonly layouts: Weights<ClusterPlan['layout']>
   readonly controllers: Weights<number>
-  /** Of profile `quorum`. */
+  /** Applies to the `quorum` profile. */
   readonly quorumControllers: Weights<number>
   readonly maxProducers: number
-  /** Mostly so slow that faults, and not requests, take up the time of a campaign. */
+  /** Mostly slow, so that a campaign spends its time on faults rather than requests. */
   readonly producerEveryMs: Weights<number>
   readonly readerEveryMs: Weights<number>
-  /** How long followers wait for more: most of what an idle cluster does. */
+  /** replica.fetch.wait.max.ms, which dominates the cost of an idle cluster. */
   readonly fetchWaitMs: readonly number[]
 }
 

@@ -5,22 +5,22 @@ import type { Draw } from './draw.ts'
 /** The topic that most clients use, and the ones that only some plans have. */
 export const MAIN_TOPIC = 't'
 const SECOND_TOPIC = 'u'
-/** Is deleted and created again; nothing else is asked of it. */
+/** Used only for deletion and re-creation. */
 export const RECREATED_TOPIC = 'r'
-/** Is copied into, of the transactions. */
+/** The output of the copier. */
 export const COPY_TOPIC = 'copy'
-/** Is compacted under transactions. */
+/** A compacted topic for transactional producers. */
 export const KEYED_TOPIC = 'keyed'
 const KEYED_PERMILLE = 300
 const KEYED_CONFIGS = { 'cleanup.policy': 'compact', 'internal.segment.bytes': '3000' }
 const MAX_REPLICAS = 3
-/** Dead letters have the reason in their headers, which is longer than some segments. */
+/** Dead letters carry error context in headers, which may exceed the smallest segments. */
 const ROOM_FOR_CONTEXT = { 'internal.segment.bytes': '65536' }
 const SECOND_TOPIC_PERMILLE = 250
 const UNCLEAN_PERMILLE = 60
-/** Of the second topic only: of most plans every record is to be found again. */
+/** Applies to the second topic only, so that most plans can check every record. */
 const RETENTION_PERMILLE = 500
-/** Of what is left of the second topics. */
+/** The share of the remaining second topics. */
 const COMPACTED_PERMILLE = 600
 
 export interface TopicWishes {
@@ -57,7 +57,7 @@ export function topicsOfSeed(
   return topics
 }
 
-/** So small that a minute of records needs many segments. */
+/** Segments are small so that a run rolls many of them. */
 export function segmentBytesOf(topic: TopicPlan): number {
   return Number(topic.configs['internal.segment.bytes'])
 }
@@ -67,12 +67,12 @@ export function keepsRecords(topic: TopicPlan): boolean {
   return topic.configs['retention.bytes'] === undefined && !isCompacted(topic)
 }
 
-/** Every record needs a key. */
+/** Records of a compacted topic need keys. */
 export function isCompacted({ configs }: TopicPlan): boolean {
   return configs['cleanup.policy'] === 'compact'
 }
 
-/** Sometimes old segments go while new ones are written, or are compacted. */
+/** Sometimes enables retention or compaction. */
 function withCleanup(draw: Draw, topic: TopicPlan): TopicPlan {
   if (!draw.chance('retention', RETENTION_PERMILLE)) {
     if (!draw.chance('compacted', COMPACTED_PERMILLE)) return topic
@@ -89,7 +89,7 @@ function topicOf(draw: Draw, name: string, cluster: ClusterPlan, mayBeUnclean: b
     [Math.max(1, most - 1), 10],
     [1, 5],
   ])
-  // RF and 1 are the ends; the usual choice is one less than RF.
+  // The extremes are 1 and the replication factor; the usual choice is one less than the latter.
   const minInsync = draw.weighted('min.isr', [
     [Math.max(1, replicationFactor - 1), 60],
     [1, 15],

@@ -13,17 +13,17 @@ import { COPY_TOPIC, keepsRecords, KEYED_TOPIC, RECREATED_TOPIC } from './topics
 const MOST_PRODUCERS = 3
 const COPIER_PERMILLE = 600
 const PROTOCOL_1_PERMILLE = 300
-/** Time-outs of Kafka are a minute; a run is a few seconds. */
+/** Kafka's default is a minute, but a run lasts only seconds. */
 const TIMEOUTS_MS = [1000, 2500, 6000]
 const REQUEST_TIMEOUTS_MS = [300, 800, 3000]
 
-/** The clients that transactions are about: producers, a copier, and readers of both isolation levels. */
+/** Generates transactional producers, a copier and readers with both isolation levels. */
 export function transactionsOfSeed(
   draw: Draw,
   topics: readonly TopicPlan[],
   rule: SizeRule,
 ): readonly WorkloadPlan[] {
-  // What is said of whole transactions is said of all of their records.
+  // Atomicity can only be checked on topics that keep all records.
   const kept = topics.filter(
     (topic) => topic.name !== RECREATED_TOPIC && topic.name !== COPY_TOPIC && keepsRecords(topic),
   )
@@ -49,7 +49,7 @@ export function transactionsOfSeed(
   return plans
 }
 
-/** One commits, the other takes its time with the same few keys while the cleaner comes by, and often aborts. */
+/** One producer commits while another holds long, often aborted transactions on the same keys. */
 function keyedOf(draw: Draw, topic: TopicPlan, rule: SizeRule): readonly TransactionalPlan[] {
   const common = { transfers: false, keys: 20, valueBytes: 100, latePermille: 0, zombiePermille: 0 }
   return [

@@ -22,14 +22,14 @@ import {
 } from './topics-of-seed.ts'
 import { transactionsOfSeed } from './transactions-of-seed.ts'
 
-/** Profiles whose seeds may have kafkajs among their clients; of all seeds it is about one in ten. */
+/** Profiles that may include kafkajs clients. About one seed in ten has them. */
 const KAFKAJS_PROFILES: ReadonlySet<Profile> = new Set<Profile>(['data', 'groups'])
 const KAFKAJS_PERMILLE = 150
-/** Of the producers that speak its protocol of transactions. */
+/** The share of the producers that use its transaction protocol. */
 const KAFKAJS_TRANSACTIONS_PERMILLE = 500
-/** Workers of one group, instead of a worker that is alone. */
+/** The share of Connect seeds that use distributed mode. */
 const CONNECT_GROUP_PERMILLE = 600
-/** Each has a use of its own. */
+/** Topics reserved for one purpose. */
 const SPECIAL_TOPICS: ReadonlySet<string> = new Set([
   RECREATED_TOPIC,
   COPY_TOPIC,
@@ -42,13 +42,12 @@ const BATCH_RECORDS: Weights = [
   [10, 20],
   [60, 5],
 ]
-/** What a record and a batch take besides the value, at most. */
+/** Upper bounds on the overhead of a record and of a batch. */
 const RECORD_OVERHEAD_BYTES = 64
 const BATCH_OVERHEAD_BYTES = 128
 
 type Weights = readonly (readonly [number, number])[]
 
-/** The clients of a seed. */
 export function workloadOfSeed(
   draw: Draw,
   profile: Profile,
@@ -82,7 +81,7 @@ export function workloadOfSeed(
     plans.push({ kind: 'admin', name, everyMs: draw.pick(`${name} every`, [100, 400, 1500]) })
   }
   if (counts.connects > 0) {
-    // What is said of its lines is said of all of them.
+    // The Connect checks need a topic that keeps all records.
     const topic = draw.pick('topic of connect', lasting.filter(keepsRecords))
     const part = draw.part('connect')
     plans.push(
@@ -106,7 +105,7 @@ export function workloadOfSeed(
     plans.push(producerOf(draw.part('producer-r'), 'producer-r', recreated, rule))
   }
   if (KAFKAJS_PROFILES.has(profile) && draw.chance('kafkajs', KAFKAJS_PERMILLE)) {
-    // Its records have no keys.
+    // kafkajs records have no keys, so the topic must not be compacted.
     const topic = draw.pick(
       'topic of kafkajs',
       lasting.filter((each) => !isCompacted(each)),
@@ -117,8 +116,8 @@ export function workloadOfSeed(
 }
 
 /**
- * kafkajs takes the place, with name and id, of some producers that may speak the first transaction protocol in this seed.
- * It has no consumers then: 2.2.4 hands out aborted records where transactions of two producers overlap.
+ * Replaces some protocol 1 producers with kafkajs, keeping their names and IDs. It gets no
+ * consumers, because 2.2.4 returns aborted records when transactions of two producers overlap.
  */
 export function withKafkajsTransactions(
   draw: Draw,
@@ -203,7 +202,7 @@ function producerOf(
   const idempotent = acks === -1 && draw.chance('idempotent', 700)
   const valueBytes = draw.pick('value', [16, 16, 100, 800])
   const roomBytes = segmentBytesOf(topic) - BATCH_OVERHEAD_BYTES
-  // A batch that is larger than a segment is refused, and then nothing would be tested.
+  // A batch larger than a segment would be rejected.
   const mostRecords = Math.max(1, Math.floor(roomBytes / (valueBytes + RECORD_OVERHEAD_BYTES)))
   return {
     kind: 'producer',
