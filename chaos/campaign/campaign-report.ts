@@ -45,7 +45,8 @@ export function reportOf(
   const { outcomes, ending, wallMs, ranNow } = result
   const coverage = coverageOf(outcomes, probes)
   const failures = outcomes.filter(isFailure)
-  const misses = outcomes.length >= SEEDS_FOR_COVERAGE ? coverage.invariantsNeverEvaluated.length : 0
+  const misses =
+    outcomes.length >= SEEDS_FOR_COVERAGE ? coverage.invariantsNeverEvaluated.length : 0
   const busyMs = total(outcomes, (outcome) => outcome.wallMs)
   return {
     ...swarm,

@@ -19,7 +19,9 @@ export async function replayCommand(options: SimOptions, file: string): Promise<
     process.stdout.write(`${JSON.stringify({ ...shown, isReproduced }, null, 2)}\n`)
     return !isFailure(result)
   }
-  const { result, text } = await runWithReport(schedule.plan, { isVerbose: options.verbose === true })
+  const { result, text } = await runWithReport(schedule.plan, {
+    isVerbose: options.verbose === true,
+  })
   const seen = isAsExpected(schedule, result)
     ? 'as the schedule says'
     : `the schedule says ${verdictOf(schedule.expect)}`

@@ -15,13 +15,13 @@ export class ClientProgress {
   /** Next offset by group or reader (its last incarnation), and by partition. */
   readonly #next = new Map<string, Map<string, number>>()
   /** The partitions assigned in the newest generation of each group. */
-  readonly #given = new Map<string, { generation: number; readonly keys: Set<string> }>()
+  readonly #assigned = new Map<string, { generation: number; readonly keys: Set<string> }>()
   /** Assignments of KIP-848 members. */
   readonly #holdings = new Holdings()
   readonly #shareGroups: readonly ShareGroupPlan[]
   readonly #shared = new SharedOffsets(SHARE_DELIVERY_LIMIT)
   /** The last incarnation of each reader. */
-  readonly #lives = new Map<string, number>()
+  readonly #incarnations = new Map<string, number>()
 
   constructor(workload: readonly WorkloadPlan[]) {
     this.#shareGroups = workload.filter((plan) => plan.kind === 'share-group')
@@ -35,7 +35,7 @@ export class ClientProgress {
 
   onEntry({ kind, process, operation }: HistoryEntry): void {
     const actor = actorOf(process)
-    if (kind === 'invoke') this.#noteLife(actor, process)
+    if (kind === 'invoke') this.#noteIncarnation(actor, process)
     if (kind !== 'ok') return
     if ('isMemberEpoch' in operation && operation.op !== 'commit') {
       this.#holdings.apply(process, { ...operation, group: groupOf(actor) })
@@ -100,16 +100,16 @@ export class ClientProgress {
   }
 
   #isGiven(group: string, key: string): boolean {
-    if (this.#given.get(group)?.keys.has(key) === true) return true
+    if (this.#assigned.get(group)?.keys.has(key) === true) return true
     return this.#holdings.ofGroup(group).some(({ partitions }) => partitions.has(key))
   }
 
   /** A restarted reader starts from the beginning, whereas a group resumes. */
-  #noteLife(actor: string, process: string): void {
+  #noteIncarnation(actor: string, process: string): void {
     if (!this.#readers.has(actor)) return
-    const life = lifeOf(process)
-    if (life <= (this.#lives.get(actor) ?? 1)) return
-    this.#lives.set(actor, life)
+    const life = incarnationOf(process)
+    if (life <= (this.#incarnations.get(actor) ?? 1)) return
+    this.#incarnations.set(actor, life)
     this.#next.delete(actor)
   }
 
@@ -121,11 +121,11 @@ export class ClientProgress {
       partitions,
     }: Pick<OwnershipOperation, 'generation' | 'topic' | 'partitions'>,
   ): void {
-    let given = this.#given.get(group)
+    let given = this.#assigned.get(group)
     if (given !== undefined && generation < given.generation) return
     if (given === undefined || generation > given.generation) {
       given = { generation, keys: new Set() }
-      this.#given.set(group, given)
+      this.#assigned.set(group, given)
     }
     for (const partition of partitions) given.keys.add(`${topic}-${partition}`)
   }
@@ -141,7 +141,7 @@ export class ClientProgress {
 }
 
 /** 1 for `name`, 2 for `name/2`. */
-function lifeOf(process: string): number {
+function incarnationOf(process: string): number {
   const slash = process.indexOf('/')
   return slash === -1 ? 1 : Number(process.slice(slash + 1))
 }

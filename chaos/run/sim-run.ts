@@ -119,7 +119,10 @@ export class SimRun {
           : { membersStoppedAtMs: this.#membersStoppedAtMs }),
       }),
     )
-    return this.result(this.#firstViolation() ?? finalVerdict(ending, outcomes, this.#nowMs()), outcomes)
+    return this.result(
+      this.#firstViolation() ?? finalVerdict(ending, outcomes, this.#nowMs()),
+      outcomes,
+    )
   }
 
   result(
@@ -216,8 +219,8 @@ export class SimRun {
     }
     const areMade = yield* this.#wait(() => missing === 0, SETUP_LIMIT_MS)
     if (!areMade) return this.#stuck({ invariant: 'L3', reason: 'the topics could not be created' })
-    const notWhole = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
-    if (notWhole !== null) return this.#stuck(notWhole, 'the topics did not become ready: ')
+    const unhealthy = yield* this.#settled(SETUP_LIMIT_MS, 0, () => stage.pending())
+    if (unhealthy !== null) return this.#stuck(unhealthy, 'the topics did not become ready: ')
     for (const plan of this.#plan.workload) {
       for (const actor of this.#actorsOf(plan)) {
         this.#clients.push({ plan, actor })
@@ -258,12 +261,12 @@ export class SimRun {
     if (notStopped !== null) return this.#stuck(notStopped)
     // A send with acks=0 completes before it arrives, so wait before reading the log ends.
     const writers = this.#clients.filter(({ plan }) => isWriter(plan))
-    const isUnderWay = (): boolean =>
+    const isInFlight = (): boolean =>
       writers.some(({ actor }) => this.world.network.isUnderWayFrom(actor.name))
-    yield* this.#wait(() => !isUnderWay(), STOP_LIMIT_MS)
+    yield* this.#wait(() => !isInFlight(), STOP_LIMIT_MS)
     const topics = new Set(this.#plan.topics.map(({ name }) => name))
     const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>
-      stage.restlessness((topic) => topics.has(topic)),
+      stage.convergenceProblem((topic) => topics.has(topic)),
     )
     if (restless !== null) return this.#stuck(restless)
     const ends = this.#ends()
@@ -304,7 +307,7 @@ export class SimRun {
     verification.stop()
     this.#watch.evaluated('L3')
     if (missing !== null) return this.#stuck(missing)
-    const restless = yield* this.#settled(healLimitMs, 0, () => this.stage.restlessness())
+    const restless = yield* this.#settled(healLimitMs, 0, () => this.stage.convergenceProblem())
     return restless === null ? null : this.#stuck(restless)
   }
 
@@ -335,7 +338,7 @@ export class SimRun {
       )
     }
     const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>
-      this.stage.restlessness(),
+      this.stage.convergenceProblem(),
     )
     if (restless !== null) return this.#stuck(restless)
     for (const invariant of ['L1', 'L2', 'L6', 'L7'] as const) this.#watch.evaluated(invariant)
@@ -358,11 +361,11 @@ export class SimRun {
   }
 
   /** Stops the selected clients. Returns the problem of one that did not stop in time, or null. */
-  *#stop(isMeant: (plan: WorkloadPlan) => boolean): Steps<Problem | null> {
-    const meant = this.#clients.filter(({ plan }) => isMeant(plan))
-    for (const { actor } of meant) actor.stop()
+  *#stop(isSelected: (plan: WorkloadPlan) => boolean): Steps<Problem | null> {
+    const selected = this.#clients.filter(({ plan }) => isSelected(plan))
+    for (const { actor } of selected) actor.stop()
     return yield* this.#settled(STOP_LIMIT_MS, 0, () => {
-      for (const { plan, actor } of meant) {
+      for (const { plan, actor } of selected) {
         const reason = actor.pending()
         if (reason === null) continue
         const invariant = isMember(plan) ? 'L5' : 'L3'
@@ -403,13 +406,13 @@ export class SimRun {
     pending: () => Problem | null,
   ): Steps<Problem | null> {
     const deadlineMs = this.#nowMs() + limitMs
-    let wholeSinceMs = Infinity
+    let healthySinceMs = Infinity
     for (;;) {
       const problem = pending()
       const nowMs = this.#nowMs()
-      if (problem !== null) wholeSinceMs = Infinity
-      else if (wholeSinceMs === Infinity) wholeSinceMs = nowMs
-      if (nowMs - wholeSinceMs >= stableMs) return null
+      if (problem !== null) healthySinceMs = Infinity
+      else if (healthySinceMs === Infinity) healthySinceMs = nowMs
+      if (nowMs - healthySinceMs >= stableMs) return null
       if (nowMs >= deadlineMs) return problem ?? UNSTABLE
       if (this.#brokenInvariant() !== null) return problem
       yield* this.#wait(() => false, POLL_MS)

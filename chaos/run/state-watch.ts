@@ -22,7 +22,7 @@ export class StateWatch implements StateReport {
   /** Faults beyond the budget destroyed committed metadata. */
   isMetadataLost = false
   readonly #nowMs: () => number
-  readonly #evaluated = new Map<InvariantId, { looks: number }>()
+  readonly #evaluated = new Map<InvariantId, { evaluations: number }>()
   /** These three hooks are hot, so only the checks that define them are listed. */
   #afterNode: readonly Hook<'afterNode'>[] = []
   #onEvent: readonly Hook<'onEvent'>[] = []
@@ -54,8 +54,8 @@ export class StateWatch implements StateReport {
 
   evaluated(invariant: InvariantId): void {
     const counted = this.#evaluated.get(invariant)
-    if (counted === undefined) this.#evaluated.set(invariant, { looks: 1 })
-    else counted.looks += 1
+    if (counted === undefined) this.#evaluated.set(invariant, { evaluations: 1 })
+    else counted.evaluations += 1
   }
 
   metadataLost(): void {
@@ -64,7 +64,9 @@ export class StateWatch implements StateReport {
 
   /** Evaluations by invariant. */
   counts(): ReadonlyMap<InvariantId, number> {
-    return new Map([...this.#evaluated].map(([invariant, { looks }]) => [invariant, looks]))
+    return new Map(
+      [...this.#evaluated].map(([invariant, { evaluations }]) => [invariant, evaluations]),
+    )
   }
 
   /** `view` is the node that ran in the step, or null. */

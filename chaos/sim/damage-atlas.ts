@@ -25,11 +25,11 @@ interface LogFile {
  * Tracks corrupted replicas, so that every partition keeps one running, intact, in-sync copy from
  * which acknowledged records can be recovered.
  */
-export class DamageAtlas {
+export class CorruptionTracker {
   readonly #cluster: SimCluster
   readonly #random: SimRandom
   /** Node names by partition. */
-  readonly #damaged = new Map<string, Set<string>>()
+  readonly #corrupted = new Map<string, Set<string>>()
 
   constructor(cluster: SimCluster, random: SimRandom) {
     this.#cluster = cluster
@@ -44,15 +44,15 @@ export class DamageAtlas {
     if (candidates.length === 0) return false
     const file = candidates[this.#random.below(candidates.length)]
     if (file === undefined) return false
-    const damaged = this.#damaged.get(file.partition) ?? new Set()
-    this.#damaged.set(file.partition, damaged.add(name))
+    const corrupted = this.#corrupted.get(file.partition) ?? new Set()
+    this.#corrupted.set(file.partition, corrupted.add(name))
     const byte = this.#random.below(file.sizeBytes)
     this.#cluster.machine(name).disk.flipBit(file.path, byte, this.#random.below(8))
     return true
   }
 
   clear(): void {
-    this.#damaged.clear()
+    this.#corrupted.clear()
   }
 
   #filesOf(name: string, request: FlipRequest): readonly LogFile[] {
@@ -76,11 +76,11 @@ export class DamageAtlas {
     const dash = partition.lastIndexOf('-')
     const view = newestView(this.#cluster)
     const state = view?.image.partition(partition.slice(0, dash), Number(partition.slice(dash + 1)))
-    const damaged = this.#damaged.get(partition)
+    const corrupted = this.#corrupted.get(partition)
     return (state?.isr ?? []).some((id) => {
       const other = this.#cluster.nodes.find(({ nodeId }) => nodeId === id)
       if (other === undefined || other.name === name) return false
-      return this.#cluster.isRunning(other.name) && damaged?.has(other.name) !== true
+      return this.#cluster.isRunning(other.name) && corrupted?.has(other.name) !== true
     })
   }
 }

@@ -9,7 +9,7 @@ const METADATA_DIRECTORY = '__cluster_metadata-0'
 
 export const DISK_FAULTS: Injectors = {
   'bit-flip': (context, fault, name) =>
-    context.atlas.flip(name, {
+    context.corruption.flip(name, {
       where: fault.params?.where ?? 'any',
       topic: fault.params?.topic ?? null,
       partition: fault.params?.partition ?? -1,

@@ -6,7 +6,7 @@ import type { History } from '../../checker/history/history.ts'
 import type { Fault, FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import type { Actor } from '../run/stage.ts'
-import type { DamageAtlas } from './damage-atlas.ts'
+import type { CorruptionTracker } from './damage-atlas.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 
@@ -19,7 +19,7 @@ export interface FaultContext {
   /** One stream for the random choices of all faults. */
   readonly random: SimRandom
   readonly holds: Holds
-  readonly atlas: DamageAtlas
+  readonly corruption: CorruptionTracker
   /** Clients by name. */
   readonly actors: ReadonlyMap<string, Actor>
   /** Disk backups for `stale-disk`. */

@@ -13,14 +13,14 @@ const CLUSTER_ID = 'SimulatedClusterAAAAAA'
 const SHUTDOWN_LIMIT_MS = 10_000
 
 /** The data that a node lost between two incarnations. */
-export interface LifeLosses {
+export interface DataLoss {
   /** The disk was wiped or restored from a backup. */
   readonly lostDisk: boolean
   /** Unsynced writes may be gone. */
   readonly lostTail: boolean
 }
 
-export type StartListener = (view: NodeView, node: PlannedNode, losses: LifeLosses) => void
+export type StartListener = (view: NodeView, node: PlannedNode, losses: DataLoss) => void
 
 interface Member {
   readonly planned: PlannedNode
@@ -31,7 +31,7 @@ interface Member {
   lostDisk: boolean
   lostTail: boolean
   /** The disk problem that prevented the last start or ended the last incarnation. */
-  refusal: string | null
+  startFailure: string | null
   isEnding: boolean
 }
 
@@ -61,7 +61,7 @@ export class SimCluster {
         node: null,
         lostDisk: false,
         lostTail: false,
-        refusal: null,
+        startFailure: null,
         isEnding: false,
       })
     }
@@ -129,7 +129,7 @@ export class SimCluster {
 
   /** Returns why the node failed to start or exited, or null. */
   refusal(name: string): string | null {
-    return this.#member(name).refusal
+    return this.#member(name).startFailure
   }
 
   /** False when it was down already. */
@@ -183,7 +183,7 @@ export class SimCluster {
   noteLostDisk(name: string): void {
     const member = this.#member(name)
     member.lostDisk = true
-    member.refusal = null
+    member.startFailure = null
   }
 
   #begin(member: Member): void {
@@ -205,15 +205,15 @@ export class SimCluster {
       if (!machine.isUp) return
       // Disk problems end the process. Any other exception is a bug and ends the run.
       if (!(error instanceof DiskError || error instanceof CorruptionError)) throw error
-      member.refusal = messageOf(error)
-      machine.ports.events.emit('node.start-refused', { reason: member.refusal })
+      member.startFailure = messageOf(error)
+      machine.ports.events.emit('node.start-refused', { reason: member.startFailure })
       machine.crash()
       return
     }
     if (!machine.isUp) return
     const { lostDisk, lostTail } = member
     member.node = node
-    member.refusal = null
+    member.startFailure = null
     member.lostDisk = false
     member.lostTail = false
     const view = node.view()
@@ -228,7 +228,7 @@ export class SimCluster {
     if (!member.machine.isUp) return
     member.machine.ports.events.emit('node.exited', { reason: messageOf(error) })
     // Partition logs are opened after startup, and their corruption will recur on the next one.
-    if (error instanceof CorruptionError) member.refusal = messageOf(error)
+    if (error instanceof CorruptionError) member.startFailure = messageOf(error)
     this.crash(member.planned.name)
   }
 

@@ -13,7 +13,7 @@ import type { Actor, Stage } from '../run/stage.ts'
 import { ADMIN_FAULTS } from './admin-faults.ts'
 import { CLIENT_FAULTS } from './client-faults.ts'
 import { ClusterAdmin } from './cluster-admin.ts'
-import { DamageAtlas } from './damage-atlas.ts'
+import { CorruptionTracker } from './damage-atlas.ts'
 import { DISK_FAULTS } from './disk-faults.ts'
 import type { FaultContext, Injected, Injectors } from './fault-context.ts'
 import { Holds } from './holds.ts'
@@ -22,7 +22,7 @@ import { PROCESS_FAULTS } from './process-faults.ts'
 import { activeController, resolveTarget } from './resolve-target.ts'
 import { SimCluster } from './sim-cluster.ts'
 import { TIME_FAULTS } from './time-faults.ts'
-import { openTransaction, restProblem, wholenessProblem } from './wholeness.ts'
+import { openTransaction, convergenceProblem, healthProblem } from './wholeness.ts'
 
 const ADMIN_MACHINE = 'harness'
 /** These faults fire inside the step that hit their probe, to interrupt it as early as possible. */
@@ -75,7 +75,7 @@ export class SimStage implements Stage {
       bootstrap: cluster.bootstrap,
       random,
       holds: new Holds(world),
-      atlas: new DamageAtlas(cluster, random.fork('atlas')),
+      corruption: new CorruptionTracker(cluster, random.fork('atlas')),
       actors: this.#actors,
       backups: new Map(),
       reviveClient: (name) => this.#reviveClient(name),
@@ -146,7 +146,7 @@ export class SimStage implements Stage {
       disk.repairAll()
       disk.clearFaults()
     }
-    this.#context.atlas.clear()
+    this.#context.corruption.clear()
     this.#isHealed = true
     for (const { name } of this.cluster.nodes) {
       const machine = this.cluster.machine(name)
@@ -167,14 +167,14 @@ export class SimStage implements Stage {
   pending(): Problem | null {
     const [topic] = this.lostTopics
     const lost = topic === undefined ? null : `topic ${topic} is no longer in the metadata`
-    return wholenessProblem(this.cluster) ?? problemOf('L2', lost)
+    return healthProblem(this.cluster) ?? problemOf('L2', lost)
   }
 
   /** Returns why the selected topics have not converged although the clients are idle. */
-  restlessness(isMeant?: (topic: string) => boolean): Problem | null {
+  convergenceProblem(isSelected?: (topic: string) => boolean): Problem | null {
     return (
       this.pending() ??
-      problemOf('L8', restProblem(this.cluster, isMeant)) ??
+      problemOf('L8', convergenceProblem(this.cluster, isSelected)) ??
       openTransaction(this.cluster)
     )
   }

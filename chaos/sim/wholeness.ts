@@ -7,7 +7,7 @@ import type { SimCluster } from './sim-cluster.ts'
  * Returns why the cluster is not healthy, or null. In a healthy cluster all nodes run, agree on the
  * controller and have the same metadata, and every partition has a leader and a full ISR.
  */
-export function wholenessProblem(cluster: SimCluster): Problem | null {
+export function healthProblem(cluster: SimCluster): Problem | null {
   const quorum =
     downProblem(cluster) ??
     controllerProblem(cluster) ??
@@ -24,7 +24,7 @@ export function wholenessProblem(cluster: SimCluster): Problem | null {
  * Checks that all replicas of an idle partition have the same log end offset and high watermark.
  * While groups still commit, callers must select only the workload's topics.
  */
-export function restProblem(
+export function convergenceProblem(
   cluster: SimCluster,
   isMeant: (topic: string) => boolean = () => true,
 ): string | null {
@@ -64,8 +64,8 @@ export function openTransaction(cluster: SimCluster): Problem | null {
 function downProblem(cluster: SimCluster): string | null {
   for (const { name } of cluster.nodes) {
     if (!cluster.isRunning(name)) {
-      const refusal = cluster.refusal(name)
-      return refusal === null ? `${name} is down` : `${name} failed to start: ${refusal}`
+      const failure = cluster.refusal(name)
+      return failure === null ? `${name} is down` : `${name} failed to start: ${failure}`
     }
     if (cluster.machine(name).isPaused) return `${name} is paused`
   }

@@ -1,23 +1,23 @@
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Draw } from './draw.ts'
-import { aClient, aController, aPartition, followerOf, type FaultField } from './fault-target.ts'
+import { aClient, aController, aPartition, followerOf, type FaultScope } from './fault-target.ts'
 
 /** Two or three related faults, timed from the start of their round. */
-export interface EvilPair {
+export interface FaultCombination {
   readonly name: string
   /** The kinds that must be enabled for the pair to be chosen. */
   readonly kinds: readonly Fault['kind'][]
   /** Whether a replica may lose unsynced data. */
-  readonly isDamage: boolean
-  draw(draw: Draw, field: FaultField, lengthMs: number): readonly Fault[]
+  readonly losesData: boolean
+  draw(draw: Draw, field: FaultScope, lengthMs: number): readonly Fault[]
 }
 
 /** Combinations that found real bugs in other systems. */
-export const EVIL_PAIRS: readonly EvilPair[] = [
+export const FAULT_COMBINATIONS: readonly FaultCombination[] = [
   {
     name: 'a zombie leader: paused, deposed, awake again',
     kinds: ['pause', 'reset'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const target = `leader(${key})`
@@ -30,7 +30,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'pause and kill',
     kinds: ['pause', 'crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key, topic } = aPartition(draw, field)
       return [
@@ -47,7 +47,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a follower is back while the leadership moves, far behind and out of the in-sync set',
     kinds: ['pause', 'crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const awayMs = draw.pick('away', [1500, 3500])
@@ -61,7 +61,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a leader dies with the news of what is committed, and a follower that had left is back',
     kinds: ['crash', 'cut'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const fencedMs = draw.pick('fenced', [1500, 2500])
@@ -86,7 +86,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a leader asks for a larger in-sync set and hears neither the answer nor the news',
     kinds: ['cut'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const leader = `leader(${key})`
@@ -112,13 +112,13 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'the leadership goes to a replica that lags and cannot be followed, and comes back when it dies',
     kinds: ['crash', 'cut', 'elect-preferred'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => reignOfOneThatLags(draw, aPartition(draw, field).key, 200).rows,
   },
   {
     name: 'two leaders in a row keep what they wrote to themselves, and the first one leads again',
     kinds: ['crash', 'cut', 'elect-preferred', 'shutdown'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => {
       const { key } = aPartition(draw, field)
       const { rows, wholeMs, diesMs } = reignOfOneThatLags(draw, key, 250)
@@ -134,7 +134,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a request of a past life arrives when the new life is registered',
     kinds: ['crash', 'cut'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const target = followerOf(draw, key, topic)
@@ -148,7 +148,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a bit flips in what a follower has not fetched yet',
     kinds: ['bit-flip', 'pause'],
-    isDamage: true,
+    losesData: true,
     draw: (draw, field) => {
       const { key, topic } = aPartition(draw, field)
       const partition = Number(key.slice(topic.name.length + 1))
@@ -163,7 +163,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'an fsync fails once, later ones succeed, and then the power goes',
     kinds: ['fsync-error', 'power-cut'],
-    isDamage: true,
+    losesData: true,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const target = `replica(${key},0)`
@@ -177,7 +177,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'the disk falls behind by some segments, and then the power goes',
     kinds: ['power-cut', 'slow-disk'],
-    isDamage: true,
+    losesData: true,
     draw: (draw, field, lengthMs) => {
       const { key, topic } = aPartition(draw, field)
       const target = draw.pick('target', [`leader(${key})`, followerOf(draw, key, topic)])
@@ -193,7 +193,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'an election over links that take as long as its time-outs',
     kinds: ['crash', 'latency'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const untilMs = Math.max(lengthMs, 3000)
       const slow = (target: string): Fault => ({
@@ -216,7 +216,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a follower without news still follows the old epoch when the leader leads again',
     kinds: ['crash', 'cut'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key, topic } = aPartition(draw, field)
       const news = { direction: 'both', peers: 'controller' } as const
@@ -232,7 +232,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a second crash during the recovery from the first',
     kinds: ['crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key, topic } = aPartition(draw, field)
       const target = topic.replicationFactor === 1 ? `leader(${key})` : `replica(${key},0)`
@@ -247,7 +247,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'leaders in quick succession: each new one is killed too',
     kinds: ['crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const gapMs = draw.pick('gap', [1200, 2000, 3500])
@@ -262,7 +262,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'an isolated leader with its clients still attached, then a crash of it',
     kinds: ['cut', 'crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const params = {
@@ -279,7 +279,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'the controller is lost while the leader of a partition is',
     kinds: ['crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       return [
@@ -296,7 +296,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'old requests arrive after the retry: held while new connections are free',
     kinds: ['hold', 'pause'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const target = `leader(${key})`
@@ -314,7 +314,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'elections in the quorum while a voter comes back',
     kinds: ['crash', 'cut'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => [
       {
         atMs: 0,
@@ -334,7 +334,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'a client dies while what it sent is not answered',
     kinds: ['pause', 'client-crash'],
-    isDamage: false,
+    losesData: false,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const gapMs = draw.between('gap', 200, 1500)
@@ -352,7 +352,7 @@ export const EVIL_PAIRS: readonly EvilPair[] = [
   {
     name: 'an fsync that lies, and then the power goes',
     kinds: ['lying-fsync', 'power-cut'],
-    isDamage: true,
+    losesData: true,
     draw: (draw, field, lengthMs) => {
       const { key } = aPartition(draw, field)
       const target = draw.pick('target', [`leader(${key})`, `replica(${key},0)`])

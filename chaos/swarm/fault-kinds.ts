@@ -1,18 +1,18 @@
 import type { FaultKind, WithParams } from '../../checker/plan/fault.ts'
 import type { Draw } from './draw.ts'
-import { aBroker, aClient, anyNode, type FaultField } from './fault-target.ts'
+import { aBroker, aClient, anyNode, type FaultScope } from './fault-target.ts'
 import { MAIN_TOPIC, RECREATED_TOPIC } from './topics-of-seed.ts'
 
 /** The target and parameters of a generated fault. */
 type GeneratedFault<K extends FaultKind> = { readonly target: string } & WithParams<K>
 
-const node = (draw: Draw, field: FaultField) => ({ target: anyNode(draw, field) })
-const broker = (draw: Draw, field: FaultField) => ({ target: aBroker(draw, field) })
-const client = (draw: Draw, field: FaultField) => ({ target: aClient(draw, field) })
+const node = (draw: Draw, field: FaultScope) => ({ target: anyNode(draw, field) })
+const broker = (draw: Draw, field: FaultScope) => ({ target: aBroker(draw, field) })
+const client = (draw: Draw, field: FaultScope) => ({ target: aClient(draw, field) })
 
 /** Chooses the target and parameters for each kind of fault. */
 export const FAULT_GENERATORS: {
-  readonly [K in FaultKind]: (draw: Draw, field: FaultField) => GeneratedFault<K>
+  readonly [K in FaultKind]: (draw: Draw, field: FaultScope) => GeneratedFault<K>
 } = {
   crash: node,
   'power-cut': node,
@@ -97,7 +97,7 @@ export const FAULT_GENERATORS: {
 }
 
 /** Generates a full, one-way or role-specific network partition. */
-function drawCut(draw: Draw, field: FaultField): GeneratedFault<'cut'> {
+function drawCut(draw: Draw, field: FaultScope): GeneratedFault<'cut'> {
   const target = anyNode(draw, field)
   const direction = draw.pick('direction', ['both', 'in', 'out'] as const)
   const peers = draw.weighted('peers', [
@@ -110,7 +110,7 @@ function drawCut(draw: Draw, field: FaultField): GeneratedFault<'cut'> {
 }
 
 /** Changes must not weaken earlier guarantees, so min.insync.replicas is only ever raised. */
-function drawAlterTopic(draw: Draw, { topics }: FaultField): GeneratedFault<'alter-topic'> {
+function drawAlterTopic(draw: Draw, { topics }: FaultScope): GeneratedFault<'alter-topic'> {
   const replicas = topics[0]?.replicationFactor ?? 1
   const [name, value] = draw.pick('setting', [
     ['min.insync.replicas', replicas],

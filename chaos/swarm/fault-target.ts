@@ -5,28 +5,28 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { Draw } from './draw.ts'
 
 /** The possible targets of a plan's faults. */
-export interface FaultField {
+export interface FaultScope {
   readonly cluster: ClusterPlan
   readonly topics: readonly TopicPlan[]
   readonly workload: readonly WorkloadPlan[]
 }
 
-export function groupIdsOf({ workload }: FaultField): readonly string[] {
+export function groupIdsOf({ workload }: FaultScope): readonly string[] {
   return workload.flatMap((plan) => ('groupId' in plan ? [plan.groupId] : []))
 }
 
 /** A node by the role it has when the fault fires. */
-export function anyNode(draw: Draw, field: FaultField): string {
+export function anyNode(draw: Draw, field: FaultScope): string {
   return draw.chance('controller', 250) ? aController(draw, field) : aBroker(draw, field)
 }
 
-export function aController(draw: Draw, { cluster }: FaultField): string {
+export function aController(draw: Draw, { cluster }: FaultScope): string {
   if (cluster.controllers === 1) return 'controller'
   const other = draw.between('which other', 0, cluster.controllers - 2)
   return draw.chance('other', 400) ? `other-controller(${other})` : 'controller'
 }
 
-export function aBroker(draw: Draw, field: FaultField): string {
+export function aBroker(draw: Draw, field: FaultScope): string {
   const { key, topic } = aPartition(draw, field)
   const groupIds = groupIdsOf(field)
   const symbols: (readonly [string, number])[] = [
@@ -48,7 +48,7 @@ export interface TargetPartition {
 }
 
 /** A partition, of the main topic most of the time. */
-export function aPartition(draw: Draw, { topics }: FaultField): TargetPartition {
+export function aPartition(draw: Draw, { topics }: FaultScope): TargetPartition {
   const topic = present(
     draw.chance('main topic', 700) ? topics[0] : draw.pick('topic', topics),
     'a plan has topics',
@@ -62,6 +62,6 @@ export function followerOf(draw: Draw, key: string, topic: TopicPlan): string {
   return `follower(${key},${draw.between('follower', 0, topic.replicationFactor - 2)})`
 }
 
-export function aClient(draw: Draw, { workload }: FaultField): string {
+export function aClient(draw: Draw, { workload }: FaultScope): string {
   return draw.pick('client', workload.flatMap(clientNamesOf))
 }

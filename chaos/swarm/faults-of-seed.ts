@@ -1,9 +1,9 @@
 import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import type { Draw } from './draw.ts'
-import { EVIL_PAIRS, type EvilPair } from './evil-pairs.ts'
+import { FAULT_COMBINATIONS, type FaultCombination } from './evil-pairs.ts'
 import { FAULT_GENERATORS } from './fault-kinds.ts'
-import { aBroker, type FaultField } from './fault-target.ts'
+import { aBroker, type FaultScope } from './fault-target.ts'
 
 const ENABLED_PERMILLE = 500
 /**
@@ -36,7 +36,7 @@ const LEAST_MS = 100
  * Faults that destroy acknowledged data on one replica. Within the budget they get their own
  * rounds, with a healthy cluster before and after; beyond it they may occur at any time.
  */
-export const DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set([
+export const DATA_LOSS_KINDS: ReadonlySet<FaultKind> = new Set([
   'power-cut',
   'wipe-disk',
   'stale-disk',
@@ -55,7 +55,7 @@ const ADMIN_KINDS: ReadonlySet<FaultKind> = new Set([
   'alter-topic',
 ])
 
-export interface FaultWishes {
+export interface FaultOptions {
   readonly isOverBudget: boolean
   readonly enabled: ReadonlySet<FaultKind>
   readonly chaosMs: number
@@ -86,22 +86,26 @@ export function enabledKinds(
  * Generates rounds of a few faults, each followed by a quiet period, because a cluster that is
  * always down tests nothing.
  */
-export function faultsOfSeed(draw: Draw, field: FaultField, wishes: FaultWishes): readonly Fault[] {
+export function faultsOfSeed(
+  draw: Draw,
+  field: FaultScope,
+  wishes: FaultOptions,
+): readonly Fault[] {
   const faults: Fault[] = []
   const intensity = draw.pick('intensity', [1, 2, 3, 5])
   let beginMs = draw.between('first', 0, wishes.firstRoundMs)
   // A node that stays down, or a fault that waits for a probe, may overlap any later round.
-  let isWhole = true
+  let isHealthy = true
   for (let round = 0; beginMs < wishes.chaosMs - LAST_ROUND_MS; round += 1) {
     const part = draw.part(`round ${round}`)
     const restMs = wishes.chaosMs - beginMs
     const lengthMs = Math.min(restMs, part.pick('length', [800, 2000, 4000]))
     const calmMs = part.pick('calm', [100, 500, 2000])
     const beforeMs = wishes.isOverBudget ? 0 : CALM_AROUND_DAMAGE_MS
-    const mayDamage = (isWhole || wishes.isOverBudget) && beforeMs + lengthMs <= restMs
+    const mayDamage = (isHealthy || wishes.isOverBudget) && beforeMs + lengthMs <= restMs
     const damage =
       mayDamage && part.chance('damage', DAMAGE_PERMILLE)
-        ? damageRound(part.part('of damage'), field, wishes, lengthMs)
+        ? dataLossRound(part.part('of damage'), field, wishes, lengthMs)
         : []
     if (damage.length > 0) {
       faults.push(...damage.map((fault) => later(fault, beginMs + beforeMs)))
@@ -111,7 +115,7 @@ export function faultsOfSeed(draw: Draw, field: FaultField, wishes: FaultWishes)
     if (!part.chance('calm round', wishes.calmPermille)) {
       const pairPermille = round === 0 ? FIRST_PAIR_PERMILLE : PAIR_PERMILLE
       const rows = plainRound(part, field, wishes, { lengthMs, intensity, pairPermille })
-      isWhole &&= rows.every((row) => row.atProbe === undefined && !staysDown(row))
+      isHealthy &&= rows.every((row) => row.atProbe === undefined && !staysDown(row))
       faults.push(...rows.map((fault) => later(fault, beginMs)))
     }
     beginMs += lengthMs + calmMs
@@ -121,8 +125,8 @@ export function faultsOfSeed(draw: Draw, field: FaultField, wishes: FaultWishes)
 
 function plainRound(
   draw: Draw,
-  field: FaultField,
-  wishes: FaultWishes,
+  field: FaultScope,
+  wishes: FaultOptions,
   round: { readonly lengthMs: number; readonly intensity: number; readonly pairPermille: number },
 ): readonly Fault[] {
   const { lengthMs, intensity, pairPermille } = round
@@ -139,15 +143,15 @@ function plainRound(
 }
 
 /** Returns one data-destroying fault or pair, or nothing if the budget does not allow it. */
-function damageRound(
+function dataLossRound(
   draw: Draw,
-  field: FaultField,
-  wishes: FaultWishes,
+  field: FaultScope,
+  wishes: FaultOptions,
   lengthMs: number,
 ): readonly Fault[] {
   const pair = draw.chance('pair', PAIR_PERMILLE) ? aPair(draw, wishes, true) : null
   const kinds = [...wishes.enabled].filter(
-    (kind) => DAMAGE_KINDS.has(kind) && (wishes.isOverBudget || isSafeFor(kind, field)),
+    (kind) => DATA_LOSS_KINDS.has(kind) && (wishes.isOverBudget || isSafeFor(kind, field)),
   )
   if (pair !== null && (wishes.isOverBudget || isSafeFor('lying-fsync', field))) {
     return rowsOf(pair, draw, field, lengthMs)
@@ -161,27 +165,32 @@ function damageRound(
   return [{ ...row, target, atMs: 0, ...(fault.untilMs !== undefined && { untilMs: lengthMs }) }]
 }
 
-function isPlain(kind: FaultKind, wishes: FaultWishes): boolean {
+function isPlain(kind: FaultKind, wishes: FaultOptions): boolean {
   if (wishes.isOverBudget) return true
-  return !DAMAGE_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
+  return !DATA_LOSS_KINDS.has(kind) && !ALWAYS_OVER.has(kind)
 }
 
 /** Votes are synced before they count, so a voter survives a power cut but no other data loss. */
-function isSafeFor(kind: FaultKind, { cluster }: FaultField): boolean {
+function isSafeFor(kind: FaultKind, { cluster }: FaultScope): boolean {
   return kind === 'power-cut' || cluster.layout === 'separate'
 }
 
-function aPair(draw: Draw, { enabled }: FaultWishes, isDamage: boolean): EvilPair | null {
+function aPair(draw: Draw, { enabled }: FaultOptions, losesData: boolean): FaultCombination | null {
   const isEnabled = (kind: FaultKind): boolean => enabled.has(kind)
   // Data-loss rounds are rare, so one enabled kind is enough to allow a pair.
-  const possible = EVIL_PAIRS.filter((pair) => pair.isDamage === isDamage).filter(({ kinds }) =>
-    isDamage ? kinds.some(isEnabled) : kinds.every(isEnabled),
+  const possible = FAULT_COMBINATIONS.filter((pair) => pair.losesData === losesData).filter(
+    ({ kinds }) => (losesData ? kinds.some(isEnabled) : kinds.every(isEnabled)),
   )
   return possible.length === 0 ? null : draw.pick('which pair', possible)
 }
 
 /** Gaps are chosen regardless of the round's length, so each fault gets a minimum duration. */
-function rowsOf(pair: EvilPair, draw: Draw, field: FaultField, lengthMs: number): readonly Fault[] {
+function rowsOf(
+  pair: FaultCombination,
+  draw: Draw,
+  field: FaultScope,
+  lengthMs: number,
+): readonly Fault[] {
   return pair.draw(draw.part(pair.name), field, lengthMs).map((row) => {
     if (row.untilMs === undefined) return row
     return { ...row, untilMs: Math.max(row.untilMs, row.atMs + LEAST_MS) }
@@ -190,8 +199,8 @@ function rowsOf(pair: EvilPair, draw: Draw, field: FaultField, lengthMs: number)
 
 function oneFault(
   draw: Draw,
-  field: FaultField,
-  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly wishes: FaultWishes },
+  field: FaultScope,
+  of: { readonly kind: FaultKind; readonly lengthMs: number; readonly wishes: FaultOptions },
 ): Fault {
   const { kind, lengthMs, wishes } = of
   const atMs = draw.between('at', 0, Math.floor(lengthMs / 2))

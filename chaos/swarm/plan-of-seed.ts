@@ -10,7 +10,7 @@ import {
   TRANSACTION_BOUNDARY_PROBES,
 } from './boundary-probes.ts'
 import { withTaskFailureOnly } from './failure-of-a-task.ts'
-import { DAMAGE_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
+import { DATA_LOSS_KINDS, enabledKinds, faultsOfSeed } from './faults-of-seed.ts'
 import { withLateEndsOnly } from './late-ends.ts'
 import { withRoomForFollowers } from './room-for-followers.ts'
 import { profileOf, type Swarm } from './swarm-profile.ts'
@@ -91,7 +91,7 @@ export function planOfSeed(seed: number, swarm: Swarm): Plan {
 function withinBudget(plan: Plan): Plan {
   const { holdsDurability, holdsQuorum } = budgetOf(plan)
   if (holdsDurability && holdsQuorum) return plan
-  const last = plan.faults.findLastIndex(({ kind }: Fault) => DAMAGE_KINDS.has(kind))
+  const last = plan.faults.findLastIndex(({ kind }: Fault) => DATA_LOSS_KINDS.has(kind))
   assert(last >= 0, `${plan.name} exceeds the fault budget without any corrupting fault`)
   return withinBudget({ ...plan, faults: plan.faults.toSpliced(last, 1) })
 }

@@ -23,7 +23,7 @@ const RETENTION_PERMILLE = 500
 /** The share of the remaining second topics. */
 const COMPACTED_PERMILLE = 600
 
-export interface TopicWishes {
+export interface TopicOptions {
   readonly hasRecreated: boolean
   readonly mayBeUnclean: boolean
   readonly hasCopies: boolean
@@ -34,7 +34,7 @@ export interface TopicWishes {
 export function topicsOfSeed(
   draw: Draw,
   cluster: ClusterPlan,
-  wishes: TopicWishes,
+  wishes: TopicOptions,
 ): readonly TopicPlan[] {
   const topics = [topicOf(draw.part(MAIN_TOPIC), MAIN_TOPIC, cluster, wishes.mayBeUnclean)]
   if (draw.chance('second', SECOND_TOPIC_PERMILLE)) {

@@ -28,7 +28,10 @@ export const noAbortedReads: HistoryRule = {
   check(history, recorder) {
     eachCommittedRead(history, recorder, ({ transaction, value, where, atMs }) => {
       if (transaction.outcome !== 'aborted') return
-      recorder.violated(atMs, `${value} of the aborted transaction ${transaction.name} was ${where}`)
+      recorder.violated(
+        atMs,
+        `${value} of the aborted transaction ${transaction.name} was ${where}`,
+      )
     })
   },
 }
@@ -57,7 +60,13 @@ export const zombiesFenced: HistoryRule = {
       const session = transaction.session ?? sessionOf(transaction.name)
       const fenced = fencedAt.get(session)
       if (fenced === undefined) continue
-      const { name, commitRequestedIndex: commitAskedIndex, outcome: fate, endedMs, sends } = transaction
+      const {
+        name,
+        commitRequestedIndex: commitAskedIndex,
+        outcome: fate,
+        endedMs,
+        sends,
+      } = transaction
       if (commitAskedIndex > fenced) {
         recorder.evaluated()
         const what = `${session} committed ${name} after a newer session had begun`

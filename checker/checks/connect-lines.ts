@@ -45,7 +45,10 @@ export const sourceOffsets: HistoryRule = {
       if (before === undefined) continue
       recorder.evaluated()
       if (sequence >= before) continue
-      recorder.violated(atMs, `the source offset of ${task} went from ${before} back to ${sequence}`)
+      recorder.violated(
+        atMs,
+        `the source offset of ${task} went from ${before} back to ${sequence}`,
+      )
     }
   },
 }

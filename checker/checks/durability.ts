@@ -46,7 +46,11 @@ function expected(history: HistoryIndex, partition: PartitionHistory): readonly 
   )
 }
 
-function checkFinal(partition: PartitionHistory, acked: readonly Send[], recorder: CheckRecorder): void {
+function checkFinal(
+  partition: PartitionHistory,
+  acked: readonly Send[],
+  recorder: CheckRecorder,
+): void {
   for (const { operation, offset, endedMs } of acked) {
     const found = partition.finalLog.get(offset)
     if (found?.value === operation.value) continue
@@ -58,7 +62,11 @@ function checkFinal(partition: PartitionHistory, acked: readonly Send[], recorde
   }
 }
 
-function checkRead(partition: PartitionHistory, acked: readonly Send[], recorder: CheckRecorder): void {
+function checkRead(
+  partition: PartitionHistory,
+  acked: readonly Send[],
+  recorder: CheckRecorder,
+): void {
   const ranges = new ReadRanges(partition.polls)
   for (const { operation, offset, endedMs } of acked) {
     if (!ranges.includes(offset) || ranges.wasRead(offset)) continue

@@ -34,7 +34,9 @@ export class HistoryIndex {
   readonly sends: Send[] = []
   /** Successful and rejected polls in completion order. */
   readonly polls: Poll[] = []
-  readonly offsetOperations: EntryOf<ListOffsetsOperation | CommitOperation | CommittedOperation>[] = []
+  readonly offsetOperations: EntryOf<
+    ListOffsetsOperation | CommitOperation | CommittedOperation
+  >[] = []
   readonly ownerships: EntryOf<OwnershipOperation>[] = []
   readonly lines: EntryOf<LineOperation>[] = []
   readonly taskFailures: EntryOf<TaskFailureOperation>[] = []

@@ -39,7 +39,8 @@ const QUIET_SESSIONS = 3
 export const completeAssignment: HistoryRule = {
   invariant: 'G9',
   check(history, recorder) {
-    for (const [group, plan] of history.planInfo.groups) checkComplete(history, group, plan, recorder)
+    for (const [group, plan] of history.planInfo.groups)
+      checkComplete(history, group, plan, recorder)
   },
 }
 

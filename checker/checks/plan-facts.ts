@@ -86,7 +86,8 @@ export class PlanInfo {
       (name) => name.startsWith('log.retention.') && !name.startsWith('log.retention.check.'),
     )
     for (const topic of plan.topics) {
-      for (const [name, value] of Object.entries(topic.configs)) this.#applyConfig(topic.name, name, value)
+      for (const [name, value] of Object.entries(topic.configs))
+        this.#applyConfig(topic.name, name, value)
     }
     this.#readFaults()
   }

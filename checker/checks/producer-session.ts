@@ -87,7 +87,11 @@ function checkOwners(history: HistoryIndex, recorder: CheckRecorder): void {
 }
 
 /** If data may be lost, only the final read counts: a lost record may be appended again. */
-function checkOnce(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
+function checkOnce(
+  history: HistoryIndex,
+  partition: PartitionHistory,
+  recorder: CheckRecorder,
+): void {
   const places = new Map<string, number>()
   for (const { operation, atMs } of partition.polls) {
     if (!history.isDurable && operation.purpose !== 'final') continue
@@ -138,7 +142,11 @@ function checkProbes(
   }
 }
 
-function checkSessions(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
+function checkSessions(
+  history: HistoryIndex,
+  partition: PartitionHistory,
+  recorder: CheckRecorder,
+): void {
   const isRead = isFinal(history, partition)
   const last = new Map<string, { readonly value: string; readonly offset: number }>()
   for (const send of partition.sends) {

@@ -23,14 +23,18 @@ export const readOrder: HistoryRule = {
 
 /** The committed offsets that each process fetched, by partition and history index. */
 class CommittedStarts {
-  readonly #responses = new Map<string, { readonly indexes: number[]; readonly offsets: number[] }>()
+  readonly #responses = new Map<
+    string,
+    { readonly indexes: number[]; readonly offsets: number[] }
+  >()
 
   constructor(history: HistoryIndex) {
     for (const { operation, kind, process, index } of history.offsetOperations) {
       if (operation.op !== 'committed' || kind !== 'ok' || operation.offset === undefined) continue
       const key = `${process} ${operation.topic}-${operation.partition}`
       let responses = this.#responses.get(key)
-      if (responses === undefined) this.#responses.set(key, (responses = { indexes: [], offsets: [] }))
+      if (responses === undefined)
+        this.#responses.set(key, (responses = { indexes: [], offsets: [] }))
       responses.indexes.push(index)
       responses.offsets.push(operation.offset)
     }

@@ -112,7 +112,11 @@ function checkAgreement(partition: PartitionHistory, recorder: CheckRecorder): v
   })
 }
 
-function checkFinal(history: HistoryIndex, partition: PartitionHistory, recorder: CheckRecorder): void {
+function checkFinal(
+  history: HistoryIndex,
+  partition: PartitionHistory,
+  recorder: CheckRecorder,
+): void {
   const { topic, name, finalLog } = partition
   if (history.planInfo.isCompacted(topic)) return
   const start = history.planInfo.mayExpire(topic) ? partition.logStart : 0

@@ -36,7 +36,11 @@ function checkRestarts(history: HistoryIndex, recorder: CheckRecorder): void {
     const lastSeenMs = seenMs.get(earlier) ?? 0
     // The last heartbeat may have been up to a quarter of the session timeout earlier.
     const isInSession = atMs - lastSeenMs < plan.sessionTimeoutMs / 2
-    const isQuiet = history.isQuietExcept(actorOf(process), lastSeenMs - plan.sessionTimeoutMs, atMs)
+    const isQuiet = history.isQuietExcept(
+      actorOf(process),
+      lastSeenMs - plan.sessionTimeoutMs,
+      atMs,
+    )
     const before = isInSession && isQuiet ? holdingAt(history, plan, earlier, lastSeenMs) : null
     if (before === null) continue
     recorder.evaluated()

@@ -40,7 +40,8 @@ export function printSchedule({ plan, expect }: Schedule): string {
 export function parseSchedule(text: string): Schedule {
   let file: unknown
   try {
-    file = JSON.parse(text)
+    // Some Windows editors write a byte order mark.
+    file = JSON.parse(text.replace(/^\uFEFF/, ''))
   } catch (error) {
     throw new ConfigError(`schedule: invalid JSON (${messageOf(error).replaceAll(/\s+/g, ' ')})`)
   }

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { CampaignResult } from '../../../../chaos/campaign/campaign.ts'
-import { reportLines, reportOf, SEEDS_FOR_COVERAGE } from '../../../../chaos/campaign/campaign-report.ts'
+import {
+  reportLines,
+  reportOf,
+  SEEDS_FOR_COVERAGE,
+} from '../../../../chaos/campaign/campaign-report.ts'
 import { expectedInvariants } from '../../../../chaos/campaign/coverage.ts'
 import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
 import type { Probe } from '../../../../chaos/probes/probe.ts'
@@ -86,11 +90,16 @@ describe('reportOf', () => {
       PROBES,
     )
     expect(good.isGood).toBe(true)
-    const bad = reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE, others), PROBES)
+    const bad = reportOf(
+      { profile: 'data', size: 'full' },
+      seeds(SEEDS_FOR_COVERAGE, others),
+      PROBES,
+    )
     expect(bad).toMatchObject({ isGood: false, coverage: { invariantsNeverEvaluated: ['R14'] } })
     expect(reportLines(bad).join('\n')).toContain('never evaluated (this fails the campaign): R14')
     expect(
-      reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE - 1, others), PROBES).isGood,
+      reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE - 1, others), PROBES)
+        .isGood,
     ).toBe(true)
   })
 

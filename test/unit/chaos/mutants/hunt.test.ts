@@ -50,7 +50,9 @@ describe('huntMutants', () => {
     )
     const odd = await hunt(failing('D1'))
     expect(odd).toMatchObject({ ending: 'killed', isAsExpected: false })
-    expect(huntLine(odd)).toMatch(/killed by acknowledged-writes-survive .*expected safe-truncation/)
+    expect(huntLine(odd)).toMatch(
+      /killed by acknowledged-writes-survive .*expected safe-truncation/,
+    )
   })
 
   it('lets a mutant survive when all seeds pass', async () => {

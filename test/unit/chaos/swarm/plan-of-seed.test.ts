@@ -10,7 +10,7 @@ import {
   SNAPSHOT_BOUNDARY_PROBES,
   TRANSACTION_BOUNDARY_PROBES,
 } from '../../../../chaos/swarm/boundary-probes.ts'
-import { DAMAGE_KINDS } from '../../../../chaos/swarm/faults-of-seed.ts'
+import { DATA_LOSS_KINDS } from '../../../../chaos/swarm/faults-of-seed.ts'
 import { planOfSeed } from '../../../../chaos/swarm/plan-of-seed.ts'
 import { standardPlan } from '../../../../chaos/swarm/standard-plan.ts'
 import { SWARM_PROFILES, type Swarm } from '../../../../chaos/swarm/swarm-profile.ts'
@@ -105,10 +105,12 @@ describe('planOfSeed', () => {
     const within = plans.filter(isWithin)
     expect(within.length).toBeGreaterThan(plans.length * 0.8)
     expect(within.length).toBeLessThan(plans.length * 0.97)
-    const damaged = within.filter(({ faults }) => faults.some(({ kind }) => DAMAGE_KINDS.has(kind)))
+    const damaged = within.filter(({ faults }) =>
+      faults.some(({ kind }) => DATA_LOSS_KINDS.has(kind)),
+    )
     expect(damaged.length).toBeGreaterThan(plans.length / 10)
     const kinds = new Set(damaged.flatMap(({ faults }) => faults.map(({ kind }) => kind)))
-    for (const kind of DAMAGE_KINDS) expect(kinds).toContain(kind)
+    for (const kind of DATA_LOSS_KINDS) expect(kinds).toContain(kind)
   })
 
   it('places faults at moments of the protocol that are known as probes', () => {

@@ -65,6 +65,11 @@ describe('a schedule', () => {
     )
   })
 
+  it('may start with a byte order mark', () => {
+    const text = printSchedule({ plan: chaosPlan(), expect: EXPECT })
+    expect(printSchedule(parseSchedule(`\uFEFF${text}`))).toBe(text)
+  })
+
   it('keeps the order of parameters, which is part of the trace', () => {
     const params = { peers: 'nodes', direction: 'in' } as const
     const plan = validatePlan(
