@@ -110,12 +110,12 @@ export async function checkDeterminism(options: DeterminismOptions): Promise<Det
 }
 
 /** How many runs `checkDeterminism` makes. */
-export function totalRuns(options: Pick<DeterminismOptions, 'seeds' | 'surroundings'>): number {
+export function totalRuns(options: Pick<DeterminismOptions, 'seeds' | 'environments'>): number {
   const { first, others } = batchesOf(options)
   return [...first, ...others].reduce((sum, { order }) => sum + order.length, 0)
 }
 
-function batchesOf({ seeds, environments }: Pick<DeterminismOptions, 'seeds' | 'surroundings'>): {
+function batchesOf({ seeds, environments }: Pick<DeterminismOptions, 'seeds' | 'environments'>): {
   readonly first: readonly Batch[]
   readonly others: readonly Batch[]
 } {

@@ -2,7 +2,7 @@ import type { CheckRecorder } from './finding.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER, type Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
-import type { Transaction } from './transaction-index.ts'
+import type { Session, Transaction } from './transaction-index.ts'
 
 /**
  * The final read_committed log has every record of a committed transaction, none of an aborted one,
@@ -13,7 +13,9 @@ export const allOrNothing: HistoryRule = {
   check(history, recorder) {
     if (!history.isDurable) return
     for (const transaction of history.transactions.byName.values()) {
-      const sends = transaction.sends.filter((send) => isKept(history, send))
+      const sends = transaction.sends.filter(
+        ({ kind, operation }) => kind !== 'fail' && history.keepsAllRecords(operation.topic),
+      )
       if (sends.length === 0) continue
       if (sends.every((send) => hasCommittedRead(history, send))) {
         checkAtomic(history, transaction, sends, recorder)
@@ -60,17 +62,11 @@ export const zombiesFenced: HistoryRule = {
       const session = transaction.session ?? sessionOf(transaction.name)
       const fenced = fencedAt.get(session)
       if (fenced === undefined) continue
-      const {
-        name,
-        commitRequestedIndex: commitAskedIndex,
-        outcome: fate,
-        endedMs,
-        sends,
-      } = transaction
-      if (commitAskedIndex > fenced) {
+      const { name, commitRequestedIndex, outcome, endedMs, sends } = transaction
+      if (commitRequestedIndex > fenced) {
         recorder.evaluated()
         const what = `${session} committed ${name} after a newer session had begun`
-        if (fate === 'committed') recorder.violated(endedMs, what)
+        if (outcome === 'committed') recorder.violated(endedMs, what)
       }
       for (const { kind, invokedIndex, operation, endedMs: atMs } of sends) {
         if (invokedIndex < fenced) continue
@@ -87,14 +83,7 @@ export const zombiesFenced: HistoryRule = {
 }
 
 /** Returns, for each session, the history index from which it is fenced. */
-function fencesOf(
-  sessions: readonly {
-    readonly name: string
-    readonly transactionalId: string
-    readonly invokedIndex: number
-    readonly readyIndex: number
-  }[],
-): ReadonlyMap<string, number> {
+function fencesOf(sessions: readonly Session[]): ReadonlyMap<string, number> {
   const fences = new Map<string, number>()
   for (const session of sessions) {
     const later = sessions.filter(
@@ -112,14 +101,6 @@ function sessionOf(transaction: string): string {
   return transaction.slice(0, transaction.lastIndexOf('.'))
 }
 
-/** Whether only the isolation level, not retention or compaction, can hide the record. */
-function isKept(history: HistoryIndex, { kind, operation }: Send): boolean {
-  const { topic } = operation
-  const { planInfo: facts } = history
-  const isStable = !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
-  return kind !== 'fail' && isStable
-}
-
 function hasCommittedRead(history: HistoryIndex, { operation }: Send): boolean {
   const partition = history.partitions.get(`${operation.topic}-${operation.partition}`)
   return history.evidence.isFinalReadComplete && partition?.hasCommittedRead === true
@@ -127,7 +108,7 @@ function hasCommittedRead(history: HistoryIndex, { operation }: Send): boolean {
 
 function checkAtomic(
   history: HistoryIndex,
-  { name, outcome: fate, endedMs }: Transaction,
+  { name, outcome, endedMs }: Transaction,
   sends: readonly Send[],
   recorder: CheckRecorder,
 ): void {
@@ -139,9 +120,9 @@ function checkAtomic(
   const missing = sends.find((send) => !isVisible(send))
   const present = sends.find(isVisible)
   const value = (send: Send | undefined): string => send?.operation.value ?? ''
-  if (fate === 'committed' && missing !== undefined) {
+  if (outcome === 'committed' && missing !== undefined) {
     recorder.violated(endedMs, `${name} was committed, but its record ${value(missing)} is missing`)
-  } else if (fate === 'aborted' && present !== undefined) {
+  } else if (outcome === 'aborted' && present !== undefined) {
     recorder.violated(endedMs, `${name} was aborted, but its record ${value(present)} is visible`)
   } else if (missing !== undefined && present !== undefined) {
     const halves = `${value(present)} is visible but ${value(missing)} is not`

@@ -11,6 +11,7 @@ import { RunningMax } from './greatest.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'
+import { countUpTo } from './read-ranges.ts'
 
 /**
  * Once any member has its assignment in a newer generation, commits from older generations and lost
@@ -89,14 +90,7 @@ class Generations {
   }
 
   before(index: number): number {
-    let low = 0
-    let high = this.#indexes.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#indexes[middle] ?? NEVER) < index) low = middle + 1
-      else high = middle
-    }
-    return this.#generations[low - 1] ?? -1
+    return this.#generations[countUpTo(this.#indexes, index - 1) - 1] ?? -1
   }
 }
 

@@ -19,7 +19,7 @@ export const exactlyOnceLines: HistoryRule = {
   invariant: 'C3',
   check(history, recorder) {
     for (const { topic, name, exactlyOnce } of history.planInfo.connectGroups) {
-      if (!exactlyOnce || !keepsAll(history, topic)) continue
+      if (!exactlyOnce || !history.isDurable || !history.keepsAllRecords(topic)) continue
       const lines = committedValues(history, topic)
       if (lines === null) {
         recorder.unknown()
@@ -132,7 +132,7 @@ export const deadLetters: HistoryRule = {
     const groups = history.planInfo.connectGroups.filter(
       ({ poisonEvery }) => poisonEvery !== undefined,
     )
-    if (groups.length === 0 || !keepsAll(history, DEAD_LETTERS)) return
+    if (groups.length === 0 || !history.isDurable || !history.keepsAllRecords(DEAD_LETTERS)) return
     const queue = valuesOf(history, DEAD_LETTERS)
     if (queue === null) return recorder.unknown()
     for (const { operation, atMs } of history.lines) {
@@ -167,19 +167,10 @@ function taskRunsOf(history: HistoryIndex): readonly EntryOf<TaskRunOperation>[]
 function changesOf(
   history: HistoryIndex,
 ): ReadonlyMap<string, readonly ConnectorChangeOperation[]> {
-  const changes = new Map<string, ConnectorChangeOperation[]>()
-  for (const { operation } of history.taskRuns) {
-    if (operation.op !== 'connector-changed') continue
-    changes.set(operation.connector, [...(changes.get(operation.connector) ?? []), operation])
-  }
-  return changes
-}
-
-function keepsAll(history: HistoryIndex, topic: string): boolean {
-  const { planInfo: facts, isDurable } = history
-  return (
-    isDurable && !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
-  )
+  const changes = history.taskRuns
+    .map(({ operation }) => operation)
+    .filter((operation) => operation.op === 'connector-changed')
+  return Map.groupBy(changes, ({ connector }) => connector)
 }
 
 /** Returns the values of the final read_committed read, or null if it was incomplete. */

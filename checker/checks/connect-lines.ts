@@ -95,10 +95,8 @@ function isExpectedFailure(history: HistoryIndex, { task, error }: TaskFailureOp
 
 /** Whether every stored line stays readable until the end of the run. */
 function keepsLines(history: HistoryIndex): boolean {
-  const { planInfo: facts, isDurable } = history
-  const isKept = (topic: string): boolean =>
-    !facts.mayExpire(topic) && !facts.isCompacted(topic) && history.isLasting(topic)
-  return isDurable && [...facts.foreignTopics].every(isKept)
+  const topics = [...history.planInfo.foreignTopics]
+  return history.isDurable && topics.every((topic) => history.keepsAllRecords(topic))
 }
 
 interface Furthest {

@@ -68,14 +68,9 @@ function checkAtLeastOnce(
 function checkSeen(
   history: HistoryIndex,
   { groupId, topic }: GroupPlan,
-  progress: {
-    readonly log: PartitionHistory
-    readonly offsets: Set<number>
-    readonly reached: number
-  },
+  { log, offsets, reached }: { log: PartitionHistory; offsets: Set<number>; reached: number },
   recorder: CheckRecorder,
 ): void {
-  const { log, offsets, reached } = progress
   if (history.planInfo.isCompacted(topic)) return
   const start = history.planInfo.mayExpire(topic) ? log.logStart : 0
   for (const [offset, { value }] of log.finalLog) {

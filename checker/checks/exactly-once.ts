@@ -17,13 +17,7 @@ export const exactlyOnce: HistoryRule = {
     if (!history.isDurable) return
     for (const copier of history.planInfo.copiers) {
       const { topic, into } = copier
-      const isKept = [topic, into].every(
-        (name) =>
-          history.isLasting(name) &&
-          !history.planInfo.mayExpire(name) &&
-          !history.planInfo.isCompacted(name),
-      )
-      if (!isKept) continue
+      if (!history.keepsAllRecords(topic) || !history.keepsAllRecords(into)) continue
       const misled = checkFetchedOffsets(history, copier, recorder)
       for (const partition of copier.partitions) {
         if (!misled.has(partition)) checkCopies(history, copier, partition, recorder)
@@ -64,8 +58,8 @@ function offsetOf({ operation }: OffsetInTransaction): number {
 }
 
 function mayBeSeen({ operation, transaction }: OffsetInTransaction, offset: number, at: number) {
-  const { outcome: fate, commitRequestedIndex: commitAskedIndex } = transaction
-  return operation.offset === offset && fate !== 'aborted' && commitAskedIndex < at
+  const { outcome, commitRequestedIndex } = transaction
+  return operation.offset === offset && outcome !== 'aborted' && commitRequestedIndex < at
 }
 
 /** Whether the commit was acknowledged before the OffsetFetch was invoked. */

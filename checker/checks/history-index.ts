@@ -111,6 +111,12 @@ export class HistoryIndex {
     return !this.#deleted.has(topic) && !this.planInfo.isRecreated(topic)
   }
 
+  /** Whether no retention, compaction or deletion removes records from the topic. */
+  keepsAllRecords(topic: string): boolean {
+    const { planInfo } = this
+    return this.isLasting(topic) && !planInfo.mayExpire(topic) && !planInfo.isCompacted(topic)
+  }
+
   #add(entry: HistoryEntry, openSends: Map<number, Send>): void {
     const { operation } = entry
     switch (operation.op) {

@@ -23,7 +23,7 @@ export const reachedEnd: HistoryRule = {
   check(history, recorder) {
     if (!history.isDurable) return
     if (!history.evidence.isFinalReadComplete) return recorder.unknown()
-    const { planInfo: facts } = history
+    const { planInfo } = history
     const reached = furthest(history)
     const check = (
       who: string,
@@ -43,13 +43,13 @@ export const reachedEnd: HistoryRule = {
         `${who} only reached offset ${next} of ${log.name}, which ends at ${end}`,
       )
     }
-    for (const { name, topic, partitions, isolation } of facts.readers) {
+    for (const { name, topic, partitions, isolation } of planInfo.readers) {
       const isCommittedOnly = isolation === 'read_committed'
       for (const partition of partitions) check(`reader ${name}`, topic, partition, isCommittedOnly)
     }
-    for (const { groupId, topic, poison } of facts.groups.values()) {
+    for (const { groupId, topic, poison } of planInfo.groups.values()) {
       if (poison === 'block') continue
-      for (let at = 0; at < facts.partitionsOf(topic); at += 1) {
+      for (let at = 0; at < planInfo.partitionsOf(topic); at += 1) {
         check(`group ${groupId}`, topic, at, false)
       }
     }
@@ -77,9 +77,9 @@ function workloadEnd(
 function furthest(history: HistoryIndex): ReadonlyMap<string, number> {
   const lastProcesses = lastProcessesOf(history.polls.map(({ process }) => process))
   const reached = new Map<string, number>()
-  for (const { operation, process, isRejected: isRefused } of history.polls) {
+  for (const { operation, process, isRejected } of history.polls) {
     const { topic, partition, purpose, position, records = [] } = operation
-    if (isRefused || purpose === 'final') continue
+    if (isRejected || purpose === 'final') continue
     const actor = actorOf(process)
     if (purpose === 'reader' && lastProcesses.get(actor) !== process) continue
     const group = purpose === 'group' ? history.planInfo.groupOf(process)?.groupId : undefined

@@ -66,8 +66,8 @@ export class PartitionHistory {
 
   addPoll(poll: Poll): void {
     this.polls.push(poll)
-    const { operation, isRejected: isRefused } = poll
-    if (isRefused) return
+    const { operation, isRejected } = poll
+    if (isRejected) return
     this.logStart = Math.max(this.logStart, operation.logStartOffset ?? 0)
     if (operation.purpose !== 'final') return
     if (operation.isolation === 'read_committed') return this.#addCommitted(operation)

@@ -65,13 +65,11 @@ export class PlanInfo {
     this.hasNoZombies = plan.faults.every(({ kind }) => WITHOUT_ZOMBIES.has(kind))
     this.hasNoCorruption = plan.faults.every(({ kind }) => !CORRUPTING.has(kind))
     this.bitFlips = plan.faults.filter(({ kind }) => kind === 'bit-flip').length
-    const groups = plan.workload.filter((client): client is GroupPlan => client.kind === 'group')
+    const groups = plan.workload.filter((client) => client.kind === 'group')
     this.groups = new Map(groups.map((group) => [group.groupId, group]))
-    this.readers = plan.workload.filter((client): client is ReaderPlan => client.kind === 'reader')
-    this.shareGroups = plan.workload.filter(
-      (client): client is ShareGroupPlan => client.kind === 'share-group',
-    )
-    this.copiers = plan.workload.filter((client): client is CopierPlan => client.kind === 'copier')
+    this.readers = plan.workload.filter((client) => client.kind === 'reader')
+    this.shareGroups = plan.workload.filter((client) => client.kind === 'share-group')
+    this.copiers = plan.workload.filter((client) => client.kind === 'copier')
     this.foreignTopics = new Set(
       plan.workload.flatMap((client) => {
         if (client.kind === 'connect') return [client.topic]
@@ -79,9 +77,7 @@ export class PlanInfo {
         return client.poisonEvery === undefined ? [client.topic] : [client.topic, DEAD_LETTERS]
       }),
     )
-    this.connectGroups = plan.workload.filter(
-      (client): client is ConnectGroupPlan => client.kind === 'connect-group',
-    )
+    this.connectGroups = plan.workload.filter((client) => client.kind === 'connect-group')
     this.#doesAllExpire = Object.keys(plan.cluster.properties).some(
       (name) => name.startsWith('log.retention.') && !name.startsWith('log.retention.check.'),
     )

@@ -78,9 +78,9 @@ export const readableBytes: HistoryRule = {
   invariant: 'D7',
   check(history, recorder) {
     if (!history.planInfo.hasNoCorruption) return
-    for (const { operation, isRejected: isRefused, atMs } of history.polls) {
+    for (const { operation, isRejected, atMs } of history.polls) {
       recorder.evaluated()
-      if (!isRefused || operation.error !== 'CORRUPT_MESSAGE') continue
+      if (!isRejected || operation.error !== 'CORRUPT_MESSAGE') continue
       recorder.violated(
         atMs,
         `the data served at offset ${operation.position} of ${operation.topic}-${operation.partition} cannot be decoded`,

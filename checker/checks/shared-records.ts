@@ -61,11 +61,6 @@ function sharedRecords({ evidence }: HistoryIndex): readonly EntryOf<SharedRecor
   })
 }
 
-function nameOf({
-  group,
-  topic,
-  partition,
-  offset,
-}: Pick<SharedRecordOperation, 'group' | 'topic' | 'partition' | 'offset'>): string {
+function nameOf({ group, topic, partition, offset }: SharedRecordOperation): string {
   return `${topic}-${partition}@${offset} of ${group}`
 }

@@ -52,11 +52,11 @@ function checkLatest(history: HistoryIndex, recorder: CheckRecorder): void {
 function checkRanges(history: HistoryIndex, recorder: CheckRecorder): void {
   for (const partition of history.lastingPartitions()) {
     if (history.planInfo.mayExpire(partition.topic)) continue
-    for (const { operation, isRejected: isRefused, atMs } of partition.polls) {
+    for (const { operation, isRejected, atMs } of partition.polls) {
       // A group member starts at the committed offset, not at a position that it has reached.
       if (operation.isFirst && operation.purpose === 'group') continue
       recorder.evaluated()
-      if (!isRefused || operation.error !== 'OFFSET_OUT_OF_RANGE') continue
+      if (!isRejected || operation.error !== 'OFFSET_OUT_OF_RANGE') continue
       recorder.violated(
         atMs,
         `position ${operation.position} of ${partition.name} was rejected as out of range, although nothing was deleted`,

@@ -25,7 +25,7 @@ export type FaultParams<K extends FaultKind> = Table[K] extends {
 
 /** `params` is required if any parameter is. */
 export type WithParams<K extends FaultKind> =
-  Record<never, never> extends FaultParams<K>
+  Record<string, never> extends FaultParams<K>
     ? { readonly params?: FaultParams<K> }
     : { readonly params: FaultParams<K> }
 

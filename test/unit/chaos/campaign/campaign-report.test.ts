@@ -72,7 +72,7 @@ describe('reportOf', () => {
     expect(report.isGood).toBe(false)
     expect(report.failures[0]?.replay).toBe('npm run sim -- --seed 7 --profile quorum')
     const text = reportLines(report).join('\n')
-    expect(text).toMatch(/1 x R1 \(broker\): bN differs {2}\[seeds 7\]/)
+    expect(text).toMatch(/1 x log-matching \(R1\) on a broker: bN differs {2}\[seeds 7\]/)
     expect(text).toContain('npm run sim -- --seed 7 --profile quorum')
     expect(text).toContain('2 seeds of profile quorum: 1 pass, 1 fail')
     const small = reportOf({ profile: 'all', size: 'small' }, result([failure]), PROBES)
@@ -96,7 +96,9 @@ describe('reportOf', () => {
       PROBES,
     )
     expect(bad).toMatchObject({ isGood: false, coverage: { invariantsNeverEvaluated: ['R14'] } })
-    expect(reportLines(bad).join('\n')).toContain('never evaluated (this fails the campaign): R14')
+    expect(reportLines(bad).join('\n')).toContain(
+      'never evaluated (this fails the campaign): safe-truncation',
+    )
     expect(
       reportOf({ profile: 'data', size: 'full' }, seeds(SEEDS_FOR_COVERAGE - 1, others), PROBES)
         .isGood,

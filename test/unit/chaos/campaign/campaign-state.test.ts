@@ -55,10 +55,10 @@ describe('CampaignState', () => {
       /contains profile data at commit abc, not profile data at commit def/,
     )
     expect(() => CampaignState.resume(folder, { ...HEADER, profile: 'all' })).toThrow(
-      /not profile all of/,
+      /not profile all at/,
     )
     expect(() => CampaignState.resume(folder, { ...HEADER, size: 'small' })).toThrow(
-      /holds profile data of commit abc, not profile data \(small\) of commit abc/,
+      /contains profile data at commit abc, not profile data \(small\) at commit abc/,
     )
   })
 })
