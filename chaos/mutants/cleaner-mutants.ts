@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const CLEANER_MUTANTS: readonly Mutant[] = [
   {
     name: 'compaction-takes-the-newest',
-    says: 'the cleaner removes the newest record of a key with the older ones',
+    says: 'the cleaner removes the newest record of a key along with the older ones',
     invariants: ['D1', 'R12', 'G5', 'P4', 'D5'],
     profile: 'data',
     file: 'broker/log/batch-cleaner.ts',
@@ -14,7 +14,7 @@ export const CLEANER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'compaction-of-the-undecided',
-    says: 'the cleaner does not stop at the last stable offset: an open transaction replaces what was committed, and is aborted',
+    says: 'the cleaner passes the last stable offset, so a transaction that later aborts supersedes committed records',
     invariants: ['R12', 'D1', 'T2', 'T7'],
     profile: 'transactions',
     file: 'broker/log/log-compactor.ts',

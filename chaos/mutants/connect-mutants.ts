@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const CONNECT_MUTANTS: readonly Mutant[] = [
   {
     name: 'source-offset-before-the-ack',
-    says: 'the offset of a source record is stored when it was sent, not when Kafka has it',
+    says: 'a source offset is stored when its record is sent instead of when it is acknowledged',
     invariants: ['C1', 'C2'],
     profile: 'connect',
     file: 'connect/runtime/source/submitted-offsets.ts',
@@ -14,7 +14,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'source-begins-anew',
-    says: 'a source task is not given its stored offset, so it begins at the beginning and its offset goes back',
+    says: 'a source task does not get its stored offset, so it starts over and its offset goes back',
     invariants: ['C2', 'C3'],
     profile: 'connect',
     file: 'connect/runtime/source/source-task.ts',
@@ -24,7 +24,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'sink-puts-part-of-a-batch',
-    says: 'of a large batch a sink task is given the last records only, and all of it is committed',
+    says: 'a sink task receives only the last records of a large batch, but the entire batch is committed',
     invariants: ['C4'],
     profile: 'connect',
     file: 'connect/runtime/sink/sink-task.ts',
@@ -34,7 +34,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'given-up-at-the-second-refusal',
-    says: 'a producer gives a batch up when it is refused again instead of at its delivery.timeout.ms, and a source task fails with it',
+    says: 'a producer fails a batch on its second error instead of at delivery.timeout.ms, which fails a source task',
     invariants: ['L5'],
     profile: 'connect',
     file: 'src/client/producer/producer-partition.ts',
@@ -44,7 +44,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'transaction-without-its-offset',
-    says: 'an exactly-once source commits its records without the offset of the first part of the source',
+    says: 'an exactly-once source commits its records without the offset of the first source partition',
     invariants: ['C3'],
     profile: 'connect',
     file: 'connect/runtime/source/exactly-once.ts',
@@ -54,7 +54,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'given-before-it-is-given-up',
-    says: 'the leader of a Connect group gives work to another member in the round in which its owner is told to give it up',
+    says: 'the Connect group leader reassigns a task in the same rebalance that revokes it',
     invariants: ['C5', 'C3'],
     profile: 'connect',
     file: 'connect/herder/distributed/incremental-assignor.ts',
@@ -64,7 +64,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'tasks-keep-their-settings',
-    says: 'new settings of a connector reach its tasks only when their number changes',
+    says: 'a new connector configuration reaches the tasks only if the task count changes',
     invariants: ['C6'],
     profile: 'connect',
     file: 'connect/store/task-configs.ts',
@@ -77,7 +77,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'known-state-not-told',
-    says: 'a worker does not tell that a task runs when its status says so already, though of a worker that is gone',
+    says: 'a worker does not report a task as running if a dead worker’s status already says so',
     invariants: ['C7'],
     profile: 'connect',
     file: 'connect/herder/abstract-herder.ts',
@@ -89,7 +89,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'dead-letters-lost',
-    says: 'every third offset is forgotten when a sink refuses its record',
+    says: 'a rejected record at every third offset is not written to the dead letter queue',
     invariants: ['C8'],
     profile: 'connect',
     file: 'connect/runtime/errors/dead-letter-queue.ts',
@@ -99,7 +99,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'status-keeps-its-worker',
-    says: 'a task that has moved is said to run where it ran before',
+    says: 'the status of a moved task still names its previous worker',
     invariants: ['C7'],
     profile: 'connect',
     file: 'connect/herder/abstract-herder.ts',
@@ -111,7 +111,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'settings-told-before-they-are-read',
-    says: 'a change of settings is answered when it is written; who asks then is told the old ones',
+    says: 'a configuration update is acknowledged before it is read back, so a read returns the old one',
     invariants: ['C9'],
     profile: 'connect',
     file: 'connect/store/topic-log.ts',
@@ -121,7 +121,7 @@ export const CONNECT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'failure-holds-up-the-others',
-    says: 'when a task fails, its worker lets the others stand still for a while',
+    says: 'a task failure stalls the other tasks of its worker for a while',
     invariants: ['C10'],
     profile: 'connect',
     file: 'connect/runtime/worker.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   {
     name: 'unclean-election-by-default',
-    says: 'a replica from outside of the ISR may lead though the topic forbids it (Kafka’s default before KIP-106)',
+    says: 'a replica outside the ISR is elected although unclean elections are disabled (the default before KIP-106)',
     invariants: ['R16', 'R7', 'R8', 'D1'],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',
@@ -14,7 +14,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'last-leader-forgotten',
-    says: 'nobody knows who led last when all replicas have ended uncleanly, so nobody leads again',
+    says: 'the last leader is forgotten when all replicas shut down uncleanly, so no leader is ever elected',
     invariants: ['L2'],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',
@@ -24,7 +24,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'fenced-broker-stays-in-the-isr',
-    says: 'a broker that is fenced loses its leaderships and keeps its places in the ISRs',
+    says: 'a fenced broker loses its leaderships but stays in the ISRs',
     invariants: ['R16', 'D8', 'R10'],
     profile: 'data',
     file: 'broker/controller/replica-changes.ts',
@@ -34,7 +34,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'fenced-broker-joins-the-isr',
-    says: 'a leader that does not know yet may bring a broker into the ISR that has just been fenced (KIP-841)',
+    says: 'a leader with stale metadata can add a fenced broker to the ISR (KIP-841)',
     invariants: ['R16', 'R15', 'R8'],
     profile: 'data',
     file: 'broker/controller/alter-partition.ts',
@@ -48,7 +48,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'leader-epoch-not-raised',
-    says: 'a new leader takes over within the epoch of the old one, so that nothing fences the old one',
+    says: 'the leader epoch is not bumped on an election, so the old leader is not fenced',
     invariants: ['R6', 'R5', 'R1', 'CRASH'],
     profile: 'data',
     file: 'broker/metadata/partition-state.ts',
@@ -58,7 +58,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'partition-epoch-not-raised',
-    says: 'a changed ISR keeps the partition epoch, so that compare-and-set compares nothing',
+    says: 'an ISR change does not bump the partition epoch, which defeats compare-and-set',
     invariants: ['R16', 'R9', 'R8'],
     profile: 'data',
     file: 'broker/metadata/partition-state.ts',
@@ -68,7 +68,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'broker-epoch-reused',
-    says: 'a broker that registers again after a restart is given the epoch of its life before',
+    says: 'a restarted broker is registered with its previous broker epoch',
     invariants: ['Q14', 'R15'],
     profile: 'quorum',
     file: 'broker/controller/broker-registration.ts',
@@ -78,7 +78,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'controller-answers-before-commit',
-    says: 'the controller answers when its records are appended, and a successor may know nothing of them',
+    says: 'the controller responds once its records are appended, before they are committed',
     invariants: ['Q13', 'R9', 'R10', 'Q14', 'Q12', 'P1', 'P2', 'P3', 'D6', 'CRASH', 'L1'],
     profile: 'quorum',
     file: 'broker/controller/pending-answers.ts',
@@ -88,7 +88,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'controller-shares-the-image',
-    says: 'the controller writes into the image of its own node, so uncommitted changes are published there',
+    says: 'the controller writes to its node’s metadata image, which publishes uncommitted changes',
     invariants: ['Q12', 'Q6', 'CRASH'],
     profile: 'quorum',
     file: 'broker/node/controller-part.ts',
@@ -98,7 +98,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'producer-ids-lost-on-failover',
-    says: 'a new controller hands out producer ids from the beginning, and two producers get the same one',
+    says: 'a new controller allocates producer IDs from the start, so two producers get the same one',
     invariants: ['P1', 'P2', 'P3', 'D6', 'Q6', 'L4'],
     profile: 'quorum',
     file: 'broker/metadata/image.ts',
@@ -108,7 +108,7 @@ export const CONTROLLER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'reassignment-waits-for-those-that-leave',
-    says: 'a reassignment ends when all replicas are in the new ISR, also those that it takes away: never',
+    says: 'a reassignment waits for the removed replicas to be in the new ISR, so it never completes',
     invariants: ['L7'],
     profile: 'data',
     file: 'broker/controller/partition-election.ts',

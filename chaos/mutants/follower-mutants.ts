@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   {
     name: 'one-step-truncation',
-    says: 'a leader compares ends of epochs, not the epochs themselves, so one cut counts as enough after two fast failovers (KIP-101 before KIP-279)',
+    says: 'a leader compares only epoch end offsets, so one truncation seems enough after two fast failovers (before KIP-279)',
     invariants: ['R1', 'R2', 'R14', 'D9', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -14,7 +14,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'divergence-not-told',
-    says: 'a leader answers a follower whose log has left its own as if nothing were wrong (truncation on fetch of KIP-595 left out)',
+    says: 'a leader does not report the diverging epoch to a diverged follower (KIP-595)',
     invariants: ['R1', 'R2', 'R8', 'R7', 'R15', 'D9', 'D3', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -24,7 +24,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'cut-at-the-leaders-end-of-another-epoch',
-    says: 'a follower that lacks the epoch the leader named cuts where the leader’s epoch ends, not where its own does',
+    says: 'a follower that lacks the leader’s epoch truncates to the end of that epoch instead of its own',
     invariants: ['R1', 'R2', 'R14', 'L2', 'D9'],
     profile: 'data',
     file: 'broker/replica/follower/follower-truncation.ts',
@@ -35,7 +35,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'answers-matched-by-topic-only',
-    says: 'a follower gives every partition of a topic the answer for the last one that it asked for',
+    says: 'a follower applies the fetch response for a topic’s last partition to all of its partitions',
     invariants: ['R1', 'R3', 'R10', 'R14', 'R15', 'L2', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/follower/follower-fetcher.ts',
@@ -45,7 +45,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'follower-trusts-its-own-end',
-    says: 'a follower takes its log end for its high watermark as soon as it has heard of the leader',
+    says: 'a follower uses its log end offset as its high watermark',
     invariants: ['R10', 'D3', 'R2'],
     profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
@@ -55,7 +55,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'high-watermark-only-with-records',
-    says: 'a follower takes the high watermark only from answers with records, so the last one never reaches it',
+    says: 'a follower updates its high watermark only from responses with records, so it misses the last update',
     invariants: ['D9', 'L2'],
     profile: 'data',
     file: 'broker/replica/follower/follower-append.ts',
@@ -65,7 +65,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'resigned-leader-keeps-its-role',
-    says: 'a leader that was replaced takes the new epoch and goes on leading in it',
+    says: 'a deposed leader adopts the new epoch and keeps leading',
     invariants: ['R5', 'R1', 'R4', 'R14', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
@@ -78,7 +78,7 @@ export const FOLLOWER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'cut-to-the-checkpoint-on-start',
-    says: 'a replica that starts again drops what lies above its stored high watermark (Kafka before KIP-101)',
+    says: 'a restarting replica truncates to its checkpointed high watermark (Kafka before KIP-101)',
     invariants: ['R8', 'R7', 'R14', 'R15', 'D1'],
     profile: 'data',
     file: 'broker/replica/hosted-partitions.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const GROUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'stale-generation-accepted',
-    says: 'a member of an earlier generation may still commit',
+    says: 'a member from an earlier generation can still commit offsets',
     invariants: ['G3', 'G4', 'G6'],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
@@ -14,7 +14,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'offsets-cache-differs-from-replay',
-    says: 'records that the log has refused are taken into the coordinator’s memory all the same',
+    says: 'the coordinator applies records to its state although the log rejected them',
     invariants: ['G5', 'G4', 'G6', 'G2', 'CRASH'],
     profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
@@ -33,7 +33,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'assignments-by-place',
-    says: 'every member of a group is given the first assignment that the leader sent',
+    says: 'every member receives the first assignment that the group leader sent',
     invariants: ['G1'],
     profile: 'groups',
     file: 'broker/group/membership.ts',
@@ -43,7 +43,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'generation-not-raised',
-    says: 'a rebalance ends in the generation it began in, so commits of those who were thrown out still count',
+    says: 'a rebalance does not bump the generation, so evicted members can still commit',
     invariants: ['G2', 'G1', 'G3', 'G4'],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
@@ -53,7 +53,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-sync-gets-nothing',
-    says: 'a member whose SyncGroup comes after the leader’s is answered without partitions',
+    says: 'a member whose SyncGroup arrives after the leader’s gets an empty assignment',
     invariants: ['G9', 'L4', 'G6'],
     profile: 'groups',
     file: 'broker/group/membership.ts',
@@ -63,7 +63,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commit-of-a-stranger-accepted',
-    says: 'who commits need not be a member of the group, if it knows the generation',
+    says: 'a non-member can commit offsets if it knows the generation',
     invariants: ['G3', 'G4'],
     profile: 'groups',
     file: 'broker/group/classic-group.ts',
@@ -75,7 +75,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'coordinator-answers-before-commit',
-    says: 'the coordinator answers when its record is in its own log, which a failover may take back',
+    says: 'the coordinator responds once its record is in the local log, before it is replicated',
     invariants: ['G4', 'G2', 'D1'],
     profile: 'groups',
     file: 'broker/coordinator/shard-host.ts',
@@ -85,7 +85,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'uncommitted-not-loaded',
-    says: 'a new coordinator passes over what lies above the high watermark it knows, though it will be committed',
+    says: 'a new coordinator does not load records above its high watermark, although they will be committed',
     invariants: ['G5', 'G4', 'G2', 'CRASH'],
     profile: 'groups',
     file: 'broker/coordinator/loader.ts',
@@ -101,7 +101,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'committed-offset-of-the-record',
-    says: 'the offset of the last processed record is stored instead of the next one to read',
+    says: 'the offset of the last processed record is committed instead of the next offset',
     invariants: ['G4', 'G6', 'D5'],
     profile: 'groups',
     file: 'broker/group/offsets.ts',
@@ -111,7 +111,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'subscription-of-the-first-join',
-    says: 'the leader is told what members said when they first joined, not what they own by now',
+    says: 'the group leader receives members’ original subscriptions instead of their currently owned partitions',
     invariants: ['G7', 'G1'],
     profile: 'groups',
     file: 'broker/group/join.ts',
@@ -122,7 +122,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'static-return-rebalances',
-    says: 'the coordinator asks everybody to join again when a static member comes back',
+    says: 'the coordinator rebalances when a static member returns',
     invariants: ['G8'],
     profile: 'groups',
     file: 'broker/group/join.ts',
@@ -132,7 +132,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'given-before-released',
-    says: 'a partition goes to its next member while the last one has still to give it up (KIP-848)',
+    says: 'a partition is assigned to its next owner before the previous one has revoked it (KIP-848)',
     invariants: ['G1', 'G6'],
     profile: 'groups',
     file: 'broker/group/consumer/reconcile.ts',
@@ -142,7 +142,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'any-member-epoch-commits',
-    says: 'a member commits in an epoch that is over, also what it was never given (KIP-848)',
+    says: 'a member can commit with a stale epoch, even for partitions that it never owned (KIP-848)',
     invariants: ['G3', 'G4'],
     profile: 'groups',
     file: 'broker/group/consumer/consumer-group.ts',
@@ -152,7 +152,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'offsets-of-the-wrong-order',
-    says: 'a member that asks for committed offsets is told that of the partition before when there is one',
+    says: 'OffsetFetch returns the committed offset of the previous partition',
     invariants: ['G6', 'G4', 'D5'],
     profile: 'groups',
     file: 'broker/group/offsets.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const LEADER_MUTANTS: readonly Mutant[] = [
   {
     name: 'strict-min-isr-off',
-    says: 'the high watermark moves although fewer than min.insync.replicas are in sync (Kafka before KIP-966)',
+    says: 'the high watermark advances while the ISR is below min.insync.replicas (Kafka before KIP-966)',
     invariants: ['R10', 'D8'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
@@ -14,7 +14,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'min-isr-checked-after-append',
-    says: 'too few replicas are noticed when the batch is in the log already, and the refusal says that it is not (KAFKA-13574)',
+    says: 'min.insync.replicas is checked after the append, but the error says that nothing was written (KAFKA-13574)',
     invariants: ['D4', 'P1', 'P2'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
@@ -45,7 +45,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unheard-follower-not-waited-for',
-    says: 'a new leader’s high watermark does not wait for members of the ISR that have not fetched from it yet',
+    says: 'a new leader’s high watermark ignores ISR members that have not fetched from it yet',
     invariants: ['R10', 'R8', 'R7', 'D1'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
@@ -55,7 +55,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'isr-admits-with-the-first-fetch',
-    says: 'a follower is admitted to the ISR when it fetches, however far behind it is',
+    says: 'a follower joins the ISR on its first fetch, however far behind it is',
     invariants: ['R8', 'R7', 'R10', 'R11', 'R14', 'D1'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
@@ -65,7 +65,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'isr-proposal-rolled-back-unanswered',
-    says: 'a leader that gets no answer to a proposed ISR takes it for refused, though the controller may have taken it (KIP-497)',
+    says: 'a leader rolls back an ISR proposal that got no response, although the controller may have accepted it (KIP-497)',
     invariants: ['R9', 'R10', 'R8', 'R7', 'D1'],
     profile: 'data',
     file: 'broker/replica/isr-updates.ts',
@@ -77,7 +77,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'fetch-of-a-past-life-counts',
-    says: 'a fetch that a broker sent before its restart still counts for its position (KIP-903)',
+    says: 'a fetch sent before a broker’s restart still counts towards its position (KIP-903)',
     invariants: ['R15', 'R10', 'R8', 'R7', 'D1', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -87,7 +87,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'diverging-fetch-counts',
-    says: 'a leader counts the offset that a follower asks for before it knows that their logs agree up to there',
+    says: 'a leader counts a follower’s fetch offset before checking that their logs have not diverged',
     invariants: ['R15', 'R10', 'R8', 'R7', 'R14', 'R2', 'D1', 'D3'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -105,7 +105,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'consumer-sees-the-log-end',
-    says: 'consumers read to the log end, past what is committed',
+    says: 'consumers read up to the log end offset, past the high watermark',
     invariants: ['D3', 'D5'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -115,7 +115,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'latest-offset-answered-too-early',
-    says: 'a new leader tells its high watermark as the latest offset before it has reached the start of its epoch (before KIP-207)',
+    says: 'a new leader returns its high watermark as the latest offset before it reaches its epoch’s start (before KIP-207)',
     invariants: ['R11'],
     profile: 'data',
     file: 'broker/replica/offset-lookup.ts',
@@ -125,7 +125,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'latest-offset-is-the-log-end',
-    says: 'clients are told the log end as the latest offset, which a failover may take back',
+    says: 'ListOffsets returns the log end offset, which can decrease after a failover',
     invariants: ['R11'],
     profile: 'data',
     file: 'broker/replica/offset-lookup.ts',
@@ -135,7 +135,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'waiting-fetch-gets-the-newest',
-    says: 'a fetch that has waited is given the newest batch, also when several have come at once',
+    says: 'a delayed fetch returns only the newest batch when several have arrived',
     invariants: ['D5', 'G6', 'R3', 'L2', 'L4'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -147,7 +147,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'long-poll-without-waiting',
-    says: 'followers ask again at once when there is nothing new, for ever',
+    says: 'followers fetch again immediately when there is no new data',
     invariants: ['L8'],
     profile: 'data',
     file: 'broker/replica/follower/follower-fetcher.ts',
@@ -157,7 +157,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'short-of-replicas-for-ever',
-    says: 'a leader that once had too few replicas in sync goes on refusing when they are back',
+    says: 'a leader that once had too few in-sync replicas keeps rejecting writes after they return',
     invariants: ['L3', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/partition.ts',

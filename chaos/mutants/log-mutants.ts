@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'next-offset-is-the-last',
-    says: 'the next batch gets the offset of the last record instead of the one after it',
+    says: 'the next batch starts at the last record’s offset instead of the one after it',
     invariants: ['R3', 'R1', 'CRASH'],
     profile: 'data',
     file: 'broker/log/segment.ts',
@@ -16,7 +16,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'index-entry-after-its-batch',
-    says: 'the index points behind the batch that it means, so a read by it begins one batch too late',
+    says: 'an index entry points past its batch, so reads start one batch too late',
     invariants: ['D1', 'D5', 'D9', 'D7', 'L4', 'L2', 'CRASH'],
     profile: 'data',
     file: 'broker/log/segment.ts',
@@ -26,7 +26,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epoch-begins-with-its-last-record',
-    says: 'a follower notes that a leader epoch begins at the last offset of its first batch',
+    says: 'a follower records that a leader epoch starts at the last offset of its first batch',
     invariants: ['D9', 'R14', 'R1', 'R15', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-writer.ts',
@@ -36,7 +36,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'retry-after-failed-fsync',
-    says: 'a failed fsync is tried again, though the pages that it was about are gone (fsyncgate of PostgreSQL)',
+    says: 'a failed fsync is retried although its dirty pages are gone (PostgreSQL’s fsyncgate)',
     invariants: ['D7', 'R8', 'R7', 'D1', 'D9', 'R3', 'L2', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-flusher.ts',
@@ -46,7 +46,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unclean-stop-not-recovered',
-    says: 'after an unclean stop the files are taken as they are, torn tail and all',
+    says: 'logs are not recovered after an unclean shutdown, so a torn tail stays',
     invariants: ['D7', 'R1', 'R3', 'P4', 'D9', 'L2', 'CRASH'],
     profile: 'data',
     file: 'broker/log/recovery.ts',
@@ -58,7 +58,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'lost-segment-end-overlooked',
-    says: 'recovery does not see that the end of an unsynced segment is missing and goes on with the next one (found by seed 235)',
+    says: 'recovery misses the lost end of an unsynced segment and continues with the next one',
     invariants: ['R3', 'R1', 'D9', 'D1', 'CRASH'],
     profile: 'data',
     file: 'broker/log/recovery.ts',
@@ -68,7 +68,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'duplicate-appended-again',
-    says: 'a repeated batch is recognised, and appended all the same',
+    says: 'a duplicate batch is detected but appended anyway',
     invariants: ['P1'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
@@ -78,7 +78,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'out-of-order-on-duplicate',
-    says: 'a repeat is called out of order instead of being recognised, so that clients resend it in a new epoch (found in Redpanda)',
+    says: 'a duplicate is rejected as out of order, so clients resend it in a new epoch (seen in Redpanda)',
     invariants: ['P2', 'P1'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
@@ -88,7 +88,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'gap-in-the-sequence-accepted',
-    says: 'any sequence after the last one is taken, also when batches between are missing',
+    says: 'any higher sequence number is accepted, even after a gap',
     invariants: ['P2', 'P5', 'P1'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
@@ -98,7 +98,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'old-producer-epoch-accepted',
-    says: 'a producer that was fenced by a newer epoch of its id may still write',
+    says: 'a producer that was fenced by a newer epoch can still write',
     invariants: ['P3'],
     profile: 'data',
     file: 'broker/log/producer-state.ts',
@@ -108,7 +108,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'duplicate-answered-with-zero',
-    says: 'a repeat is acknowledged at offset 0 instead of the offset of the first time (found in Redpanda)',
+    says: 'a duplicate is acknowledged with offset 0 instead of its original offset (seen in Redpanda)',
     invariants: ['D6', 'R3'],
     profile: 'data',
     file: 'broker/log/log-writer.ts',
@@ -118,7 +118,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'acknowledged-by-the-last-offset',
-    says: 'a batch is acknowledged with the offset of its last record, which only single records forgive',
+    says: 'a batch is acknowledged with its last offset instead of its base offset',
     invariants: ['D6', 'R3', 'R4'],
     profile: 'data',
     file: 'broker/api/00-produce.ts',
@@ -128,7 +128,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'retention-passes-the-high-watermark',
-    says: 'retention deletes segments that are not committed yet',
+    says: 'retention deletes segments above the high watermark',
     invariants: ['R13', 'R10', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-trimmer.ts',
@@ -153,7 +153,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unlimited-retention-taken-for-a-size',
-    says: 'retention.bytes of -1 is compared like any other size, so that all that is committed goes',
+    says: 'retention.bytes=-1 is treated as a size, so all committed segments are deleted',
     invariants: ['D1', 'R11', 'D5', 'L4'],
     profile: 'data',
     file: 'broker/log/retention.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     name: 'vote-not-persisted-before-reply',
-    says: 'a vote is told while it is still on its way to the disk, so that a crash can take it back',
+    says: 'a vote is sent before it is persisted, so a crash can undo it',
     invariants: ['Q2', 'Q3', 'Q1', 'Q5', 'Q7', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft.ts',
@@ -27,7 +27,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'votes-twice',
-    says: 'a voter grants every candidate of an epoch whose log is long enough',
+    says: 'a voter votes for every candidate of an epoch whose log is long enough',
     invariants: ['Q2', 'Q1', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/unattached.ts',
@@ -38,7 +38,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'votes-for-a-shorter-log',
-    says: 'a voter looks at the epoch of the candidate’s last entry, not at how far its log reaches',
+    says: 'a voter compares the epoch of the candidate’s last entry but not its log end offset',
     invariants: ['Q5', 'Q10', 'Q11', 'Q7', 'Q6', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/elections.ts',
@@ -48,7 +48,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'quorum-epoch-not-stored',
-    says: 'an epoch in which the node has not voted is kept in memory only',
+    says: 'an epoch in which the node has not voted is not persisted',
     invariants: ['Q3', 'Q2', 'Q1', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
@@ -58,7 +58,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'quorum-state-not-read-at-start',
-    says: 'after a restart the quorum epoch is that of the last log entry, and the vote is forgotten',
+    says: 'after a restart, the quorum epoch is taken from the last log entry and the vote is lost',
     invariants: ['Q2', 'Q1', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
@@ -68,7 +68,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'quorum-epoch-back-after-restart',
-    says: 'a node that has not voted in its epoch begins one epoch back when it starts again',
+    says: 'a node that has not voted in its epoch restarts in the previous epoch',
     invariants: ['Q3'],
     profile: 'quorum',
     file: 'broker/controller/quorum/quorum-state.ts',
@@ -79,7 +79,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commits-without-a-majority',
-    says: 'the leader of the quorum counts one voter less than a majority',
+    says: 'the quorum leader commits with one voter fewer than a majority',
     invariants: ['Q7', 'Q5', 'Q11', 'Q12'],
     profile: 'quorum',
     file: 'broker/controller/quorum/leader.ts',
@@ -89,7 +89,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'follower-acknowledges-before-fsync',
-    says: 'a voter asks for the next entry, and so acknowledges the one before, while that is not on its disk',
+    says: 'a voter fetches the next entry, which acknowledges the previous one, before its fsync',
     invariants: ['Q7', 'Q5', 'Q11', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
@@ -99,7 +99,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'quorum-high-watermark-goes-back',
-    says: 'a follower takes the high watermark of every answer, also the older one of a new leader',
+    says: 'a follower adopts the high watermark of every response, even a lower one from a new leader',
     invariants: ['Q8', 'Q12', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
@@ -109,7 +109,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'diverging-quorum-log-served',
-    says: 'the leader of the quorum answers a replica whose log has left its own as if they agreed',
+    says: 'the quorum leader serves a diverged replica as if their logs matched',
     invariants: ['Q4', 'Q7', 'Q6', 'Q5', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
@@ -119,7 +119,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'drops-its-log-on-divergence',
-    says: 'a replica of the quorum that diverges drops its whole log and copies the leader’s from the beginning',
+    says: 'a diverged quorum replica deletes its entire log and fetches the leader’s from the start',
     invariants: ['Q10', 'Q11', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',
@@ -137,7 +137,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'high-watermark-taken-before-the-cut',
-    says: 'a replica takes the leader’s high watermark before it has cut what the leader does not have',
+    says: 'a replica adopts the leader’s high watermark before truncating its diverged entries',
     invariants: ['Q6', 'Q10', 'Q11', 'Q12', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/fetcher.ts',
@@ -149,7 +149,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'applies-what-is-not-committed',
-    says: 'metadata are applied as they arrive, before they are committed',
+    says: 'metadata records are applied on arrival, before they are committed',
     invariants: ['Q12', 'Q6', 'CRASH'],
     profile: 'quorum',
     file: 'broker/controller/quorum/commit-feed.ts',
@@ -161,7 +161,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'dead-incarnation-callback',
-    says: 'timers, answers and bytes for a node that was killed still reach its old life',
+    says: 'timers, responses and data still reach the previous incarnation of a killed node',
     invariants: ['CRASH', 'Q2', 'Q3', 'R1', 'R2', 'R3', 'R5', 'D9', 'Q14', 'L8'],
     profile: 'data',
     file: 'src/base/lifetime.ts',
@@ -175,7 +175,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'snapshot-forgets-the-fence',
-    says: 'a snapshot of the metadata does not say which brokers are fenced',
+    says: 'a metadata snapshot omits which brokers are fenced',
     invariants: ['Q9'],
     profile: 'quorum',
     file: 'broker/metadata/image-records.ts',
@@ -186,7 +186,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'metadata-let-go-beyond-the-snapshot',
-    says: 'the metadata log lets go all that is committed, not only what a snapshot stands for',
+    says: 'the metadata log deletes all committed records, not just those covered by a snapshot',
     invariants: ['Q9'],
     profile: 'quorum',
     file: 'broker/controller/quorum/raft-log.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'truncate-to-high-watermark',
-    says: 'a follower of a new leader cuts its log at its own high watermark, as Kafka did before KIP-101',
+    says: 'a follower of a new leader truncates to its own high watermark (Kafka before KIP-101)',
     invariants: ['R14', 'R8', 'R7', 'R1', 'R2', 'D1', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/partition.ts',
@@ -19,7 +19,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unfenced-fetch',
-    says: 'a leader serves fetches of any leader epoch, and counts them for its in-sync set (before KIP-320)',
+    says: 'a leader serves fetches from any leader epoch and counts them for the ISR (before KIP-320)',
     invariants: ['R15', 'R14', 'R1', 'R2', 'R8', 'R7', 'R10', 'CRASH'],
     profile: 'data',
     file: 'broker/replica/fetch/partition-read.ts',
@@ -29,7 +29,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'isr-expansion-too-early',
-    says: 'a follower is admitted at the high watermark, though the leader has older epochs to commit above it (KAFKA-7128)',
+    says: 'a follower joins the ISR at the high watermark, before reaching the current epoch (KAFKA-7128)',
     invariants: ['R8', 'R7', 'R11', 'D1', 'R14'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
@@ -39,7 +39,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'hw-over-committed-isr',
-    says: 'the high watermark waits for the in-sync set that was confirmed, not for the members just proposed (KIP-497)',
+    says: 'the high watermark waits only for the confirmed ISR, not for proposed members (KIP-497)',
     invariants: ['R9', 'R10', 'R8', 'R7', 'D1'],
     profile: 'data',
     file: 'broker/replica/leader-role.ts',
@@ -49,7 +49,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'ack-before-hw',
-    says: 'acks=all is answered as soon as the leader has the records itself',
+    says: 'acks=all is acknowledged as soon as the leader has appended the records',
     invariants: ['D8', 'D1'],
     profile: 'data',
     file: 'broker/replica/partition.ts',

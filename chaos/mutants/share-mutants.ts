@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const SHARE_MUTANTS: readonly Mutant[] = [
   {
     name: 'shared-records-forgotten',
-    says: 'a new leader knows where a share group begins, not what it has accepted behind that, and delivers it again',
+    says: 'a new leader restores a share group’s start offset but not its later acknowledgements, and redelivers records',
     invariants: ['S2'],
     profile: 'shares',
     file: 'broker/share/share-partition.ts',
@@ -14,7 +14,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'shared-records-skipped',
-    says: 'a new leader begins behind all that a share group had under way, whatever became of it',
+    says: 'a new leader skips all records that a share group had in flight',
     invariants: ['S3'],
     profile: 'shares',
     file: 'broker/share/share-partition.ts',
@@ -24,7 +24,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'share-state-pruned-too-far',
-    says: 'the share coordinator deletes its log up to the newest snapshot, with the only ones of other share partitions',
+    says: 'the share coordinator prunes its log up to the newest snapshot, deleting the only snapshots of other partitions',
     invariants: ['S1', 'S2'],
     profile: 'shares',
     file: 'broker/share-coordinator/share-shard.ts',

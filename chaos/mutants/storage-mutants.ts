@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'crc-skipped-in-replication',
-    says: 'a follower trusts the bytes of its leader, so that a flipped bit spreads (as NATS lost half of its data)',
+    says: 'a follower does not verify CRCs, so a flipped bit is replicated',
     invariants: ['D7', 'R1', 'R2', 'D2', 'D9', 'CRASH'],
     profile: 'data',
     file: 'broker/log/append-checks.ts',
@@ -19,7 +19,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'producer-state-kept-over-truncation',
-    says: 'what is known of producers is not rolled back with the log, so a resent batch is taken for a duplicate or a gap',
+    says: 'producer state is not rolled back on truncation, so a resent batch looks like a duplicate or a gap',
     invariants: ['P4', 'P1', 'P2', 'D1', 'D6', 'L3', 'CRASH'],
     profile: 'data',
     file: 'broker/log/log-trimmer.ts',
@@ -29,7 +29,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'offline-directory-not-heard',
-    says: 'the controller does not hear that a log directory has failed, so that its replicas go on leading',
+    says: 'the controller ignores a failed log directory, so its replicas remain leaders',
     invariants: ['R16'],
     profile: 'data',
     file: 'broker/controller/replica-changes.ts',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   {
     name: 'markers-before-the-decision',
-    says: 'markers leave when the decision is in the coordinator’s own log, which a failover may take back',
+    says: 'markers are sent once the decision is in the coordinator’s local log, before it is replicated',
     invariants: ['T9', 'T1'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
@@ -17,7 +17,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'complete-before-the-last-marker',
-    says: 'a transaction counts as complete when all but one of its partitions have their marker',
+    says: 'a transaction is completed while one partition still lacks its marker',
     invariants: ['T9', 'L6'],
     profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
@@ -27,7 +27,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'abort-forgets-a-partition',
-    says: 'the last partition of an aborted transaction gets no marker, and its readers wait for ever',
+    says: 'the last partition of an aborted transaction gets no marker, so its consumers block forever',
     invariants: ['T9', 'L6'],
     profile: 'transactions',
     file: 'broker/transaction/marker-task.ts',
@@ -40,7 +40,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'new-partitions-replace-the-old',
-    says: 'a partition that is added to a transaction takes the place of those that were in it',
+    says: 'a partition added to a transaction replaces those already in it',
     invariants: ['T4', 'L6', 'T1', 'T9', 'L3'],
     profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
@@ -50,7 +50,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'every-marker-commits',
-    says: 'the markers of an abort say commit',
+    says: 'an aborted transaction gets commit markers',
     invariants: ['T9', 'T2', 'T1', 'T8'],
     profile: 'transactions',
     file: 'broker/transaction/marker-queue.ts',
@@ -60,7 +60,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'decided-ends-not-taken-up',
-    says: 'a new coordinator does not go on with the ends that the one before had decided',
+    says: 'a new coordinator does not complete the transactions that its predecessor had prepared',
     invariants: ['L6', 'L3', 'T6'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
@@ -70,7 +70,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'new-producer-keeps-the-epoch',
-    says: 'InitProducerId gives the epoch of the producer before, who goes on beside the new one',
+    says: 'InitProducerId does not bump the epoch, so the previous producer is not fenced',
     invariants: ['T4', 'P1', 'P2', 'T1'],
     profile: 'transactions',
     file: 'broker/transaction/transaction.ts',
@@ -80,7 +80,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'time-out-without-a-new-epoch',
-    says: 'a transaction that has timed out is aborted in its own epoch, so its producer goes on in another one unawares',
+    says: 'a timed-out transaction is aborted without an epoch bump, so its producer unknowingly continues in a new one',
     invariants: ['T5', 'T1', 'T8', 'D5', 'T2', 'T4', 'L6'],
     profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
@@ -90,7 +90,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-end-ends-the-next',
-    says: 'an EndTxn that comes late ends the transaction after its own, as with the first protocol (KAFKA-17754)',
+    says: 'a delayed EndTxn ends the next transaction, as in transaction protocol 1 (KAFKA-17754)',
     invariants: ['T1', 'T2', 'T3', 'T5', 'T4', 'T8'],
     profile: 'transactions',
     file: 'broker/transaction/end-transaction.ts',
@@ -102,7 +102,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-writes-join-the-open-transaction',
-    says: 'while a producer has a transaction open on a partition, what comes late of an older one is taken into it',
+    says: 'a delayed write from an older transaction joins the producer’s open transaction',
     invariants: ['P3', 'T5', 'T1'],
     profile: 'transactions',
     file: 'broker/log/producer-state.ts',
@@ -116,7 +116,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unverified-writes-taken',
-    says: 'a leader asks the coordinator about a transaction, and takes the write whatever it says (before KIP-890)',
+    says: 'a leader verifies a transaction with the coordinator but ignores the result (before KIP-890)',
     invariants: ['L6', 'T4', 'T6', 'L3'],
     profile: 'transactions',
     file: 'broker/replica/produce/transactional-appends.ts',
@@ -126,7 +126,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'last-stable-offset-one-too-far',
-    says: 'the last stable offset is that of the first open record, not the one before',
+    says: 'the last stable offset is one too high, which exposes the first record of an open transaction',
     invariants: ['T6', 'D3'],
     profile: 'transactions',
     file: 'broker/log/local-log.ts',
@@ -136,7 +136,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stable-before-the-marker-is-replicated',
-    says: 'a transaction counts as decided when its marker is in the leader’s log, committed or not',
+    says: 'a transaction counts as decided once its marker is in the leader’s log, before it is replicated',
     invariants: ['T6', 'D3'],
     profile: 'transactions',
     file: 'broker/log/producer-state.ts',
@@ -156,7 +156,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'aborted-list-lost-at-a-truncation',
-    says: 'a replica that cuts its log forgets which transactions were aborted below the cut',
+    says: 'a replica that truncates its log forgets the aborted transactions below the truncation point',
     invariants: ['T7', 'T2', 'D9', 'D3'],
     profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
@@ -166,7 +166,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'aborted-list-ends-too-early',
-    says: 'the search for aborted transactions ends at the first one that says nothing is open before the range',
+    says: 'the search for aborted transactions stops at the first entry with no open transaction before the range',
     invariants: ['T7', 'T2', 'D3'],
     profile: 'transactions',
     file: 'broker/log/aborted-transactions.ts',
@@ -176,7 +176,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'pending-offsets-not-waited-for',
-    says: 'a consumer is told its old offset while a transaction with a newer one is being committed',
+    says: 'OffsetFetch returns the old offset while a transaction with a newer one is being committed',
     invariants: ['T8'],
     profile: 'transactions',
     file: 'broker/group/offsets.ts',
@@ -186,7 +186,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'offsets-of-open-transactions-count',
-    says: 'an offset in a transaction counts as soon as it is written',
+    says: 'a transactional offset commit takes effect as soon as it is written',
     invariants: ['T8', 'D5'],
     profile: 'transactions',
     file: 'broker/group/offset-store.ts',
@@ -196,7 +196,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'offsets-of-aborted-transactions-count',
-    says: 'the offsets of a transaction count when it ends, also when it is aborted',
+    says: 'transactional offset commits take effect even when the transaction aborts',
     invariants: ['T8', 'D5'],
     profile: 'transactions',
     file: 'broker/group/offset-store.ts',
@@ -206,7 +206,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'transaction-forgotten-while-loading',
-    says: 'a coordinator that takes over knows no transaction that is open, and starts others in their place',
+    says: 'a new coordinator forgets open transactions and starts new ones in their place',
     invariants: ['T9', 'L6', 'T1', 'CRASH'],
     profile: 'transactions',
     file: 'broker/transaction/transaction-shard.ts',
@@ -217,7 +217,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commit-overlooks-a-lost-batch',
-    says: 'the client commits what was sent although a batch was given up while the commit waited for it (found by this harness)',
+    says: 'the client commits a transaction although one of its batches failed while the commit was waiting',
     invariants: ['T1'],
     profile: 'transactions',
     file: 'src/client/producer/sender.ts',
