@@ -39,7 +39,6 @@ const DEFAULT_PROJECTS = [
   project('cli', [
     'test/cli/**/*.test.ts',
     'test/compatibility/**/*.test.ts',
-    'test/integration/**/*.test.ts',
     'test/scenarios/**/*.test.ts',
     ...OWN_PROCESS,
   ]),

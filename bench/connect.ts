@@ -15,9 +15,11 @@ import { startCluster, type Cluster } from '../fixture/index.ts'
 import { NodeClock } from '../src/real/node-clock.ts'
 import { NodeNetwork } from '../src/real/node-network.ts'
 import { NodeRandom } from '../src/real/node-random.ts'
-import { contenders, type Contender } from './support/contenders.ts'
+import type { Distribution } from '../chaos/process/distribution.ts'
+import { contenders } from './support/contenders.ts'
 import { printFigures, rounded, type Figures } from './support/figures.ts'
-import { MeasuredWorker } from './support/measured-worker.ts'
+import { putConnector, startWorker } from './support/measured-worker.ts'
+import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 
 const STARTS = 3
@@ -62,10 +64,7 @@ const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new 
 try {
   await using cluster = await startCluster()
   const byContender = new Map<string, Figures>()
-  for (const contender of await contenders(
-    !process.argv.includes('--no-kafka'),
-    'connect-distributed',
-  )) {
+  for (const contender of await contenders(!process.argv.includes('--no-kafka'))) {
     byContender.set(contender.name, await measure(contender, cluster))
   }
   showProgress('')
@@ -75,20 +74,25 @@ try {
   rmSync(root, { recursive: true, force: true })
 }
 
-async function measure(contender: Contender, { bootstrapServers }: Cluster): Promise<Figures> {
+async function measure(contender: Distribution, { bootstrapServers }: Cluster): Promise<Figures> {
   const group = contender.name.replaceAll(/[^A-Za-z]/g, '')
   showProgress(`${contender.name}: first start`)
-  await using worker = await MeasuredWorker.start(contender, bootstrapServers, group)
+  const first = await startWorker(contender, root, bootstrapServers, group)
+  await using worker = first.worker
   await pause(IDLE_MS)
-  const idleMib = worker.residentMib()
+  const idleMib = residentMib(worker.pid)
   const [from, to, topic] = [join(root, 'from'), join(root, `${group}-to`), `${group}-lines`]
   writeFileSync(from, LINE.repeat(lines))
   const client = createClient({ bootstrapServers, ports })
   await client.admin().createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
   showProgress(`${contender.name}: ${lines} lines into a topic`)
-  const cpuFromMs = worker.cpuMs()
+  const cpuFromMs = cpuMs(worker.pid)
   const sourceMs = await timed(async () => {
-    await worker.put('source', { 'connector.class': 'FileStreamSource', file: from, topic })
+    await putConnector(worker, 'source', {
+      'connector.class': 'FileStreamSource',
+      file: from,
+      topic,
+    })
     const consumer = client.consumer()
     const partition = { topic, partition: 0 }
     const end = async (): Promise<number> =>
@@ -97,15 +101,19 @@ async function measure(contender: Contender, { bootstrapServers }: Cluster): Pro
   })
   showProgress(`${contender.name}: ${lines} lines into a file`)
   const sinkMs = await timed(async () => {
-    await worker.put('sink', { 'connector.class': 'FileStreamSink', file: to, topics: topic })
+    await putConnector(worker, 'sink', {
+      'connector.class': 'FileStreamSink',
+      file: to,
+      topics: topic,
+    })
     while (sizeOf(to) < lines * LINE.length) await pause(LOOK_MS)
   })
-  const processorMs = worker.cpuMs() - cpuFromMs
-  const memoryMib = worker.residentMib()
+  const processorMs = cpuMs(worker.pid) - cpuFromMs
+  const memoryMib = residentMib(worker.pid)
   await client.close()
-  await worker[Symbol.asyncDispose]()
+  await worker.stop('SIGKILL')
   return {
-    'first start until ready ms': rounded(worker.readyMs),
+    'first start until ready ms': rounded(first.readyMs),
     'later starts until ready ms': rounded(await laterStartMs(contender, bootstrapServers, group)),
     'memory idle MiB': rounded(idleMib),
     'source records/s': Math.round((lines / sourceMs) * 1000),
@@ -117,15 +125,21 @@ async function measure(contender: Contender, { bootstrapServers }: Cluster): Pro
 
 /** Node keeps compiled code from one start to the next. */
 async function laterStartMs(
-  contender: Contender,
+  contender: Distribution,
   bootstrapServers: string,
   group: string,
 ): Promise<number> {
   const ready: number[] = []
   for (let round = 1; round <= STARTS; round += 1) {
     showProgress(`${contender.name}: start ${round}`)
-    await using worker = await MeasuredWorker.start(contender, bootstrapServers, `${group}${round}`)
-    ready.push(worker.readyMs)
+    const { worker, readyMs } = await startWorker(
+      contender,
+      root,
+      bootstrapServers,
+      `${group}${round}`,
+    )
+    await worker.stop('SIGKILL')
+    ready.push(readyMs)
   }
   return median(ready)
 }

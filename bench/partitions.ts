@@ -3,15 +3,18 @@
 // ListOffsets. Each partition gets one record, so that its files are in use. Beside Apache Kafka where Java and Maven are.
 // The session of the broker that was killed, for whose end a start has to wait, is 2 s.
 // Run with `npm run bench partitions`, see `npm run bench partitions -- --help`.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
 import type { Admin } from '../src/client/index.ts'
 import { produceApi } from '../src/wire/messages/00-produce.ts'
 import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
-import { contenders, type Contender } from './support/contenders.ts'
+import type { Distribution } from '../chaos/process/distribution.ts'
+import { contenders } from './support/contenders.ts'
 import { printFigures, rounded, type Figures } from './support/figures.ts'
-import { MeasuredServer } from './support/measured-server.ts'
-import { adminOf, untilServed, wholeNumber } from './support/measured-topics.ts'
+import { adminOf, createServer, untilServed } from './support/measured-server.ts'
+import { positiveInteger } from './support/options.ts'
+import { cpuMs, openFiles, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 
 const IDLE_MS = 3000
@@ -23,8 +26,8 @@ const LAST_VERSION_WITH_NAMES = 12
 
 const program = new Command('npm run bench partitions --')
   .description('Time and memory of a broker with many partitions.')
-  .option('--partitions <number>', 'how many partitions there are', wholeNumber, 10_000)
-  .option('--per-topic <number>', 'how many of them a topic has', wholeNumber, 10)
+  .option('--partitions <number>', 'how many partitions there are', positiveInteger, 10_000)
+  .option('--per-topic <number>', 'how many of them a topic has', positiveInteger, 10)
   .option('--no-kafka', 'without Apache Kafka')
   .parse(process.argv.slice(3), { from: 'user' })
 const options = program.opts<{ partitions: number; perTopic: number; kafka: boolean }>()
@@ -44,26 +47,26 @@ for (const contender of await contenders(options.kafka)) {
 showProgress('')
 printFigures(figures)
 
-async function measure(contender: Contender): Promise<Figures> {
-  await using server = await MeasuredServer.create(contender)
+async function measure(contender: Distribution): Promise<Figures> {
+  await using server = await createServer(contender)
   const figures: Record<string, number> = {}
   /** Time on the clock, and of the server on a processor: on a busy machine the second one tells more. */
   const step = async (what: string, action: () => Promise<unknown>): Promise<void> => {
     showProgress(`${contender.name}: ${what}`)
-    const fromCpuMs = server.cpuMs()
+    const fromCpuMs = cpuMs(server.process().pid)
     const fromMs = performance.now()
     await action()
     figures[`${what}, s`] = rounded((performance.now() - fromMs) / 1000)
-    const cpuMs = server.cpuMs() - (Number.isNaN(fromCpuMs) ? 0 : fromCpuMs)
-    if (!Number.isNaN(cpuMs)) figures[`${what}, CPU s`] = rounded(cpuMs / 1000)
+    const usedMs = cpuMs(server.process().pid) - (Number.isNaN(fromCpuMs) ? 0 : fromCpuMs)
+    if (!Number.isNaN(usedMs)) figures[`${what}, CPU s`] = rounded(usedMs / 1000)
   }
   const started = async (): Promise<void> => {
-    server.start()
+    server.launch()
     await untilServed(server, topics)
   }
-  server.start()
+  server.launch()
   await untilServed(server, [])
-  figures['empty, MiB'] = Math.round(server.residentMib())
+  figures['empty, MiB'] = Math.round(residentMib(server.process().pid))
   await using admin = adminOf(server)
   await step('create', async () => {
     for (let at = 0; at < topics.length; at += TOPICS_AT_ONCE) {
@@ -75,14 +78,16 @@ async function measure(contender: Contender): Promise<Figures> {
   await step(`list ${LISTS} times`, async () => {
     for (let round = 0; round < LISTS; round += 1) await list(admin)
   })
-  figures['full, MiB'] = Math.round(server.residentMib())
-  figures['full, open files'] = server.openFiles()
+  figures['full, MiB'] = Math.round(residentMib(server.process().pid))
+  figures['full, open files'] = openFiles(server.process().pid)
   showProgress(`${contender.name}: idles`)
-  figures['idle, % of a processor'] = rounded(await server.idlePercent(IDLE_MS))
-  await step('stop', () => server.end('SIGTERM'))
+  const idleFromMs = cpuMs(server.process().pid)
+  await sleep(IDLE_MS)
+  figures['idle, % CPU'] = rounded((100 * (cpuMs(server.process().pid) - idleFromMs)) / IDLE_MS)
+  await step('stop', () => server.process().stop('SIGTERM'))
   await step('start after a stop', started)
-  figures['started, MiB'] = Math.round(server.residentMib())
-  await server.end('SIGKILL')
+  figures['started, MiB'] = Math.round(residentMib(server.process().pid))
+  await server.process().stop('SIGKILL')
   await step('start after SIGKILL', started)
   return figures
 }

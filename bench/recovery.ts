@@ -10,10 +10,12 @@ import { tmpdir } from 'node:os'
 import type { Admin } from '../src/client/index.ts'
 import { produceApi } from '../src/wire/messages/00-produce.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
-import { contenders, type Contender } from './support/contenders.ts'
+import type { Distribution } from '../chaos/process/distribution.ts'
+import { contenders } from './support/contenders.ts'
 import { printFigures, rounded, type Figures } from './support/figures.ts'
-import { MeasuredServer } from './support/measured-server.ts'
-import { adminOf, endOffsets, untilServed, wholeNumber } from './support/measured-topics.ts'
+import { adminOf, createServer, endOffsets, untilServed } from './support/measured-server.ts'
+import { positiveInteger } from './support/options.ts'
+import { cpuMs, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
 
 const GIB = 1024 ** 3
@@ -28,9 +30,9 @@ const SPARE = 1.2
 
 const program = new Command('npm run bench recovery --')
   .description('Time until a broker serves again after SIGKILL.')
-  .option('--gib <number>', 'how much is written', wholeNumber, 10)
-  .option('--partitions <number>', 'to how many partitions', wholeNumber, 10)
-  .option('--batch-kib <number>', 'size of a batch', wholeNumber, 64)
+  .option('--gib <number>', 'how much is written', positiveInteger, 10)
+  .option('--partitions <number>', 'to how many partitions', positiveInteger, 10)
+  .option('--batch-kib <number>', 'size of a batch', positiveInteger, 64)
   .option('--no-kafka', 'without Apache Kafka')
   .parse(process.argv.slice(3), { from: 'user' })
 const options = program.opts<{
@@ -55,11 +57,11 @@ for (const contender of await contenders(options.kafka)) {
 showProgress('')
 printFigures(figures)
 
-async function measure(contender: Contender): Promise<Figures> {
+async function measure(contender: Distribution): Promise<Figures> {
   const { partitions } = options
   const topics = [{ name: TOPIC, partitions, replicationFactor: 1 }]
-  await using server = await MeasuredServer.create(contender)
-  server.start()
+  await using server = await createServer(contender)
+  server.launch()
   await untilServed(server, [])
   const fromMs = performance.now()
   await using admin = adminOf(server)
@@ -69,11 +71,11 @@ async function measure(contender: Contender): Promise<Figures> {
     showProgress(`${contender.name}: writes ${Math.round(100 * done)} %`)
   })
   const writtenMs = performance.now()
-  const before = Math.round(server.residentMib())
+  const before = Math.round(residentMib(server.process().pid))
   showProgress(`${contender.name}: recovers`)
-  await server.end('SIGKILL')
+  await server.process().stop('SIGKILL')
   const killedMs = performance.now()
-  server.start()
+  server.launch()
   await untilServed(server, topics)
   const servedMs = performance.now()
   const recovered = await endOffsets(admin, topics)
@@ -86,8 +88,8 @@ async function measure(contender: Contender): Promise<Figures> {
     'write, s': rounded((writtenMs - fromMs) / 1000),
     'written, MiB': before,
     'start after SIGKILL, s': rounded((servedMs - killedMs) / 1000),
-    'start after SIGKILL, CPU s': rounded(server.cpuMs() / 1000),
-    'started, MiB': Math.round(server.residentMib()),
+    'start after SIGKILL, CPU s': rounded(cpuMs(server.process().pid) / 1000),
+    'started, MiB': Math.round(residentMib(server.process().pid)),
   }
 }
 

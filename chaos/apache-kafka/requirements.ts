@@ -2,52 +2,40 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { KafketteError } from '../../src/base/errors.ts'
 
-const OLDEST_JAVA = 17
+const MIN_JAVA = 17
 
-/** Apache Kafka cannot be started here; the message is one line that says what is missing and how to get it. */
+/** Apache Kafka cannot run on this machine. The one-line message says what to install. */
 export class MissingRequirementError extends KafketteError {
   constructor(message: string) {
     super('MISSING_REQUIREMENT', message)
   }
 }
 
-/** The `java` to run: of JAVA_HOME when that is set, else of the path. Throws `MissingRequirementError`. */
+/** Returns `java` from JAVA_HOME if that is set, or from PATH. Throws `MissingRequirementError`. */
 export function findJava(env: NodeJS.ProcessEnv): string {
   const home = env['JAVA_HOME'] ?? ''
   const java = home === '' ? 'java' : join(home, 'bin', 'java')
-  const text = outputOf(java, ['-version'], env)
-  if (text === null) {
-    throw new MissingRequirementError(
-      `Java ${OLDEST_JAVA} or newer is missing: install a JRE (for example openjdk-${OLDEST_JAVA}-jre-headless) ` +
-        'or set JAVA_HOME, or give a running cluster by --bootstrap-server HOST:PORT',
-    )
-  }
-  const [, major] = /version "(\d+)/.exec(text) ?? []
-  if (Number(major) >= OLDEST_JAVA) return java
+  const output = outputOf(java, ['-version'], env)
+  const [, major] = /version "(\d+)/.exec(output ?? '') ?? []
+  if (Number(major) >= MIN_JAVA) return java
+  const found = output === null ? 'could not be run' : `is version ${major ?? 'unknown'}`
   throw new MissingRequirementError(
-    `Apache Kafka needs Java ${OLDEST_JAVA} or newer, ${java} is ${major ?? 'of an unknown version'}: ` +
-      `install one and set JAVA_HOME`,
+    `Apache Kafka requires Java ${MIN_JAVA} or newer, but "${java}" ${found}. ` +
+      `Install a JRE such as openjdk-${MIN_JAVA}-jre-headless, or set JAVA_HOME.`,
   )
 }
 
-/** Throws `MissingRequirementError` when there is no `mvn` on the path. */
+/** Throws `MissingRequirementError` if `mvn` is not on PATH. */
 export function findMaven(env: NodeJS.ProcessEnv): string {
   if (outputOf('mvn', ['-v'], env) !== null) return 'mvn'
   throw new MissingRequirementError(
-    'Maven is missing: install it (for example the package maven) so that the jars of Apache Kafka can be fetched once, ' +
-      'or give a running cluster by --bootstrap-server HOST:PORT',
+    'Maven is required to download Apache Kafka, but "mvn" could not be run. ' +
+      'Install the "maven" package.',
   )
 }
 
-/** Both output streams; null when the program cannot be run. */
-function outputOf(
-  program: string,
-  parameters: readonly string[],
-  env: NodeJS.ProcessEnv,
-): string | null {
-  const { error, status, stdout, stderr } = spawnSync(program, [...parameters], {
-    env,
-    encoding: 'utf8',
-  })
-  return error === undefined && status === 0 ? `${stdout}${stderr}` : null
+/** Returns stdout and stderr, or null if the program fails. */
+function outputOf(program: string, args: readonly string[], env: NodeJS.ProcessEnv): string | null {
+  const { status, stdout, stderr } = spawnSync(program, args, { env, encoding: 'utf8' })
+  return status === 0 ? `${stdout}${stderr}` : null
 }

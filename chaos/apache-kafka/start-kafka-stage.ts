@@ -3,27 +3,28 @@ import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-dir
 import type { Plan } from '../../checker/plan/plan.ts'
 import { ProcessStage } from '../real/process-stage.ts'
 import { layOut, propertiesOf, type NodeLayout } from '../real/stage-layout.ts'
-import { jarsDirectory } from './jars.ts'
+import { ApacheKafka } from './apache-kafka.ts'
 import { KafkaNode } from './kafka-node.ts'
-import { findJava } from './requirements.ts'
+import { MissingRequirementError } from './requirements.ts'
 
 export interface KafkaStageOptions {
   readonly env: NodeJS.ProcessEnv
-  /** What takes long, for the person who waits. */
+  /** Receives progress messages about slow steps. */
   readonly onNotice: (text: string) => void
 }
 
 /**
- * Starts the plan's cluster as Apache Kafka: the same layout, proxies, faults and watch as over Kafkette's processes.
- * Throws `MissingRequirementError` when Java or Maven is not there.
+ * Starts the plan's cluster on Apache Kafka, with the same layout, proxies and faults as Kafkette.
+ * Throws `MissingRequirementError` if Java or Maven is not installed.
  */
 export async function startKafkaStage(
   plan: Plan,
   { env, onNotice }: KafkaStageOptions,
 ): Promise<ProcessStage> {
-  const java = findJava(env)
-  const jars = await jarsDirectory(env, (directory) => {
-    onNotice(`Maven fetches the jars of Apache Kafka into ${directory}, once`)
+  const distribution = await ApacheKafka.find(env, onNotice).catch((error: unknown) => {
+    if (!(error instanceof MissingRequirementError)) throw error
+    const alternative = 'To use a running cluster instead, pass --bootstrap-server HOST:PORT.'
+    throw new MissingRequirementError(`${error.message} ${alternative}`)
   })
   const directory = temporaryDirectory()
   const layouts = await layOut(plan, directory)
@@ -31,8 +32,7 @@ export async function startKafkaStage(
   const nodes = layouts.map(
     (layout) =>
       new KafkaNode({
-        java,
-        jars,
+        distribution,
         layout,
         clusterId,
         properties: { ...propertiesOf(plan, layout, layouts), ...ownProperties(layout) },
@@ -49,7 +49,7 @@ export async function startKafkaStage(
   return stage
 }
 
-/** Apache Kafka tells the quorum its controller listener itself: it has to be the proxy's address too. */
+/** Apache Kafka advertises its controller listener too, so that must also point to the proxy. */
 function ownProperties({ addresses }: NodeLayout): Readonly<Record<string, string>> {
   const { host, client, controller } = addresses
   const advertised = [`PLAINTEXT://${host}:${client.proxyPort}`]

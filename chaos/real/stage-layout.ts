@@ -3,17 +3,14 @@ import { findFreePort } from '../../src/real/free-port.ts'
 import { rackOf } from '../../checker/plan/cluster-nodes.ts'
 import { CONSUMER_GROUP_SETTINGS } from '../../checker/plan/consumer-group-settings.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
+import { HOST, serverProperties, type Properties } from '../process/properties.ts'
 import type { NodeAddresses } from './stage-node.ts'
-
-const HOST = '127.0.0.1'
-const CLIENT_LISTENER = 'PLAINTEXT'
-const CONTROLLER_LISTENER = 'CONTROLLER'
 
 /**
  * What differs from Apache Kafka's defaults because a run is short; names and values that Apache Kafka takes too.
  * The plan's own properties go over it.
  */
-const STAGE_DEFAULTS: Readonly<Record<string, string>> = {
+const STAGE_DEFAULTS: Properties = {
   'auto.create.topics.enable': 'false',
   'broker.heartbeat.interval.ms': '200',
   'broker.session.timeout.ms': '1500',
@@ -22,7 +19,6 @@ const STAGE_DEFAULTS: Readonly<Record<string, string>> = {
   'controller.quorum.fetch.timeout.ms': '800',
   'controller.quorum.request.timeout.ms': '800',
   'controller.socket.timeout.ms': '1500',
-  'group.initial.rebalance.delay.ms': '0',
   'group.min.session.timeout.ms': '100',
   ...CONSUMER_GROUP_SETTINGS,
   'replica.lag.time.max.ms': '3000',
@@ -69,35 +65,23 @@ export async function layOut(plan: Plan, directory: string): Promise<readonly No
   return nodes
 }
 
-/** server.properties of one node. Everybody dials the proxies, the node listens behind them. */
-export function propertiesOf(
-  plan: Plan,
-  node: NodeLayout,
-  all: readonly NodeLayout[],
-): Readonly<Record<string, string>> {
+/** Builds a node's `server.properties`. Clients and other nodes connect through its proxies. */
+export function propertiesOf(plan: Plan, node: NodeLayout, all: readonly NodeLayout[]): Properties {
   const { host, client, controller } = node.addresses
-  const replication = String(Math.min(3, all.length))
   const voters = all.flatMap(({ id, addresses }) =>
-    addresses.controller === null ? [] : [`${id}@${host}:${addresses.controller.proxyPort}`],
+    addresses.controller === null ? [] : [{ id, port: addresses.controller.proxyPort }],
   )
-  const listeners = [`${CLIENT_LISTENER}://${host}:${client.port}`]
-  if (controller !== null) listeners.push(`${CONTROLLER_LISTENER}://${host}:${controller.port}`)
-  return {
+  const properties = {
     ...STAGE_DEFAULTS,
-    'offsets.topic.replication.factor': replication,
-    'transaction.state.log.replication.factor': replication,
-    'share.coordinator.state.topic.replication.factor': replication,
     ...rackOf(node.id, plan.cluster),
     ...plan.cluster.properties,
-    'process.roles': controller === null ? 'broker' : 'broker,controller',
-    'node.id': String(node.id),
-    'controller.quorum.voters': voters.join(','),
-    'controller.listener.names': CONTROLLER_LISTENER,
-    'listener.security.protocol.map': `${CLIENT_LISTENER}:PLAINTEXT,${CONTROLLER_LISTENER}:PLAINTEXT`,
-    listeners: listeners.join(','),
-    'advertised.listeners': `${CLIENT_LISTENER}://${host}:${client.proxyPort}`,
-    'log.dirs': node.directories.join(','),
+    'advertised.listeners': `PLAINTEXT://${host}:${client.proxyPort}`,
   }
+  const ports = { port: client.port, controllerPort: controller?.port ?? null }
+  return serverProperties(
+    { id: node.id, ...ports, logDirs: node.directories },
+    { brokers: all.length, voters, properties },
+  )
 }
 
 /**

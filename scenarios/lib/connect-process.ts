@@ -1,7 +1,7 @@
-import { spawn, type ChildProcess } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { kafketteDistribution } from '../../chaos/process/distribution.ts'
+import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
+import { writeProperties } from '../../chaos/process/properties.ts'
 
 export interface ConnectProcessOptions {
   readonly directory: string
@@ -11,58 +11,24 @@ export interface ConnectProcessOptions {
   readonly sinkFile: string
 }
 
-const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
-const KEPT_OUTPUT_BYTES = 8192
-
 /**
- * A Connect standalone worker as its users run it: three properties files and the command line.
- * FileStreamSource reads the source file into the topic, FileStreamSink writes the topic to the sink file.
+ * A standalone Connect worker, started from three properties files. FileStreamSource copies the
+ * source file into the topic, and FileStreamSink copies the topic into the sink file.
  */
-export class ConnectProcess {
-  readonly #child: ChildProcess
-  readonly #exited: Promise<void>
-  #output = ''
-
+export class ConnectProcess extends LaunchedProcess {
   constructor(options: ConnectProcessOptions) {
-    const files = writeProperties(options)
-    this.#child = spawn(process.execPath, [MAIN, 'connect-standalone', ...files], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    for (const stream of [this.#child.stdout, this.#child.stderr]) {
-      stream?.on('data', (text: Buffer) => {
-        this.#output = (this.#output + text.toString()).slice(-KEPT_OUTPUT_BYTES)
-      })
-    }
-    this.#exited = new Promise((resolve) => {
-      this.#child.once('close', () => {
-        resolve()
-      })
-    })
-  }
-
-  /** The end of what the worker has printed. */
-  get output(): string {
-    return this.#output
-  }
-
-  get isRunning(): boolean {
-    return this.#child.exitCode === null && this.#child.signalCode === null
-  }
-
-  async stop(): Promise<void> {
-    this.#child.kill('SIGTERM')
-    await this.#exited
+    super([...kafketteDistribution().command('connect-standalone'), ...writeFiles(options)])
   }
 }
 
-function writeProperties(options: ConnectProcessOptions): readonly string[] {
+function writeFiles(options: ConnectProcessOptions): readonly string[] {
   const worker = {
     'bootstrap.servers': options.bootstrapServers,
     'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
     'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
     'offset.storage.file.filename': join(options.directory, 'connect.offsets'),
     'offset.flush.interval.ms': '500',
-    // Somebody may have a worker on the default port.
+    // The default port may be in use.
     listeners: 'http://127.0.0.1:0',
   }
   const source = {
@@ -80,19 +46,8 @@ function writeProperties(options: ConnectProcessOptions): readonly string[] {
     topics: options.topic,
   }
   return [
-    writeFile(options.directory, 'connect-standalone.properties', worker),
-    writeFile(options.directory, 'connect-file-source.properties', source),
-    writeFile(options.directory, 'connect-file-sink.properties', sink),
+    writeProperties(join(options.directory, 'connect-standalone.properties'), worker),
+    writeProperties(join(options.directory, 'connect-file-source.properties'), source),
+    writeProperties(join(options.directory, 'connect-file-sink.properties'), sink),
   ]
-}
-
-function writeFile(
-  directory: string,
-  name: string,
-  properties: Readonly<Record<string, string>>,
-): string {
-  const path = join(directory, name)
-  const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}`)
-  writeFileSync(path, `${lines.join('\n')}\n`)
-  return path
 }

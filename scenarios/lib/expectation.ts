@@ -1,4 +1,4 @@
-import { durationMs } from './duration.ts'
+import { spanMs, type TimeSpan } from '../../fixture/time-span.ts'
 import {
   chaosBeginMs,
   endedSends,
@@ -41,34 +41,34 @@ export function sometimes(probe: string): Expectation {
 }
 
 /** A JVM that is started again beside others on two cores takes its time. */
-const SLACK: Readonly<Record<Mode, string>> = { sim: '0s', real: '2s', kafka: '25s' }
+const SLACK: Readonly<Record<Mode, TimeSpan>> = { sim: '0s', real: '2s', kafka: '25s' }
 
 export interface WithinOptions {
   /** Counts from this time of the chaos phase; else from the first fault that applied. */
-  readonly after?: string | number
+  readonly after?: TimeSpan
   /** Over processes a machine may be slow: so much more is allowed there. Default 2 s, Apache Kafka 25 s. */
-  readonly slack?: string | number
+  readonly slack?: TimeSpan
 }
 
 /** The condition comes true soon enough after the first fault (or after `after`). */
 export function within(
-  limit: string | number,
+  limit: TimeSpan,
   condition: Condition,
   options: WithinOptions = {},
 ): Expectation {
-  const limitMs = durationMs(limit)
+  const limitMs = spanMs(limit)
   return {
     name: `within ${limit}: ${condition.says}`,
     judge: (evidence) => {
       const fromMs =
         options.after === undefined
           ? firstFaultMs(evidence)
-          : chaosBeginMs(evidence) + durationMs(options.after)
+          : chaosBeginMs(evidence) + spanMs(options.after)
       if (fromMs === null) return { isMet: false, detail: 'no fault applied' }
       const foundMs = condition.firstMs(evidence, fromMs)
       if (foundMs === null) return { isMet: false, detail: 'never' }
       const tookMs = Math.round(foundMs - fromMs)
-      const slackMs = durationMs(options.slack ?? SLACK[evidence.mode])
+      const slackMs = spanMs(options.slack ?? SLACK[evidence.mode])
       const allowedMs = limitMs + (evidence.mode === 'sim' ? 0 : slackMs)
       return { isMet: tookMs <= allowedMs, detail: `after ${tookMs} ms` }
     },

@@ -14,7 +14,7 @@ import type {
   ReaderPlan,
   WorkloadPlan,
 } from '../../checker/plan/workload-plan.ts'
-import { durationMs } from './duration.ts'
+import { spanMs, type Duration } from '../../fixture/time-span.ts'
 
 const PARTITIONS = 3
 
@@ -157,7 +157,7 @@ export function connectWorkers(
 
 export interface FaultShape<Name extends FaultName> {
   /** Relative to the start of the chaos phase. */
-  readonly until?: string | number
+  readonly until?: Duration
   readonly params?: FaultParams<KindOfName<Name>>
   /** Delays the fault until the n-th hit of this probe; its duration is unchanged. */
   readonly atProbe?: Fault['atProbe']
@@ -165,16 +165,16 @@ export interface FaultShape<Name extends FaultName> {
 
 /** One fault of a schedule: `at('5s', 'pause', leaderOf('t', 0), { until: '14s' })`. */
 export function at<Name extends FaultName>(
-  when: string | number,
+  when: Duration,
   name: Name,
   target: string,
   shape: FaultShape<Name> = {},
 ): Fault {
   return {
-    atMs: durationMs(when),
+    atMs: spanMs(when),
     kind: kindOfName(name),
     target,
-    ...(shape.until === undefined ? {} : { untilMs: durationMs(shape.until) }),
+    ...(shape.until === undefined ? {} : { untilMs: spanMs(shape.until) }),
     ...(shape.params === undefined ? {} : { params: shape.params }),
     ...(shape.atProbe === undefined ? {} : { atProbe: shape.atProbe }),
   } as Fault

@@ -34,7 +34,7 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Tally } from './checks.ts'
-import { durationMs } from './duration.ts'
+import { spanMs, type TimeSpan } from '../../fixture/time-span.ts'
 import type { Evidence, HeardEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
@@ -94,9 +94,9 @@ export interface ScenarioDefinition {
   readonly workload?: readonly (WorkloadPlan | readonly WorkloadPlan[])[]
   readonly faults?: readonly (Fault | readonly Fault[])[]
   /** Length of the phase with faults. Default 12 s. */
-  readonly chaos?: string
+  readonly chaos?: TimeSpan
   /** Default 30 s. */
-  readonly healLimit?: string
+  readonly healLimit?: TimeSpan
   readonly profile?: Profile
   readonly plan?: (seed: number) => Plan
   readonly expect: readonly Expectation[]
@@ -200,7 +200,7 @@ function planOf(name: string, definition: ScenarioDefinition): (seed: number) =>
     topics,
     workload: flat(workload),
     faults,
-    chaosMs: durationMs(definition.chaos ?? CHAOS),
-    healLimitMs: durationMs(definition.healLimit ?? HEAL_LIMIT),
+    chaosMs: spanMs(definition.chaos ?? CHAOS),
+    healLimitMs: spanMs(definition.healLimit ?? HEAL_LIMIT),
   })
 }

@@ -1,18 +1,18 @@
-import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
 import { plantedStart } from '../../chaos/mutants/planted-process.ts'
+import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
 import { carryOut, type CarriedOut, type PlanReport, type RunChoice } from './plan-run.ts'
 import type { Scenario, Twin } from './scenario.ts'
 
 const RUN = fileURLToPath(new URL('../run.ts', import.meta.url))
 
-/** Whether a twin fails as it should. */
+/** The result of a twin: a negative control that is expected to fail. */
 export interface TwinReport {
   readonly twin: string
   readonly says: string
   readonly isAsItShould: boolean
-  /** What was seen. */
+  /** The observed outcome. */
   readonly detail: string
   readonly seed: number
 }
@@ -21,7 +21,7 @@ type ChildReport = Pick<PlanReport, 'verdict' | 'broken' | 'expectations'> & {
   readonly checks: readonly { readonly invariant: string; readonly verdict: string }[]
 }
 
-/** Runs a twin on one seed after another until it fails as it should, or its seeds are used up. */
+/** Tries the twin's seeds in order until one fails as expected. */
 export async function runTwin(
   scenario: Scenario,
   twin: Twin,
@@ -37,7 +37,7 @@ export async function runTwin(
   return { twin: twin.name, says: twin.says, seed: choice.seed, isAsItShould: false, detail }
 }
 
-/** Planted bugs are there in simulation only: their process is another one. */
+/** A mutant needs its own process, which only simulation mode provides. */
 export function canRunTwin(twin: Twin, { mode }: RunChoice): boolean {
   return twin.plant === undefined || mode === 'sim'
 }
@@ -86,32 +86,19 @@ function shown({ mustShow }: Twin, { evidence }: CarriedOut, failures: Attempt):
   }
 }
 
-/** The scenario in a process that was started for this one bug; a text when that went wrong. */
-function runPlanted(name: string, plant: string, seed: number): Promise<ChildReport | string> {
+/** Runs the scenario in a process that has the mutant applied. A string describes a failure. */
+async function runPlanted(
+  name: string,
+  plant: string,
+  seed: number,
+): Promise<ChildReport | string> {
   const { execArgv, env } = plantedStart(plant)
-  const parameters = [...execArgv, RUN, name, '--mode', 'sim', '--seed', String(seed), '--json']
-  const child = spawn(process.execPath, parameters, {
-    env,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  let output = ''
-  let errors = ''
-  child.stdout.on('data', (text: Buffer) => {
-    output += text.toString()
-  })
-  child.stderr.on('data', (text: Buffer) => {
-    errors += text.toString()
-  })
-  return new Promise((resolve) => {
-    child.once('error', (error) => resolve(error.message))
-    child.once('close', () => {
-      try {
-        resolve(JSON.parse(output) as ChildReport)
-      } catch (error) {
-        resolve(
-          `the process with ${plant} planted gave no report (${messageOf(error)}): ${errors.trim()}`,
-        )
-      }
-    })
-  })
+  const args = [...execArgv, RUN, name, '--mode', 'sim', '--seed', String(seed), '--json']
+  const child = new LaunchedProcess([process.execPath, ...args], { env, maxOutputChars: Infinity })
+  const { stdout, stderr } = await child.exited
+  try {
+    return JSON.parse(stdout) as ChildReport
+  } catch (error) {
+    return `the run with mutant ${plant} printed no report (${messageOf(error)}): ${stderr.trim()}`
+  }
 }

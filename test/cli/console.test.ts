@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../../src/client/index.ts'
-import { kafkette, type Ended } from '../support/process/cli-process.ts'
+import type { ProcessResult } from '../../chaos/process/launched-process.ts'
+import { kafkette } from '../support/process/cli-process.ts'
 import {
   clientOf,
   ServerFolder,
@@ -123,7 +124,11 @@ async function until(client: Client, count: number): Promise<void> {
   }
 }
 
-function produce(file: ServerFile, input: string, ...args: readonly string[]): Promise<Ended> {
+function produce(
+  file: ServerFile,
+  input: string,
+  ...args: readonly string[]
+): Promise<ProcessResult> {
   const process_ = kafkette(
     'console-producer',
     '--bootstrap-server',
@@ -147,6 +152,6 @@ function consumer(file: ServerFile, ...args: readonly string[]): ReturnType<type
   )
 }
 
-function consume(file: ServerFile, ...args: readonly string[]): Promise<Ended> {
+function consume(file: ServerFile, ...args: readonly string[]): Promise<ProcessResult> {
   return consumer(file, ...args).end()
 }

@@ -82,7 +82,7 @@ describe('npm run scenario', () => {
     const { code, stderr } = await scenario(['zombie-leader', '--mode', 'kafka', '--json'], env)
     expect(code).toBe(2)
     expect(stderr.trim().split('\n')).toEqual([
-      expect.stringMatching(/^Java 17 or newer is missing: install /),
+      expect.stringMatching(/^Apache Kafka requires Java 17 .* Install .* --bootstrap-server /),
     ])
   })
 
@@ -101,7 +101,7 @@ describe('npm run scenario', () => {
     rmSync(directory, { recursive: true })
     expect(code).toBe(2)
     expect(stderr.trim().split('\n')).toEqual([
-      expect.stringMatching(/^Maven is missing: install it/),
+      expect.stringMatching(/^Maven is required .* Install /),
     ])
   })
 })

@@ -1,6 +1,8 @@
-import { execFile, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
+import { LaunchedProcess, type Command } from '../../chaos/process/launched-process.ts'
 import { STEPS } from './clients/steps.ts'
 
 /** With the compilation of those that need one, on a small machine. */
@@ -9,8 +11,10 @@ const CONFLUENT_VERSION = '2.16.1'
 
 /** What each client needs to be run, or the line that says what is missing and how to get it. */
 export type ClientCommand =
-  | { readonly program: string; readonly parameters: readonly string[]; readonly directory: string }
+  | { readonly command: Command; readonly cwd: string }
   | { readonly missing: string }
+
+export type KafkaOrMissing = ApacheKafka | { readonly missing: string }
 
 export interface ClientProgram {
   readonly name: string
@@ -23,9 +27,7 @@ export interface ClientProgram {
 
 export interface ClientSetting {
   readonly bootstrapServers: string
-  /** Null when Java or the jars of Apache Kafka are missing; then `missingJava` says so. */
-  readonly java: { readonly java: string; readonly jars: string } | null
-  readonly missingJava: string
+  readonly kafka: KafkaOrMissing
 }
 
 export interface ClientResult {
@@ -38,11 +40,11 @@ export interface ClientResult {
 }
 
 export const CLIENT_PROGRAMS: readonly ClientProgram[] = [
-  { name: 'kafkajs', about: 'kafkajs', command: (setting) => ours('kafkajs/main.ts', setting) },
+  { name: 'kafkajs', about: 'kafkajs', command: (setting) => node('kafkajs/main.ts', setting) },
   {
     name: 'platformatic',
     about: '@platformatic/kafka',
-    command: (setting) => ours('platformatic/main.ts', setting),
+    command: (setting) => node('platformatic/main.ts', setting),
   },
   {
     name: 'confluent-python',
@@ -61,8 +63,7 @@ export const CLIENT_PROGRAMS: readonly ClientProgram[] = [
     command: ({ bootstrapServers }) => {
       const file = pathOf('kcat/main.sh')
       const isThere = canRun('kcat', ['-V']) || canRun('kafkacat', ['-V'])
-      if (isThere)
-        return { program: file, parameters: [bootstrapServers], directory: dirname(file) }
+      if (isThere) return { command: [file, bootstrapServers], cwd: dirname(file) }
       return { missing: 'kcat is missing: install the package kcat (kafkacat in older systems)' }
     },
   },
@@ -96,47 +97,33 @@ export const CLIENT_PROGRAMS: readonly ClientProgram[] = [
   },
 ]
 
-/** Runs one client through all steps. Never rejects: what goes wrong is its result. */
-export function runClient(client: ClientProgram, setting: ClientSetting): Promise<ClientResult> {
+/** Runs all steps of a client. Never rejects: failures are reported in the result. */
+export async function runClient(
+  client: ClientProgram,
+  setting: ClientSetting,
+): Promise<ClientResult> {
   const { name, about, steps = STEPS } = client
-  const command = client.command(setting)
-  if ('missing' in command) {
-    return Promise.resolve({
-      name,
-      about,
-      state: 'skipped',
-      stepsPassed: 0,
-      reason: command.missing,
-    })
+  const launch = client.command(setting)
+  if ('missing' in launch) {
+    return { name, about, state: 'skipped', stepsPassed: 0, reason: launch.missing }
   }
-  const { program, parameters, directory } = command
-  return new Promise((resolve) => {
-    const options = { cwd: directory, timeout: TIMEOUT_MS, encoding: 'utf8' } as const
-    execFile(program, [...parameters], options, (error, stdout, stderr) => {
-      const lines = stdout.split('\n')
-      const stepsPassed = steps.filter((step) => lines.includes(`${step} ok`)).length
-      const isWhole = error === null && stepsPassed === steps.length
-      const failure =
-        lines.find((line) => line.includes(' failed: ')) ??
-        (stderr.trim().split('\n').at(-1) || (error?.message ?? 'it ended before its last step'))
-      resolve({
-        name,
-        about,
-        state: isWhole ? 'ok' : 'failed',
-        stepsPassed,
-        reason: isWhole ? '' : failure,
-      })
-    })
-  })
+  const child = new LaunchedProcess(launch.command, { cwd: launch.cwd, maxOutputChars: Infinity })
+  const { code, signal, stdout, stderr } = await child.wait(TIMEOUT_MS)
+  const lines = stdout.split('\n')
+  const stepsPassed = steps.filter((step) => lines.includes(`${step} ok`)).length
+  if (code === 0 && stepsPassed === steps.length) {
+    return { name, about, state: 'ok', stepsPassed, reason: '' }
+  }
+  const reason =
+    lines.find((line) => line.includes(' failed: ')) ??
+    (stderr.trim().split('\n').at(-1) || `the client exited early with ${signal ?? `code ${code}`}`)
+  return { name, about, state: 'failed', stepsPassed, reason }
 }
 
-function ours(file: string, { bootstrapServers }: ClientSetting): ClientCommand {
-  const path = pathOf(file)
-  return {
-    program: process.execPath,
-    parameters: ['--disable-warning=TimeoutNegativeWarning', path, bootstrapServers],
-    directory: dirname(path),
-  }
+function node(name: string, { bootstrapServers }: ClientSetting): ClientCommand {
+  const file = pathOf(name)
+  const quiet = '--disable-warning=TimeoutNegativeWarning'
+  return { command: [process.execPath, quiet, file, bootstrapServers], cwd: dirname(file) }
 }
 
 function python(name: string, { bootstrapServers }: ClientSetting): ClientCommand {
@@ -146,24 +133,18 @@ function python(name: string, { bootstrapServers }: ClientSetting): ClientComman
     }
   }
   const file = pathOf(name)
-  return { program: 'python3', parameters: [file, bootstrapServers], directory: dirname(file) }
+  return { command: ['python3', file, bootstrapServers], cwd: dirname(file) }
 }
 
-function java(name: string, setting: ClientSetting): ClientCommand {
-  if (setting.java === null) return { missing: setting.missingJava }
+function java(name: string, { kafka, bootstrapServers }: ClientSetting): ClientCommand {
+  if ('missing' in kafka) return kafka
   const file = pathOf(name)
-  const flags = ['-Xmx256m', '-XX:+UseSerialGC', '-Dorg.slf4j.simpleLogger.defaultLogLevel=off']
-  const parameters = [...flags, '-cp', `${setting.java.jars}/*`, file, setting.bootstrapServers]
-  return { program: setting.java.java, parameters, directory: dirname(file) }
+  return { command: [...kafka.javaCommand(file, 'off'), bootstrapServers], cwd: dirname(file) }
 }
 
 function go(name: string, { bootstrapServers }: ClientSetting): ClientCommand {
-  if (!canRun('go', ['version'])) return { missing: 'Go is missing: install it from go.dev/dl' }
-  return {
-    program: 'go',
-    parameters: ['run', '.', bootstrapServers],
-    directory: dirname(pathOf(name)),
-  }
+  if (!canRun('go', ['version'])) return { missing: 'Go was not found. Install it from go.dev/dl.' }
+  return { command: ['go', 'run', '.', bootstrapServers], cwd: dirname(pathOf(name)) }
 }
 
 function pathOf(file: string): string {

@@ -5,24 +5,24 @@ import { messageOf } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { startCluster } from '../../fixture/index.ts'
 import { apis } from '../../src/wire/messages/index.ts'
-import { jarsDirectory, kafkaVersion } from '../../chaos/apache-kafka/jars.ts'
-import { PlainCluster } from '../../chaos/apache-kafka/plain-cluster.ts'
-import { findJava, MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
+import { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
+import { kafkaVersion } from '../../chaos/apache-kafka/jars.ts'
+import { MissingRequirementError } from '../../chaos/apache-kafka/requirements.ts'
+import { kafketteDistribution } from '../../chaos/process/distribution.ts'
+import { LocalCluster } from '../../chaos/process/local-cluster.ts'
 import {
   CLIENT_PROGRAMS,
   runClient,
   type ClientResult,
-  type ClientSetting,
+  type KafkaOrMissing,
 } from './client-programs.ts'
 import { Comparison, type Pair } from './comparison.ts'
 import { runFuzz } from './fuzz/run.ts'
-import { OurNode } from './our-node.ts'
 import { isGood, printed, record, type ConformanceResult } from './report.ts'
-import { Target } from './target.ts'
+import { addressesOf, Target } from './target.ts'
 import { ToleratedList } from './tolerated.ts'
 
 const RECORD = new URL('../../docs/reference/conformance.md', import.meta.url)
-const HOST = '127.0.0.1'
 const BAR_COLUMNS = 30
 const CLIENT_BROKERS = 3
 /** Small clusters, the same on both sides. */
@@ -58,11 +58,6 @@ interface Selection {
   readonly isWhole: boolean
 }
 
-interface JavaSetting {
-  readonly java: { readonly java: string; readonly jars: string } | null
-  readonly missingJava: string
-}
-
 async function main(args: readonly string[]): Promise<void> {
   const program = new Command('npm run conformance --')
     .description(
@@ -85,11 +80,11 @@ async function main(args: readonly string[]): Promise<void> {
   if (options.record && (options.short || !selection.isWhole)) {
     program.error('error: only a whole run can be recorded', { exitCode: 2 })
   }
-  const setting = await javaSetting()
+  const kafka = await findKafka()
   const tolerated = ToleratedList.read()
-  const skipped = setting.java === null ? [`the comparison: ${setting.missingJava}`] : []
-  const pairs = await compare(setting, selection, options, tolerated)
-  const clients = await runClients(setting, selection, options)
+  const skipped = 'missing' in kafka ? [`the comparison with Apache Kafka. ${kafka.missing}`] : []
+  const pairs = await compare(kafka, selection, options, tolerated)
+  const clients = await runClients(kafka, selection, options)
   const isWholeComparison = selection.isWhole && !options.short && pairs.length > 0
   const result: ConformanceResult = {
     kafkaVersion: kafkaVersion(),
@@ -103,35 +98,26 @@ async function main(args: readonly string[]): Promise<void> {
   process.exitCode = isGood(result) ? 0 : 1
 }
 
-async function javaSetting(): Promise<JavaSetting> {
+async function findKafka(): Promise<KafkaOrMissing> {
   try {
-    const java = findJava(process.env)
-    const jars = await jarsDirectory(process.env, (directory) => {
-      process.stderr.write(`fetching Apache Kafka ${kafkaVersion()} into ${directory} ...\n`)
-    })
-    return { java: { java, jars }, missingJava: '' }
+    return await ApacheKafka.find()
   } catch (error) {
     if (!(error instanceof MissingRequirementError)) throw error
-    return { java: null, missingJava: error.message.replace(/, or give a running cluster.*$/, '') }
+    return { missing: error.message }
   }
 }
 
 async function compare(
-  { java }: JavaSetting,
+  kafka: KafkaOrMissing,
   { keys, isWhole }: Selection,
   options: Options,
   tolerated: ToleratedList,
 ): Promise<readonly Pair[]> {
-  if (java === null || (keys.size === 0 && !isWhole)) return []
-  await using ours = await OurNode.start(PROPERTIES)
-  await using theirs = await PlainCluster.start({ ...java, brokers: 1, properties: PROPERTIES })
-  const kafkaTarget = new Target('Apache Kafka', {
-    clusterId: theirs.clusterId,
-    host: HOST,
-    brokerPort: portOf(theirs.bootstrapServers),
-    controllerPort: portOf(theirs.controllers),
-  })
-  const ourTarget = new Target('ours', ours.addresses)
+  if ('missing' in kafka || (keys.size === 0 && !isWhole)) return []
+  await using ours = await LocalCluster.start(kafketteDistribution(), { properties: PROPERTIES })
+  await using theirs = await LocalCluster.start(kafka, { properties: PROPERTIES })
+  const kafkaTarget = new Target('Apache Kafka', addressesOf(theirs))
+  const ourTarget = new Target('Kafkette', addressesOf(ours))
   try {
     const comparison = new Comparison({
       kafka: kafkaTarget,
@@ -146,12 +132,12 @@ async function compare(
     logUpdate.clear()
     kafkaTarget.close()
     ourTarget.close()
-    if (!ours.isRunning) process.stderr.write(`our node ended:\n${ours.output}\n`)
+    if (!ours.process().isRunning) process.stderr.write(`${ours.process().exitError().message}\n`)
   }
 }
 
 async function runClients(
-  setting: JavaSetting,
+  kafka: KafkaOrMissing,
   { clients }: Selection,
   options: Options,
 ): Promise<readonly ClientResult[]> {
@@ -160,11 +146,10 @@ async function runClients(
   // Kafka's default, which kcat counts on: it makes no topics itself.
   const properties = { 'auto.create.topics.enable': true }
   await using cluster = await startCluster({ brokers, isolation: 'process', properties })
-  const whole: ClientSetting = { ...setting, bootstrapServers: cluster.bootstrapServers }
   const results: ClientResult[] = []
   for (const client of clients) {
     showProgress(results.length, clients.length, client.name)
-    results.push(await runClient(client, whole))
+    results.push(await runClient(client, { kafka, bootstrapServers: cluster.bootstrapServers }))
   }
   if (process.stderr.isTTY) logUpdate.clear()
   return results
@@ -202,10 +187,6 @@ function showProgress(done: number, of: number, what: string): void {
 function wholeNumber(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a whole number')
   return Number(text)
-}
-
-function portOf(address: string): number {
-  return Number(address.slice(address.lastIndexOf(':') + 1))
 }
 
 try {

@@ -1,3 +1,5 @@
+import type { LocalCluster } from '../../chaos/process/local-cluster.ts'
+import { HOST } from '../../chaos/process/properties.ts'
 import { ConnectionError, TimeoutError, WireError } from '../../src/base/errors.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
@@ -217,4 +219,10 @@ function quiet(): Promise<boolean> {
   return new Promise((resolve) => {
     setTimeout(() => resolve(true), QUIET_MS)
   })
+}
+
+/** Returns the addresses of a cluster's first node. */
+export function addressesOf({ clusterId, ports }: LocalCluster): TargetAddresses {
+  const { port, controllerPort } = ports[0]!
+  return { clusterId, host: HOST, brokerPort: port, controllerPort }
 }

@@ -1,19 +1,15 @@
-// Writes test/vectors/connect: what Apache Kafka's own transforms, predicates and converters do.
+// Records the results of Kafka's transforms, predicates and converters in test/vectors/connect.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { jarsDirectory } from '../../chaos/apache-kafka/jars.ts'
-import { findJava } from '../../chaos/apache-kafka/requirements.ts'
+import { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const OUT = fileURLToPath(new URL('../../test/vectors/connect', import.meta.url))
 
-const java = findJava(process.env)
-const jars = await jarsDirectory(process.env, (directory) => {
-  console.log(`fetching Apache Kafka to ${directory}`)
-})
+const { java, jars } = await ApacheKafka.find()
 const classes = mkdtempSync(join(tmpdir(), 'connect-vectors-'))
 try {
   const sources = readdirSync(HERE).filter((name) => name.endsWith('.java'))
@@ -33,5 +29,5 @@ try {
 function run(program: string, parameters: readonly string[]): void {
   const { status, error } = spawnSync(program, [...parameters], { cwd: HERE, stdio: 'inherit' })
   if (error !== undefined) throw error
-  if (status !== 0) throw new Error(`${program} ended with ${status}`)
+  if (status !== 0) throw new Error(`${program} exited with code ${status}`)
 }

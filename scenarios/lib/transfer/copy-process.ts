@@ -1,69 +1,55 @@
-import { spawn, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
 
 const MAIN = fileURLToPath(new URL('copy-main.ts', import.meta.url))
-const KEPT_OUTPUT_BYTES = 2000
 
 export interface CopyTask {
   readonly bootstrapServers: string
-  /** Also its group, which keeps the offsets. */
+  /** Also used as the ID of the group that stores the offsets. */
   readonly transactionalId: string
   readonly partitions: readonly number[]
   readonly from: string
   readonly into: string
 }
 
-/** A copier that is started again whenever it ends, until it is stopped. */
+/** A copier process that is restarted whenever it exits, until it is stopped. */
 export class CopyProcess {
   readonly task: CopyTask
-  readonly #onEnded: (why: string) => void
-  #child: ChildProcess | null = null
+  readonly #onExit: (stderr: string) => void
+  #child: LaunchedProcess
   #isStopped = false
-  #errors = ''
-  /** How often it was started. */
+  /** The number of times that the copier has been started. */
   lives = 0
 
-  /** `onEnded` hears of ends that nobody has asked for. */
-  constructor(task: CopyTask, onEnded: (why: string) => void) {
+  /** `onExit` is called when the copier exits without being killed. */
+  constructor(task: CopyTask, onExit: (stderr: string) => void) {
     this.task = task
-    this.#onEnded = onEnded
-    this.#start()
+    this.#onExit = onExit
+    this.#child = this.#start()
   }
 
   get pid(): number {
-    return this.#child?.pid ?? -1
+    return this.#child.pid
   }
 
-  /** SIGKILL; the next one begins at once. */
+  /** Sends SIGKILL. A replacement starts immediately. */
   kill(): void {
-    this.#errors = ''
-    this.#child?.kill('SIGKILL')
+    this.#child.kill()
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    const child = this.#child
-    if (child === null) return
-    const ended = new Promise((resolve) => child.once('close', resolve))
-    child.kill('SIGKILL')
-    await ended
+    await this.#child.stop('SIGKILL')
   }
 
-  #start(): void {
+  #start(): LaunchedProcess {
     this.lives += 1
-    const child = spawn(process.execPath, [MAIN, JSON.stringify(this.task)], {
-      stdio: ['pipe', 'ignore', 'pipe'],
-    })
-    this.#child = child
-    child.stderr.on('data', (text: Buffer) => {
-      this.#errors = (this.#errors + text.toString()).slice(-KEPT_OUTPUT_BYTES)
-    })
-    child.once('close', (code) => {
-      this.#child = null
+    const child = new LaunchedProcess([process.execPath, MAIN, JSON.stringify(this.task)])
+    void child.exited.then(({ code, stderr }) => {
       if (this.#isStopped) return
-      if (code !== null) this.#onEnded(this.#errors.trim())
-      this.#errors = ''
-      this.#start()
+      if (code !== null) this.#onExit(stderr.trim())
+      this.#child = this.#start()
     })
+    return child
   }
 }

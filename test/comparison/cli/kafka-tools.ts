@@ -1,9 +1,8 @@
-import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
 import type { ToolOutcome } from '../../support/process/tool-run.ts'
-import type { KafkaJars } from '../find-kafka.ts'
+import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
 
 const TOOLS = 'org.apache.kafka.tools'
 
@@ -41,29 +40,23 @@ const MAIN_CLASSES = { ...KAFKA_TOOLS, ...DATA_TOOLS }
 export type DataToolName = keyof typeof DATA_TOOLS
 
 const RUNNER = fileURLToPath(new URL('ToolRunner.java', import.meta.url))
-const JVM_FLAGS = [
-  '-Xmx384m',
-  '-XX:+UseSerialGC',
-  '-XX:TieredStopAtLevel=1',
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=off',
-]
 
 /** A tool that has exited leaves its client behind, so that no JVM lives for ever. */
 const RUNS_PER_JVM = 50
 const ALONE_TIMEOUT_MS = 100_000
 
 interface Runner {
-  readonly child: ChildProcessByStdio<Writable, Readable, null>
+  readonly jvm: LaunchedProcess
   runs: number
 }
 
 /** The tools of Apache Kafka, one after the other in a JVM that is replaced now and then. */
 export class KafkaTools implements Disposable {
-  readonly #runtime: KafkaJars
+  readonly #runtime: ApacheKafka
   readonly #waiting: ((answer: string) => void)[] = []
   #runner: Runner | null = null
 
-  constructor(runtime: KafkaJars) {
+  constructor(runtime: ApacheKafka) {
     this.#runtime = runtime
   }
 
@@ -73,25 +66,22 @@ export class KafkaTools implements Disposable {
     const { promise, resolve } = Promise.withResolvers<string>()
     const runner = this.#next()
     this.#waiting.push(resolve)
-    runner.child.stdin.write(`${[MAIN_CLASSES[tool], ...words].join('\t')}\n`)
+    runner.jvm.child.stdin.write(`${[MAIN_CLASSES[tool], ...words].join('\t')}\n`)
     const [code, out, err] = (await promise).split(' ')
     return { code: Number(code), out: textOf(out), err: textOf(err) }
   }
 
   /** In a JVM of its own, for a tool that reads standard input or does its last work when the JVM ends. */
-  runAlone(tool: DataToolName, line: string, input = ''): Promise<ToolOutcome> {
-    const { java, jars } = this.#runtime
-    const words = [...JVM_FLAGS, '-cp', `${jars}/*`, MAIN_CLASSES[tool], ...line.split(' ')]
-    return new Promise((resolve) => {
-      const child = execFile(java, words, { timeout: ALONE_TIMEOUT_MS }, (_, out, err) => {
-        resolve({ code: child.exitCode ?? -1, out, err })
-      })
-      child.stdin?.on('error', () => undefined).end(input)
-    })
+  async runAlone(tool: DataToolName, line: string, input = ''): Promise<ToolOutcome> {
+    const command = this.#runtime.javaCommand(MAIN_CLASSES[tool], 'off')
+    const jvm = new LaunchedProcess([...command, ...line.split(' ')], { maxOutputChars: Infinity })
+    jvm.child.stdin.end(input)
+    const { code, stdout, stderr } = await jvm.wait(ALONE_TIMEOUT_MS)
+    return { code: code ?? -1, out: stdout, err: stderr }
   }
 
   [Symbol.dispose](): void {
-    this.#runner?.child.kill('SIGKILL')
+    this.#runner?.jvm.kill()
     this.#runner = null
   }
 
@@ -103,18 +93,15 @@ export class KafkaTools implements Disposable {
   }
 
   #start(): Runner {
-    const { java, jars } = this.#runtime
-    const child = spawn(java, [...JVM_FLAGS, '-cp', `${jars}/*`, RUNNER], {
-      stdio: ['pipe', 'pipe', 'inherit'],
-    })
-    const runner = { child, runs: 0 }
+    const jvm = new LaunchedProcess(this.#runtime.javaCommand(RUNNER, 'off'))
+    jvm.child.stderr.pipe(process.stderr)
+    const runner = { jvm, runs: 0 }
     let last: string | null = null
-    createInterface(child.stdout).on('line', (line) => {
+    createInterface(jvm.child.stdout).on('line', (line) => {
       if (line.startsWith('exit ')) last = line
       else this.#waiting.shift()?.(line)
     })
-    child.stdin.on('error', () => undefined)
-    child.once('close', (code) => {
+    void jvm.exited.then(({ code }) => {
       if (this.#runner !== runner) return
       this.#runner = null
       this.#waiting.shift()?.(last === null ? '-1' : last.replace('exit', `${code}`))

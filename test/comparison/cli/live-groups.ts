@@ -2,9 +2,9 @@ import { createClient, type Admin, type Client, type Consumer } from '../../../s
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { JavaProcess } from '../../../chaos/apache-kafka/java-process.ts'
+import { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
 import { until } from '../../../scenarios/lib/until.ts'
-import type { KafkaJars } from '../find-kafka.ts'
+import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
 
 const POLL_MS = 200
 const PARTITIONS = 2
@@ -16,11 +16,11 @@ const STABLE_TIMEOUT_MS = 30_000
  */
 export class LiveGroups {
   readonly #client: Client
-  readonly #sharing: JavaProcess
+  readonly #sharing: LaunchedProcess
   readonly #reading: Promise<unknown>
   #isOver = false
 
-  private constructor(client: Client, consumers: readonly Consumer[], sharing: JavaProcess) {
+  private constructor(client: Client, consumers: readonly Consumer[], sharing: LaunchedProcess) {
     this.#client = client
     this.#sharing = sharing
     this.#reading = Promise.all(consumers.map((consumer) => this.#read(consumer)))
@@ -30,22 +30,12 @@ export class LiveGroups {
   static async start(
     bootstrapServers: string,
     names: readonly string[],
-    runtime: KafkaJars,
+    runtime: ApacheKafka,
     directory: string,
   ): Promise<LiveGroups> {
-    const sharing = new JavaProcess({
-      ...runtime,
-      mainClass: 'org.apache.kafka.tools.consumer.ConsoleShareConsumer',
-      parameters: [
-        '--bootstrap-server',
-        bootstrapServers,
-        '--topic',
-        'counted',
-        '--group',
-        'shared',
-      ],
-      directory,
-    })
+    const main = 'org.apache.kafka.tools.consumer.ConsoleShareConsumer'
+    const args = ['--bootstrap-server', bootstrapServers, '--topic', 'counted', '--group', 'shared']
+    const sharing = new LaunchedProcess([...runtime.javaCommand(main), ...args], { cwd: directory })
     const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
     const client = createClient({ bootstrapServers, ports })
     const admin = client.admin()
@@ -84,7 +74,7 @@ export class LiveGroups {
 
   async stop(): Promise<void> {
     this.#isOver = true
-    this.#sharing.signal('SIGKILL')
+    this.#sharing.kill()
     await this.#reading
     await this.#client.close()
   }

@@ -25,7 +25,7 @@ import { createClient, type Client } from '../../../src/client/index.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { PlainCluster } from '../../../chaos/apache-kafka/plain-cluster.ts'
+import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
 import { leaveTransactionOpen } from '../../support/client/hanging-transaction.ts'
 import { runLine, runPlainLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
 import { CASES, FILES } from './cases.ts'
@@ -61,7 +61,7 @@ const PROPERTIES = { 'transaction.partition.verification.enable': 'false' }
 
 const runtime = await findKafka()
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-compare-'))
-let cluster: PlainCluster
+let cluster: LocalCluster
 let kafkaTools: KafkaTools | undefined
 let groups: LiveGroups | undefined
 let watcher: Client | undefined
@@ -136,7 +136,7 @@ describe.skipIf(runtime === null || tools.length === 0)(
   'the command-line tools beside those of Apache Kafka',
   () => {
     beforeAll(async () => {
-      cluster = await PlainCluster.start({ ...runtime!, brokers: 3, properties: PROPERTIES })
+      cluster = await LocalCluster.start(runtime!, { brokers: 3, properties: PROPERTIES })
       await prepare()
       groups = await LiveGroups.start(cluster.bootstrapServers, NAMES, runtime!, directory)
       kafkaTools = new KafkaTools(runtime!)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../../fixture/index.ts'
 import { findFreePort } from '../../../src/real/free-port.ts'
-import { ConnectWorker } from '../../../chaos/apache-kafka/connect-worker.ts'
+import { ConnectWorker } from '../../../chaos/process/connect-worker.ts'
 import { findKafka } from '../find-kafka.ts'
 import { put } from './call.ts'
 import { expectFileSinkOutput, FILE_SINK_CASES } from './file-sink-cases.ts'
@@ -30,8 +30,7 @@ describe.skipIf(kafka === null)("Apache Kafka's file connectors", () => {
       'offset.flush.interval.ms': '500',
     }
     const port = await findFreePort()
-    worker = await ConnectWorker.start({
-      ...kafka!,
+    worker = await ConnectWorker.start(kafka!, {
       directory,
       kind: 'standalone',
       properties,
@@ -40,7 +39,7 @@ describe.skipIf(kafka === null)("Apache Kafka's file connectors", () => {
   })
 
   afterAll(async () => {
-    await worker.kill()
+    await worker.stop('SIGKILL')
     await k.stop()
     rmSync(directory, { recursive: true, force: true })
   })

@@ -13,7 +13,7 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { ConnectWorker } from '../../../chaos/apache-kafka/connect-worker.ts'
+import { ConnectWorker } from '../../../chaos/process/connect-worker.ts'
 import { findKafka } from '../find-kafka.ts'
 import { play } from './play.ts'
 
@@ -50,8 +50,7 @@ function properties(): Record<string, string> {
 }
 
 async function startJava(): Promise<ConnectWorker> {
-  return await ConnectWorker.start({
-    ...kafka!,
+  return await ConnectWorker.start(kafka!, {
     directory: join(root, 'java'),
     kind: 'distributed',
     properties: properties(),
@@ -169,7 +168,7 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
     })
     afterAll(async () => {
       await ours?.stop()
-      await java?.stop()
+      await java?.stop('SIGTERM', 20_000)
       await cluster.stop()
       rmSync(root, { recursive: true })
     })
@@ -193,7 +192,7 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
     })
 
     it('go on where the other stopped: ours takes over, with the offsets of the Java worker', async () => {
-      await java!.stop()
+      await java!.stop('SIGTERM', 20_000)
       await whenRunning(['in1', 'in2', 'out1', 'out2'], 1)
       await whenCopied('in1', 'out1.txt', 'three')
       await whenCopied('in2', 'out2.txt', 'four')

@@ -9,8 +9,8 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { ConnectWorker } from '../../../chaos/apache-kafka/connect-worker.ts'
-import type { KafkaJars } from '../find-kafka.ts'
+import { ConnectWorker } from '../../../chaos/process/connect-worker.ts'
+import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
 import { callsFor } from './calls.ts'
 import type { WorkerKind } from './exceptions.ts'
 import { play, type Place } from './play.ts'
@@ -47,11 +47,11 @@ export function startOurWorker(kind: WorkerKind, properties: Record<string, stri
   return startDistributed({ workerProperties, ports, rest, client })
 }
 
-export function javaWorkerStarter(kafka: KafkaJars): StartWorker {
+export function javaWorkerStarter(kafka: ApacheKafka): StartWorker {
   return async (kind, properties, directory) => {
     const port = await findFreePort()
-    const worker = await ConnectWorker.start({ ...kafka, directory, kind, properties, port })
-    return { url: worker.url, stop: () => worker.kill() }
+    const worker = await ConnectWorker.start(kafka, { directory, kind, properties, port })
+    return { url: worker.url, stop: () => worker.stop('SIGKILL') }
   }
 }
 

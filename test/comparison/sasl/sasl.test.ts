@@ -9,7 +9,7 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { PlainCluster } from '../../../chaos/apache-kafka/plain-cluster.ts'
+import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
 import { findKafka } from '../find-kafka.ts'
 import { CONVERSATIONS, hold, USERS, type Transcript } from './conversations.ts'
 
@@ -20,9 +20,7 @@ const kafka = await findKafka()
 it.skipIf(kafka === null)('Apache Kafka answers as recorded', async () => {
   const listener = { name: 'SASL', port: await findFreePort(), protocol: 'SASL_PLAINTEXT' }
   const users = Object.entries(USERS).map(([name, password]) => [`user_${name}`, password])
-  await using cluster = await PlainCluster.start({
-    ...kafka!,
-    brokers: 1,
+  await using cluster = await LocalCluster.start(kafka!, {
     listener,
     properties: {
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',

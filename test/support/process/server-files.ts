@@ -6,7 +6,8 @@ import { findFreePort } from '../../../src/real/free-port.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
-import { kafkette, type CliProcess, type Ended } from './cli-process.ts'
+import type { ProcessResult } from '../../../chaos/process/launched-process.ts'
+import { kafkette, type CliProcess } from './cli-process.ts'
 
 export const CLUSTER_ID = 'abcdefghijklmnopqrstuv'
 const HOST = '127.0.0.1'
@@ -78,7 +79,7 @@ export class ServerFolder implements Disposable {
   }
 }
 
-export function format(file: ServerFile, ...flags: readonly string[]): Promise<Ended> {
+export function format(file: ServerFile, ...flags: readonly string[]): Promise<ProcessResult> {
   return kafkette('storage', 'format', '-t', CLUSTER_ID, '-c', file.path, ...flags).end()
 }
 

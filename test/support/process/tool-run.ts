@@ -1,4 +1,3 @@
-import { API_HANDLERS } from '../../../broker/api/index.ts'
 import {
   runPlainTool,
   runTool,
@@ -7,34 +6,29 @@ import {
   type ToolIo,
 } from '../../../cli/kafka-tool.ts'
 
-/** What one command line of a tool came to. */
+/** The exit code and output of one invocation of a tool. */
 export interface ToolOutcome {
   readonly code: number
   readonly out: string
   readonly err: string
 }
 
-/** Runs a tool inside this process; words stand between spaces. */
+/** Runs a tool in this process. Arguments are separated by spaces. */
 export function runLine(tool: KafkaTool, line: string): Promise<ToolOutcome> {
   return collect((io) => runTool(tool, wordsOf(line), io))
 }
 
-/** The same for the tools that make their own clients. */
+/** Like `runLine`, for tools that create their own clients. */
 export function runPlainLine(tool: PlainTool, line: string): Promise<ToolOutcome> {
   return collect((io) => runPlainTool(tool, wordsOf(line), io))
 }
 
-/** The same for the tools that have a function of their own. */
+/** Like `runLine`, for tools that have their own entry point. */
 export function runWith(
   run: (args: readonly string[], io: ToolIo) => Promise<number>,
   line: string,
 ): Promise<ToolOutcome> {
   return collect((io) => run(wordsOf(line), io))
-}
-
-/** Whether our brokers serve an API. */
-export function isServed(apiKey: number): boolean {
-  return API_HANDLERS.some(({ api }) => api.key === apiKey)
 }
 
 async function collect(run: (io: ToolIo) => Promise<number>): Promise<ToolOutcome> {

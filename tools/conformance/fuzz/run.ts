@@ -2,6 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
+import { kafketteDistribution } from '../../../chaos/process/distribution.ts'
+import type { LaunchedProcess } from '../../../chaos/process/launched-process.ts'
+import { LocalCluster } from '../../../chaos/process/local-cluster.ts'
 import { errorName, ErrorCode } from '../../../src/wire/error-codes.ts'
 import { produceApi, type ProduceResponse } from '../../../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../../../src/wire/messages/01-fetch.ts'
@@ -10,8 +13,7 @@ import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
 import { encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import { batch } from '../cases/data-scenes.ts'
-import { OurNode } from '../our-node.ts'
-import { Target } from '../target.ts'
+import { addressesOf, Target } from '../target.ts'
 import { leaveUnfinished, neverRead, openIdle, throwAt, type BrokerAddress } from './bad-clients.ts'
 import { bombs } from './bombs.ts'
 import { brokenFrames, wholeFrames } from './broken-frames.ts'
@@ -41,12 +43,10 @@ export interface FuzzOptions {
 
 /** Every kind of bad client against one node of ours; prints a line for each and gives the exit code. */
 export async function runFuzz({ seconds, seed }: FuzzOptions): Promise<number> {
-  await using node = await OurNode.start({
-    'offsets.topic.replication.factor': '1',
-    'offsets.topic.num.partitions': '1',
-    'auto.create.topics.enable': 'false',
+  await using cluster = await LocalCluster.start(kafketteDistribution(), {
+    properties: { 'offsets.topic.num.partitions': '1', 'auto.create.topics.enable': 'false' },
   })
-  const run = new FuzzRun(node)
+  const run = new FuzzRun(cluster)
   try {
     await run.prepare()
     await run.phase('large frames left unfinished', () => run.leaveFrames())
@@ -62,14 +62,15 @@ export async function runFuzz({ seconds, seed }: FuzzOptions): Promise<number> {
 
 class FuzzRun {
   failures = 0
-  readonly #node: OurNode
+  readonly #node: LaunchedProcess
   readonly #address: BrokerAddress
   readonly #target: Target
 
-  constructor(node: OurNode) {
-    this.#node = node
-    this.#address = { host: node.addresses.host, port: node.addresses.brokerPort }
-    this.#target = new Target('ours', node.addresses)
+  constructor(cluster: LocalCluster) {
+    const addresses = addressesOf(cluster)
+    this.#node = cluster.process()
+    this.#address = { host: addresses.host, port: addresses.brokerPort }
+    this.#target = new Target('Kafkette', addresses)
   }
 
   async prepare(): Promise<void> {

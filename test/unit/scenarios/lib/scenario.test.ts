@@ -5,7 +5,6 @@ import type { SendOperation } from '../../../../checker/history/operation.ts'
 import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
 import { PROBES } from '../../../../chaos/probes/index.ts'
 import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
-import { durationMs } from '../../../../scenarios/lib/duration.ts'
 import type { Evidence, HeardEvent } from '../../../../scenarios/lib/evidence.ts'
 import {
   ackedBy,
@@ -70,11 +69,6 @@ function evidence(given: Partial<Evidence>): Evidence {
 }
 
 describe('the words of a scenario', () => {
-  it('reads times', () => {
-    expect(['5s', '1.5s', '200ms', '2m', 7].map(durationMs)).toEqual([5000, 1500, 200, 120_000, 7])
-    expect(() => durationMs('5 seconds')).toThrow('a time is written like 5s, 1.5s or 200ms')
-  })
-
   it('refuses a scenario that could not fail', () => {
     const definition = { ...example, cluster: c3(), topics: [topic('t')], workload: [producers(1)] }
     expect(() =>

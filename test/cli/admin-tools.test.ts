@@ -4,27 +4,27 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { brokerApiVersionsTool } from '../../../cli/commands/broker-api-versions.ts'
-import { clientMetricsTool } from '../../../cli/commands/client-metrics.ts'
-import { runCluster } from '../../../cli/commands/cluster.ts'
-import { configsTool } from '../../../cli/commands/configs.ts'
-import { deleteRecordsTool } from '../../../cli/commands/delete-records.ts'
-import { runFeatures } from '../../../cli/commands/features.ts'
-import { getOffsetsTool } from '../../../cli/commands/get-offsets.ts'
-import { leaderElectionTool } from '../../../cli/commands/leader-election.ts'
-import { logDirsTool } from '../../../cli/commands/log-dirs.ts'
-import { runMetadataQuorum } from '../../../cli/commands/metadata-quorum.ts'
-import { reassignPartitionsTool } from '../../../cli/commands/reassign-partitions.ts'
-import { topicsTool } from '../../../cli/commands/topics.ts'
-import type { KafkaTool } from '../../../cli/kafka-tool.ts'
-import { createClient } from '../../../src/client/index.ts'
-import { startCluster, type Cluster } from '../../../fixture/index.ts'
-import { NodeClock } from '../../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../../src/real/node-network.ts'
-import { NodeRandom } from '../../../src/real/node-random.ts'
-import { until } from '../../../scenarios/lib/until.ts'
-import { kafkette } from '../../support/process/cli-process.ts'
-import { isServed, runLine, runWith, type ToolOutcome } from '../../support/process/tool-run.ts'
+import { brokerApiVersionsTool } from '../../cli/commands/broker-api-versions.ts'
+import { clientMetricsTool } from '../../cli/commands/client-metrics.ts'
+import { runCluster } from '../../cli/commands/cluster.ts'
+import { configsTool } from '../../cli/commands/configs.ts'
+import { deleteRecordsTool } from '../../cli/commands/delete-records.ts'
+import { runFeatures } from '../../cli/commands/features.ts'
+import { getOffsetsTool } from '../../cli/commands/get-offsets.ts'
+import { leaderElectionTool } from '../../cli/commands/leader-election.ts'
+import { logDirsTool } from '../../cli/commands/log-dirs.ts'
+import { runMetadataQuorum } from '../../cli/commands/metadata-quorum.ts'
+import { reassignPartitionsTool } from '../../cli/commands/reassign-partitions.ts'
+import { topicsTool } from '../../cli/commands/topics.ts'
+import type { KafkaTool } from '../../cli/kafka-tool.ts'
+import { createClient } from '../../src/client/index.ts'
+import { startCluster, type Cluster } from '../../fixture/index.ts'
+import { NodeClock } from '../../src/real/node-clock.ts'
+import { NodeNetwork } from '../../src/real/node-network.ts'
+import { NodeRandom } from '../../src/real/node-random.ts'
+import { until } from '../../scenarios/lib/until.ts'
+import { kafkette } from '../support/process/cli-process.ts'
+import { runLine, runWith, type ToolOutcome } from '../support/process/tool-run.ts'
 
 const RECORDS = 3
 const WAIT_MS = 20_000
@@ -201,7 +201,7 @@ describe('kafkette configs', () => {
     )
   })
 
-  it.skipIf(!isServed(48))('sets and shows quotas', async () => {
+  it('sets and shows quotas', async () => {
     await run(configsTool, '--alter --user alice --client app --add-config producer_byte_rate=1024')
     await shown(
       configsTool,
@@ -344,7 +344,7 @@ describe('kafkette leader-election', () => {
   })
 })
 
-describe.skipIf(!isServed(21))('kafkette delete-records', () => {
+describe('kafkette delete-records', () => {
   it('moves the first offset', async () => {
     await run(topicsTool, '--create --topic cut')
     await produce('cut')
@@ -361,7 +361,7 @@ describe.skipIf(!isServed(21))('kafkette delete-records', () => {
   })
 })
 
-describe.skipIf(!isServed(35))('kafkette log-dirs', () => {
+describe('kafkette log-dirs', () => {
   it('shows the partitions of a topic', async () => {
     await run(topicsTool, '--create --topic kept --replica-assignment 1:2')
     await produce('kept')
@@ -384,7 +384,7 @@ describe.skipIf(!isServed(35))('kafkette log-dirs', () => {
   })
 })
 
-describe.skipIf(!isServed(45) || !isServed(35))('kafkette reassign-partitions', () => {
+describe('kafkette reassign-partitions', () => {
   it('proposes, executes and verifies a move', async () => {
     await run(topicsTool, '--create --topic moved --replica-assignment 1:2')
     await produce('moved')

@@ -1,0 +1,181 @@
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { KafketteError, TimeoutError } from '../../src/base/errors.ts'
+
+const DEFAULT_OUTPUT_CHARS = 8192
+const OUTPUT_POLL_MS = 5
+
+export type Command = readonly [program: string, ...args: string[]]
+
+export interface LaunchOptions {
+  /** Identifies the process in errors. Defaults to the program. */
+  readonly name?: string
+  readonly cwd?: string
+  readonly env?: NodeJS.ProcessEnv
+  /** Starts a new process group, so that Ctrl-C in the terminal does not reach the child. */
+  readonly detached?: boolean
+  /** Only the most recent output is kept. Defaults to 8192. */
+  readonly maxOutputChars?: number
+}
+
+export interface ProcessResult {
+  /** Null if a signal killed the process or it could not be started. */
+  readonly code: number | null
+  readonly signal: NodeJS.Signals | null
+  readonly stdout: string
+  readonly stderr: string
+}
+
+/**
+ * A child process and its output. The child is killed when it is disposed, and when this process
+ * exits or receives SIGINT or SIGTERM.
+ */
+export class LaunchedProcess implements AsyncDisposable {
+  readonly child: ChildProcessWithoutNullStreams
+  /** Resolves once all output has been read. Never rejects: a spawn error is added to `stderr`. */
+  readonly exited: Promise<ProcessResult>
+  stdout = ''
+  stderr = ''
+  /** Both streams, in order of arrival. */
+  output = ''
+  readonly #name: string
+  #isClosed = false
+
+  constructor([program, ...args]: Command, options: LaunchOptions = {}) {
+    const { name = program, maxOutputChars = DEFAULT_OUTPUT_CHARS, cwd, env, detached } = options
+    const append = (stream: 'stdout' | 'stderr', text: string): void => {
+      this[stream] = (this[stream] + text).slice(-maxOutputChars)
+      this.output = (this.output + text).slice(-maxOutputChars)
+    }
+    const child = spawn(program, args, { cwd, env, detached })
+    this.#name = name
+    this.child = child
+    track(this)
+    child.on('error', (error) => append('stderr', error.message))
+    // A child may exit without reading its input.
+    child.stdin.on('error', () => undefined)
+    child.stdout.setEncoding('utf8').on('data', (text: string) => append('stdout', text))
+    child.stderr.setEncoding('utf8').on('data', (text: string) => append('stderr', text))
+    this.exited = new Promise((resolve) => {
+      child.once('close', (code, signal) => {
+        this.#isClosed = true
+        untrack(this)
+        const { stdout, stderr } = this
+        resolve({ code: child.pid === undefined ? null : code, signal, stdout, stderr })
+      })
+    })
+  }
+
+  /** Throws `KafketteError` if the program could not be started. */
+  get pid(): number {
+    if (this.child.pid !== undefined) return this.child.pid
+    throw new KafketteError('PROCESS', `${this.#name} could not be started: ${this.output}`)
+  }
+
+  get isRunning(): boolean {
+    const { pid, exitCode, signalCode } = this.child
+    return pid !== undefined && exitCode === null && signalCode === null
+  }
+
+  /** Whether the process has exited and all of its output has been read. */
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** Sends a signal, unless the process has exited. */
+  kill(signal: NodeJS.Signals = 'SIGKILL'): void {
+    if (this.isRunning) this.child.kill(signal)
+  }
+
+  /** Sends a signal and waits for the process to exit. */
+  async stop(signal: NodeJS.Signals = 'SIGTERM', killAfterMs?: number): Promise<void> {
+    this.kill(signal)
+    await this.wait(killAfterMs)
+  }
+
+  /** Waits for the process to exit, and kills it if that takes longer than `killAfterMs`. */
+  async wait(killAfterMs?: number): Promise<ProcessResult> {
+    const timer = killAfterMs === undefined ? undefined : setTimeout(() => this.kill(), killAfterMs)
+    return await this.exited.finally(() => clearTimeout(timer))
+  }
+
+  /** Waits for the process to exit, and rejects with its output unless the exit code is 0. */
+  async succeeded(): Promise<void> {
+    if ((await this.exited).code !== 0) throw this.exitError()
+  }
+
+  /** Polls `isDone`. Rejects with the output if the process exits or the timeout expires first. */
+  async waitUntil(
+    goal: string,
+    isDone: () => boolean | Promise<boolean>,
+    { intervalMs, timeoutMs }: { readonly intervalMs: number; readonly timeoutMs: number },
+  ): Promise<void> {
+    const deadlineMs = performance.now() + timeoutMs
+    for (;;) {
+      // Read first, so that the last check sees all of the output.
+      const wasClosed = this.#isClosed
+      if (await isDone()) return
+      if (wasClosed) throw this.exitError(goal)
+      if (performance.now() > deadlineMs) {
+        throw new TimeoutError(`${this.#name} did not ${goal} in ${timeoutMs} ms: ${this.output}`)
+      }
+      await sleep(intervalMs)
+    }
+  }
+
+  /** Resolves with the first match of `pattern`. Rejects like `waitUntil`. */
+  async waitForOutput(
+    pattern: RegExp,
+    stream: 'stdout' | 'stderr',
+    timeoutMs: number,
+  ): Promise<RegExpExecArray> {
+    const { promise, resolve } = Promise.withResolvers<RegExpExecArray>()
+    const isFound = (): boolean => {
+      const match = pattern.exec(this[stream])
+      if (match !== null) resolve(match)
+      return match !== null
+    }
+    const timing = { intervalMs: OUTPUT_POLL_MS, timeoutMs }
+    await this.waitUntil(`print ${pattern} on ${stream}`, isFound, timing)
+    return await promise
+  }
+
+  /** Describes how the process exited, with its output. */
+  exitError(goal?: string): KafketteError {
+    const { exitCode, signalCode } = this.child
+    const how = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`
+    const when = goal === undefined ? '' : ` before it could ${goal}`
+    return new KafketteError('PROCESS', `${this.#name} ${how}${when}: ${this.output.trim()}`)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop('SIGKILL')
+  }
+}
+
+/** All children share one set of listeners, which is installed only while a child is running. */
+const children = new Set<LaunchedProcess>()
+
+function track(child: LaunchedProcess): void {
+  if (children.add(child).size > 1) return
+  process.prependListener('exit', killChildren)
+  process.prependListener('SIGINT', onSignal).prependListener('SIGTERM', onSignal)
+}
+
+function untrack(child: LaunchedProcess): void {
+  if (!children.delete(child) || children.size > 0) return
+  process.off('exit', killChildren).off('SIGINT', onSignal).off('SIGTERM', onSignal)
+}
+
+function killChildren(): void {
+  for (const child of children) {
+    child.kill()
+    untrack(child)
+  }
+}
+
+/** A listener disables the default action, so raise the signal again if no other one handles it. */
+function onSignal(signal: NodeJS.Signals): void {
+  killChildren()
+  if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)
+}

@@ -1,0 +1,118 @@
+import { join } from 'node:path'
+import { newClusterId } from '../../fixture/node/cluster-file.ts'
+import { removeDirectory, temporaryDirectory } from '../../fixture/node/data-directory.ts'
+import { findFreePort } from '../../src/real/free-port.ts'
+import type { Distribution } from './distribution.ts'
+import { KafkaServer } from './kafka-server.ts'
+import type { LaunchedProcess } from './launched-process.ts'
+import { HOST, serverProperties, type ExtraListener, type Properties } from './properties.ts'
+
+const STARTUP = { intervalMs: 100, timeoutMs: 120_000 }
+
+export interface LocalClusterOptions {
+  /** Defaults to 1. */
+  readonly brokers?: number
+  readonly properties?: Properties
+  /** Only for a cluster with one broker. */
+  readonly listener?: ExtraListener
+}
+
+interface NodePorts {
+  readonly id: number
+  readonly port: number
+  readonly controllerPort: number
+}
+
+/** A cluster in a temporary directory, without proxies. Every node is a broker and a controller. */
+export class LocalCluster implements AsyncDisposable {
+  readonly clusterId = newClusterId()
+  readonly ports: readonly NodePorts[]
+  readonly bootstrapServers: string
+  readonly controllers: string
+  readonly #directory = temporaryDirectory()
+  readonly #servers: readonly KafkaServer[]
+  #processes: readonly LaunchedProcess[] = []
+
+  private constructor(
+    distribution: Distribution,
+    ports: readonly NodePorts[],
+    { properties, listener }: LocalClusterOptions,
+  ) {
+    this.ports = ports
+    this.bootstrapServers = ports.map(({ port }) => `${HOST}:${port}`).join()
+    this.controllers = ports.map(({ controllerPort }) => `${HOST}:${controllerPort}`).join()
+    const voters = ports.map(({ id, controllerPort }) => ({ id, port: controllerPort }))
+    const cluster = { brokers: ports.length, voters, properties }
+    this.#servers = ports.map((node) => {
+      const logDir = join(this.#directory, `data-${node.id}`)
+      return new KafkaServer({
+        ...node,
+        distribution,
+        clusterId: this.clusterId,
+        logDir,
+        properties: serverProperties({ ...node, logDirs: [logDir], listener }, cluster),
+      })
+    })
+  }
+
+  /** Formats the nodes without launching them. */
+  static async create(
+    distribution: Distribution,
+    options: LocalClusterOptions = {},
+  ): Promise<LocalCluster> {
+    const ports: NodePorts[] = []
+    for (let id = 1; id <= (options.brokers ?? 1); id += 1) {
+      ports.push({ id, port: await findFreePort(HOST), controllerPort: await findFreePort(HOST) })
+    }
+    const cluster = new LocalCluster(distribution, ports, options)
+    return await cluster.#stopOnError(async () => {
+      for (const server of cluster.#servers) await server.format()
+    })
+  }
+
+  /** Resolves when every node lists all brokers. Rejects with the output of a node that failed. */
+  static async start(
+    distribution: Distribution,
+    options: LocalClusterOptions = {},
+  ): Promise<LocalCluster> {
+    const cluster = await LocalCluster.create(distribution, options)
+    cluster.launch()
+    const ready = cluster.#servers.map((server, index) => {
+      const isReady = async () => (await server.liveBrokerIds()).length === cluster.ports.length
+      return cluster.process(index).waitUntil('join the cluster', isReady, STARTUP)
+    })
+    return await cluster.#stopOnError(() => Promise.all(ready))
+  }
+
+  /** Launches every node and returns immediately. Earlier processes must have exited. */
+  launch(): void {
+    this.#processes = this.#servers.map((server) => server.launch())
+  }
+
+  /** The most recently launched process of a node. */
+  process(index = 0): LaunchedProcess {
+    const found = this.#processes[index]
+    if (found === undefined) throw new RangeError(`Node ${index + 1} has not been launched`)
+    return found
+  }
+
+  /** Kills the nodes and deletes their data. */
+  async stop(): Promise<void> {
+    await Promise.all(this.#processes.map((node) => node.stop('SIGKILL')))
+    removeDirectory(this.#directory)
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop()
+  }
+
+  async #stopOnError(step: () => Promise<unknown>): Promise<this> {
+    try {
+      await step()
+      return this
+    } catch (error) {
+      await this.stop()
+      throw error
+    }
+  }
+}
