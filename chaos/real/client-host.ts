@@ -10,8 +10,8 @@ import { ScopedPorts } from '../../src/real/scoped-ports.ts'
 import type { Random } from '../../src/ports/random.ts'
 
 /**
- * The machine of one client of the workload: real time and sockets, in this process. It can crash (everything of
- * this life falls silent) and pause (what happens meanwhile happens in a burst afterwards).
+ * The host of one workload client, with real time and sockets in this process. A crash drops all
+ * pending callbacks. A pause queues them and runs them in a burst on resume.
  */
 export class ClientHost {
   readonly name: string
@@ -37,7 +37,7 @@ export class ClientHost {
     return this.#gate.isClosed
   }
 
-  /** Begins a life; an earlier one ends. */
+  /** Starts a new incarnation, crashing the previous one. */
   begin(): NodePorts {
     this.crash()
     this.#lives += 1
@@ -72,7 +72,7 @@ export class ClientHost {
   }
 }
 
-/** Lets callbacks through, or keeps them in their order until it opens. */
+/** Runs callbacks immediately while open, and queues them in order while closed. */
 class Gate {
   isClosed = false
   #waiting: (() => void)[] = []
@@ -123,7 +123,7 @@ class GatedClock implements Clock {
   after(delayMs: number, tag: string, fn: () => void): Timer {
     const timer: Timer = this.#inner.after(delayMs, tag, () => {
       this.#gate.run(() => {
-        // It may have been cancelled by what waited before it.
+        // An earlier queued callback may have cancelled this timer.
         if (!this.#cancelled.has(timer)) fn()
       })
     })
@@ -136,7 +136,7 @@ class GatedClock implements Clock {
   }
 }
 
-/** For clients: they only dial. */
+/** Gates outgoing connections only, because clients do not listen. */
 class GatedNetwork implements Network {
   readonly #inner: Network
   readonly #gate: Gate

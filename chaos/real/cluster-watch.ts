@@ -29,15 +29,15 @@ export interface WatchedPartition {
   readonly isr: readonly number[]
 }
 
-/** What all nodes that answered say, put together. */
+/** The cluster's state, merged from all nodes that responded. */
 export interface ClusterPicture {
-  /** `performance.now()` before the first question was asked. */
+  /** `performance.now()` before the first request was sent. */
   readonly askedMs: number
-  /** Node id; -1 when nobody says that it is the active controller. */
+  /** The ID of the active controller, or -1 if no node claims that role. */
   readonly controller: number
-  /** By `topic-partition`. */
+  /** Keyed by `topic-partition`. */
   readonly partitions: ReadonlyMap<string, WatchedPartition>
-  /** Ids of nodes that answered. */
+  /** The IDs of the nodes that responded. */
   readonly answering: readonly number[]
   readonly unfenced: readonly number[]
 }
@@ -51,8 +51,8 @@ const NOTHING: ClusterPicture = {
 }
 
 /**
- * Follows a cluster from outside, by Metadata and DescribeQuorum of every node: who leads, who is in sync, who is the
- * active controller. It dials the nodes themselves, so what is cut for everybody else is open to it.
+ * Polls every node with Metadata and DescribeQuorum to track leaders, ISRs and the active
+ * controller. It bypasses the proxies, so network faults do not affect it.
  */
 export class ClusterWatch {
   readonly #nodes: readonly StageNode[]
@@ -64,18 +64,18 @@ export class ClusterWatch {
   #isClosed = false
   #timer: NodeJS.Timeout | null = null
 
-  /** `onEvent` hears `watch.partition` and `watch.controller` whenever they change. */
+  /** `onEvent` receives a `watch.partition` or `watch.controller` event for each change. */
   constructor(nodes: readonly StageNode[], onEvent: (event: NodeEvent) => void) {
     this.#nodes = nodes
     this.#onEvent = onEvent
   }
 
-  /** The last complete look. */
+  /** The result of the last completed poll. */
   get picture(): ClusterPicture {
     return this.#picture
   }
 
-  /** Looks again and again until `close`. */
+  /** Polls until `close` is called. */
   start(): void {
     const look = async (): Promise<void> => {
       await this.look()
@@ -91,7 +91,7 @@ export class ClusterWatch {
     this.#connections.clear()
   }
 
-  /** One look at all nodes that run. */
+  /** Polls all running nodes once. */
   async look(): Promise<ClusterPicture> {
     const askedMs = performance.now()
     const running = this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)
@@ -105,7 +105,7 @@ export class ClusterWatch {
       const answer = metadata[index] ?? null
       return answer === null ? [] : [{ id, answer }]
     })
-    // What the active controller's own node says is newest; the others only fill in.
+    // The active controller's node has the newest metadata, so its response takes precedence.
     answers.sort((a, b) => Number(b.id === controller) - Number(a.id === controller))
     const next: ClusterPicture = {
       askedMs,
@@ -121,7 +121,7 @@ export class ClusterWatch {
     return next
   }
 
-  /** Node id of the coordinator of a group or a transactional id; -1 when nobody knows. */
+  /** Returns the ID of a group or transaction coordinator, or -1 if none is available. */
   async coordinatorOf(keyType: CoordinatorType, key: string): Promise<number> {
     const body = { keyType, coordinatorKeys: [key] }
     for (const node of this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)) {
@@ -199,7 +199,7 @@ export class ClusterWatch {
   }
 }
 
-/** Of those that say they lead the quorum, the one in the highest epoch. */
+/** Returns the quorum leader with the highest epoch. */
 function activeController(answers: readonly (DescribeQuorumResponse | null)[]): number {
   let leader = -1
   let highest = -1
@@ -213,7 +213,7 @@ function activeController(answers: readonly (DescribeQuorumResponse | null)[]): 
   return leader
 }
 
-/** Of each partition the state in the highest leader epoch; of equal ones the first that was given. */
+/** Picks each partition's state with the highest leader epoch. On a tie, the first one wins. */
 function newestPartitions(
   answers: readonly MetadataResponse[],
 ): ReadonlyMap<string, WatchedPartition> {

@@ -10,9 +10,9 @@ import type { NodeAddresses, StageNode } from './stage-node.ts'
 const TIMEOUT_MS = 10_000
 
 /**
- * A cluster that somebody else runs, by its bootstrap servers. Clients work on it and everything that they see is
- * checked; nothing is done to its nodes. The plan's topics are made, and removed at the end. Throws `ConfigError`
- * when one of them is there already, `TimeoutError` when nobody answers.
+ * Runs against an existing cluster. Client histories are checked, but no faults are injected into
+ * its nodes. The plan's topics are created, and deleted afterwards. Throws `ConfigError` if one of
+ * them already exists, and `TimeoutError` if the cluster does not respond.
  */
 export async function startExternalStage(
   plan: Plan,
@@ -49,7 +49,7 @@ export async function startExternalStage(
   }
 }
 
-/** A broker that is up, and that nothing can be done to. */
+/** A broker of an external cluster. It is assumed to be up, and cannot be controlled. */
 class ForeignNode implements StageNode {
   readonly id: number
   readonly name: string

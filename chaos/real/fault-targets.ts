@@ -8,11 +8,11 @@ export interface TargetContext {
   readonly nodes: readonly StageNode[]
   readonly clients: readonly string[]
   readonly picture: ClusterPicture
-  /** Node id; -1 when nobody knows. */
+  /** Returns a node ID, or -1 if no coordinator is available. */
   readonly coordinatorOf: (type: CoordinatorType, key: string) => Promise<number>
 }
 
-/** Names of the hosts that a target stands for at this moment; empty when there is none. */
+/** Returns the names of the hosts that currently match a fault's target. */
 export async function resolveTarget(
   text: string,
   context: TargetContext,
@@ -66,7 +66,7 @@ function replicaIdOf(
 ): number {
   if (target.kind === 'leader') return leader
   if (target.kind === 'replica') return at(replicas, target.index)
-  // Those in sync first, each part by id.
+  // Followers in the ISR come first. Ties are broken by ID.
   const isLate = (id: number): number => Number(!isr.includes(id))
   const followers = replicas
     .filter((id) => id !== leader)
@@ -74,7 +74,7 @@ function replicaIdOf(
   return at(followers, target.index)
 }
 
-/** -1 when there is none at all. */
+/** The index wraps around. Returns -1 for an empty list. */
 function at(ids: readonly number[], index: number): number {
   return ids[index % Math.max(1, ids.length)] ?? -1
 }

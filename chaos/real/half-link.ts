@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net'
 import type { LinkTable, ListenerRole } from './link-table.ts'
 
-/** Bytes that wait in the proxy; with more the sender is made to wait, as a full socket would. */
+/** The source socket is paused while more than this many bytes are queued. */
 const HIGH_WATER_BYTES = 1024 * 1024
 
-/** Something on its way: bytes, or the end of the stream. */
+/** A queued chunk. Null bytes mark the end of the stream. */
 interface Piece {
   readonly bytes: Buffer | null
   readonly dueMs: number
@@ -17,13 +17,13 @@ export interface HalfLinkOptions {
   readonly to: string
   readonly source: Socket
   readonly target: Socket
-  /** Something that this half had to lose is lost: the connection is over. */
+  /** Called when bytes are dropped, so that the connection can be reset. */
   readonly onLost: () => void
 }
 
-/** One direction of one proxied connection: what comes in leaves in order, when the rules of the link let it. */
+/** One direction of a proxied connection. It forwards bytes in order, subject to the link rules. */
 export class HalfLink {
-  /** Waits although no rule says so: bytes of an old connection that are to arrive late. */
+  /** Holds bytes regardless of the rules, to simulate late delivery on an old connection. */
   isHeld = false
   readonly from: string
   readonly to: string
@@ -59,13 +59,13 @@ export class HalfLink {
     this.pump()
   }
 
-  /** What is under way and what comes later never arrives. */
+  /** Drops queued and future bytes. */
   lose(): void {
     this.#isLosing = true
     if (this.#waitingBytes > 0) this.#options.onLost()
   }
 
-  /** Sends what may leave now; called when anything changes. */
+  /** Forwards the bytes that are due. Called after every change. */
   pump(): void {
     if (this.#isOver) return
     const { table, role, source, target } = this.#options

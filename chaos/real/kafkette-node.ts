@@ -11,13 +11,13 @@ export interface KafketteNodeOptions {
   readonly properties: Readonly<Record<string, string>>
   readonly startTimeoutMs: number
   readonly onEvent: (event: NodeEvent) => void
-  /** Its process ended although nobody asked it to. */
+  /** Called when the process exits without being stopped. */
   readonly onDied: (reason: string) => void
-  /** Instead of that: its disk was made to fail, and it said that it cannot go on. */
+  /** Called instead of `onDied` when the node shuts down because of an injected disk failure. */
   readonly onGaveUp: (node: StageNode) => void
 }
 
-/** A broker process of the fixture, as a node of a stage. */
+/** A Kafkette broker process that faults can kill, pause and restart. */
 export class KafketteNode implements StageNode {
   readonly id: number
   readonly name: string
@@ -108,7 +108,7 @@ export class KafketteNode implements StageNode {
     try {
       process.kill(this.#broker.pid, 'SIGKILL')
     } catch {
-      // It is gone already.
+      // The process has already exited.
     }
   }
 }

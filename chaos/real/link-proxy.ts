@@ -7,14 +7,14 @@ export interface LinkProxyOptions {
   readonly role: ListenerRole
   readonly node: string
   readonly host: string
-  /** Where the proxy listens: what the node advertises. */
+  /** The proxy's port, which the node advertises. */
   readonly proxyPort: number
-  /** Where the node listens. */
+  /** The port on which the node listens. */
   readonly port: number
   readonly hostOf: (clientId: string) => string
 }
 
-/** Stands before one listener of one node; everybody else dials it instead of the node. */
+/** A TCP proxy in front of one listener. Clients and other nodes connect through it. */
 export class LinkProxy {
   readonly #options: LinkProxyOptions
   readonly #server: Server

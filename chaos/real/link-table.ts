@@ -1,7 +1,7 @@
-/** Which of a node's two listeners a connection goes to; a combined node has both. */
+/** The listener that accepts a connection. A combined node has both. */
 export type ListenerRole = 'client' | 'controller'
 
-/** One-way traffic that a rule is about. Left out: any. */
+/** Selects traffic in one direction. An omitted field matches everything. */
 export interface LinkMatch {
   readonly from?: string
   readonly to?: string
@@ -9,7 +9,7 @@ export interface LinkMatch {
   readonly role?: ListenerRole
 }
 
-/** Ends what was begun; safe to call twice. */
+/** Reverts a fault. Safe to call twice. */
 export type Undo = () => void
 
 interface Rule {
@@ -18,17 +18,16 @@ interface Rule {
   readonly isCut: boolean
 }
 
-/** The rules of all links between hosts, one-way each: what is cut, what is late. */
+/** The active partition and delay rules. Each rule applies to one direction of a link. */
 export class LinkTable {
   readonly #rules = new Set<Rule>()
   readonly #listeners: (() => void)[] = []
 
-  /** Hears every change. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
-  /** Nothing passes; connections stay open, and new ones are accepted and stall. */
+  /** Blocks all traffic. Connections stay open, and new ones are accepted but stall. */
   cut(match: LinkMatch): Undo {
     return this.#add({ match, delayMs: 0, isCut: true })
   }
@@ -75,7 +74,7 @@ function fits(match: LinkMatch, from: string, to: string, role: ListenerRole): b
   return isHost(match.from, from) && isHost(match.to, to)
 }
 
-/** A client in its second life calls itself `name/2`, one of its parts perhaps `name-part`: it is still that host. */
+/** The client IDs `name/2` (a later incarnation) and `name-suffix` belong to the host `name`. */
 export function isHost(wanted: string | undefined, name: string): boolean {
   if (wanted === undefined || name === wanted) return true
   return name.startsWith(`${wanted}/`) || name.startsWith(`${wanted}-`)

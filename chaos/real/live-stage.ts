@@ -1,13 +1,13 @@
 import type { TopicPlan } from '../../checker/plan/plan.ts'
 import type { Stage } from '../run/stage.ts'
 
-/** A stage in real time: a cluster that is up. */
+/** A running cluster on which plans execute in real time. */
 export interface LiveStage extends Stage {
-  /** Creates the topics and waits until every partition has its leader and all replicas in sync. */
+  /** Creates the topics and waits until every partition has a leader and a full ISR. */
   prepare(topics: readonly TopicPlan[]): Promise<void>
-  /** Called when a client that crashed begins another life: its actor has to be started again. */
+  /** Calls `listener` when a crashed client restarts, so that its actor can be started again. */
   onClientStart(listener: (name: string) => void): void
-  /** A node that died or could not start again; null while all is well. */
+  /** Describes the first node crash, failed restart or failed fault injection, if any. */
   readonly failure: string | null
   close(): Promise<void>
 }

@@ -1,10 +1,10 @@
 import { DiskBook, type DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
 import type { Undo } from './link-table.ts'
 
-/** The fixture's disk faults for one node of a stage, and whether they are a reason for it to end. */
+/** Injects disk faults into one node, and tracks whether they justify its shutdown. */
 export class NodeDisks extends DiskBook {
   readonly #once = new Set<number>()
-  /** Faults that take the first directory, without which a node cannot go on. */
+  /** Faults on the first directory, which holds the metadata log that a node cannot run without. */
   readonly #deadly = new Set<number>()
   #hasFailed = false
 
@@ -12,7 +12,7 @@ export class NodeDisks extends DiskBook {
     super(logDirs, () => [])
   }
 
-  /** In this life the node was given an error after which it should stop. */
+  /** Whether the current incarnation has hit a fatal disk error. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -25,7 +25,7 @@ export class NodeDisks extends DiskBook {
     return this.#break(options, false)
   }
 
-  /** Ends as soon as the node has told that it was felt. */
+  /** The fault is removed after its first hit. */
   breakOnce(options: DiskFaultOptions): Undo {
     return this.#break(options, true)
   }

@@ -4,44 +4,43 @@ import type { StageNode } from './stage-node.ts'
 const POLL_MS = 20
 
 /**
- * Starts nodes in the background and takes them down again. A fault may hit a node that is still starting: that start
- * fails because of the fault, which is no failure of the node.
+ * Starts nodes in the background and stops them. If a fault stops a node during startup, the failed
+ * start is not reported.
  */
 export class NodeLives {
   readonly #starts = new Map<StageNode, Promise<void>>()
-  /** Nodes whose start was ended on purpose. */
+  /** Nodes whose startup was interrupted deliberately. */
   readonly #takenDown = new Set<StageNode>()
   readonly #onFailed: (node: StageNode, error: unknown) => void
   #isClosed = false
 
-  /** `onFailed` hears of a start that failed by itself. */
   constructor(onFailed: (node: StageNode, error: unknown) => void) {
     this.#onFailed = onFailed
   }
 
-  /** The name of a node whose start is under way; null when there is none. */
+  /** The name of a node that is still starting, if any. */
   get starting(): string | null {
     const [node] = this.#starts.keys()
     return node?.name ?? null
   }
 
-  /** Nothing happens when it is up or starts already. */
+  /** Does nothing if the node is up or already starting. */
   start(node: StageNode): void {
     if (this.#isClosed || node.isUp || this.#starts.has(node)) return
     this.#starts.set(node, this.#run(node))
   }
 
-  /** SIGKILL; resolves when it is over, its start too. */
+  /** Sends SIGKILL, and waits for the exit and for any pending start to settle. */
   kill(node: StageNode): Promise<void> {
     return this.#takeDown(node, () => node.kill())
   }
 
-  /** A controlled shutdown; resolves when it is over, its start too. */
+  /** Like `kill`, with a controlled shutdown. */
   shutDown(node: StageNode): Promise<void> {
     return this.#takeDown(node, () => node.shutdown())
   }
 
-  /** Kills all of them, what is about to start as well; none starts any more. */
+  /** Kills all nodes, including those that are starting, and prevents further starts. */
   async close(nodes: readonly StageNode[]): Promise<void> {
     this.#isClosed = true
     await Promise.all(nodes.map((node) => this.kill(node)))
@@ -63,7 +62,7 @@ export class NodeLives {
     this.#takenDown.add(node)
     await end()
     const over = start.then(() => true)
-    // A start that still waited for something, such as the end of the last life, has its process only now.
+    // A pending start may spawn its process later, for example after the previous one has exited.
     while (!(await Promise.race([over, pause(POLL_MS, false)]))) if (node.isUp) await node.kill()
     this.#takenDown.delete(node)
   }

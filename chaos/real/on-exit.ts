@@ -2,8 +2,8 @@ const INTERRUPTED = 130
 const TERMINATED = 143
 
 /**
- * Runs `clear` when this process ends before it could clear up: by `process.exit`, by Ctrl-C, by SIGTERM. Stopped
- * processes would outlive it otherwise. Returns the function that says: not needed any more.
+ * Runs `clear` on `process.exit`, SIGINT or SIGTERM, because paused child processes would otherwise
+ * outlive this one. Returns a function that removes the handlers.
  */
 export function onExit(clear: () => void): () => void {
   const interrupt = (): void => process.exit(INTERRUPTED)

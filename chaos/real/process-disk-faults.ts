@@ -10,13 +10,12 @@ import type { StageNode } from './stage-node.ts'
 
 export interface DiskWorld {
   readonly random: Random
-  /** Who starts and ends nodes; a start that fails is the stage's to tell. */
   readonly lives: NodeLives
-  /** Tells what a node cannot tell of itself, in the words of the simulated world. */
+  /** Emits an event on behalf of a dead node, in the same form as the simulator. */
   readonly tell: (event: Omit<NodeEvent, 'atMs'>) => void
 }
 
-/** Carries out a fault of the disks of a node that is up; null when it does not apply, or is none of a disk. */
+/** Injects a disk fault into a running node. Returns null if the fault does not apply. */
 export async function injectOnDisks(
   node: StageNode,
   { kind, params }: Fault,

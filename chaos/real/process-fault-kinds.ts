@@ -1,7 +1,6 @@
 import { FAULT_KINDS, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 
-/** Faults that no process is given. */
 const SIMULATION_ONLY: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'power-cut-all',
   'stale-disk',
@@ -15,14 +14,14 @@ const SIMULATION_ONLY: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'clock-drift',
 ])
 
-/** Faults that come between a node and its files: Kafkette lets them in, another program would need root. */
+/** These need hooks in the node's file I/O. With Apache Kafka they would require root. */
 const WITHIN_NODE: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'fsync-error',
   'disk-full',
   'slow-disk',
 ])
 
-/** Faults that need nothing but a client: what can be done to a cluster that somebody else started. */
+/** These need only a client, so they also work on an external cluster. */
 const CLIENT_SIDE: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'elect-preferred',
   'create-partitions',
@@ -33,7 +32,7 @@ const CLIENT_SIDE: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'client-pause',
 ])
 
-/** Each reaches all that the next one does. */
+/** The faults that a cluster supports. Each level includes the ones after it. */
 export type FaultReach = 'disks' | 'processes' | 'clients-only'
 
 export function canInject(kind: FaultKind, reach: FaultReach): boolean {
@@ -41,7 +40,7 @@ export function canInject(kind: FaultKind, reach: FaultReach): boolean {
   return WITHIN_NODE.has(kind) ? reach === 'disks' : !SIMULATION_ONLY.has(kind)
 }
 
-/** Kinds of the plan's faults that cannot be injected there, in the order of the catalogue. */
+/** Returns the plan's fault kinds that cannot be injected, in the order of `FAULT_KINDS`. */
 export function outOfReach(plan: Plan, reach: FaultReach): readonly FaultKind[] {
   const wanted = new Set(plan.faults.map(({ kind }) => kind))
   return FAULT_KINDS.filter((kind) => wanted.has(kind) && !canInject(kind, reach))

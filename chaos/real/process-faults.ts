@@ -7,11 +7,11 @@ import type { ProxiedConnection } from './proxied-connection.ts'
 import { injectOnDisks, type DiskWorld } from './process-disk-faults.ts'
 import type { StageNode } from './stage-node.ts'
 
-/** One-way time on a loopback that a latency factor is taken of. */
+/** The assumed one-way loopback latency, which a latency fault multiplies. */
 const BASE_LATENCY_MS = 0.5
-/** A slow node runs for this long, then stands still for `factor - 1` times as long. */
+/** A slow node runs for this long, and is then paused for `factor - 1` times as long. */
 const SLOW_SLICE_MS = 5
-/** Between two links of a clog. */
+/** The delay between the nodes of a `clog` fault. */
 const CLOG_STEP_MS = 150
 
 export interface FaultWorld extends DiskWorld {
@@ -19,16 +19,15 @@ export interface FaultWorld extends DiskWorld {
   readonly clients: ReadonlyMap<string, ClientHost>
   readonly table: LinkTable
   readonly proxies: readonly LinkProxy[]
-  /** Begins another life of the client, and of its actor. */
+  /** Restarts the client and its actor. */
   readonly startClient: (client: ClientHost) => void
 }
 
-/** What was begun and how it is undone; null when the fault did not apply. */
+/** Null if the fault did not apply. */
 export type Injected = { readonly undo: Undo } | null
 
 const NOTHING_TO_UNDO: Injected = { undo: () => undefined }
 
-/** Carries out one fault on one host. */
 export async function injectOn(name: string, fault: Fault, world: FaultWorld): Promise<Injected> {
   const client = world.clients.get(name)
   if (client !== undefined) return injectOnClient(client, fault, world)
@@ -52,7 +51,7 @@ function injectOnClient(client: ClientHost, fault: Fault, world: FaultWorld): In
   }
 }
 
-/** Null also for a fault that is none of a process. */
+/** Returns null if the node is down or the fault is not a process or disk fault. */
 async function injectOnProcess(
   node: StageNode,
   fault: Fault,
@@ -113,7 +112,9 @@ function injectOnLinks(name: string, fault: Fault, world: FaultWorld): Injected 
   }
 }
 
-/** Swizzle-clog: the links of some nodes stall one after another, and are freed in another order. */
+/**
+ * Isolates nodes one by one, then reconnects them in random order (FoundationDB's swizzle-clog).
+ */
 export function clog(
   fault: Fault<'clog'>,
   world: FaultWorld,
@@ -138,7 +139,7 @@ export function clog(
   return { nodes: names, undo }
 }
 
-/** A process that gets only a part of the time: it is stopped again and again. */
+/** Slows a process down by pausing it repeatedly. */
 function slowDown(node: StageNode, factor: number): Undo {
   let isOver = false
   let timer: NodeJS.Timeout | null = null
@@ -160,15 +161,15 @@ function slowDown(node: StageNode, factor: number): Undo {
   }
 }
 
-/** Hosts on the other ends, and which listener of theirs; null role: any. */
+/** A remote host and listener. A null name or an undefined role matches any. */
 interface Peer {
   readonly name: string | null
   readonly role: LinkMatch['role']
 }
 
 /**
- * Nodes are combined here, so `brokers` and `controllers` are told apart by the listener that is dialled: a cut from
- * the controllers stops what goes to and comes from controller listeners.
+ * Nodes are combined, so `brokers` and `controllers` are distinguished by listener: a partition
+ * from the controllers blocks traffic to and from controller listeners.
  */
 function peersOf(text: string, name: string, world: FaultWorld): readonly Peer[] {
   const others = world.nodes.map((node) => node.name).filter((other) => other !== name)

@@ -20,13 +20,14 @@ import type { Undo } from './link-table.ts'
 
 interface Segment {
   readonly path: string
-  /** The newest of its log. */
+  /** Whether this is the active segment. */
   readonly isTail: boolean
 }
 
 /**
- * Flips a bit of a record, also under a node that runs; null when there is none. `where` is `closed`, `tail` or `any`
- * segment. The undo mends it, unless the node has got rid of it.
+ * Flips one bit of a record, even while the node is running. `where` selects a `closed`, `tail` or
+ * `any` segment. Returns null if there is no batch. The undo restores the bit unless the node has
+ * overwritten it.
  */
 export function flipBit(
   directories: readonly string[],
@@ -42,7 +43,7 @@ export function flipBit(
   const found = batches[random.below(Math.max(1, batches.length))]
   if (found === undefined) return null
   const position = found.batch.position + found.batch.sizeBytes - 2
-  // Stays open: a file that takes its name later is not the damaged one.
+  // The file stays open so that the undo cannot touch a later file with the same name.
   const file = openSync(found.path, 'r+')
   const right = byteAt(file, position) ?? 0
   const wrong = right ^ (1 << random.below(8))
@@ -54,8 +55,9 @@ export function flipBit(
 }
 
 /**
- * What a power cut leaves of the logs of a node that was killed. The page cache survives a SIGKILL, so it is made up:
- * a broker that runs syncs when it begins a segment, and the newest one ends within a batch of its second half.
+ * Simulates a power loss on a killed node, since the page cache survives SIGKILL. A broker syncs
+ * when it rolls a segment, so only the active segment is truncated, inside a batch of its second
+ * half.
  */
 export function loseTails(
   directories: readonly string[],
@@ -72,7 +74,7 @@ export function loseTails(
   })
 }
 
-/** Puts a file in the place of a directory: nothing can be opened in it any more, not even by root. */
+/** Replaces a directory with a file, so that not even root can open anything in it. */
 export function takeAway(directory: string): Undo {
   const away = `${directory}.away`
   renameSync(directory, away)
@@ -83,7 +85,7 @@ export function takeAway(directory: string): Undo {
   }
 }
 
-/** Damages or removes every index of a node that is stopped. */
+/** Corrupts or deletes every index and producer snapshot of a stopped node. */
 export function corruptIndexes(directories: readonly string[], random: Random): void {
   const paths = partitionFiles(directories, /\.(index|timeindex|snapshot)$/)
   for (const path of paths) {
@@ -100,7 +102,7 @@ export function wipe(directories: readonly string[]): void {
   for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 3 })
 }
 
-/** Log, index and snapshot files of user topics, sorted: internal topics and metadata are other experiments. */
+/** Lists the matching files of user topics, sorted. Internal topics are skipped. */
 function partitionFiles(directories: readonly string[], ending: RegExp): readonly string[] {
   const found: string[] = []
   for (const directory of directories.filter((path) => existsSync(`${path}/`))) {
@@ -130,7 +132,7 @@ function batchesOf(path: string): readonly StoredBatch[] {
   }
 }
 
-/** Null behind the end. */
+/** Returns null past the end of the file. */
 function byteAt(file: number, position: number): number | null {
   const byte = Buffer.alloc(1)
   return readSync(file, byte, 0, 1, position) === 1 ? byte.readUInt8() : null

@@ -23,7 +23,7 @@ import type { LiveStage } from './live-stage.ts'
 import { hostOf } from './stage-layout.ts'
 import type { StageNode } from './stage-node.ts'
 
-/** A fresh look at the cluster may take so long before the last one has to do. */
+/** How long a fault waits for fresh metadata before it uses the last poll. */
 const LOOK_MS = 300
 const PREPARE_LIMIT_MS = 30_000
 
@@ -31,15 +31,16 @@ export interface ProcessStageOptions {
   readonly mode: 'real' | 'kafka'
   readonly plan: Plan
   readonly nodes: readonly StageNode[]
-  /** `clients-only`: the nodes belong to somebody else, they are dialled directly and nothing is done to them. */
+  /** With `clients-only` the cluster is external: there are no proxies and no node faults. */
   readonly reach?: FaultReach
-  /** Removes what the stage keeps on disk. */
+  /** Deletes the cluster's files. */
   readonly release: () => void
 }
 
 /**
- * A cluster of processes: every connection to a node goes through a proxy of this process, so links can be cut, held
- * and slowed down without root; processes are killed and stopped by signals. Used for Kafkette and for Apache Kafka.
+ * A cluster of Kafkette or Apache Kafka processes. Every connection goes through a proxy in this
+ * process, so links can be partitioned, held and delayed without root. Nodes are killed and paused
+ * with signals.
  */
 export class ProcessStage implements LiveStage {
   readonly mode: 'real' | 'kafka'
@@ -93,7 +94,7 @@ export class ProcessStage implements LiveStage {
     })
   }
 
-  /** Starts all nodes; throws what the first one that cannot start says, and leaves nothing behind then. */
+  /** Starts all nodes. If one fails, cleans up and rejects with its error. */
   async start(): Promise<void> {
     try {
       for (const proxy of this.#proxies) await proxy.listen()
@@ -140,7 +141,6 @@ export class ProcessStage implements LiveStage {
     return client.begin()
   }
 
-  /** Called when a client that crashed begins another life: its actor has to be started again. */
   onClientStart(listener: (name: string) => void): void {
     this.#startClient = listener
   }
@@ -149,22 +149,23 @@ export class ProcessStage implements LiveStage {
     this.#listeners.push(listener)
   }
 
-  /** For the nodes of the stage: one of them tells something. */
+  /** Publishes an event to the listeners. */
   hear(event: NodeEvent): void {
     for (const listener of this.#listeners) listener(event)
   }
 
-  /** For the nodes of the stage: a process ended although nobody asked it to. */
+  /** Records that a node exited without being stopped. */
   nodeDied(name: string, reason: string): void {
     this.#failure ??= `${name} died: ${reason}`
   }
 
-  /** For the nodes of the stage: one has stopped because its disk failed, as it should. It is down until the heal. */
+  /**
+   * Handles a node's expected shutdown after a disk failure. It stays down until the heal phase.
+   */
   nodeGaveUp(node: StageNode): void {
     if (this.#healedMs !== Infinity) this.#lives.start(node)
   }
 
-  /** A node that died or could not start again; null while all is well. */
   get failure(): string | null {
     return this.#failure
   }
@@ -268,7 +269,7 @@ export class ProcessStage implements LiveStage {
     }
   }
 
-  /** The last look when a new one takes too long: a fault does not wait for a cluster that hangs. */
+  /** Falls back to the last poll, so that an unresponsive cluster cannot delay a fault. */
   async #freshPicture(): Promise<ClusterPicture> {
     const late = Promise.withResolvers<ClusterPicture>()
     const timer = setTimeout(() => late.resolve(this.#watch.picture), LOOK_MS)
@@ -279,7 +280,7 @@ export class ProcessStage implements LiveStage {
     }
   }
 
-  /** Returns its place in `fired`. */
+  /** Returns the fault's index in `fired`. */
   #note(row: Fault, node: string, isIdle: boolean): number {
     return this.fired.push({ row, node, atMs: this.nowMs(), isIdle }) - 1
   }
@@ -291,7 +292,7 @@ export class ProcessStage implements LiveStage {
   }
 
   #undoLater(fault: Fault, undo: Undo): void {
-    // It took until after the heal to begin.
+    // The injection finished only after the heal phase began.
     if (this.#healedMs !== Infinity) return undo()
     this.#undos.add(undo)
     if (fault.untilMs === undefined) return
@@ -329,7 +330,7 @@ export class ProcessStage implements LiveStage {
   }
 }
 
-/** Faults of section E: an administrator asks for them. */
+/** Whether the fault is an admin request. */
 function isAdministrative({ kind }: Fault): boolean {
   return FAULTS[kind].targets === 'topic'
 }
@@ -343,7 +344,7 @@ function proxiesOf(node: StageNode, table: LinkTable): readonly LinkProxy[] {
   return proxies
 }
 
-/** L1 and L2 from outside; null when the cluster is whole. */
+/** Returns why the cluster is not yet healthy and fully replicated, or null if it is. */
 function notWhole(picture: ClusterPicture, nodes: readonly StageNode[]): string | null {
   const knowsControllers = nodes.some(({ addresses }) => addresses.controller !== null)
   if (knowsControllers && picture.controller === -1) return 'there is no active controller'

@@ -9,20 +9,20 @@ const HEADER_BYTES = 14
 export interface ProxiedConnectionOptions {
   readonly table: LinkTable
   readonly role: ListenerRole
-  /** The node whose listener this is, and where it really listens. */
+  /** The node behind the proxy. `host` and `port` are the address of its listener. */
   readonly node: string
   readonly port: number
   readonly host: string
   readonly socket: Socket
-  /** Which host calls itself so. */
+  /** Maps a client ID to its host. */
   readonly hostOf: (clientId: string) => string
   readonly onClosed: (connection: ProxiedConnection) => void
 }
 
 /**
- * One connection through a proxy. Who dials is read from the client id of its first request, which both Kafkette
- * and Apache Kafka give between nodes too: so one proxy a listener gives every ordered pair of hosts its own link,
- * and needs neither root nor an address for each of them.
+ * One connection through a proxy. The client ID of the first request identifies the caller, also
+ * between nodes. One proxy per listener therefore gives every ordered pair of hosts its own link,
+ * without root or extra addresses.
  */
 export class ProxiedConnection {
   readonly node: string
@@ -30,7 +30,7 @@ export class ProxiedConnection {
   readonly #options: ProxiedConnectionOptions
   readonly #upstream = new Socket()
   #halves: readonly [HalfLink, HalfLink] | null = null
-  /** Bytes until it is known who dials. */
+  /** Buffered until the client ID has arrived. */
   #head: Buffer = Buffer.alloc(0)
   #isOver = false
 
@@ -50,7 +50,7 @@ export class ProxiedConnection {
     }
   }
 
-  /** Whoever dialled; null until its first request. */
+  /** The calling host, or null before its first request. */
   get client(): string | null {
     return this.#halves?.[0].from ?? null
   }
@@ -68,12 +68,12 @@ export class ProxiedConnection {
     this.pump()
   }
 
-  /** What this host sent or sends never arrives, and the connection is reset as soon as something was lost. */
+  /** Drops everything that `host` sends, and resets the connection at the first dropped byte. */
   loseFrom(host: string): void {
     for (const half of this.#halves ?? []) if (half.from === host) half.lose()
   }
 
-  /** Both ends see a reset; what is under way is gone. */
+  /** Resets both sockets and discards queued bytes. */
   reset(): void {
     if (this.#isOver) return
     this.#end()
@@ -106,7 +106,7 @@ export class ProxiedConnection {
     upstream.connect({ host, port })
   }
 
-  /** A socket that is gone without an error: the other one goes when it has sent what is due. */
+  /** After a clean close of one socket, the other stays open until its queued bytes are sent. */
   #onSocketClosed(): void {
     if (this.#isOver) return
     if (this.#options.socket.destroyed && this.#upstream.destroyed) this.#end()
@@ -120,7 +120,7 @@ export class ProxiedConnection {
   }
 }
 
-/** The client id of a request; null while its header is not complete. */
+/** Returns null if the request header is incomplete. */
 function clientIdOf(bytes: Buffer): string | null {
   if (bytes.length < HEADER_BYTES) return null
   const length = bytes.readInt16BE(HEADER_BYTES - 2)

@@ -5,10 +5,10 @@ import { KafketteNode } from './kafkette-node.ts'
 import { ProcessStage } from './process-stage.ts'
 import { layOut, propertiesOf } from './stage-layout.ts'
 
-/** Also the time a node may take that comes back while the quorum is gone: a fault is no reason to give up on it. */
+/** Long enough for a node that restarts while a fault has taken down the quorum. */
 const START_TIMEOUT_MS = 120_000
 
-/** Starts the plan's cluster as processes over TCP and disk: every node broker and voter at once. */
+/** Starts the plan's cluster as Kafkette processes, with real sockets and disks. */
 export async function startRealStage(plan: Plan): Promise<ProcessStage> {
   const directory = temporaryDirectory()
   const layouts = await layOut(plan, directory)

@@ -22,26 +22,25 @@ import type { LiveStage } from './live-stage.ts'
 
 const POLL_MS = 20
 const WARM_UP_LIMIT_MS = 20_000
-/** What is under way when its client is told to stop ends within its own time-outs. */
+/** Longer than the client timeouts that bound the requests in flight. */
 const STOP_LIMIT_MS = 20_000
 const FINAL_READ_LIMIT_MS = 30_000
-/** After the heal clients go on for so long: what they do then succeeds. */
+/** Clients keep running for this long after the cluster has healed. */
 const AFTERWARDS_MS = 1000
 
 export interface RunOnStageOptions {
   readonly probes: readonly EventProbe[]
   /** `atMs` is the run's time, as in the history. */
   readonly onEvent?: (event: NodeEvent, atMs: number) => void
-  /** Makes the clients of `kafkajs` plans. */
+  /** Creates the clients of `kafkajs` plans. */
   readonly createKafkajs?: CreateActorsContext['createKafkajs']
-  /** For the person who waits. */
+  /** Reports progress. */
   readonly onPhase?: (phase: 'warm-up' | 'chaos' | 'heal' | 'final-reads' | 'checks') => void
 }
 
 /**
- * Carries a plan out in real time: set-up, warm-up, chaos, heal, final reads, checks, with the actors and the checks of
- * the simulation. State inside the nodes is out of sight here, so only what clients saw is checked. The stage is
- * up before and left as it is.
+ * Runs a plan in real time with the simulation's actors and checks. Node state is not visible here,
+ * so only the client history is checked. The caller starts and closes `stage`.
  */
 export function runOnStage(
   plan: Plan,
@@ -135,7 +134,7 @@ class StageRun {
     this.#timers.clear()
   }
 
-  /** What is still pending at the limit; null when all is whole and quiet. */
+  /** Returns what was still pending at the timeout, or null if the cluster recovered. */
   async #heal(): Promise<Problem | null> {
     this.#options.onPhase?.('heal')
     this.#stage.heal()
@@ -149,13 +148,13 @@ class StageRun {
     return problemOf('L3', notStopped ?? (await this.#verify()))
   }
 
-  /** Stops these clients; what is still under way at the limit. */
+  /** Stops the selected clients. Returns what was still in flight at the timeout. */
   #stopAll(isMeant: (plan: WorkloadPlan) => boolean): Promise<string | null> {
     this.#stop(isMeant)
     return this.#until(STOP_LIMIT_MS, () => this.#pending(isMeant))
   }
 
-  /** L3: a fresh acks=all send to every partition. */
+  /** Checks that every partition accepts a new acks=all write. */
   async #verify(): Promise<string | null> {
     const verification = new VerificationProduce(
       { name: 'verify', topics: this.#topicNames() },
@@ -184,7 +183,7 @@ class StageRun {
     )
     const isFinalReadComplete = readers.every((reader) => reader.done())
     for (const reader of readers) reader.stop()
-    // Readers and groups get the time to come to the same end.
+    // Let consumers and groups catch up with the end of the log.
     await this.#until(STOP_LIMIT_MS, () => this.#lag())
     this.#stop(() => true)
     await this.#until(STOP_LIMIT_MS, () => this.#pending(() => true))
@@ -214,13 +213,13 @@ class StageRun {
     return this.#result('harness-error', unknown.invariant, reason, outcomes)
   }
 
-  /** What a reader or group has not reached; null when all are at the end. */
+  /** Describes a consumer or group that has not reached the end of the log, if any. */
   #lag(): string | null {
     const outcome = this.#check(true).find(({ invariant }) => invariant === 'L4')
     return outcome?.verdict === 'invalid' ? (outcome.violations[0]?.message ?? 'L4') : null
   }
 
-  /** A client that has not done anything yet: chaos begins with all of them at work. */
+  /** Describes a client that has not completed an operation yet. Faults wait for all clients. */
   #idleClient(): string | null {
     const { plan } = this.#actors.find(({ plan }) => !this.#hasWorked(plan)) ?? {}
     return plan === undefined ? null : `${plan.name} has not begun`
@@ -251,7 +250,7 @@ class StageRun {
     this.#options.onEvent?.(event, this.#stage.nowMs())
   }
 
-  /** Polls until nothing is pending; returns what still is when the time is over or a node died. */
+  /** Polls until nothing is pending or a node has failed. On timeout, returns the pending item. */
   async #until<T>(limitMs: number, pending: () => T | null): Promise<T | null> {
     const deadlineMs = performance.now() + limitMs
     for (;;) {

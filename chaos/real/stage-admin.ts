@@ -15,7 +15,7 @@ import { reassignmentOf } from '../../checker/plan/reassignment.ts'
 const TIMEOUT_MS = 5000
 const PREFERRED = 0
 
-/** The administrator of a stage: makes the topics, and does what faults of section E ask for. */
+/** Creates a plan's topics and sends its administrative faults. */
 export class StageAdmin {
   readonly #client: Client
   readonly #admin: Admin
@@ -38,13 +38,12 @@ export class StageAdmin {
     try {
       await this.#admin.createTopics(topics)
     } catch (error) {
-      // A request whose answer comes late is repeated, and finds what it has made.
+      // After a timeout, the retry may find the topic that the first attempt created.
       if (!(error instanceof KafkaError) || error.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
         throw error
     }
   }
 
-  /** A topic that a run brought along is removed from a cluster that goes on. */
   async deleteTopics(names: readonly string[]): Promise<void> {
     await this.#admin.deleteTopics(names)
   }
@@ -53,7 +52,7 @@ export class StageAdmin {
     return (await this.#admin.listTopics()).map(({ name }) => name)
   }
 
-  /** Carries the fault out once; what the cluster refuses is refused. */
+  /** Sends the fault's admin request. Rejects if the cluster does. */
   async carryOut(fault: Fault, topics: readonly TopicPlan[]): Promise<void> {
     const name = faultTopic(fault)
     switch (fault.kind) {

@@ -6,10 +6,7 @@ import type { Plan } from '../../checker/plan/plan.ts'
 import { HOST, serverProperties, type Properties } from '../process/properties.ts'
 import type { NodeAddresses } from './stage-node.ts'
 
-/**
- * What differs from Apache Kafka's defaults because a run is short; names and values that Apache Kafka takes too.
- * The plan's own properties go over it.
- */
+/** Overrides of Apache Kafka's defaults that suit a short run. A plan can override them in turn. */
 const STAGE_DEFAULTS: Properties = {
   'auto.create.topics.enable': 'false',
   'broker.heartbeat.interval.ms': '200',
@@ -28,19 +25,19 @@ const STAGE_DEFAULTS: Properties = {
   'transaction.state.log.num.partitions': '3',
 }
 
-/** Where one node of a stage is, and what it is called. */
 export interface NodeLayout {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
-  /** The first of its log directories, which has the metadata. */
+  /** The first log directory, which holds the metadata log. */
   readonly directory: string
   readonly directories: readonly string[]
   readonly addresses: NodeAddresses
 }
 
 /**
- * Over processes every layout is combined: as many nodes as brokers, `n1`.., of which the first ones are the voters.
+ * Assigns ports and directories to one node per broker: `n1`, `n2` and so on. The first nodes are
+ * also the controllers, because real clusters always use combined mode.
  */
 export async function layOut(plan: Plan, directory: string): Promise<readonly NodeLayout[]> {
   const { brokers, controllers, properties } = plan.cluster
@@ -85,15 +82,15 @@ export function propertiesOf(plan: Plan, node: NodeLayout, all: readonly NodeLay
 }
 
 /**
- * The host behind a client id. Between nodes both programs say who they are: `raft-client-1`, `broker-1-...`, and
- * Apache Kafka's channel to the controller the bare id.
+ * Maps a client ID to its host. Nodes identify themselves as `raft-client-1`, `broker-1-...` or, on
+ * Apache Kafka's controller channel, just `1`.
  */
 export function hostOf(clientId: string): string {
   const [, id] = /^(?:raft-client-|broker-)?(\d+)(?:-.*)?$/.exec(clientId) ?? []
   return id === undefined ? clientId : `n${id}`
 }
 
-/** The name over processes of a node that a plan names: `b2`, `c2` and `n2` are one process. */
+/** Maps a plan's node name to its process: `b2`, `c2` and `n2` are all `n2`. */
 export function nodeNameOf(literal: string): string | null {
   const [, id] = /^[bcn](\d+)$/.exec(literal) ?? []
   return id === undefined ? null : `n${id}`

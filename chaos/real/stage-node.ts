@@ -1,35 +1,34 @@
 import type { NodeDisks } from './node-disks.ts'
 
-/** One node of a stage as a process of the system, whatever program it runs. */
+/** One node process of Kafkette or Apache Kafka. */
 export interface StageNode {
   readonly id: number
   readonly name: string
   readonly isVoter: boolean
   readonly addresses: NodeAddresses
-  /** Its log directories. */
   readonly directories: readonly string[]
-  /** Of a program whose disks can be broken from within. */
+  /** Present only if the node supports injected disk faults. */
   readonly disks?: NodeDisks
-  /** A process of it runs, paused or not. */
+  /** True while the process is alive, even if it is paused. */
   readonly isUp: boolean
   readonly isPaused: boolean
-  /** Resolves when it serves clients. */
+  /** Resolves when the node serves clients. */
   start(): Promise<void>
   /** SIGKILL. */
   kill(): Promise<void>
-  /** In order: its leaderships move away first. */
+  /** Performs a controlled shutdown, which moves leadership away first. */
   shutdown(): Promise<void>
   /** SIGSTOP and SIGCONT. */
   pause(): void
   resume(): void
-  /** At once, without waiting: the harness itself is about to end. */
+  /** Kills the process without waiting, because the harness is about to exit. */
   abandon(): void
 }
 
-/** Ports of one node: where it listens, and where everybody else dials. */
+/** A node listens on `port`. Clients and other nodes connect to `proxyPort`. */
 export interface NodeAddresses {
   readonly host: string
   readonly client: { readonly port: number; readonly proxyPort: number }
-  /** Null on a node that is no voter. */
+  /** Null on a node that is only a broker. */
   readonly controller: { readonly port: number; readonly proxyPort: number } | null
 }
