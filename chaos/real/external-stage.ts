@@ -31,7 +31,8 @@ export async function startExternalStage(
     const taken = plan.topics.find(({ name }) => names.has(name))
     if (taken !== undefined) {
       throw new ConfigError(
-        `the cluster at ${bootstrapServers} has a topic "${taken.name}" already: this run would mix with it`,
+        `Topic "${taken.name}" already exists at ${bootstrapServers}. ` +
+          'The run needs to create it, so delete it or use another cluster.',
       )
     }
     const nodes = brokers.map(({ id, host, port }) => new ForeignNode(id, host, port))

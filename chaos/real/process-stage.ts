@@ -61,7 +61,7 @@ export class ProcessStage implements LiveStage {
   readonly #undos = new Set<Undo>()
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #lives = new NodeLives((node, error) => {
-    this.#failure ??= `${node.name} did not start again: ${messageOf(error)}`
+    this.#failure ??= `${node.name} failed to restart: ${messageOf(error)}`
   })
   readonly #stopListening: () => void
   #injecting = 0
@@ -119,10 +119,10 @@ export class ProcessStage implements LiveStage {
       const reason =
         missing === undefined
           ? notWhole(this.#watch.picture, this.nodes)
-          : `topic ${missing.name} is not there`
+          : `topic ${missing.name} is not in the metadata`
       if (reason === null || this.#failure !== null) return
       if (performance.now() > deadlineMs)
-        throw new TimeoutError(`the cluster is not ready: ${reason}`)
+        throw new TimeoutError(`The cluster was not ready after ${PREPARE_LIMIT_MS} ms: ${reason}`)
       await pause(LOOK_MS / 10)
     }
   }
@@ -156,7 +156,7 @@ export class ProcessStage implements LiveStage {
 
   /** Records that a node exited without being stopped. */
   nodeDied(name: string, reason: string): void {
-    this.#failure ??= `${name} died: ${reason}`
+    this.#failure ??= `${name} exited unexpectedly: ${reason}`
   }
 
   /**
@@ -178,7 +178,7 @@ export class ProcessStage implements LiveStage {
     this.#injecting += 1
     this.#carryOut(fault)
       .catch((error: unknown) => {
-        this.#failure ??= `${faultName(fault.kind)} of ${fault.target}: ${messageOf(error)}`
+        this.#failure ??= `could not inject ${faultName(fault.kind)} on ${fault.target}: ${messageOf(error)}`
       })
       .finally(() => {
         this.#injecting -= 1
@@ -213,7 +213,7 @@ export class ProcessStage implements LiveStage {
     const down = this.nodes.find(({ isUp }) => !isUp)
     if (down !== undefined) return `${down.name} is down`
     const isOld = this.#watch.picture.askedMs <= this.#healedMs
-    return isOld ? 'the cluster was not looked at yet' : null
+    return isOld ? 'the cluster has not been polled since the faults were removed' : null
   }
 
   close(): Promise<void> {
@@ -287,7 +287,7 @@ export class ProcessStage implements LiveStage {
 
   #firedAt(index: number): FiredFault {
     const found = this.fired[index]
-    if (found === undefined) throw new RangeError(`no fault ${index} has fired`)
+    if (found === undefined) throw new RangeError(`No fired fault has index ${index}`)
     return found
   }
 
@@ -349,14 +349,14 @@ function notWhole(picture: ClusterPicture, nodes: readonly StageNode[]): string 
   const knowsControllers = nodes.some(({ addresses }) => addresses.controller !== null)
   if (knowsControllers && picture.controller === -1) return 'there is no active controller'
   const silent = nodes.find(({ id }) => !picture.answering.includes(id))
-  if (silent !== undefined) return `${silent.name} does not answer`
+  if (silent !== undefined) return `${silent.name} is not responding`
   const fenced = nodes.find(({ id }) => !picture.unfenced.includes(id))
   if (fenced !== undefined) return `${fenced.name} is fenced`
   for (const [key, { leader, isr, replicas }] of picture.partitions) {
     if (leader === -1) return `${key} has no leader`
     if (isr.length < replicas.length) {
       const missing = replicas.filter((id) => !isr.includes(id))
-      return `${key} waits for ${missing.map((id) => `n${id}`).join(', ')} to come back into the ISR`
+      return `${key} is waiting for ${missing.map((id) => `n${id}`).join(', ')} to rejoin the ISR`
     }
   }
   return null

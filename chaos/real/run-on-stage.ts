@@ -209,7 +209,7 @@ class StageRun {
     }
     const unknown = outcomes.find(({ verdict }) => verdict === 'unknown')
     if (unknown === undefined) return this.#result('pass', null, null, outcomes)
-    const reason = `${unknown.invariant} could not be judged: the final read did not come to its end`
+    const reason = `${unknown.invariant} could not be checked, because the final read did not finish`
     return this.#result('harness-error', unknown.invariant, reason, outcomes)
   }
 
@@ -222,7 +222,7 @@ class StageRun {
   /** Describes a client that has not completed an operation yet. Faults wait for all clients. */
   #idleClient(): string | null {
     const { plan } = this.#actors.find(({ plan }) => !this.#hasWorked(plan)) ?? {}
-    return plan === undefined ? null : `${plan.name} has not begun`
+    return plan === undefined ? null : `${plan.name} has not completed an operation`
   }
 
   #hasWorked(plan: WorkloadPlan): boolean {

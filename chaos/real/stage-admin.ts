@@ -83,7 +83,7 @@ export class StageAdmin {
         ])
         return
       default:
-        throw new ConfigError(`"${fault.kind}" is nothing that an administrator does`)
+        throw new ConfigError(`Fault "${fault.kind}" is not an admin operation`)
     }
   }
 
