@@ -11,9 +11,9 @@ interface ConfigRow {
   readonly internal?: boolean
 }
 
-/** Where the rows come from: every broker, topic, group and client-metrics setting of Kafka 4.4. */
+/** Every broker, topic, group and client-metrics config of Kafka 4.4. */
 const SOURCE = new URL('./configs/configs.json', import.meta.url)
-/** As JSON.parse reads it. */
+/** Long.MAX_VALUE, as rounded by JSON.parse. */
 const LONG_MAX = 2 ** 63
 
 /** The text of `broker/config/config-keys.ts`. */

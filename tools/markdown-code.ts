@@ -1,15 +1,14 @@
-/** A fenced block of a page. */
 export interface CodeBlock {
-  /** Of its first line of code. */
+  /** The line number of the first line of code. */
   readonly line: number
-  /** `ts`, `sh`, `text`, ...; empty when the page does not say. */
+  /** Empty if the fence names no language. */
   readonly language: string
-  /** What the page calls the file that holds this code: the word after the language. */
+  /** The file name that follows the language on the opening fence. */
   readonly file: string | null
   readonly text: string
 }
 
-/** All fenced blocks of a Markdown page, in its order. */
+/** Returns the fenced code blocks of a Markdown page. */
 export function codeBlocks(page: string): readonly CodeBlock[] {
   return [...page.matchAll(/^```(\S*) ?(\S*)\n([^]*?)^```$/gm)].map((found) => {
     const [, language = '', file = '', text = ''] = found

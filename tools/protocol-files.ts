@@ -5,7 +5,7 @@ import { camelCase, flexibleFrom, kebabCase, MessageFile } from './protocol-tabl
 
 const INPUT = join(import.meta.dirname, 'protocol')
 const LINE_MAX = 100
-/** As seen from the generated files. */
+/** Relative to the generated files. */
 const SCHEMA_FILE = '../schema.ts'
 
 interface ApiKeyRow {
@@ -23,7 +23,7 @@ interface ErrorRow {
   readonly message: string
 }
 
-/** All generated files of src/wire: path from the repository's root to text. */
+/** Returns the generated files of src/wire, keyed by their paths in the repository. */
 export function generateProtocol(): Map<string, string> {
   const messages = readInput<MessageDefinition>('messages.json')
   const records = readInput<MessageDefinition>('records.json')
@@ -73,7 +73,7 @@ export const ${camelCase(row.name)}Api: Api<${request.name}, ${response.name}> =
 `
 }
 
-/** What a file of tables imports; only tables with common structs name the Field type. */
+/** Only files with common structs need the `Field` type. */
 function schemaImports(types: readonly string[], messages: readonly MessageDefinition[]): string {
   const usesField = messages.some((message) => (message.commonStructs ?? []).length > 0)
   const names = usesField ? [...types, 'Field'] : types

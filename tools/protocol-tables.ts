@@ -38,7 +38,7 @@ const PRIMITIVE_TYPES: Readonly<Record<string, string>> = {
   bits64: 'bigint',
   exactInt64: 'number | bigint',
 }
-/** Fields of Kafka's type int64 of which all bits matter, and no number. */
+/** These int64 fields are bit patterns, so they are decoded as bigints. */
 const BIT_PATTERNS: ReadonlySet<string> = new Set(['MetadataHash'])
 /** Fields that carry a client's own value, which must not be rounded. */
 const EXACT_FIELDS: Readonly<Record<string, string>> = {
@@ -72,7 +72,7 @@ export class MessageFile {
     this.uses.set(name, (this.uses.get(name) ?? 0) + 1)
   }
 
-  /** A struct keeps its name when nothing else in the file has it. */
+  /** A struct's name gets the message name as a prefix if it is not unique in the file. */
   private structName(message: MessageDefinition, name: string): string {
     return this.uses.get(name) === 1 ? name : `${message.name}${name}`
   }
@@ -155,7 +155,7 @@ ${apiKey}  validVersions: [${min}, ${max ?? min}],
   }
 }
 
-/** Kafka's names begin with a capital, some records' do not; ours never do. */
+/** Most field names in Kafka's schemas start with a capital letter. */
 export function camelCase(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1)
 }
@@ -185,8 +185,8 @@ function fieldAttributes(message: MessageDefinition, field: FieldDefinition): st
 }
 
 /**
- * The source text of a default that is not the zero value of its type. The word "null" makes null the
- * default; a bare null in the file is no default at all, as in Kafka's own generator.
+ * Returns the source text of a default that is not its type's zero value. As in Kafka's generator,
+ * the string "null" makes null the default, while a JSON null means no default.
  */
 function defaultText(field: FieldDefinition): string | null {
   const value = field.default
@@ -213,7 +213,7 @@ function isStruct(type: string): boolean {
   return /^[A-Z]/.test(type)
 }
 
-/** All structs that a message declares: inside its fields and shared. */
+/** Returns the inline and common structs of a message. */
 function structsOf(message: MessageDefinition): StructDefinition[] {
   const common = message.commonStructs ?? []
   return [
@@ -222,7 +222,7 @@ function structsOf(message: MessageDefinition): StructDefinition[] {
   ]
 }
 
-/** The structs, each after those that its fields refer to. */
+/** Sorts structs so that each one follows those that it refers to. */
 function inOrderOfUse(structs: readonly StructDefinition[]): readonly StructDefinition[] {
   const ordered = new Set<StructDefinition>()
   const visit = (struct: StructDefinition): void => {

@@ -1,10 +1,11 @@
-// One process of bench/fixture.ts: takes one figure and prints it as JSON. Whatever a user pays is counted, the loading of the package too.
+// The child process of bench/fixture.ts. It takes one measurement and prints it as JSON. Timings
+// include everything that a user waits for, such as loading the package.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Kafkette from '../../fixture/index.ts'
 
-/** Milliseconds on the clock and on the processor. */
+/** Elapsed and CPU time. */
 export interface Cost {
   readonly ms: number
   readonly cpuMs: number
@@ -27,10 +28,10 @@ const WARM_UP = 20
 const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[] | Figures>>> = {
   bare: async () => ({ memoryMiB: await memoryMiB() }),
 
-  /** Import, three brokers, a topic with three replicas, a record that all have, read back. */
+  /** Imports the package, starts three brokers, and writes and reads one replicated record. */
   cold: async () => [await cost(async () => void (await firstCluster()))],
 
-  /** A test to its end: its process leaves its compiled code to the next ones. */
+  /** Runs a test to completion, which writes the code cache for later processes. */
   whole: async () => {
     await (await firstCluster()).stop()
     return {}
@@ -62,7 +63,7 @@ const TASKS: Readonly<Record<string, (repeats: number) => Promise<readonly Cost[
     return costs(repeats, () => k.fork(), stopped)
   },
 
-  /** What is left after a hundred, against what was there after the first twenty: code is compiled and caches are full by then. */
+  /** Measures leaks over 100 clusters. The baseline is taken after 20, when caches are warm. */
   inTurn: async () => {
     const { startCluster } = await load()
     const handles = process.getActiveResourcesInfo().length
@@ -117,7 +118,7 @@ async function load(): Promise<typeof Kafkette> {
   return (await import(pathToFileURL(entry).href)) as typeof Kafkette
 }
 
-/** After tests that write to a topic and commit an offset. */
+/** Times `k.reset()` after tests that write to a topic and commit an offset. */
 async function resets(
   repeats: number,
   topicOf: (k: Kafkette.Cluster) => Promise<string>,
@@ -166,7 +167,7 @@ function heapMiB(): number {
   return process.memoryUsage().heapUsed / MIB
 }
 
-/** Resident, once the garbage is gone: a process that is idle gives back what it does not need. */
+/** Returns the RSS after garbage collection and an idle period in which memory is released. */
 async function memoryMiB(): Promise<number> {
   for (let round = 0; round < 3; round += 1) {
     globalThis.gc?.()

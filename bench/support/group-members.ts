@@ -12,13 +12,13 @@ export interface GroupPlace {
   readonly topic: string
 }
 
-/** Starts a member that tells what it owns whenever that changes. */
+/** Starts a member that reports its partitions whenever they change. */
 export type MakeMember = (
   place: GroupPlace,
   onOwned: (partitions: readonly number[]) => void,
 ) => { close(): Promise<void> }
 
-/** Our own consumer, polled without a pause. */
+/** Kafkette's consumer, polled continuously. */
 export function nativeMember(properties: Readonly<Record<string, string>>): MakeMember {
   const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
   return ({ bootstrapServers, groupId, topic }, onOwned) => {
@@ -43,7 +43,7 @@ export function nativeMember(properties: Readonly<Record<string, string>>): Make
   }
 }
 
-/** kafkajs, which looks for a rebalance between two fetches. */
+/** A kafkajs consumer, which checks for a rebalance between fetches. */
 export function kafkajsMember(heartbeatInterval: number): MakeMember {
   return ({ bootstrapServers, groupId, topic }, onOwned) => {
     const kafka = new Kafka({

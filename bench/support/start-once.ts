@@ -1,8 +1,8 @@
-// One process of bench/start.ts: starts clusters one after another and prints the times of each as JSON.
+// The child process of bench/start.ts. It starts clusters in turn and prints their timings as JSON.
 import { enableCompileCache } from 'node:module'
 import type { Cluster, StartClusterOptions } from '../../fixture/index.ts'
 
-/** From the call of `startCluster`, but for the import, which came before it; milliseconds. */
+/** `readyMs` and `ackedMs` count from the call to `startCluster`. The others are durations. */
 export interface StartTimes {
   readonly importMs: number
   readonly readyMs: number
@@ -34,7 +34,7 @@ for (let round = 0; round < (kind === 'inline' ? CLUSTERS : 1); round += 1) {
 }
 process.stdout.write(`${JSON.stringify(times)}\n`)
 
-/** A topic with three replicas and a record that all of them have. */
+/** Creates a topic with three replicas and produces one record with acks=all. */
 async function sendOne({ bootstrapServers }: Cluster): Promise<void> {
   const { createClient } = await import('../../src/client/index.ts')
   const { NodeClock } = await import('../../src/real/node-clock.ts')

@@ -1,5 +1,5 @@
-// Kafka's command-line tools against our own cluster over real sockets. What they print was compared with Apache Kafka's
-// tools line by line (test/comparison/cli); here it is held that it comes out of our brokers too.
+// Runs the admin tools against a Kafkette cluster over real sockets. test/comparison/cli checks
+// that their output matches Apache Kafka's tools.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ function run(tool: KafkaTool, line: string): Promise<ToolOutcome> {
   return runLine(tool, `--bootstrap-server ${cluster.bootstrapServers} ${line}`)
 }
 
-/** What a broker has not heard of yet it does not show: the question is asked until the answer fits. */
+/** Metadata reaches brokers asynchronously, so the command is repeated until its output matches. */
 async function shown(tool: KafkaTool, line: string, expected: string | RegExp): Promise<string> {
   let out = ''
   const state = (): string => out

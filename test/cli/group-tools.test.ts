@@ -1,5 +1,5 @@
-// The tools for groups and transactions against our own cluster over real sockets. What they print was compared with
-// Apache Kafka's tools line by line (test/comparison/cli); here it is held that it comes out of our brokers too.
+// Runs the group and transaction tools against a Kafkette cluster over real sockets.
+// test/comparison/cli checks that their output matches Apache Kafka's tools.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -33,7 +33,7 @@ function transactions(line: string): Promise<ToolOutcome> {
   return runWith(runTransactions, `--bootstrap-server ${cluster.bootstrapServers} ${line}`)
 }
 
-/** The cells of a table without its title, by line. */
+/** Splits a table into rows of cells, without its header. */
 function cells({ out }: ToolOutcome): readonly (readonly string[])[] {
   const [, ...rows] = out.trim().split('\n')
   return rows.map((row) => row.trim().split(/\s+/))

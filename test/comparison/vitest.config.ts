@@ -1,4 +1,4 @@
-// The suites that compare with Apache Kafka on this machine. They need Java and Maven, so they are no part of `npm test`.
+// These suites run Apache Kafka, which needs Java and Maven, so `npm test` does not include them.
 import { defineConfig } from 'vitest/config'
 
 export default defineConfig({

@@ -3,14 +3,14 @@ import { startCluster } from '../../fixture/index.ts'
 import { codecSource } from '../../src/wire/schema-compiler.ts'
 import { isFlexible, type MessageSchema } from '../../src/wire/schema.ts'
 
-// Encoders and decoders are compiled from tables when they are first used (src/wire/schema-compiler.ts). Those that every cluster needs
-// come with the package as code, so that it need not be made in each process, and can be kept like all other code.
+// src/wire/schema-compiler.ts compiles codecs on first use. The codecs that every cluster needs are
+// shipped as code instead, which saves that work and lets the V8 code cache hold them.
 
 const TABLES = ['messages', 'records'].map(
   (folder) => new URL(`../../src/wire/${folder}/`, import.meta.url),
 )
 
-/** The text of a function `readyCodecs` that gives the codecs of a message, by its name. */
+/** Returns the source of a `readyCodecs` function, which looks up codecs by message name. */
 export async function readyCodecs(): Promise<string> {
   await useCluster()
   const lines: string[] = []
@@ -34,7 +34,7 @@ return codecs
 }`
 }
 
-/** What a first test does. */
+/** Exercises a cluster as a typical first test does. */
 async function useCluster(): Promise<void> {
   await using k = await startCluster({ brokers: 3, topics: { orders: {} } })
   await k.produce('orders', ['first'])

@@ -1,6 +1,7 @@
 /**
- * A body as data. Strings may hold `{c}`, the number of the case, so that every case has names of its own, and
- * `$topicId:NAME`, `$clusterId`, `$NAME` (captured from an earlier answer), which each cluster fills in by itself.
+ * A request body. In strings, `{c}` is replaced by the case number, so that names are unique.
+ * `$topicId:NAME`, `$clusterId` and `$NAME` (captured from an earlier response) are resolved
+ * separately for each cluster.
  */
 export type Body = { readonly [name: string]: BodyValue }
 
@@ -14,37 +15,37 @@ export type BodyValue =
   | readonly BodyValue[]
   | Body
 
-/** A topic that exists, with leaders, before the case begins. */
+/** A topic that is created, and has leaders, before the case starts. */
 export interface NeededTopic {
   readonly name: string
   readonly partitions: number
   readonly settings?: Readonly<Record<string, string>>
 }
 
-/** A request on the way to the one that is compared; its answer is not. */
+/** A setup request. Its response is not compared. */
 export interface Step {
   readonly key: number
   readonly version: number
   readonly body: Body
-  /** Fields of the answer (`topics.0.name` for one within), by the name under which later bodies find them. */
+  /** Maps a `$NAME` for later bodies to a path in the response, such as `topics.0.name`. */
   readonly capture?: Readonly<Record<string, string>>
-  /** Asked again until the field at the path has this value. */
+  /** Repeats the request until the field at the path has this value. */
   readonly until?: readonly [path: string, value: BodyValue]
 }
 
 export type ListenerName = 'broker' | 'controller'
 
-/** What is asked of both clusters, and what comes before. */
+/** A request that is sent to both clusters, with its setup. */
 export interface Scene {
   readonly name: string
   readonly body: Body
   readonly listener?: ListenerName
   readonly topics?: readonly NeededTopic[]
   readonly before?: readonly Step[]
-  /** Whether wrong values are tried in each field of it; true unless given. */
+  /** Whether to derive variations with unusual values in each field. Defaults to true. */
   readonly isVaried?: boolean
   /** Also compare the order of the elements in every list of the response. */
   readonly isOrdered?: true
-  /** No answer is an outcome too, so none is waited for long. */
+  /** The broker may never respond, so a short timeout applies. */
   readonly mayBeSilent?: true
 }

@@ -19,7 +19,7 @@ export interface FoundDifference extends Difference {
   readonly tolerated: Tolerated | null
 }
 
-/** One API key in one version: what came of comparing it. */
+/** The result for one version of one API. */
 export interface Pair {
   readonly key: number
   readonly api: string
@@ -27,7 +27,7 @@ export interface Pair {
   readonly state: PairState
   readonly cases: number
   readonly differences: readonly FoundDifference[]
-  /** Where Apache Kafka differed once and agreed when it was asked again. */
+  /** Differences that disappeared when the case was repeated. */
   readonly unsteady: readonly FoundDifference[]
 }
 
@@ -35,9 +35,9 @@ export interface ComparisonOptions {
   readonly kafka: Target
   readonly ours: Target
   readonly tolerated: ToleratedList
-  /** Which keys; all when it is empty. */
+  /** The API keys to compare. An empty set means all. */
   readonly keys: ReadonlySet<number>
-  /** Only the cases written by hand, and only the newest and the oldest version of each key. */
+  /** Runs only the hand-written cases, on the oldest and newest version of each API. */
   readonly isShort: boolean
   readonly onPair: (done: number, of: number, pair: Pair) => void
 }
@@ -50,7 +50,7 @@ interface Wanted {
   readonly isServed: boolean
 }
 
-/** Asks both clusters the same, version by version, and compares what they answer. */
+/** Sends the same requests to both clusters, version by version, and compares the responses. */
 export class Comparison {
   readonly #options: ComparisonOptions
   #caseNumber = 0
@@ -71,7 +71,7 @@ export class Comparison {
     return pairs
   }
 
-  /** Every pair that Apache advertises on one of its listeners, or serves without saying so. */
+  /** Lists every API version that Apache Kafka serves, whether advertised or not. */
   async #wanted(): Promise<readonly Wanted[]> {
     const { kafka, ours, keys, isShort } = this.#options
     const theirs = merged(await kafka.versions('broker'), await kafka.versions('controller'))
@@ -80,7 +80,7 @@ export class Comparison {
     for (const api of apis as readonly AnyApi[]) {
       const range = theirs.get(api.key) ?? UNADVERTISED.get(api.key)
       if (range === undefined || (keys.size > 0 && !keys.has(api.key))) continue
-      // Old versions of Produce are advertised for the sake of librdkafka, and not served.
+      // Old Produce versions are advertised for librdkafka's sake, but are not served.
       const min = Math.max(range.min, api.request.validVersions[0])
       const served = own.get(api.key) ?? UNADVERTISED.get(api.key)
       for (let version = min; version <= range.max; version += 1) {
@@ -103,13 +103,13 @@ export class Comparison {
       )
       await target.send(api, 9, await target.fill(body, 0))
       await this.#awaitCoordinators(target)
-      // The first block of producer ids has to be fetched first.
+      // Wait until the broker has fetched its first block of producer IDs.
       const noTransaction = { transactionalId: null, transactionTimeoutMs: 1000 }
       await this.#sendWhenReady(target, apiOf(22), 0, noTransaction)
     }
   }
 
-  /** The topics of offsets and transactions are made when somebody asks for a coordinator, and not before. */
+  /** The coordinators' internal topics are created by the first FindCoordinator request. */
   async #awaitCoordinators(target: Target): Promise<void> {
     const find = apiOf(10)
     await this.#sendWhenReady(target, find, 0, { key: 'any' })
@@ -161,7 +161,7 @@ export class Comparison {
     })
   }
 
-  /** Null when this version cannot carry the body. */
+  /** Returns null if the body cannot be encoded in this version. */
   async #play(scene: Scene, api: AnyApi, version: number): Promise<Play | null> {
     this.#caseNumber += 1
     const caseNumber = this.#caseNumber
@@ -178,7 +178,7 @@ export class Comparison {
     const own = ours.send(api, version, ourBody, scene.listener, timeoutMs)
     const outcomes = await (mayBeSilent ? bothOutcomes(theirs, own) : Promise.all([theirs, own]))
     await this.#askAgain(scene, api, version, outcomes, [theirBody, ourBody])
-    // What is still to come would be taken for the answer to the next request.
+    // A late response would be mistaken for the response to the next request.
     if (outcomes.some(({ kind }) => kind === 'silent'))
       for (const target of this.#targets) target.close()
     return {
@@ -188,7 +188,7 @@ export class Comparison {
     }
   }
 
-  /** One that is not ready yet when the other is (a leader just made, a block of ids on its way) is asked again. */
+  /** Retries if only one cluster returned a transient error, such as for a newly elected leader. */
   async #askAgain(
     scene: Scene,
     api: AnyApi,
@@ -243,7 +243,7 @@ export class Comparison {
     }
   }
 
-  /** A coordinator that is just loading is asked again, as every client does. */
+  /** Retries while a coordinator is loading or unavailable, as clients do. */
   async #sendWhenReady(
     target: Target,
     api: AnyApi,
@@ -264,7 +264,7 @@ export class Comparison {
   }
 }
 
-/** Telemetry: a broker without an exporter leaves it out of ApiVersions, and answers all the same. */
+/** A broker without a telemetry exporter omits these from ApiVersions, but still responds. */
 const UNADVERTISED: ReadonlyMap<number, VersionRange> = new Map(
   [71, 72].map((key) => [key, { min: 0, max: 0 }]),
 )

@@ -1,13 +1,13 @@
 import type { Normal } from './normal-form.ts'
 
 export interface Difference {
-  /** Where: names of fields, `[]` for an element of a list. Empty for the whole answer. */
+  /** Field names, with `[]` for a list element. Empty for the entire response. */
   readonly path: string
   readonly kafka: Normal | undefined
   readonly ours: Normal | undefined
 }
 
-/** Where two answers in normal form differ; lists of different lengths are one difference. */
+/** Compares two normalized responses. Lists of different lengths count as one difference. */
 export function differencesOf(kafka: Normal, ours: Normal, path = ''): Difference[] {
   if (JSON.stringify(kafka) === JSON.stringify(ours)) return []
   if (Array.isArray(kafka) && Array.isArray(ours)) {
@@ -32,7 +32,7 @@ export function differencesOf(kafka: Normal, ours: Normal, path = ''): Differenc
   return [{ path, kafka, ours }]
 }
 
-/** Elements with a name or an API key of their own are compared with their like: `[x]` is one that only one side has. */
+/** Matches elements by name or API key. The path `[x]` marks an element that only one side has. */
 function keyedDifferences(
   kafka: readonly Normal[],
   ours: readonly Normal[],
@@ -47,7 +47,7 @@ function keyedDifferences(
   })
 }
 
-/** Null when not every element has a key of its own. */
+/** Returns null unless every element has a unique key. */
 function keyed(elements: readonly Normal[]): ReadonlyMap<string, Normal> | null {
   const byKey = new Map<string, Normal>()
   for (const element of elements) {

@@ -4,7 +4,7 @@ import { errorName } from '../../src/wire/error-codes.ts'
 import type { Api, Field } from '../../src/wire/schema.ts'
 import type { Outcome, Target } from './target.ts'
 
-/** What is left of an answer when all that must differ between two clusters is taken away. */
+/** A response without the values that necessarily differ between two clusters. */
 export type Normal =
   | string
   | number
@@ -17,7 +17,7 @@ const SMALLEST_TIME = 1_500_000_000_000
 const UUID = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g
 const OWN_DIRECTORY = /\/[\w/.-]*kafkette-\w+/g
 const SHORT_UUID = /(?<![\w-])[\w-]{22}(?![\w-])/g
-/** Never the same twice: quotas, epochs of brokers, sizes of the disk, producer ids, offsets of the metadata log. */
+/** Numeric fields whose values differ between clusters and runs. */
 const OWN_NUMBERS: readonly RegExp[] = [
   /^brokerEpoch$/,
   /^(total|usable)Bytes$/,
@@ -29,9 +29,9 @@ const QUORUM_NUMBERS =
   /^(leaderEpoch|highWatermark|logEndOffset|lastFetchTimestamp|lastCaughtUpTimestamp)$/
 
 /**
- * The answer in a form that can be compared: ids by what they stand for, times, ports and numbers of one's own by
- * what they are. Elements with fields are in sorted order, since Kafka keeps most of them in hash maps and
- * clients look them up by name; lists of plain numbers and texts keep theirs.
+ * Replaces IDs, timestamps, ports and other cluster-specific values with placeholders. Lists of
+ * structs are sorted, because Kafka builds most of them from hash maps and clients look them up by
+ * name. Lists of scalars keep their order.
  */
 export function normalForm(
   api: Api<unknown, unknown>,
@@ -87,7 +87,7 @@ function valueOf(field: Field, value: unknown, scope: Scope): Normal {
   return scalar(field, value, scope)
 }
 
-/** Lists of everything also hold what earlier cases made, and what one of them did otherwise is told there. */
+/** Listings include resources from earlier cases, whose differences have already been reported. */
 function isOfEarlierCase(element: Readonly<Record<string, Normal>>, caseNumber: number): boolean {
   return Object.values(element).some((value) => {
     const number = typeof value === 'string' ? /^[a-z]+[-._](\d+)$/.exec(value)?.[1] : undefined
@@ -112,7 +112,7 @@ function text(field: Field, value: string, target: Target): string {
   for (const [own, common] of target.placeholders) normal = normal.replaceAll(own, common)
   normal = normal.replaceAll(OWN_DIRECTORY, '<directory>')
   normal = normal.replaceAll(UUID, '<uuid>').replaceAll(SHORT_UUID, '<uuid>')
-  // Only after a host: the same digits turn up in ids, settings and the numbers of cases.
+  // Match ports only after a colon, because the same digits can occur in IDs and config values.
   const { brokerPort, controllerPort } = target.addresses
   return normal.replaceAll(new RegExp(`:(${brokerPort}|${controllerPort})\\b`, 'g'), ':<port>')
 }
@@ -124,9 +124,9 @@ function number(field: Field, value: number, { key, target }: Scope): Normal {
     if (value === target.addresses.brokerPort) return '<broker port>'
     return value === target.addresses.controllerPort ? '<controller port>' : value
   }
-  // 0 says that there is no fetch session, every other id that there is one.
+  // Zero means that there is no fetch session. Other IDs are random.
   if (name === 'sessionId' && value > 0) return '<sessionId>'
-  // A hash of a random id, of either sign.
+  // This is a hash of a random ID, and can be negative.
   if (name === 'subscriptionId' && value !== 0) return '<subscriptionId>'
   if (OWN_NUMBERS.some((pattern) => pattern.test(name)) && value >= 0) return `<${name}>`
   if (QUORUM_KEYS.has(key) && QUORUM_NUMBERS.test(name) && value >= 0) return `<${name}>`

@@ -3,7 +3,7 @@ import type { Normal } from './normal-form.ts'
 
 const MAX_REPLAYS = 2
 
-/** One case, asked of both clusters under names that end in `caseNumber`. */
+/** The responses of both clusters to one run of a case. Its names end in `caseNumber`. */
 export interface Play {
   readonly caseNumber: number
   readonly kafka: Normal
@@ -12,14 +12,13 @@ export interface Play {
 
 export interface Judgement {
   readonly differences: readonly Difference[]
-  /** What Apache Kafka said at first and not when it was asked again. */
+  /** Differences that disappeared when the case was repeated. */
   readonly unsteady: readonly Difference[]
 }
 
 /**
- * Apache Kafka has threads, and some of its answers depend on which is faster. So a case that differs is played anew.
- * The difference stands unless ours answers as it did before and Apache Kafka now agrees: an answer of ours that
- * changes is never excused.
+ * Some of Apache Kafka's responses depend on thread timing, so a case that differs is repeated. The
+ * difference is dropped only if Kafka now matches and Kafkette's response is unchanged.
  */
 export async function judge(
   first: Play,

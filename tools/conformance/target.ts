@@ -11,14 +11,14 @@ import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
 import type { Body, BodyValue, ListenerName, NeededTopic } from './case.ts'
 
-/** Where there may be no answer: how long one of two clusters may take when the other has given one. */
+/** The timeout for a request that may get no response, once the other cluster has responded. */
 export const SILENCE_MS = 4000
-/** After so long without an answer of either, none is expected (acks=0, for one). */
+/** If neither cluster responds in this time, no response is expected, as with acks=0. */
 const QUIET_MS = 1000
 const SETTLE_TIMEOUT_MS = 20_000
 const ASK_EVERY_MS = 15
 
-/** What became of one request. `silent`: no answer and no end of the connection. */
+/** The outcome of a request. `silent` means no response on a connection that stayed open. */
 export type Outcome =
   | { readonly kind: 'answer'; readonly body: unknown }
   | { readonly kind: 'closed' }
@@ -38,11 +38,11 @@ export interface TargetAddresses {
   readonly controllerPort: number
 }
 
-/** One of the two clusters that are compared: sends requests, and knows what to fill into their bodies. */
+/** One of the two clusters under comparison. It sends requests and resolves their placeholders. */
 export class Target {
   readonly name: string
   readonly addresses: TargetAddresses
-  /** By text as this cluster writes it: what both clusters would say. */
+  /** Maps this cluster's IDs to placeholders that are the same for both clusters. */
   readonly placeholders = new Map<string, string>()
   readonly #network = new NodeNetwork()
   readonly #clock = new NodeClock()
@@ -55,7 +55,7 @@ export class Target {
     this.placeholders.set(addresses.clusterId, '<cluster>')
   }
 
-  /** Ends what is open; the next request makes it anew. */
+  /** Closes the connections. The next request reconnects. */
   close(): void {
     for (const connection of this.#connections.values()) connection.close()
     this.#connections.clear()
@@ -74,7 +74,7 @@ export class Target {
     return new Map(ranges)
   }
 
-  /** Fills in the body and sends it. Throws `WireError` for a body that this version cannot carry. */
+  /** Throws `WireError` if the body cannot be encoded in this version. */
   send(
     api: Api<unknown, unknown>,
     version: number,
@@ -94,7 +94,7 @@ export class Target {
     })
   }
 
-  /** The body with this cluster's ids and what was captured from its answers. */
+  /** Resolves the placeholders in a body. */
   async fill(body: Body, caseNumber: number): Promise<Input<unknown>> {
     return this.#fillValue(body, caseNumber)
   }
@@ -103,7 +103,7 @@ export class Target {
     this.#captured.set(name, value)
   }
 
-  /** Creates a topic and waits for its leaders; one that exists stays as it is. */
+  /** Creates a topic if it does not exist, and waits for its leaders. */
   async needTopic(
     { name, partitions, settings = {} }: NeededTopic,
     caseNumber: number,
@@ -137,7 +137,9 @@ export class Target {
     }
   }
 
-  /** Apache Kafka names a leader a moment before that one has the partition. */
+  /**
+   * Apache Kafka lists a leader in its metadata shortly before that broker serves the partition.
+   */
   async #isServed(name: string, count: number): Promise<boolean> {
     const partitions = Array.from({ length: count }, (_, partitionIndex) => ({
       partitionIndex,
@@ -204,7 +206,7 @@ function named(text: string, caseNumber: number): string {
   return text.replaceAll('{c}', String(caseNumber))
 }
 
-/** Both outcomes, or silence of both when neither has come after a while. */
+/** Returns both outcomes, or `silent` for both if neither arrives within `QUIET_MS`. */
 export async function bothOutcomes(
   kafka: Promise<Outcome>,
   ours: Promise<Outcome>,

@@ -5,26 +5,26 @@ import type { Difference } from './differences.ts'
 
 const FILE = new URL('tolerated.json', import.meta.url)
 
-/** A difference that was looked at and stays, with the reason. What is left out fits everything. */
+/** A reviewed difference from Apache Kafka. An omitted pattern matches everything. */
 export interface Tolerated {
   readonly api: string
-  /** A range of Kafka's: `0+`, `2-4`. */
+  /** A version range in Kafka's notation, such as `0+` or `2-4`. */
   readonly versions: string
-  /** A regular expression on the path; `^` and `$` are added. */
+  /** A regular expression that must match the entire path. */
   readonly path: string
-  /** A regular expression that is found in the name of the case. */
+  /** A regular expression to find in the name of the case. */
   readonly case?: string
-  /** A regular expression that is found in the JSON of Kafka's value. */
+  /** A regular expression to find in the JSON of Kafka's value. */
   readonly kafka?: string
   readonly ours?: string
   readonly reason: string
-  /** A fault of ours that is known and not repaired yet: no reason to fail, but not equal either. */
+  /** A known Kafkette bug. It does not fail the run, but the version does not count as matching. */
   readonly isOpen?: true
-  /** It depends on who is faster, so there are runs that do not need the entry. */
+  /** The difference depends on timing, so the entry may be unused in some runs. */
   readonly isRace?: true
 }
 
-/** The reviewed list, and which entries of it were needed. */
+/** The entries of tolerated.json. Tracks which ones were used. */
 export class ToleratedList {
   readonly entries: readonly Tolerated[]
   readonly #used = new Set<Tolerated>()
@@ -33,7 +33,7 @@ export class ToleratedList {
     this.entries = entries
   }
 
-  /** Throws `KafketteError` for an entry without a reason or with a pattern that is none. */
+  /** Throws if an entry has no reason or an invalid pattern. */
   static read(): ToleratedList {
     const entries = JSON.parse(readFileSync(FILE, 'utf8')) as readonly Tolerated[]
     for (const entry of entries) {

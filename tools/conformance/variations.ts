@@ -3,7 +3,7 @@ import { isArray, isBytes, isInVersions } from '../../src/wire/field-default.ts'
 import type { Field } from '../../src/wire/schema.ts'
 import type { Body, BodyValue, Scene } from './case.ts'
 
-/** What a value of this type should not be, or not usually. Waiting times get no large values: nobody wants to wait. */
+/** Invalid and boundary values for each type. */
 const WRONG_NUMBERS: Readonly<Record<string, readonly number[]>> = {
   int8: [-1, 0, 2, 99, 127],
   int16: [-1, 0, 2, 32_767],
@@ -17,15 +17,15 @@ const WRONG_NUMBERS: Readonly<Record<string, readonly number[]>> = {
 const WRONG_TEXTS: readonly string[] = ['', 'nothing-{c}', 'not legal !', '.', 'x'.repeat(250)]
 const WRONG_BYTES: readonly Buffer[] = [Buffer.alloc(0), Buffer.from('garbage')]
 const WRONG_IDS: readonly string[] = [ZERO_UUID, 'conformanceunknownidxA']
-/** By the part of a name: values above it are left out, since they only make both sides wait or build for long. */
+/** Upper limits by field name. Larger values would only make both brokers wait. */
 const LIMITS: readonly (readonly [pattern: RegExp, limit: number])[] = [
   [/(timeout|wait|lifetime|period|renew)\w*$/i, 0],
   [/^minBytes$/, 0],
-  // How long something has gone on is another number on each side.
+  // Elapsed durations differ between the clusters.
   [/^duration/, -1],
 ]
 
-/** Wrong values in every field that this version has, one at a time, and elements that are there twice. */
+/** Derives cases that each have one unusual field value, or one list with duplicate elements. */
 export function variationsOf(scene: Scene, fields: readonly Field[], version: number): Scene[] {
   const varied: Scene[] = []
   const add = (path: string, shown: string, body: Body): void => {
@@ -43,7 +43,7 @@ export function variationsOf(scene: Scene, fields: readonly Field[], version: nu
   return varied
 }
 
-/** The body without what this version cannot say. */
+/** Removes the fields that this version does not have. */
 export function bodyOfVersion(body: Body, fields: readonly Field[], version: number): Body {
   const kept: Record<string, BodyValue> = {}
   for (const field of fields) {

@@ -8,7 +8,7 @@ import type { Cluster } from '../../../fixture/index.ts'
 const VERSION = 4
 const TIMEOUT_MS = 2000
 
-/** The broker that coordinates a group or a transactional id now; null when nobody says. */
+/** Returns the current coordinator of a group or transactional ID, or null if there is none. */
 export async function coordinatorOf(
   cluster: Cluster,
   keyType: CoordinatorType,

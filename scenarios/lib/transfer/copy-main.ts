@@ -1,5 +1,5 @@
-// One copier as a process of its own: node copy-main.ts '{"bootstrapServers": ..., ...}'. It ends when its standard
-// input does, so that none outlives whoever started it.
+// A copier process: node copy-main.ts '{"bootstrapServers": ..., ...}'. It exits when its standard
+// input closes, so that it cannot outlive its parent.
 import { createClient } from '../../../src/client/index.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import { NodeClock } from '../../../src/real/node-clock.ts'
@@ -18,7 +18,7 @@ try {
   process.exit(REPLACED_EXIT_CODE)
 }
 
-/** Reads, writes and commits both together, without end; whatever goes wrong is for the next process to make good. */
+/** Runs a consume-transform-produce loop. After any error, the next process takes over. */
 async function copy({ bootstrapServers, transactionalId, partitions, from, into }: CopyTask) {
   const client = createClient({
     bootstrapServers,
@@ -40,7 +40,7 @@ async function copy({ bootstrapServers, transactionalId, partitions, from, into 
     'max.poll.records': '5000',
     'request.timeout.ms': '5000',
   })
-  // The one before is fenced and what it left open ended: from here on its offsets stand still.
+  // This fences the previous process and ends its open transaction, so the offsets are stable.
   await producer.initTransactions()
   consumer.assign(partitions.map((partition) => ({ topic: from, partition })))
   for (;;) {
@@ -50,7 +50,7 @@ async function copy({ bootstrapServers, transactionalId, partitions, from, into 
     producer.beginTransaction()
     for (const { partition, value, offset } of records) {
       next.set(partition, offset + 1)
-      // What fails here fails the commit.
+      // A failed send makes the commit fail.
       producer.produce({ topic: into, partition, value }, () => undefined)
     }
     const offsets = [...next].map(([partition, offset]) => ({ topic: from, partition, offset }))

@@ -7,7 +7,7 @@ import { coordinatorOf } from './coordinator-lookup.ts'
 import type { CopyProcess } from './copy-process.ts'
 
 const DOWN_MS = 1000
-/** Between two kills, so that there is something to kill again. */
+/** The pause between kills, which lets the copiers make progress. */
 const CALM_MS = 1500
 
 export interface KillCycleOptions {
@@ -19,12 +19,11 @@ export interface KillCycleOptions {
   readonly isOver: () => boolean
 }
 
-/** How many of each kind were killed. */
 export type Kills = Readonly<
   Record<'copiers' | 'transaction coordinators' | 'leaders' | 'group coordinators', number>
 >
 
-/** SIGKILLs one after another, each a process that the copying depends on, until it is over. */
+/** Kills copiers, leaders and coordinators in turn until the transfer is complete. */
 export async function killInTurn(options: KillCycleOptions): Promise<Kills> {
   const { copiers, story, isOver } = options
   const kills = { copiers: 0, 'transaction coordinators': 0, leaders: 0, 'group coordinators': 0 }
@@ -75,7 +74,7 @@ async function killBroker(
   await broker.kill()
   await pause(DOWN_MS)
   await broker.start()
-  // A second one may go only when everything is on all three again.
+  // Wait for full ISRs before killing another broker.
   await until({ what: 'all replicas to be in sync', timeoutMs: 120_000, everyMs: 200 }, async () =>
     isWhole(client, cluster.brokers.length),
   )

@@ -2,12 +2,12 @@ import type { Client } from '../../../src/client/index.ts'
 
 const BURST = 5000
 
-/** What a complete read of a topic of numbers found. */
+/** The result of reading a numbered topic to its end. */
 export interface NumbersFound {
   readonly records: number
   readonly missing: number
   readonly twice: number
-  /** Numbers that came after a greater one of their partition. */
+  /** The count of numbers that followed a greater number in their partition. */
   readonly outOfOrder: number
 }
 
@@ -15,12 +15,12 @@ export interface NumberedTopicOptions {
   readonly client: Client
   readonly name: string
   readonly partitions: number
-  /** Its records are the numbers from 0 to below this, in turn over the partitions. */
+  /** The records are the numbers 0 to `count - 1`, spread round-robin over the partitions. */
   readonly count: number
   readonly onProgress: (done: number) => void
 }
 
-/** Fills a topic with numbers, each once: the producer is idempotent. */
+/** Writes each number exactly once, using an idempotent producer. */
 export async function writeNumbers(options: NumberedTopicOptions): Promise<void> {
   const { client, name, partitions, count, onProgress } = options
   const producer = client.producer({ 'batch.size': '262144', 'linger.ms': '5' })
@@ -42,7 +42,7 @@ export async function writeNumbers(options: NumberedTopicOptions): Promise<void>
   await producer.close()
 }
 
-/** Reads all committed numbers and counts what is wrong with them. */
+/** Reads all committed numbers and counts anomalies. */
 export async function readNumbers(options: NumberedTopicOptions): Promise<NumbersFound> {
   const { client, name, partitions, count, onProgress } = options
   const places = Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }))

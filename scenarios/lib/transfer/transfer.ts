@@ -23,8 +23,8 @@ const BROKERS = 3
 const LIMIT_MS = 3_600_000
 
 /**
- * Copies so many records exactly once between two topics, over processes, files and sockets, while copiers, leaders
- * and coordinators get SIGKILL without pause.
+ * Copies `count` records exactly once between two topics on a real cluster, while copiers, leaders
+ * and coordinators are repeatedly killed.
  */
 export async function transfer(story: Story, count: number): Promise<ScenarioResult> {
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-transfer-'))
@@ -144,7 +144,7 @@ class Transfer {
     })
   }
 
-  /** Records whose copying is committed; 0 while nobody can say. */
+  /** Counts the input records whose offsets are committed, or 0 while they cannot be fetched. */
   async #committed(): Promise<number> {
     let sum = 0
     for (const { task } of this.#copiers) {

@@ -3,7 +3,7 @@ import type { ToolName } from './kafka-tools.ts'
 const CONTROLLER = 'node.id=9\nprocess.roles=controller\n'
 const LISTENERS = 'listeners=CONTROLLER://:9093,OTHER://[::1]:9094\n'
 
-/** Good and bad ones for RE2. */
+/** Valid and invalid RE2 patterns. */
 const PATTERNS = [
   'a(',
   '[a',
@@ -38,9 +38,9 @@ const PATTERNS = [
 ]
 
 /**
- * Command lines that both tools get. `{s}` stands for --bootstrap-server and the brokers, `{b}` for one broker, `{c}`
- * for the controllers, `{n}` for a name of the tool's own (so that neither sees what the other changed), `{d}` for the
- * directory with the files below. Cases of a tool run in this order.
+ * The command lines to run with both implementations, in order. `{s}` expands to --bootstrap-server
+ * and the brokers, `{b}` to one broker, `{c}` to the controllers and `{d}` to the directory of
+ * `FILES`. `{n}` is a different name for each implementation, which isolates their changes.
  */
 export const CASES: Readonly<Record<ToolName, readonly string[]>> = {
   topics: [
@@ -554,7 +554,9 @@ const t = (topic: string, more: object): object => ({ topic, partition: 0, ...mo
 const partitions = (...items: readonly object[]): string =>
   JSON.stringify({ partitions: items, version: 1 })
 
-/** The files that the command lines name; `{n}` in a name makes two of one. */
+/**
+ * The files that the command lines refer to. A name with `{n}` is written once per implementation.
+ */
 export const FILES: Readonly<Record<string, (name: string) => string>> = {
   'add.properties': () => 'retention.bytes=77\nsegment.ms=88888\n',
   'delete-{n}.json': (name) => partitions(t(`cut-${name}`, { offset: 1 })),

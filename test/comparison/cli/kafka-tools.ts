@@ -28,7 +28,7 @@ export const KAFKA_TOOLS = {
 
 export type ToolName = keyof typeof KAFKA_TOOLS
 
-/** Those that read and write records and files, which our-data.test.ts gives ours. */
+/** The tools that our-data.test.ts runs on Kafkette's records and files. */
 const DATA_TOOLS = {
   'console-producer': `${TOOLS}.ConsoleProducer`,
   'console-consumer': `${TOOLS}.consumer.ConsoleConsumer`,
@@ -41,7 +41,7 @@ export type DataToolName = keyof typeof DATA_TOOLS
 
 const RUNNER = fileURLToPath(new URL('ToolRunner.java', import.meta.url))
 
-/** A tool that has exited leaves its client behind, so that no JVM lives for ever. */
+/** A tool that calls System.exit leaks its client, so the JVM is replaced periodically. */
 const RUNS_PER_JVM = 50
 const ALONE_TIMEOUT_MS = 100_000
 
@@ -50,7 +50,7 @@ interface Runner {
   runs: number
 }
 
-/** The tools of Apache Kafka, one after the other in a JVM that is replaced now and then. */
+/** Runs Apache Kafka's tools sequentially in a shared JVM. */
 export class KafkaTools implements Disposable {
   readonly #runtime: ApacheKafka
   readonly #waiting: ((answer: string) => void)[] = []
@@ -60,7 +60,7 @@ export class KafkaTools implements Disposable {
     this.#runtime = runtime
   }
 
-  /** Runs one to its end; words stand between spaces. The code is -1 when its JVM died. */
+  /** Runs a tool with space-separated arguments. The code is -1 if the JVM died. */
   async run(tool: ToolName | DataToolName, line: string): Promise<ToolOutcome> {
     const words = line.split(' ').filter((word) => word !== '')
     const { promise, resolve } = Promise.withResolvers<string>()
@@ -71,7 +71,7 @@ export class KafkaTools implements Disposable {
     return { code: Number(code), out: textOf(out), err: textOf(err) }
   }
 
-  /** In a JVM of its own, for a tool that reads standard input or does its last work when the JVM ends. */
+  /** Uses a separate JVM, for a tool that reads standard input or has a shutdown hook. */
   async runAlone(tool: DataToolName, line: string, input = ''): Promise<ToolOutcome> {
     const command = this.#runtime.javaCommand(MAIN_CLASSES[tool], 'off')
     const jvm = new LaunchedProcess([...command, ...line.split(' ')], { maxOutputChars: Infinity })
@@ -111,12 +111,12 @@ export class KafkaTools implements Disposable {
   }
 }
 
-/** All are, unless KAFKETTE_TOOL names some. */
+/** KAFKETTE_TOOL selects tools by name. By default, all of them run. */
 export function isWanted(tool: string): boolean {
   return process.env['KAFKETTE_TOOL']?.split(',').includes(tool) ?? true
 }
 
-/** What follows the mark, in base64. */
+/** Decodes a base64 field, which has a one-character prefix. */
 function textOf(answer = '='): string {
   return Buffer.from(answer.slice(1), 'base64').toString()
 }

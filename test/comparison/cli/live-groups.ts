@@ -11,8 +11,8 @@ const PARTITIONS = 2
 const STABLE_TIMEOUT_MS = 30_000
 
 /**
- * Groups for the tools to look at: `classic`, `modern` and `shared` with members that go on reading, and by name of a tool
- * `empty-NAME` and `gone-NAME` with offsets only.
+ * Groups for the tools to inspect. `classic`, `modern` and `shared` have active members.
+ * `empty-NAME` and `gone-NAME` exist for each implementation and have only committed offsets.
  */
 export class LiveGroups {
   readonly #client: Client
@@ -84,7 +84,7 @@ export class LiveGroups {
   }
 }
 
-/** Stable, every member with partitions, and all of them committed. */
+/** Whether the group is stable, every member has partitions and all offsets are committed. */
 async function hasRead(admin: Admin, groupId: string): Promise<boolean> {
   const listed = await admin.groups.list()
   if (!listed.some((group) => group.groupId === groupId && group.state === 'Stable')) return false

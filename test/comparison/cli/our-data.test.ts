@@ -1,6 +1,6 @@
-// Goal: the tools of Apache Kafka read the files and the internal topics of our broker, and our tools print the same of
-// them. Method: one broker on disk gets records in all codecs, transactions, a group and a compaction; both tools are given
-// the same line, first while it runs, then on its directory. Each case names something that must be in the output.
+// Checks that Apache Kafka's tools can read Kafkette's files and internal topics, and that our
+// tools print the same output. The data covers all codecs, transactions, a group and compaction.
+// The tools run first against the broker, then on its log directory.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -57,7 +57,7 @@ async function fill(client: Client): Promise<void> {
     await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
     await (value === 'aborted' ? producer.abortTransaction() : producer.commitTransaction())
   }
-  // Answered only when the last transaction is complete.
+  // This completes only after the previous transaction has.
   await client.producer({ 'transactional.id': 'till' }).initTransactions()
 }
 
@@ -68,7 +68,7 @@ async function runOurs(tool: DataToolName, line: string, input = ''): Promise<To
   return { code: code ?? -1, out: stdout, err: stderr }
 }
 
-/** Without a group, whose commits would change what the second tool reads. */
+/** Reads without a group, whose commits would change what the second tool sees. */
 function reading(topic: string, count: number, flags: string): string {
   const where = `--topic ${topic} --partition 0 --offset earliest --max-messages ${count}`
   return `--bootstrap-server ${cluster.bootstrapServers} ${where} ${flags}`
@@ -84,7 +84,7 @@ function filesOf(topic: string, ending: string): string {
   return names.map((name) => join(folder, name)).join(',')
 }
 
-/** The file of a node whose log directory has this name. */
+/** Writes the properties of a node whose log directory is called `name`. */
 function settingsOf(name: string): string {
   const file = join(directory, `${name}.properties`)
   const lines = [
@@ -164,7 +164,7 @@ describe.skipIf(runtime === null)('the tools of Apache Kafka and ours, on our da
       const line = `--files ${filesOf(topic, ending)} ${flags}`
       const kafka = await kafkaTools.run('dump-log', line)
       expect(kafka.code).toBe(0)
-      // Kafka's tool takes it for a gap when the first record of a file is not at offset 0; ours does not.
+      // Only Kafka's tool reports a gap when a file's first record is not at offset 0.
       expect(kafka.err).toMatch(/^(Non-consecutive offsets in .*\n {2}-1 is followed by \d+\n)?$/)
       expect(kafka.out).toContain(expected)
       expect(kafka.out).not.toMatch(/isvalid: false|Error at/)

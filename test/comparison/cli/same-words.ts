@@ -2,14 +2,14 @@ import type { ToolOutcome } from '../../support/process/tool-run.ts'
 import type { ToolName } from './kafka-tools.ts'
 
 /**
- * What both tools must agree on. Left out, reviewed one by one:
- * - stack traces, which tell of Java's code, our reasons after "Caused by" hints and warnings;
- * - the text of the help, which is in our own words: its first line and its place must agree;
- * - the name of the program in usage lines, and how these are justified;
- * - the order of options and states in a message, which Java's sets shuffle from run to run;
- * - APIs that our client knows and that release does not;
- * - the order of lists, in which answers of several brokers stand as they came;
- * - ids, times and offsets of the metadata log that no two runs share.
+ * Normalizes a tool's output by removing the reviewed differences:
+ * - Java stack traces, and our "Caused by" lines, hints and warnings;
+ * - the help text, except for its first line and position;
+ * - the program name and line wrapping in usage messages;
+ * - the order of options and states in a message, which Java's sets randomize;
+ * - APIs that our client knows and this Kafka release does not;
+ * - the order of lists that are merged from several brokers' responses;
+ * - IDs, timestamps and metadata log offsets, which differ between runs.
  */
 export function sameWords(
   outcome: ToolOutcome,
@@ -35,7 +35,7 @@ function withoutHelp(text: string): string {
   return text.replace(/(^|\n)Option(?: \(\* = required\))? {2,}[\s\S]*$/, '$1HELP')
 }
 
-/** `[b], [a]` as `[a], [b]`, and so with the names after "Valid". */
+/** Sorts lists such as `[b], [a]`, and the names that follow "Valid". */
 function inOrder(text: string): string {
   const sorted = (list: string): string => list.split(', ').sort().join(', ')
   return text
@@ -43,7 +43,7 @@ function inOrder(text: string): string {
     .replaceAll(/(?<=Valid \w+ are: ).*/g, sorted)
 }
 
-/** `configs` names the exception itself, the other tools print it after the message that says the same. */
+/** `configs` prints only the exception. The other tools print its message first. */
 function withoutTraces(text: string, isException: boolean): string {
   const trace = /^(?:\tat |\t\.\.\. |\tSuppressed: |Caused by: | at \[Source)/
   const exception =
@@ -57,7 +57,7 @@ function withoutTraces(text: string, isException: boolean): string {
     .join('\n')
 }
 
-/** Usage is the same when the words are: the width of lines is not. */
+/** Removes the line wrapping from a usage message. */
 function argparse(text: string, tool: ToolName): string {
   return text
     .replaceAll(`kafkette ${tool}`, `kafka-${tool}`)

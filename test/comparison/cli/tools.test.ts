@@ -1,6 +1,6 @@
-// Goal: our command-line tools print what those of Apache Kafka print, and end with the same code. Method: a cluster of
-// Apache Kafka, every command line of cases.ts given to both, and the answers compared (same-words.ts says what is left
-// out). Run by `npm run compare:cli`; KAFKETTE_TOOL=topics,configs takes two of the tools.
+// Runs every command line in cases.ts with our tools and Apache Kafka's, against an Apache Kafka
+// cluster, and compares the output and exit codes. Run with `npm run compare:cli`.
+// KAFKETTE_TOOL=topics,configs selects tools.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -52,11 +52,11 @@ const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> =
   'share-groups': (line) => runPlainLine(shareGroupsTool, line),
   'consumer-groups': (line) => runPlainLine(consumerGroupsTool, line),
 }
-/** Of one length, since tables have columns. */
+/** The names have the same length, so that table columns line up. */
 const NAMES = ['kafkas', 'kettes'] as const
 const RECORDS = 3
 const LOST_PRODUCER = 4711
-/** Brokers that let a transaction hang. */
+/** Disabling verification makes it possible to create a hanging transaction. */
 const PROPERTIES = { 'transaction.partition.verification.enable': 'false' }
 
 const runtime = await findKafka()
@@ -75,7 +75,7 @@ function lineFor(line: string, name: string): string {
     .replaceAll('{n}', name)
 }
 
-/** No tool starts a reassignment while one of the other tool's is under way. */
+/** A tool cannot start a reassignment while another is in progress. */
 async function untilNothingMoves(): Promise<void> {
   const { reassignments } = watcher!.admin()
   await vi.waitUntil(async () => (await reassignments.list()).length === 0, {

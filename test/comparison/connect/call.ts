@@ -1,13 +1,15 @@
-/** One request to a Connect worker. `{d}` in a body stands for a directory of the worker's own, `{t}` for a topic. */
+/**
+ * A request to a Connect worker. In a body, `{d}` is the worker's directory and `{t}` its topic.
+ */
 export interface Call {
   readonly method: string
   readonly path: string
-  /** Sent as JSON; undefined: no body. */
+  /** Sent as JSON, unless it is undefined. */
   readonly body?: unknown
-  /** Sent as it is. */
+  /** Sent verbatim. */
   readonly text?: string
   readonly headers?: Readonly<Record<string, string>>
-  /** The call is repeated until the answer has this text. */
+  /** The call is repeated until the response contains this text. */
   readonly until?: string
   /** Apache Kafka can keep a response with this text forever. Ours must still reach `until`. */
   readonly staleInKafka?: string
@@ -21,7 +23,6 @@ export const get = (path: string, headers?: Call['headers']): Call => ({
   headers,
 })
 
-/** Asks until the answer has this text. */
 export const until = (path: string, text: string): Call => ({ method: 'GET', path, until: text })
 
 export const post = (path: string, body?: unknown): Call => ({ method: 'POST', path, body })
@@ -29,7 +30,7 @@ export const put = (path: string, body?: unknown): Call => ({ method: 'PUT', pat
 export const patch = (path: string, body?: unknown): Call => ({ method: 'PATCH', path, body })
 export const remove = (path: string): Call => ({ method: 'DELETE', path })
 
-/** With a body that is no JSON of ours. */
+/** Sends a verbatim body, which may be invalid JSON. */
 export const raw = (
   method: string,
   path: string,
@@ -42,7 +43,7 @@ export const raw = (
   headers: { 'content-type': type },
 })
 
-/** Asks for the status until the connector and all its tasks are in these states. */
+/** Polls the status until the connector and its tasks are in these states. */
 export function settled(name: string, connector: string, tasks: readonly string[] = []): Call {
   return {
     ...get(`/connectors/${name}/status`),

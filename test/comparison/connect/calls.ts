@@ -12,7 +12,7 @@ const source = {
 const sink = { 'connector.class': SINK, file: '{d}/out.txt', topics: '{t}' }
 const OFFSETS = '/connectors/src/offsets'
 
-/** What a REST client may ask, in scenes that leave nothing behind. Order counts. */
+/** The REST calls, grouped into test cases that clean up after themselves. Their order matters. */
 export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   'the worker itself': [
     get('/'),
@@ -167,7 +167,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
     post('/connectors/src/tasks/x/restart'),
     post('/connectors/src/tasks/0/restart'),
     settled('src', 'RUNNING', ['RUNNING']),
-    // A group restarts some time after its answer, so nothing is asked here that would see it.
+    // A distributed worker restarts tasks after it responds, so the next calls must not observe
+    // that.
     post('/connectors/src/restart?includeTasks=true'),
     put('/connectors/src/pause'),
     settled('src', 'PAUSED', ['PAUSED']),
@@ -194,7 +195,7 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   ],
   'offsets of a source': [
     post('/connectors', { name: 'src', config: source }),
-    // The offsets survive from the previous scene, so they do not show that the task has started.
+    // The offsets survive from the previous case, so they do not show that the task has started.
     settled('src', 'RUNNING', ['RUNNING']),
     until(OFFSETS, '"position":12'),
     patch(OFFSETS, { offsets: [{ partition: { filename: '{d}/in.txt' }, offset: null }] }),

@@ -2,9 +2,9 @@ import type { Call } from './call.ts'
 
 export type WorkerKind = 'standalone' | 'distributed'
 
-/** Calls that are answered otherwise, with the reason. What is not here must be equal. */
+/** A call whose response is allowed to differ. All other responses must be equal. */
 export interface Exception {
-  /** Method and path, and the beginning of the body when there are several. */
+  /** The method and path, plus the start of the body if that is needed to identify the call. */
   readonly call: string
   readonly why: string
   /** Default: both. */
@@ -13,7 +13,7 @@ export interface Exception {
 
 const MALFORMED = 'a body that is no JSON is refused in the words of another JSON library'
 
-/** Reviewed one by one. The comparison fails when one of them is not needed any more. */
+/** The comparison fails if an entry is no longer needed. */
 export const EXCEPTIONS: readonly Exception[] = [
   { call: 'GET //', why: 'Jetty refuses a path with an empty part, with a page of HTML' },
   { call: 'GET /connectors/a%2Fb/status', why: 'Jetty refuses a slash in a name, with HTML' },
@@ -52,7 +52,7 @@ export function exceptionFor(call: Call, kind: WorkerKind): Exception | undefine
   )
 }
 
-/** How a call is named in messages and in the list above. */
+/** Identifies a call in messages and in `EXCEPTIONS`. */
 export function textOf({ method, path, body, text }: Call): string {
   const sent = text ?? (body === undefined ? '' : JSON.stringify(body))
   return `${method} ${path} ${sent}`.trim()

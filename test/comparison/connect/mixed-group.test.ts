@@ -1,5 +1,5 @@
-// Goal: a Java worker and ours are one Connect group: each can lead, each reads what the other wrote. Method: a worker
-// of Apache Kafka and one in this process on a broker in this process. Skipped without Java and Maven.
+// Checks that a Java worker and a Kafkette worker can form one Connect group: either can be the
+// leader, and each reads what the other wrote. Skipped without Java and Maven.
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,7 +44,7 @@ function properties(): Record<string, string> {
     'exactly.once.source.support': exactlyOnce,
     'scheduled.rebalance.max.delay.ms': '3000',
     'offset.flush.interval.ms': '500',
-    // Scanning all jars takes a Java worker most of its start.
+    // Scanning the jars would take most of a Java worker's startup time.
     'plugin.discovery': 'service_load',
   }
 }
@@ -95,7 +95,7 @@ function sink(name: string, topic: string): Record<string, string> {
   return { name, 'connector.class': `${FILE}SinkConnector`, file, topics: topic }
 }
 
-/** Every task runs; gives the workers that have any. */
+/** Waits until every task is running, and returns the workers that have tasks. */
 async function whenRunning(
   names: readonly string[],
   workers: number,
@@ -129,7 +129,7 @@ function stateOf(name: string): string | null {
   }
 }
 
-/** Both sides say the same of them through their REST APIs. */
+/** Waits until both workers' REST APIs report the same for these connectors. */
 async function whenAgreed(names: readonly string[]): Promise<void> {
   for (const name of names) {
     for (const path of [`/connectors/${name}`, `/connectors/${name}/status`]) {
@@ -180,7 +180,7 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
       await ask('java', 'PUT', '/connectors/out1/config', sink('out1', 'in1'))
       ours = await startOurs()
       expect(ours.herder.isLeader).toBe(false)
-      // Ours sends them on, and signs the task configs that it makes.
+      // Our worker forwards these requests, and signs the task configs that it generates.
       await ask('ours', 'PUT', '/connectors/in2/config', source('in2'))
       await ask('ours', 'PUT', '/connectors/out2/config', sink('out2', 'in2'))
       const names = ['in1', 'in2', 'out1', 'out2']
@@ -206,7 +206,7 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
       await whenRunning(['in1', 'in2', 'out1', 'out2'], 2)
       for (const name of ['in3', 'in4', 'in5']) {
         appendFileSync(pathOf(`${name}.txt`), '')
-        // The Java worker sends them on, and signs with the key that ours has made.
+        // The Java worker forwards these requests, and signs with our worker's session key.
         await ask('java', 'PUT', `/connectors/${name}/config`, source(name))
       }
       const names = ['in1', 'in2', 'in3', 'in4', 'in5', 'out1', 'out2']
@@ -251,7 +251,7 @@ describe.skipIf(kafka === null).each(['disabled', 'enabled'])(
 
     it('say the same of connectors whose class a worker does not have', async () => {
       const client = createClient({ bootstrapServers: cluster.bootstrapServers, ports })
-      // With so many each worker has one.
+      // With four connectors, each worker gets at least one.
       const names = ['lost1', 'lost2', 'lost3', 'lost4']
       for (const name of names) {
         const value = {

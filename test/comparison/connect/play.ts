@@ -13,14 +13,14 @@ export interface Answer {
   readonly body: string
 }
 
-/** What stands in for `{d}` and `{t}` in the calls to one worker. */
+/** The worker to call, and the values of `{d}` and `{t}`. */
 export interface Place {
   readonly url: string
-  /** Of the other workers of its group. */
+  /** The URLs of the other workers in its group. */
   readonly others?: readonly string[]
-  /** Of the worker's own, with `in.txt`. */
+  /** The worker's private directory, which contains `in.txt`. */
   readonly directory: string
-  /** That nobody else writes to. */
+  /** A topic that only this worker writes to. */
   readonly topic: string
 }
 

@@ -1,11 +1,11 @@
 // Sends the calls of calls.ts to Apache Kafka's Connect workers and to ours, and compares the
-// responses. same-answer.ts and exceptions.ts list what is left out, and why.
+// responses. normalize-response.ts and exceptions.ts list what is ignored, and why.
 //
 // Java's workers are not deterministic: a response can show a status from the middle of a restart,
-// and no request tells when a restart has ended. So our workers run once, and Java's run up to
-// JAVA_RUNS times. Each of our scenes must equal that scene in a single Java run.
+// and no request reveals when a restart has ended. So our workers run once, and Java's run up to
+// JAVA_RUNS times. Each of our cases must equal that case in a single Java run.
 //
-// Run with `npm run compare:connect`. KAFKETTE_SCENE=offsets selects the scenes that contain that
+// Run with `npm run compare:connect`. KAFKETTE_SCENE=offsets selects the cases that contain that
 // word, and KAFKETTE_RECORD=1 saves Java's responses for test/wire/connect-rest.test.ts.
 import { writeFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
@@ -51,7 +51,7 @@ describe.skipIf(kafka === null).each([
       ours = await playScenes(startOurWorker, kind, workers, scenes)
       let open = scenes
       for (let run = 1; run <= JAVA_RUNS && open.length > 0; run += 1) {
-        // A scene can depend on the topics and offsets that earlier scenes created.
+        // A case can depend on the topics and offsets that earlier cases created.
         const prefix = scenes.slice(0, scenes.indexOf(open.at(-1)!) + 1)
         const transcript = await playScenes(javaWorkerStarter(kafka!), kind, workers, prefix)
         for (const scene of open) java[scene] = transcript[scene]!

@@ -1,6 +1,6 @@
 import type { Answer, Place } from './play.ts'
 
-/** An answer without what no two workers share: addresses, ids, times, and what is in each project's own words. */
+/** A response without addresses, IDs, timestamps and project-specific wording. */
 export interface TidyAnswer {
   readonly status: number
   readonly type: string | null
@@ -10,21 +10,20 @@ export interface TidyAnswer {
 
 type Json = Readonly<Record<string, unknown>>
 
-/** Left out, for reviewed reasons: see `EXCEPTIONS` for single calls. */
+/** Fields that are ignored in every response. See `EXCEPTIONS` for individual calls. */
 const OWN_WORDS: Readonly<Record<string, string>> = {
-  // Each project documents in its own words.
+  // Each project has its own documentation strings.
   documentation: 'TEXT',
-  // Java's stack traces name Java's code.
   trace: 'TRACE',
   last_modified: 'TIME',
   kafka_cluster_id: 'ID',
 }
-/** Where in the body Java's JSON library stopped. */
+/** The location that Jackson appends to a parse error. */
 const JSON_PLACE = /\n at \[Source: [^\]]*\]/g
-/** Java's cache of classes wraps the same message in a second error from the second request on. */
+/** From the second request on, Java's class cache wraps the message in another exception. */
 const SECOND_TIME = /org\.apache\.kafka\.connect\.errors\.ConnectException: (?=Failed to find)/
 
-/** Plugins that an installation of Apache Kafka does not have: ours, and those of its own tests. */
+/** Plugins that an Apache Kafka installation lacks: ours, and Kafka's test plugins. */
 const MORE_PLUGINS = /^(kafkette|io\.confluent|org\.apache\.kafka\.connect\.tools)\./
 const MORE_DESCRIBED =
   /PluginDesc\{klass=class (kafkette|io\.confluent|org\.apache\.kafka\.connect\.tools)\.[^}]*\}(, )?/g
@@ -47,7 +46,7 @@ export function tidy(answer: Answer, place: Place): TidyAnswer {
   }
 }
 
-/** `HEAD, GET`: Java tells methods in the order of a hash table. */
+/** Java lists HTTP methods in hash order. */
 function inOrder(list: string): string {
   return list.split(', ').sort().join(', ')
 }
@@ -59,7 +58,7 @@ function tidyBody(text: string): unknown {
   } catch {
     return text
   }
-  // Names of connectors, in the order of a hash table.
+  // Java lists connector names in hash order.
   const isNames = Array.isArray(json) && json.every((item) => typeof item === 'string')
   return tidyValue(isNames ? (json as string[]).toSorted() : json)
 }
@@ -76,10 +75,10 @@ function tidyValue(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(object).map(([name, each]) => {
       if (each !== null && name in OWN_WORDS) return [name, OWN_WORDS[name]]
-      // A plan to restart lists tasks in the order of a hash table.
+      // A restart plan lists tasks in hash order.
       if (name === 'tasks') return [name, byId(each as readonly Json[]).map(tidyValue)]
       const tidied = tidyValue(each)
-      // So do the parts of a source.
+      // Source partitions are in hash order too.
       if (name === 'offsets') return [name, (tidied as unknown[]).toSorted(byText)]
       return [name, tidied]
     }),
@@ -91,7 +90,7 @@ function isMore(item: unknown): boolean {
   return MORE_PLUGINS.test(String(item.class))
 }
 
-/** An answer that fits into a file: of settings that were validated only what is wrong. */
+/** Shortens a validation response to the settings that have errors, for the vector file. */
 export function brief(answer: TidyAnswer): TidyAnswer {
   const { body } = answer
   if (typeof body !== 'object' || body === null || !('error_count' in body)) return answer
@@ -113,7 +112,7 @@ function byId(tasks: readonly Json[]): readonly Json[] {
   return tasks.toSorted((a, b) => Number(a['id'] ?? 0) - Number(b['id'] ?? 0))
 }
 
-/** The settings of a converter, and with them their groups, stand in the order of a hash table. */
+/** Java lists a converter's settings and groups in hash order. */
 function tidyInfos(infos: Json): object {
   const configs = infos['configs'] as readonly { readonly value: Json; readonly definition: Json }[]
   const groups = infos['groups'] as readonly string[]
@@ -129,7 +128,7 @@ function tidyInfos(infos: Json): object {
   }
 }
 
-/** Our clients do not tell how important their settings are, and have not all of Java's. */
+/** Our clients have no importance levels, and lack some of Java's settings. */
 function withoutImportance(value: Json, definition: Json | null): Json | null {
   const isOverride = /^(producer|consumer|admin)\.override\./.test(String(value['name']))
   return isOverride && definition !== null ? { ...definition, importance: 'ANY' } : definition

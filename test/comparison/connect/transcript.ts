@@ -1,4 +1,4 @@
-// Starts Connect workers on a new cluster, plays scenes against them and returns the responses.
+// Starts Connect workers on a new cluster, runs test cases against them and returns the responses.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ const GROUP_PROPERTIES = {
   'status.storage.replication.factor': '1',
 }
 
-/** The responses of each scene, in the order of its calls. */
+/** The responses of each case, in the order of its calls. */
 export type Transcript = Record<string, readonly TidyAnswer[]>
 
 type StartWorker = (

@@ -11,7 +11,7 @@ const validate = (plugin: string, settings?: unknown): Call =>
 const ofSource = (more: Settings): Call => validate('FileStreamSource', { ...source, ...more })
 const ofSink = (more: Settings): Call => validate('FileStreamSink', { ...sink, ...more })
 
-/** Settings that somebody wants checked, with each common mistake. */
+/** Validation requests that cover the common configuration mistakes. */
 export const validations: Readonly<Record<string, readonly Call[]>> = {
   'validation: which plugin': [
     validate('FileStreamSource'),

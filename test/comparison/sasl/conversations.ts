@@ -3,14 +3,14 @@ import { metadataApi } from '../../../src/wire/messages/03-metadata.ts'
 import { apiVersionsApi } from '../../../src/wire/messages/18-api-versions.ts'
 import { CLOSED, SaslClient, scramProof } from '../../support/client/sasl-client.ts'
 
-/** Users of PLAIN; those of SCRAM are the same. */
+/** The same users are configured for PLAIN and SCRAM. */
 export const USERS = { alice: 'secret', bob: 'other' }
 
 interface ScramStep {
   readonly scram: string
   readonly user?: string
   readonly password?: string
-  /** Before the first words; `n,,` unless given. */
+  /** The GS2 header. Defaults to `n,,`. */
   readonly head?: string
   readonly nonce?: string
   readonly binding?: string
@@ -30,7 +30,9 @@ const RIGHT: Step = { token: '\0alice\0secret' }
 const SHA_256 = 'SCRAM-SHA-256'
 const SHA_512 = 'SCRAM-SHA-512'
 
-/** Each on a connection of its own to a listener with SASL; `metadata` at the end shows whether the client is known. */
+/**
+ * Each runs on a new connection. A final `metadata` step shows whether the client is authenticated.
+ */
 export const CONVERSATIONS: Readonly<Record<string, readonly Step[]>> = {
   'nothing but a request': ['metadata'],
   'ApiVersions, then a request': ['api versions', 'metadata'],
@@ -68,10 +70,10 @@ export const CONVERSATIONS: Readonly<Record<string, readonly Step[]>> = {
   'SCRAM with junk': [{ handshake: SHA_256 }, { token: 'junk' }],
 }
 
-/** The answers, by conversation. */
+/** The responses of each conversation. */
 export type Transcript = Record<string, readonly string[]>
 
-/** What the broker answers to each step, with chance left out. */
+/** Returns the broker's response to each step, without random values. */
 export async function hold(steps: readonly Step[], port: number): Promise<readonly string[]> {
   const client = new SaslClient(port)
   const answers: string[] = []
@@ -97,7 +99,7 @@ async function take(client: SaslClient, step: Step): Promise<readonly string[]> 
   if ('handshake' in step) {
     const answer = await client.shakeHands(step.handshake, step.version)
     if (answer === CLOSED) return [CLOSED]
-    // Kafka has them in the order of a hash table.
+    // Kafka lists the mechanisms in hash order.
     return [[errorName(answer.errorCode), ...answer.mechanisms.toSorted()].join(' ')]
   }
   if ('token' in step) return [said(await client.authenticate(step.token, step.version))]

@@ -1,5 +1,5 @@
-// Goal: the record of how Apache Kafka talks to clients that log in is true; `test/wire/sasl.test.ts` holds our broker to it. Method: have
-// every conversation with a broker of it. KAFKETTE_RECORD=1 writes the record again.
+// Checks the recorded SASL exchanges against Apache Kafka. test/wire/sasl.test.ts checks Kafkette
+// against the same recording. KAFKETTE_RECORD=1 updates it.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { Admin } from '../../../src/client/index.ts'

@@ -12,7 +12,7 @@ import { kafkette, type CliProcess } from './cli-process.ts'
 export const CLUSTER_ID = 'abcdefghijklmnopqrstuv'
 const HOST = '127.0.0.1'
 
-/** Short times, so that a test of a failover does not wait for Kafka's. */
+/** Short timeouts, which speed up failover tests. */
 const FAST = {
   'broker.heartbeat.interval.ms': '200',
   'broker.session.timeout.ms': '1500',
@@ -34,11 +34,11 @@ export interface ServerFile {
 
 type Settings = Readonly<Record<string, string>>
 
-/** A temporary folder for the files and data of servers; gone at the end of the test. */
+/** A temporary folder for the properties and data of servers. It is deleted on disposal. */
 export class ServerFolder implements Disposable {
   readonly path = mkdtempSync(join(tmpdir(), 'kafkette-server-'))
 
-  /** Files of combined nodes 1, 2, ... that are each other's voters. */
+  /** Writes the properties of `count` combined nodes that form one quorum. */
   async combined(count: number, extra: Settings = {}): Promise<readonly ServerFile[]> {
     const controllerPorts: number[] = []
     for (let id = 1; id <= count; id += 1) controllerPorts.push(await findFreePort(HOST))
@@ -83,7 +83,7 @@ export function format(file: ServerFile, ...flags: readonly string[]): Promise<P
   return kafkette('storage', 'format', '-t', CLUSTER_ID, '-c', file.path, ...flags).end()
 }
 
-/** Formats and starts; the caller awaits that it is ready. */
+/** Formats and starts a server, without waiting for it to become ready. */
 export async function startServer(
   file: ServerFile,
   ...flags: readonly string[]

@@ -37,7 +37,7 @@ export const PRODUCER_ID_SCENES: readonly Scene[] = [
   },
 ]
 
-/** Each case has a client of its own: Kafka remembers when one has pushed. */
+/** Each case uses a new client instance, because Kafka remembers each one's last push. */
 const subscribe = {
   key: 71,
   version: 0,
@@ -140,7 +140,7 @@ export const FEATURES_SCENES: readonly Scene[] = [
   }),
 ]
 
-/** What a candidate or a leader of long ago says: nothing that could end the term of the leader. */
+/** These use stale epochs, so that they cannot depose the quorum leader. */
 export const VOTE_SCENES: readonly Scene[] = [
   {
     name: 'of an old epoch',
@@ -292,7 +292,7 @@ const CONTROLLER = {
   features: [{ name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 }],
 }
 
-/** Wrong values are not tried in each field: a listener without a host ends Kafka's active controller. */
+/** There are no variations, because a listener without a host crashes Kafka's active controller. */
 export const CONTROLLER_SCENES: readonly Scene[] = [
   ['of a controller', CONTROLLER] as const,
   ['of one without listeners', { ...CONTROLLER, listeners: [], features: [] }] as const,

@@ -17,7 +17,7 @@ const joining: Body = {
   topicPartitions: [],
 }
 
-/** What a member sends when there is nothing new. */
+/** A heartbeat that changes nothing. */
 const staying: Body = {
   ...joining,
   memberEpoch: '$epoch',
@@ -26,7 +26,7 @@ const staying: Body = {
   topicPartitions: null,
 }
 
-/** A group of the consumer protocol with one member that has all of `data`. */
+/** Creates a consumer group with one member that owns all of `data`. */
 export const CONSUMER_JOINED: Step = {
   key: 68,
   version: 1,
@@ -58,7 +58,7 @@ const CLASSIC_JOINED: Step = {
 }
 
 const CLASSIC_LEFT: Step = { key: 13, version: 0, body: { groupId: GROUP, memberId: '$member' } }
-/** `data` 0, as the leader of a classic group writes it. */
+/** An assignment of partition `data-0`, as a classic group's leader encodes it. */
 const ASSIGNMENT = Buffer.from('000000000001000464617461000000010000000000000000', 'hex')
 const syncedWith = (assignment: Buffer): Step => ({
   key: 14,
@@ -134,7 +134,7 @@ export const CONSUMER_GROUP_HEARTBEAT_SCENES: readonly Scene[] = [
     [CLASSIC_JOINED, syncedWith(Buffer.from('own'))],
     joining,
   ),
-  // Which of two new members gets the only partition is chance with Kafka.
+  // Kafka picks arbitrarily which of two new members gets the only partition.
   after('in a classic group that rebalances', [CLASSIC_JOINED], {
     ...joining,
     subscribedTopicNames: [],
@@ -205,7 +205,7 @@ const ofClassicMember: Body = {
   groupInstanceId: null,
 }
 
-/** What the other APIs of groups make of a consumer group, by key. */
+/** Cases that call the other group APIs on a consumer group, by API key. */
 export const ON_CONSUMER_GROUPS: ReadonlyMap<number, readonly Scene[]> = new Map([
   [
     8,

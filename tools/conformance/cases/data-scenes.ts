@@ -2,9 +2,9 @@ import { writeBatch } from '../../../src/wire/record-batch.ts'
 import type { Body, NeededTopic, Scene, Step } from '../case.ts'
 import { withPayload } from '../fuzz/bombs.ts'
 
-/** Of this run, since retention would take older records away. */
+/** The current time, because retention would delete older records. */
 const TIME_MS = Date.now()
-/** Topics that are there from the start and that no case changes. */
+/** These topics are created first, and no case modifies them. */
 export const DATA_TOPIC: NeededTopic = { name: 'data', partitions: 1 }
 export const WIDE_TOPIC: NeededTopic = { name: 'wide', partitions: 3 }
 export const DATA_RECORDS = 5
@@ -50,7 +50,7 @@ function batchAt(timestampMs: number, codec: 0 | typeof ZSTD = 0): Buffer {
   return writeBatch({ records: [{ key: null, value: Buffer.from('v') }], timestampMs, codec })
 }
 
-/** What makes a scene begin with a topic `p-{c}` of these settings, and these records in it. */
+/** Sets up a topic `p-{c}` with these settings and records. */
 export function written(
   settings: Readonly<Record<string, string>>,
   ...batches: readonly Buffer[]

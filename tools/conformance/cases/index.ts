@@ -100,7 +100,7 @@ const OF_EACH_API: ReadonlyMap<number, readonly Scene[]> = new Map([
   [92, share.DELETE_SHARE_OFFSETS_SCENES],
 ])
 
-/** What is asked, by API key. Wrong values are made of these by the tables. */
+/** The hand-written cases by API key. `variationsOf` derives more from them. */
 export const SCENES: ReadonlyMap<number, readonly Scene[]> = new Map(
   [...OF_EACH_API].map(([key, scenes]) => [
     key,

@@ -111,7 +111,7 @@ const setCredential: Step = {
   body: { deletions: [], upsertions: [CREDENTIAL] },
 }
 
-/** The broker hears of it a moment after the controller has answered. */
+/** The broker learns of a credential shortly after the controller has responded. */
 const findCredential: Step = {
   key: 50,
   version: 0,

@@ -10,7 +10,7 @@ const named = (name: string, body: Body, before: readonly Step[] = []): Scene =>
   isVaried: false,
 })
 
-/** State requests name share partitions in the same way. */
+/** All share state requests identify partitions in the same way. */
 function stateBody(partition: Body, topic = 'wide'): Body {
   const topics = [{ topicId: `$topicId:${topic}`, partitions: [{ partition: 0, ...partition }] }]
   return { groupId: GROUP, topics }
@@ -124,7 +124,7 @@ function acknowledging(firstOffset: number, lastOffset: number, types: readonly 
 const noWait: Body = { shareSessionEpoch: 1, maxWaitMs: 0 }
 const renewal: Body = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 0 }
 
-/** Apache Kafka refuses a group that never began only when the wait is over. */
+/** Apache Kafka rejects a fetch for an unknown group only after `maxWaitMs`. */
 const shortFetch: Body = { ...fetchBody, maxWaitMs: 2000 }
 
 export const SHARE_FETCH_SCENES: readonly Scene[] = [
@@ -137,7 +137,7 @@ export const SHARE_FETCH_SCENES: readonly Scene[] = [
     begun,
     fetched,
   ]),
-  // It waits: what is given back can be had again only when the share coordinator has written that down.
+  // The fetch waits, because released records are available only after the state has been written.
   named(
     'that gives some back',
     { ...fetchBody, shareSessionEpoch: 1, ...acknowledging(1, 2, [2, 1]) },

@@ -7,7 +7,7 @@ import {
   type TransactionState,
 } from './transaction-states.ts'
 
-/** Nobody has it. */
+/** A producer ID that was never assigned. */
 const STRANGER = { producerId: 999_999, producerEpoch: 0 }
 
 const named = (name: string, body: Body, before: readonly Step[] = []): Scene => ({
@@ -17,7 +17,7 @@ const named = (name: string, body: Body, before: readonly Step[] = []): Scene =>
   isVaried: false,
 })
 
-/** The same request to a transaction in each of its states; in one of them with wrong values in each field. */
+/** Sends the request in each transaction state. Only the `varied` state gets variations. */
 function inEachState(body: Body, varied: TransactionState = 'ongoing'): readonly Scene[] {
   return Object.entries(TRANSACTION_STATES).map(([state, before]) => ({
     name: `of ${state} transactions`,
@@ -37,7 +37,7 @@ export const TRANSACTIONAL_ID_SCENES: readonly Scene[] = [
   ),
 ]
 
-/** Up to version 3 one transaction, from 4 on several, of brokers. */
+/** Versions up to 3 carry one transaction. Version 4 and later, used by brokers, carry a batch. */
 function addingPartitions(producer: Body, verifyOnly = false): Body {
   const topics = [{ name: 'wide', partitions: [0, 1] }]
   return {

@@ -1,13 +1,13 @@
 import type { Step } from '../case.ts'
 
-/** Of the transactions that a case makes for itself. */
+/** The transactional ID, which is unique to each case. */
 export const ID = 'txn-{c}'
-/** As the last `initStep` was answered. */
+/** Captured from the response to the last `initStep`. */
 export const PRODUCER = { producerId: '$producerId', producerEpoch: '$producerEpoch' }
 
 const CAPTURED = { producerId: 'producerId', producerEpoch: 'producerEpoch' }
 
-/** Begins a producer; later bodies find its id and epoch unless told otherwise. */
+/** Initializes a producer and, by default, captures its ID and epoch. */
 export function initStep(timeoutMs = 60_000, capture: Step['capture'] = CAPTURED): Step {
   const producer = { producerId: -1, producerEpoch: -1 }
   return {
@@ -29,7 +29,7 @@ const addPartitions: Step = {
   },
 }
 
-/** Markers are written after the answer. */
+/** The coordinator writes the markers after it has responded. */
 const awaitState = (state: string): Step => ({
   key: 65,
   version: 0,
@@ -42,14 +42,14 @@ const end = (committed: boolean): readonly Step[] => [
   awaitState(committed ? 'CompleteCommit' : 'CompleteAbort'),
 ]
 
-/** What leads to each state that a request can find; the one between decision and markers is too short to be met. */
+/** The steps that lead to each state. The Prepare states are too brief to test. */
 export const TRANSACTION_STATES = {
   unknown: [],
   new: [initStep()],
   ongoing: [initStep(), addPartitions],
   committed: [initStep(), addPartitions, ...end(true)],
   aborted: [initStep(), addPartitions, ...end(false)],
-  /** Another producer has taken the id over. */
+  /** Another producer has taken over the transactional ID. */
   fenced: [initStep(), initStep(60_000, {})],
   expired: [initStep(1), addPartitions, awaitState('CompleteAbort')],
 } as const satisfies Readonly<Record<string, readonly Step[]>>

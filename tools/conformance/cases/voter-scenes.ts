@@ -2,8 +2,8 @@ import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import type { Body, Scene, Step } from '../case.ts'
 import { METADATA_TOPIC } from '../../../broker/metadata/topic-name.ts'
 
-// Both quorums have static voters, so kraft.version is 0. Wrong values are not tried in each field: at a listener
-// without a name the raft thread of Apache Kafka 4.3.1 fails, and its node ends.
+// Both quorums have static voters, so kraft.version is 0. There are no variations, because a
+// listener without a name crashes the Raft thread of Apache Kafka 4.3.1.
 
 const VOTER = { voterId: 7, voterDirectoryId: 'conformancevoter7xxxxA' }
 const LISTENERS = [{ name: 'CONTROLLER', host: 'localhost', port: 9093 }]
@@ -59,7 +59,7 @@ export const REMOVE_VOTER_SCENES: readonly Scene[] = [
   },
 ]
 
-/** Scenes of other APIs have moved the epoch on. */
+/** Cases for other APIs may have advanced the epoch. */
 const askForEpoch: Step = {
   key: 55,
   version: 0,
@@ -129,7 +129,7 @@ const snapshotAt = (currentLeaderEpoch: number | string, name = METADATA_TOPIC):
   ],
 })
 
-/** Wrong values are not tried in each field: a request without topics or partitions ends Kafka's node. */
+/** There are no variations, because a request without topics or partitions crashes Kafka. */
 export const SNAPSHOT_SCENES: readonly Scene[] = [
   ['that is not there', snapshotAt('$leaderEpoch')] as const,
   ['of an old epoch', snapshotAt(0)] as const,

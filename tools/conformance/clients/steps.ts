@@ -1,7 +1,7 @@
 export const STEPS = ['admin', 'produce', 'consume', 'group', 'codecs'] as const
 export type StepName = (typeof STEPS)[number]
 
-/** Runs the steps in order and prints one line for each, as the programs in other languages do; ends with 1 on a failure. */
+/** Runs the steps and prints one line for each, like the other clients. A failure exits with 1. */
 export async function runSteps(
   steps: Readonly<Record<StepName, () => Promise<void>>>,
 ): Promise<void> {

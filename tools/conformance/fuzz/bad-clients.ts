@@ -9,7 +9,7 @@ export interface BrokerAddress {
   readonly port: number
 }
 
-/** Sends bytes on a connection of their own, does not care what comes back, and hangs up. */
+/** Sends the frames on a new connection, ignores any responses and disconnects. */
 export async function throwAt(address: BrokerAddress, frames: readonly Buffer[]): Promise<void> {
   const socket = await open(address)
   if (socket === null) return
@@ -19,7 +19,7 @@ export async function throwAt(address: BrokerAddress, frames: readonly Buffer[])
   socket.destroy()
 }
 
-/** Connections that say nothing, or begin a frame of 50 MB and stop after ten bytes; as many as could be opened. */
+/** Opens up to `count` idle connections. Half of them send the first ten bytes of a 50 MB frame. */
 export async function openIdle(address: BrokerAddress, count: number): Promise<readonly Socket[]> {
   const sockets: Socket[] = []
   const atOnce = 200
@@ -38,8 +38,8 @@ export async function openIdle(address: BrokerAddress, count: number): Promise<r
 }
 
 /**
- * Asks again and again and reads nothing. Resolves with the connection when the broker takes no more from it, or has
- * taken `maxBytes`; `isStopped` says which.
+ * Repeats a request without reading responses, until `maxBytes` have been sent or the broker stops
+ * reading. `isStopped` is true in the latter case.
  */
 export async function neverRead(
   address: BrokerAddress,
@@ -65,19 +65,16 @@ export async function neverRead(
   return { socket, isStopped: false }
 }
 
-/**
- * Sends the first `sentBytes` of a frame of 100 MB and never the rest. Resolves with the connection when the broker has
- * taken them, or takes no more.
- */
+/** Sends the first `sentBytes` of a 100 MB frame, or as much of them as the broker reads. */
 export async function leaveUnfinished(address: BrokerAddress, sentBytes: number): Promise<Socket> {
-  // Only in the first piece is this a size.
+  // The broker reads this as a frame size only in the first chunk.
   const piece = Buffer.alloc(1_000_000)
   piece.writeInt32BE(100_000_000)
   const { socket } = await neverRead(address, piece, sentBytes)
   return socket
 }
 
-/** So long without taking a byte means that the broker has stopped reading. */
+/** If the socket does not drain in this time, the broker has stopped reading. */
 const STOPPED_AFTER_MS = 1500
 
 function halfFrame(): Buffer {

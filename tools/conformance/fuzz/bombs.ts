@@ -15,13 +15,13 @@ const MEMBER_BYTES = 16 * 1024 * 1024
 export interface Bomb {
   readonly codec: string
   readonly batch: Buffer
-  /** What a reader without a limit would make of it. */
+  /** The size after decompression without a limit. */
   readonly expandedBytes: number
-  /** What Apache Kafka 4.3.1 answers. */
+  /** The error code that Apache Kafka 4.3.1 returns. */
   readonly expected: ErrorCode
 }
 
-/** A batch of each codec below message.max.bytes that expands as far as its codec can. */
+/** Builds one batch per codec that fits in message.max.bytes and expands as much as possible. */
 export function bombs(timestampMs: number): readonly Bomb[] {
   const zeros = Buffer.alloc(MEMBER_BYTES)
   const claim = Buffer.concat([varint(0x7f_ff_ff_ff), Buffer.alloc(1000)])
@@ -38,7 +38,7 @@ export function bombs(timestampMs: number): readonly Bomb[] {
   ]
 }
 
-/** Members and frames may follow each other, which makes many gigabytes of little work for the sender. */
+/** Concatenates gzip members or zstd frames, which yields gigabytes at little cost. */
 function repeated(codec: string, id: number, member: Buffer, timestampMs: number): Bomb {
   const count = Math.floor((MAX_BATCH_BYTES - HEADER_BYTES) / member.length)
   const payload = Buffer.concat(Array.from({ length: count }, () => member))
@@ -50,7 +50,7 @@ function repeated(codec: string, id: number, member: Buffer, timestampMs: number
   }
 }
 
-/** One frame of as many blocks as there is room for: LZ4 knows 255 to 1 at most. */
+/** Builds one frame with as many blocks as fit. LZ4's maximum ratio is 255 to 1. */
 function lz4Bomb(zeros: Buffer, timestampMs: number): Bomb {
   let sizeBytes = 14 * zeros.length
   let payload = compress(3, Buffer.alloc(sizeBytes))
@@ -66,7 +66,7 @@ function lz4Bomb(zeros: Buffer, timestampMs: number): Bomb {
   }
 }
 
-/** The header of a batch of one record before bytes that are whatever is given; the CRC is right. */
+/** Builds a batch with the header of a single record, an arbitrary payload and a valid CRC. */
 export function withPayload(codec: number, payload: Buffer, timestampMs: number): Buffer {
   const whole = writeBatch({ records: [{ key: Buffer.from('k'), value: null }], timestampMs })
   const batch = Buffer.concat([whole.subarray(0, HEADER_BYTES), payload])

@@ -8,13 +8,13 @@ import type { Body, BodyValue } from '../case.ts'
 import { SCENES } from '../cases/index.ts'
 import { bodyOfVersion } from '../variations.ts'
 
-/** What a client may lawfully change for the worse: settings, features, who is in the cluster, where replicas are. */
+/** A valid request to these APIs could break the cluster's configs, features or membership. */
 const LEFT_OUT: ReadonlySet<number> = new Set([33, 44, 45, 57, 64])
 const SIZE_BYTES = 4
 const API_BYTES = 4
 const CLIENT_ID = 'fuzz'
 
-/** Frames as a client would send them: every API of the broker's listener in its oldest and newest version. */
+/** Builds valid frames for the oldest and newest version of each API on the broker listener. */
 export function wholeFrames(): readonly Buffer[] {
   const frames: Buffer[] = []
   for (const api of apis) {
@@ -31,7 +31,7 @@ export function wholeFrames(): readonly Buffer[] {
   return frames
 }
 
-/** One damage to a frame; numbers from 0 to 1 are places in it. */
+/** One corruption of a frame. `at` is a relative position from 0 to 1. */
 type Damage =
   | { readonly kind: 'flip'; readonly at: number; readonly bits: number }
   | { readonly kind: 'overwrite'; readonly at: number; readonly value: number }
@@ -66,7 +66,7 @@ const damage: fc.Arbitrary<Damage> = fc.oneof(
   fc.record({ kind: fc.constant('version' as const), value: fc.integer({ min: -2, max: 40 }) }),
 )
 
-/** A request with one to four damages, with the size that it then has. */
+/** Generates requests with one to four corruptions and a correct size prefix. */
 export function brokenFrames(whole: readonly Buffer[]): fc.Arbitrary<Buffer> {
   return fc
     .tuple(fc.constantFrom(...whole), fc.array(damage, { minLength: 1, maxLength: 4 }))
@@ -79,7 +79,7 @@ function apply(bytes: Buffer, change: Damage): Buffer {
     if (copy.length >= API_BYTES) copy.writeInt16BE(change.value, 2)
     return copy
   }
-  // The key and the version stay: what lies behind them is worth more than another unknown key.
+  // Keep the API key and version, so that the request reaches a decoder.
   const at = Math.min(bytes.length, API_BYTES + Math.floor(change.at * bytes.length))
   const [head, tail] = [bytes.subarray(0, at), bytes.subarray(at)]
   switch (change.kind) {
@@ -121,7 +121,7 @@ function tryEncode(api: Api<unknown, unknown>, version: number, body: Body): Buf
   }
 }
 
-/** Nobody fills in ids here: the null id, and words where a cluster's own would stand. */
+/** There is no cluster to resolve placeholders, so topic IDs become the zero UUID. */
 function filled(body: Body): Body {
   return fillValue(body) as Body
 }

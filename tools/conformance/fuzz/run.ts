@@ -18,20 +18,20 @@ import { leaveUnfinished, neverRead, openIdle, throwAt, type BrokerAddress } fro
 import { bombs } from './bombs.ts'
 import { brokenFrames, wholeFrames } from './broken-frames.ts'
 
-/** How long the bad clients may keep a good one waiting. */
+/** The request timeout of the well-behaved client. */
 const SERVED_WITHIN_MS = 4000
 const MIB = 1024 * 1024
-/** Twice what a frame of the largest size costs, on top of what the node itself takes. */
+/** The node's baseline plus twice the cost of a maximum-size frame. */
 const MEMORY_BOUND_BYTES = 900 * MIB
 const PROBE_LIMIT_MS = 3000
 const CONNECTIONS = 10_000
-/** Descriptors that this process needs for itself. */
+/** File descriptors reserved for this process. */
 const OWN_FILES = 200
 const FRAMES_AT_ONCE = 40
 const UNREAD_BYTES = 64 * MIB
 const UNFINISHED_FRAMES = 32
 const UNFINISHED_BYTES = 60_000_000
-/** Nearly the megabyte that producers send at most unless told otherwise. */
+/** Just under 1 MB, the default maximum request size of producers. */
 const FULL_BATCH_RECORDS = 45_000
 const COMPACTED = 'compacted'
 const PLAIN = 'data'
@@ -41,7 +41,7 @@ export interface FuzzOptions {
   readonly seed: number
 }
 
-/** Every kind of bad client against one node of ours; prints a line for each and gives the exit code. */
+/** Runs each kind of misbehaving client against a Kafkette node, and returns the exit code. */
 export async function runFuzz({ seconds, seed }: FuzzOptions): Promise<number> {
   await using cluster = await LocalCluster.start(kafketteDistribution(), {
     properties: { 'offsets.topic.num.partitions': '1', 'auto.create.topics.enable': 'false' },
@@ -85,7 +85,10 @@ class FuzzRun {
     this.#target.close()
   }
 
-  /** A phase is good when it says so itself, the node lives, others are served and its memory is bounded. */
+  /**
+   * A phase passes if `act` succeeds and the node stays alive, responsive and within its memory
+   * bound.
+   */
   async phase(name: string, act: () => Promise<string>): Promise<void> {
     const startedMs = performance.now()
     const problems: string[] = []
@@ -108,7 +111,10 @@ class FuzzRun {
     if (problems.length > 0) this.failures += 1
   }
 
-  /** To a compacted topic, since that one looks at the records; the answer has to be Apache Kafka's. */
+  /**
+   * Uses a compacted topic, because the broker must then decompress the records to check their
+   * keys.
+   */
   async sendBombs(): Promise<string> {
     const said: string[] = []
     for (const { codec, batch, expandedBytes, expected } of bombs(Date.now())) {
@@ -185,7 +191,7 @@ class FuzzRun {
     return `${sent} requests from seed ${seed}`
   }
 
-  /** How long a client that does nothing wrong waits to store a record and to learn where topics are. */
+  /** Times a Metadata and a Produce request from a well-behaved client. */
   async #probe(records = batch()): Promise<number> {
     const startedMs = performance.now()
     await this.#ask(metadataApi, 12, { topics: [{ name: PLAIN }] })
@@ -213,7 +219,7 @@ class FuzzRun {
   }
 }
 
-/** The most that the process ever held; what it holds now where the system does not tell. */
+/** Returns the peak RSS, or the current RSS on systems without /proc. */
 function peakMemoryBytes(pid: number): number {
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8')
