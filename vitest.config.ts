@@ -54,6 +54,12 @@ export default defineConfig(({ mode }) => ({
   test: {
     reporters: ['default', './tools/count-reporter.ts'],
     maxWorkers: 3,
+    // For `npm run test:coverage`. Code that runs only in child processes is not counted.
+    coverage: {
+      include: ['{src,broker,connect,checker,fixture,cli}/**/*.ts'],
+      exclude: ['src/wire/{messages,records}/**'],
+      reporter: ['text-summary', 'html'],
+    },
     projects: mode === 'catalogue' ? [CATALOGUE] : DEFAULT_PROJECTS,
   },
 }))

@@ -1,9 +1,9 @@
-// Question: how do our Connect worker and Apache Kafka's compare: time until it is ready, memory, records a second of a
-// task? And how long does a group of ours need to share out 100 connectors with 500 tasks?
-// Method: one broker in this process for all; each worker is a process with the same settings, one after the other. A file
-// source copies lines of 100 characters into a topic, then a file sink copies the topic into a file, one task each.
-// The group is three workers in this process; its tasks do nothing. Medians of the repeats where there are some.
-// Run with `npm run bench connect`, or `npm run bench connect --no-kafka`, or `npm run bench connect 1000000` for more lines.
+// Compares Connect workers of Kafkette and Apache Kafka: startup time, memory and task throughput.
+// Each worker is a process with the same settings, using one broker in this process. A file source
+// copies 100-byte lines into a topic, then a file sink copies them back, with one task each.
+// It also times how long three in-process Kafkette workers take to assign 500 idle tasks.
+//
+//   npm run bench connect -- [LINES] [--no-kafka]
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -26,12 +26,12 @@ const STARTS = 3
 const LINES = 300_000
 const LINE = `${'x'.repeat(99)}\n`
 const IDLE_MS = 3000
-const LOOK_MS = 10
+const POLL_MS = 10
 const CONNECTORS = 100
 const TASKS = 5
 const WORKERS = 3
 
-/** Tasks that run now. */
+/** The tasks that are currently running. */
 const running = new Set<object>()
 const idlePlugin: SourceConnectorPlugin = {
   kind: 'source',
@@ -85,7 +85,7 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
   writeFileSync(from, LINE.repeat(lines))
   const client = createClient({ bootstrapServers, ports })
   await client.admin().createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
-  showProgress(`${contender.name}: ${lines} lines into a topic`)
+  showProgress(`${contender.name}: ${lines} lines from a file to a topic`)
   const cpuFromMs = cpuMs(worker.pid)
   const sourceMs = await timed(async () => {
     await putConnector(worker, 'source', {
@@ -97,33 +97,33 @@ async function measure(contender: Distribution, { bootstrapServers }: Cluster): 
     const partition = { topic, partition: 0 }
     const end = async (): Promise<number> =>
       [...(await consumer.endOffsets([partition])).values()][0] ?? 0
-    while ((await end()) < lines) await pause(LOOK_MS)
+    while ((await end()) < lines) await pause(POLL_MS)
   })
-  showProgress(`${contender.name}: ${lines} lines into a file`)
+  showProgress(`${contender.name}: ${lines} lines from a topic to a file`)
   const sinkMs = await timed(async () => {
     await putConnector(worker, 'sink', {
       'connector.class': 'FileStreamSink',
       file: to,
       topics: topic,
     })
-    while (sizeOf(to) < lines * LINE.length) await pause(LOOK_MS)
+    while (sizeOf(to) < lines * LINE.length) await pause(POLL_MS)
   })
-  const processorMs = cpuMs(worker.pid) - cpuFromMs
+  const usedCpuMs = cpuMs(worker.pid) - cpuFromMs
   const memoryMib = residentMib(worker.pid)
   await client.close()
   await worker.stop('SIGKILL')
   return {
-    'first start until ready ms': rounded(first.readyMs),
-    'later starts until ready ms': rounded(await laterStartMs(contender, bootstrapServers, group)),
-    'memory idle MiB': rounded(idleMib),
+    'first startup, ms': rounded(first.readyMs),
+    'later startups, median ms': rounded(await laterStartMs(contender, bootstrapServers, group)),
+    'idle memory, MiB': rounded(idleMib),
     'source records/s': Math.round((lines / sourceMs) * 1000),
     'sink records/s': Math.round((lines / sinkMs) * 1000),
-    'processor us a record, both': rounded((processorMs / lines) * 1000),
-    'memory after it MiB': rounded(memoryMib),
+    'CPU per record (source and sink), µs': rounded((usedCpuMs / lines) * 1000),
+    'memory after copying, MiB': rounded(memoryMib),
   }
 }
 
-/** Node keeps compiled code from one start to the next. */
+/** Later starts are measured separately, because they benefit from the V8 code cache. */
 async function laterStartMs(
   contender: Distribution,
   bootstrapServers: string,
@@ -144,7 +144,7 @@ async function laterStartMs(
   return median(ready)
 }
 
-/** Three workers begin with connectors that are there already: until every task runs and each worker has its share. */
+/** Times the creation of the connectors, then a restart of all workers, until tasks are balanced. */
 async function measureGroup(): Promise<Record<string, Record<string, number>>> {
   showProgress(`${CONNECTORS} connectors with ${CONNECTORS * TASKS} tasks`)
   await using k = await startCluster({ connect: { workers: WORKERS, plugins: [idlePlugin] } })
@@ -154,30 +154,30 @@ async function measureGroup(): Promise<Record<string, Record<string, number>>> {
     for (const name of names) {
       await k.connect.request('PUT', `connectors/${name}/config`, { ...settings, name })
     }
-    await untilShared(k)
+    await untilBalanced(k)
   })
   await k.connect.stop()
   running.clear()
-  const sharedMs = await timed(async () => {
+  const restartMs = await timed(async () => {
     await k.connect.start()
-    await untilShared(k)
+    await untilBalanced(k)
   })
   showProgress('')
   return {
-    'created one by one until all run, s': { Kafkette: rounded(createdMs / 1000) },
-    'three workers start until all run, s': { Kafkette: rounded(sharedMs / 1000) },
+    'create 100 connectors until all tasks run, s': { Kafkette: rounded(createdMs / 1000) },
+    'restart 3 workers until all tasks run, s': { Kafkette: rounded(restartMs / 1000) },
   }
 }
 
-async function untilShared(k: Cluster): Promise<void> {
+async function untilBalanced(k: Cluster): Promise<void> {
   for (;;) {
-    if (running.size === CONNECTORS * TASKS && (await isShared(k))) return
-    await pause(LOOK_MS)
+    if (running.size === CONNECTORS * TASKS && (await isBalanced(k))) return
+    await pause(POLL_MS)
   }
 }
 
-/** Every worker has as many tasks as the others, but for one. */
-async function isShared(k: Cluster): Promise<boolean> {
+/** Whether all tasks are running and the workers' task counts differ by at most one. */
+async function isBalanced(k: Cluster): Promise<boolean> {
   const counts = new Map<string, number>()
   const all = (await k.connect.request('GET', 'connectors?expand=status')) as Readonly<
     Record<string, { readonly status: { readonly tasks: readonly Instance[] } }>
@@ -188,8 +188,8 @@ async function isShared(k: Cluster): Promise<boolean> {
       counts.set(worker, (counts.get(worker) ?? 0) + 1)
     }
   }
-  const shares = [...counts.values()]
-  return shares.length === WORKERS && Math.max(...shares) - Math.min(...shares) <= 1
+  const taskCounts = [...counts.values()]
+  return taskCounts.length === WORKERS && Math.max(...taskCounts) - Math.min(...taskCounts) <= 1
 }
 
 interface Instance {

@@ -1,6 +1,6 @@
-// Question: how many MB a second does one partition's log take in and give back, on the disk of
-// this machine and in memory? Run with `npx node bench/log.ts`; prints operations and MB per
-// second.
+// Measures the append and read throughput of one partition log, on disk and in memory.
+//
+//   npm run bench log
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -50,12 +50,12 @@ class Workbench {
     while (this.log.sizeBytes < bytes) this.append(batch)
   }
 
-  /** Reads on from the last read, and from the start again at the end. Returns the bytes read. */
-  readOn(batchBytes: number, recordsPerBatch: number): number {
+  /** Continues from the last read, wrapping around at the end. Returns the number of bytes read. */
+  readNext(batchBytes: number, recordsPerBatch: number): number {
     const { offset, log } = this
     const request = { offset, maxBytes: FETCH_BYTES, minOneBatch: true, endOffset: Infinity }
     const { error, records } = log.read(request)
-    if (error !== 0) throw new Error(`error ${error} at ${offset}`)
+    if (error !== 0) throw new Error(`Reading offset ${offset} failed with error code ${error}`)
     this.offset += (records.length / batchBytes) * recordsPerBatch
     if (this.offset >= log.logEndOffset) this.offset = 0
     return records.length
@@ -92,9 +92,9 @@ try {
       const reader = new Workbench(disk, `r-${count}`)
       reader.fill(batch, Math.min(64 * MB, 200_000 * batch.length))
       const read = `read 1 MiB of ${name}, ${where}`
-      bytesOf.set(read, reader.readOn(batch.length, count))
+      bytesOf.set(read, reader.readNext(batch.length, count))
       bench.add(read, () => {
-        reader.readOn(batch.length, count)
+        reader.readNext(batch.length, count)
       })
     }
   }

@@ -1,8 +1,8 @@
-// Question: what do ten thousand partitions cost a broker: to create, to list, to hold, to start again with?
-// Method: one node as a process, from a file with Kafka's settings; "serves" means that the leader of every partition answers
-// ListOffsets. Each partition gets one record, so that its files are in use. Beside Apache Kafka where Java and Maven are.
-// The session of the broker that was killed, for whose end a start has to wait, is 2 s.
-// Run with `npm run bench partitions`, see `npm run bench partitions -- --help`.
+// Measures the cost of many partitions on one broker process: creating, listing, idling and
+// restarting. Each partition gets one record, so that its files are in use. A start is complete when
+// ListOffsets succeeds for every partition. After SIGKILL, that includes a 2 s broker session.
+//
+//   npm run bench partitions -- --help
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command } from 'commander'
 import type { Admin } from '../src/client/index.ts'
@@ -19,16 +19,16 @@ import { showProgress } from './support/progress.ts'
 
 const IDLE_MS = 3000
 const LISTS = 5
-/** Topics of one CreateTopics request. */
-const TOPICS_AT_ONCE = 100
-/** The last version of Produce that names topics. */
+/** The number of topics in one CreateTopics request. */
+const TOPICS_PER_REQUEST = 100
+/** The last Produce version that identifies topics by name. */
 const LAST_VERSION_WITH_NAMES = 12
 
 const program = new Command('npm run bench partitions --')
-  .description('Time and memory of a broker with many partitions.')
-  .option('--partitions <number>', 'how many partitions there are', positiveInteger, 10_000)
-  .option('--per-topic <number>', 'how many of them a topic has', positiveInteger, 10)
-  .option('--no-kafka', 'without Apache Kafka')
+  .description('Measure the time and memory that a broker needs for many partitions.')
+  .option('--partitions <number>', 'total number of partitions', positiveInteger, 10_000)
+  .option('--per-topic <number>', 'partitions per topic', positiveInteger, 10)
+  .option('--no-kafka', 'measure Kafkette only')
   .parse(process.argv.slice(3), { from: 'user' })
 const options = program.opts<{ partitions: number; perTopic: number; kafka: boolean }>()
 
@@ -50,7 +50,7 @@ printFigures(figures)
 async function measure(contender: Distribution): Promise<Figures> {
   await using server = await createServer(contender)
   const figures: Record<string, number> = {}
-  /** Time on the clock, and of the server on a processor: on a busy machine the second one tells more. */
+  /** Records elapsed time and the broker's CPU time, which is more reliable on a busy machine. */
   const step = async (what: string, action: () => Promise<unknown>): Promise<void> => {
     showProgress(`${contender.name}: ${what}`)
     const fromCpuMs = cpuMs(server.process().pid)
@@ -66,27 +66,27 @@ async function measure(contender: Distribution): Promise<Figures> {
   }
   server.launch()
   await untilServed(server, [])
-  figures['empty, MiB'] = Math.round(residentMib(server.process().pid))
+  figures['memory without topics, MiB'] = Math.round(residentMib(server.process().pid))
   await using admin = adminOf(server)
   await step('create', async () => {
-    for (let at = 0; at < topics.length; at += TOPICS_AT_ONCE) {
-      await admin.createTopics(topics.slice(at, at + TOPICS_AT_ONCE))
+    for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST) {
+      await admin.createTopics(topics.slice(at, at + TOPICS_PER_REQUEST))
     }
     await untilServed(server, topics)
   })
-  await step('one record in each', () => writeEverywhere(admin))
+  await step('produce to each partition', () => writeEverywhere(admin))
   await step(`list ${LISTS} times`, async () => {
     for (let round = 0; round < LISTS; round += 1) await list(admin)
   })
-  figures['full, MiB'] = Math.round(residentMib(server.process().pid))
-  figures['full, open files'] = openFiles(server.process().pid)
-  showProgress(`${contender.name}: idles`)
+  figures['memory with topics, MiB'] = Math.round(residentMib(server.process().pid))
+  figures['open files'] = openFiles(server.process().pid)
+  showProgress(`${contender.name}: idle`)
   const idleFromMs = cpuMs(server.process().pid)
   await sleep(IDLE_MS)
   figures['idle, % CPU'] = rounded((100 * (cpuMs(server.process().pid) - idleFromMs)) / IDLE_MS)
   await step('stop', () => server.process().stop('SIGTERM'))
-  await step('start after a stop', started)
-  figures['started, MiB'] = Math.round(residentMib(server.process().pid))
+  await step('start after a clean shutdown', started)
+  figures['memory after restart, MiB'] = Math.round(residentMib(server.process().pid))
   await server.process().stop('SIGKILL')
   await step('start after SIGKILL', started)
   return figures
@@ -110,13 +110,14 @@ async function writeEverywhere(admin: Admin): Promise<void> {
     1,
     { limits: { max: LAST_VERSION_WITH_NAMES }, timeoutMs: 120_000 },
   )
-  const answers = body.responses.flatMap((topic) => topic.partitionResponses)
-  const refused = answers.find(({ errorCode }) => errorCode !== 0)
-  if (refused !== undefined) throw new Error(`a record was refused with ${refused.errorCode}`)
+  const responses = body.responses.flatMap((topic) => topic.partitionResponses)
+  const failed = responses.find(({ errorCode }) => errorCode !== 0)
+  if (failed !== undefined) throw new Error(`Produce failed with error code ${failed.errorCode}`)
 }
 
 async function list(admin: Admin): Promise<void> {
   const { body } = await admin.request(metadataApi, { topics: null })
   const found = body.topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
-  if (found < options.partitions) throw new Error(`${found} partitions are listed`)
+  if (found < options.partitions)
+    throw new Error(`Expected ${options.partitions} partitions in the metadata, but found ${found}`)
 }

@@ -1,9 +1,9 @@
-// Question: how long does a broker take to serve again after SIGKILL, with ten GiB in its log directory?
-// Method: one node as a process writes batches of 1 KiB records to several partitions, is killed at once after the last
-// answer and started again; "serves" means that the leader of every partition answers ListOffsets, with all that was acked.
-// The system's page cache stays, as it does when a process dies. Beside Apache Kafka where Java and Maven are.
-// The session of the broker that was killed, for whose end a start has to wait, is 2 s.
-// Run with `npm run bench recovery`, see `npm run bench recovery -- --help`.
+// Measures how long a broker with a large log takes to recover from SIGKILL. One broker process
+// receives batches of 1 KiB records, is killed right after the last response, and is restarted.
+// Recovery is complete when ListOffsets succeeds for every partition, and includes a 2 s broker
+// session. No acknowledged record may be missing. The page cache stays warm, as in a real crash.
+//
+//   npm run bench recovery -- --help
 import { Command } from 'commander'
 import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,19 +21,19 @@ import { showProgress } from './support/progress.ts'
 const GIB = 1024 ** 3
 const RECORD_BYTES = 1024
 const TOPIC = 'filled'
-/** The last version of Produce that names topics. */
+/** The last Produce version that identifies topics by name. */
 const LAST_VERSION_WITH_NAMES = 12
-/** Requests under way. */
+/** The number of requests in flight. */
 const WRITERS = 3
-/** Free space beyond what is written, for indexes and the rest of the machine. */
+/** Required free space per byte written, which leaves room for indexes and other programs. */
 const SPARE = 1.2
 
 const program = new Command('npm run bench recovery --')
-  .description('Time until a broker serves again after SIGKILL.')
-  .option('--gib <number>', 'how much is written', positiveInteger, 10)
-  .option('--partitions <number>', 'to how many partitions', positiveInteger, 10)
-  .option('--batch-kib <number>', 'size of a batch', positiveInteger, 64)
-  .option('--no-kafka', 'without Apache Kafka')
+  .description('Measure how long a broker takes to recover from SIGKILL.')
+  .option('--gib <number>', 'GiB of records to write', positiveInteger, 10)
+  .option('--partitions <number>', 'number of partitions', positiveInteger, 10)
+  .option('--batch-kib <number>', 'batch size in KiB', positiveInteger, 64)
+  .option('--no-kafka', 'measure Kafkette only')
   .parse(process.argv.slice(3), { from: 'user' })
 const options = program.opts<{
   gib: number
@@ -46,8 +46,8 @@ const { bavail, bsize } = statfsSync(tmpdir())
 const freeGib = (bavail * bsize) / GIB
 if (freeGib < options.gib * SPARE) {
   program.error(
-    `error: ${tmpdir()} has ${Math.floor(freeGib)} GiB left, ${options.gib} GiB and some are needed; ` +
-      'give less by --gib, or another place by TMPDIR',
+    `error: ${tmpdir()} has ${Math.floor(freeGib)} GiB free, but ${Math.ceil(options.gib * SPARE)} GiB are needed. ` +
+      'Lower --gib, or set TMPDIR to a larger disk.',
   )
 }
 const figures = new Map<string, Figures>()
@@ -68,11 +68,11 @@ async function measure(contender: Distribution): Promise<Figures> {
   await admin.createTopics(topics)
   await untilServed(server, topics)
   const records = await fill(admin, (done) => {
-    showProgress(`${contender.name}: writes ${Math.round(100 * done)} %`)
+    showProgress(`${contender.name}: writing ${Math.round(100 * done)} %`)
   })
   const writtenMs = performance.now()
   const before = Math.round(residentMib(server.process().pid))
-  showProgress(`${contender.name}: recovers`)
+  showProgress(`${contender.name}: recovering`)
   await server.process().stop('SIGKILL')
   const killedMs = performance.now()
   server.launch()
@@ -81,15 +81,15 @@ async function measure(contender: Distribution): Promise<Figures> {
   const recovered = await endOffsets(admin, topics)
   if (recovered.some((offset) => offset !== records)) {
     throw new Error(
-      `${contender.name}: ${records} records in each were acked, ends: ${recovered.join()}`,
+      `${contender.name}: expected every log end offset to be ${records}, but found ${recovered.join()}`,
     )
   }
   return {
     'write, s': rounded((writtenMs - fromMs) / 1000),
-    'written, MiB': before,
+    'memory after writing, MiB': before,
     'start after SIGKILL, s': rounded((servedMs - killedMs) / 1000),
     'start after SIGKILL, CPU s': rounded(cpuMs(server.process().pid) / 1000),
-    'started, MiB': Math.round(residentMib(server.process().pid)),
+    'memory after restart, MiB': Math.round(residentMib(server.process().pid)),
   }
 }
 
@@ -110,13 +110,14 @@ async function fill(admin: Admin, onProgress: (share: number) => void): Promise<
     while (next < rounds) {
       next += 1
       onProgress(next / rounds)
-      const { body: answer } = await admin.request(produceApi, body, 1, {
+      const { body: response } = await admin.request(produceApi, body, 1, {
         limits: { max: LAST_VERSION_WITH_NAMES },
       })
-      const refused = answer.responses[0]?.partitionResponses.find(
+      const failed = response.responses[0]?.partitionResponses.find(
         ({ errorCode }) => errorCode !== 0,
       )
-      if (refused !== undefined) throw new Error(`a batch was refused with ${refused.errorCode}`)
+      if (failed !== undefined)
+        throw new Error(`Produce failed with error code ${failed.errorCode}`)
     }
   }
   await Promise.all(Array.from({ length: WRITERS }, write))

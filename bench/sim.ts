@@ -1,9 +1,9 @@
-// Question: how many standard schedules does one core simulate in a minute, and how much virtual time in a second?
-// Method: the standard schedule (60 virtual s, 3 brokers + 3 controllers, a producer and a consumer, some faults) with
-// one seed after another in one process, after a warm-up; the harness's checks are on, as in a campaign. Then the same
-// with six clients, which send and read ten times as much.
-// Time is that of the processor, so that a busy machine does not count; memory is cleaned up by threads of their own,
-// whose time is in it. Run with `npm run bench sim`, or `npm run bench sim 60` to measure for 60 seconds.
+// Measures simulation speed on one core. It runs the standard schedule (60 virtual seconds, three
+// brokers, three controllers and some faults) with all checks on, first with one producer and one
+// consumer, then with six clients and ten times the traffic. Rates use CPU time, including garbage
+// collection threads, so other load on the machine does not affect them.
+//
+//   npm run bench sim [SECONDS]
 import { runPlan } from '../chaos/run/run-plan.ts'
 import { standardPlan, type StandardClients } from '../chaos/swarm/standard-plan.ts'
 
@@ -13,9 +13,9 @@ const TARGET_SCHEDULES_PER_MINUTE = 600
 const TARGET_VIRTUAL_SECONDS = 600
 
 const seconds = Number(process.argv[3] ?? SECONDS)
-process.stdout.write('a producer and a consumer\n')
+process.stdout.write('One producer and one consumer\n')
 measure('native', TARGET_SCHEDULES_PER_MINUTE, TARGET_VIRTUAL_SECONDS)
-process.stdout.write('six clients\n')
+process.stdout.write('Six clients\n')
 measure('six')
 
 function measure(clients: StandardClients, targetPerMinute?: number, targetVirtual?: number): void {
@@ -37,16 +37,16 @@ function measure(clients: StandardClients, targetPerMinute?: number, targetVirtu
   const cpu = process.cpuUsage(cpuFrom)
   const tookMs = (cpu.user + cpu.system) / 1000
   console.table({
-    'standard schedules a minute': row((sum.runs / tookMs) * 60_000, targetPerMinute),
-    'virtual seconds a second': row(sum.virtualMs / tookMs, targetVirtual),
-    'events a second': row((sum.events / tookMs) * 1000),
-    'us an event': row((tookMs * 1000) / sum.events),
-    'events a schedule': row(sum.events / sum.runs),
-    'MB of memory': row(process.memoryUsage().rss / 1e6),
+    'standard schedules per minute': row((sum.runs / tookMs) * 60_000, targetPerMinute),
+    'virtual seconds per second': row(sum.virtualMs / tookMs, targetVirtual),
+    'events per second': row((sum.events / tookMs) * 1000),
+    'µs per event': row((tookMs * 1000) / sum.events),
+    'events per schedule': row(sum.events / sum.runs),
+    'memory, MB': row(process.memoryUsage().rss / 1e6),
   })
   const counts = [...verdicts].map(([verdict, count]) => `${count} ${verdict}`)
   process.stdout.write(
-    `${sum.runs} schedules in ${(tookMs / 1000).toFixed(1)} s of the processor, ${(wallMs / 1000).toFixed(1)} s by the clock: ${counts.join(', ')}\n`,
+    `${sum.runs} schedules in ${(tookMs / 1000).toFixed(1)} s of CPU time (${(wallMs / 1000).toFixed(1)} s elapsed): ${counts.join(', ')}\n`,
   )
 }
 

@@ -1,6 +1,7 @@
-// Question: how long does a user wait for three brokers, and for the first acked record of a replicated topic?
-// Method: fresh processes one after another, the compile cache warm; medians of the repeats.
-// Run with `npm run bench start`, or `npm run bench start 15` for more repeats.
+// Measures the time to start three brokers, and to get the first acknowledgement on a replicated
+// topic. Figures are medians over new processes with a warm compile cache.
+//
+//   npm run bench start [REPEATS]
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { StartTimes } from './support/start-once.ts'

@@ -1,5 +1,6 @@
-// Question: how many messages a second do the compiled codecs and the batch functions handle?
-// Run with `npx node bench/wire.ts`; prints operations per second and bytes per operation.
+// Measures the throughput of the message codecs and the record batch functions.
+//
+//   npm run bench wire
 import type { Input } from '../src/wire/schema.ts'
 import type { FetchResponse } from '../src/wire/messages/01-fetch.ts'
 import type { MetadataResponse } from '../src/wire/messages/03-metadata.ts'

@@ -57,7 +57,8 @@ function apiText(row: ApiKeyRow, messages: readonly MessageDefinition[]): string
   const mine = messages.filter((message) => message.apiKey === row.key)
   const request = mine.find((message) => message.type === 'request')
   const response = mine.find((message) => message.type === 'response')
-  if (request === undefined || response === undefined) throw new Error(`no schema of ${row.name}`)
+  if (request === undefined || response === undefined)
+    throw new Error(`messages.json has no schema for ${row.name}`)
   const listeners = row.listeners.map((listener) => `'${listener}'`).join(', ')
   return `${head('messages.json')}${schemaImports(['Api'], [request, response])}${new MessageFile([request, response]).text()}
 export const ${camelCase(row.name)}Api: Api<${request.name}, ${response.name}> = {

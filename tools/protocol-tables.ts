@@ -195,7 +195,7 @@ function defaultText(field: FieldDefinition): string | null {
   if (field.type === 'string') return `'${value}'`
   if (field.type === 'bool') return String(value) === 'true' ? 'true' : null
   const number = Number(value)
-  if (!Number.isFinite(number)) throw new Error(`${field.name} has the default ${value}`)
+  if (!Number.isFinite(number)) throw new Error(`Invalid default for ${field.name}: ${value}`)
   if (value === LONG_MAX || value === '0x7fffffffffffffff') return 'Infinity'
   return number === 0 ? null : String(number)
 }

@@ -1,11 +1,11 @@
-/** By what was measured, with its unit. */
+/** Keyed by the name and unit of the measurement. */
 export type Figures = Readonly<Record<string, number>>
 
 export function rounded(value: number): number {
   return Math.round(value * 100) / 100
 }
 
-/** What was measured down, by whom across. */
+/** Prints one row per measurement and one column per contender. */
 export function printFigures(byContender: ReadonlyMap<string, Figures>): void {
   const rows: Record<string, Record<string, number>> = {}
   for (const [name, figures] of byContender) {

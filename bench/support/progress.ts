@@ -2,7 +2,7 @@ import { createLogUpdate } from 'log-update'
 
 const update = createLogUpdate(process.stderr)
 
-/** What is being done, on a terminal only and gone afterwards. Empty: nothing any more. */
+/** Shows a temporary status line on a terminal. An empty string clears it. */
 export function showProgress(what: string): void {
   if (!process.stderr.isTTY) return
   if (what === '') update.clear()

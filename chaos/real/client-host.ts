@@ -21,7 +21,7 @@ export class ClientHost {
   readonly #store = new MemoryStore()
   readonly #gate = new Gate()
   #scope: ScopedPorts | null = null
-  #lives = 0
+  #incarnation = 0
 
   constructor(name: string, random: Random, onEvent: (event: NodeEvent) => void) {
     this.name = name
@@ -40,14 +40,14 @@ export class ClientHost {
   /** Starts a new incarnation, crashing the previous one. */
   begin(): NodePorts {
     this.crash()
-    this.#lives += 1
+    this.#incarnation += 1
     const clock = new GatedClock(new NodeClock(), this.#gate)
     this.#scope = new ScopedPorts({
       clock,
       network: new GatedNetwork(new NodeNetwork(), this.#gate),
       disk: this.#disk,
       store: this.#store,
-      random: this.#random.fork(`life ${this.#lives}`),
+      random: this.#random.fork(`life ${this.#incarnation}`),
       events: {
         emit: (kind, fields) => {
           this.#onEvent({ atMs: clock.monoMs(), node: this.name, kind, fields })

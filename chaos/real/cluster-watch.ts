@@ -30,23 +30,23 @@ export interface WatchedPartition {
 }
 
 /** The cluster's state, merged from all nodes that responded. */
-export interface ClusterPicture {
+export interface ClusterSnapshot {
   /** `performance.now()` before the first request was sent. */
-  readonly askedMs: number
+  readonly polledAtMs: number
   /** The ID of the active controller, or -1 if no node claims that role. */
   readonly controller: number
   /** Keyed by `topic-partition`. */
   readonly partitions: ReadonlyMap<string, WatchedPartition>
   /** The IDs of the nodes that responded. */
-  readonly answering: readonly number[]
+  readonly responding: readonly number[]
   readonly unfenced: readonly number[]
 }
 
-const NOTHING: ClusterPicture = {
-  askedMs: 0,
+const NOTHING: ClusterSnapshot = {
+  polledAtMs: 0,
   controller: -1,
   partitions: new Map(),
-  answering: [],
+  responding: [],
   unfenced: [],
 }
 
@@ -60,7 +60,7 @@ export class ClusterWatch {
   readonly #network = new NodeNetwork()
   readonly #clock = new NodeClock()
   readonly #connections = new Map<string, ClientConnection>()
-  #picture = NOTHING
+  #snapshot = NOTHING
   #isClosed = false
   #timer: NodeJS.Timeout | null = null
 
@@ -71,17 +71,17 @@ export class ClusterWatch {
   }
 
   /** The result of the last completed poll. */
-  get picture(): ClusterPicture {
-    return this.#picture
+  get snapshot(): ClusterSnapshot {
+    return this.#snapshot
   }
 
   /** Polls until `close` is called. */
   start(): void {
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       await this.look()
-      if (!this.#isClosed) this.#timer = setTimeout(() => void look(), EVERY_MS)
+      if (!this.#isClosed) this.#timer = setTimeout(() => void poll(), EVERY_MS)
     }
-    void look()
+    void poll()
   }
 
   close(): void {
@@ -92,32 +92,32 @@ export class ClusterWatch {
   }
 
   /** Polls all running nodes once. */
-  async look(): Promise<ClusterPicture> {
-    const askedMs = performance.now()
+  async look(): Promise<ClusterSnapshot> {
+    const polledAtMs = performance.now()
     const running = this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)
     const [quorums, metadata] = await Promise.all([
       Promise.all(running.map((node) => this.#quorum(node))),
       Promise.all(running.map((node) => this.#metadata(node))),
     ])
-    if (this.#isClosed) return this.#picture
+    if (this.#isClosed) return this.#snapshot
     const controller = activeController(quorums)
-    const answers = running.flatMap(({ id }, index) => {
-      const answer = metadata[index] ?? null
-      return answer === null ? [] : [{ id, answer }]
+    const responses = running.flatMap(({ id }, index) => {
+      const response = metadata[index] ?? null
+      return response === null ? [] : [{ id, answer: response }]
     })
     // The active controller's node has the newest metadata, so its response takes precedence.
-    answers.sort((a, b) => Number(b.id === controller) - Number(a.id === controller))
-    const next: ClusterPicture = {
-      askedMs,
+    responses.sort((a, b) => Number(b.id === controller) - Number(a.id === controller))
+    const next: ClusterSnapshot = {
+      polledAtMs,
       controller,
-      partitions: newestPartitions(answers.map(({ answer }) => answer)),
-      answering: answers.map(({ id }) => id).sort((a, b) => a - b),
-      unfenced: (answers[0]?.answer.brokers ?? [])
+      partitions: newestPartitions(responses.map(({ answer: response }) => response)),
+      responding: responses.map(({ id }) => id).sort((a, b) => a - b),
+      unfenced: (responses[0]?.answer.brokers ?? [])
         .map(({ nodeId }) => nodeId)
         .sort((a, b) => a - b),
     }
-    this.#tell(next)
-    this.#picture = next
+    this.#emitChanges(next)
+    this.#snapshot = next
     return next
   }
 
@@ -126,8 +126,14 @@ export class ClusterWatch {
     const body = { keyType, coordinatorKeys: [key] }
     for (const node of this.#nodes.filter(({ isUp, isPaused }) => isUp && !isPaused)) {
       const { port } = node.addresses.client
-      const answer = await this.#ask(node, port, findCoordinatorApi, COORDINATOR_VERSION, body)
-      const [found] = answer?.coordinators ?? []
+      const response = await this.#request(
+        node,
+        port,
+        findCoordinatorApi,
+        COORDINATOR_VERSION,
+        body,
+      )
+      const [found] = response?.coordinators ?? []
       if (found !== undefined && found.errorCode === ErrorCode.NONE) return found.nodeId
     }
     return -1
@@ -137,16 +143,16 @@ export class ClusterWatch {
     const { controller } = node.addresses
     if (controller === null) return Promise.resolve(null)
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    return this.#ask(node, controller.port, describeQuorumApi, QUORUM_VERSION, { topics })
+    return this.#request(node, controller.port, describeQuorumApi, QUORUM_VERSION, { topics })
   }
 
   #metadata(node: StageNode): Promise<MetadataResponse | null> {
     const { client } = node.addresses
     const body = { topics: null, allowAutoTopicCreation: false }
-    return this.#ask(node, client.port, metadataApi, METADATA_VERSION, body)
+    return this.#request(node, client.port, metadataApi, METADATA_VERSION, body)
   }
 
-  #ask<Req, Res>(
+  #request<Req, Res>(
     node: StageNode,
     port: number,
     api: Api<Req, Res>,
@@ -178,9 +184,9 @@ export class ClusterWatch {
     return connection
   }
 
-  #tell(next: ClusterPicture): void {
+  #emitChanges(next: ClusterSnapshot): void {
     for (const [key, found] of next.partitions) {
-      const before = this.#picture.partitions.get(key)
+      const before = this.#snapshot.partitions.get(key)
       if (before !== undefined && stateOf(before) === stateOf(found)) continue
       const { topic, partition, leader, leaderEpoch, isr } = found
       this.#emit('watch.partition', { topic, partition, leader, leaderEpoch, isr })
@@ -200,11 +206,11 @@ export class ClusterWatch {
 }
 
 /** Returns the quorum leader with the highest epoch. */
-function activeController(answers: readonly (DescribeQuorumResponse | null)[]): number {
+function activeController(responses: readonly (DescribeQuorumResponse | null)[]): number {
   let leader = -1
   let highest = -1
-  for (const answer of answers) {
-    const state = answer?.topics[0]?.partitions[0]
+  for (const response of responses) {
+    const state = response?.topics[0]?.partitions[0]
     if (state === undefined || state.errorCode !== ErrorCode.NONE) continue
     if (state.leaderEpoch <= highest) continue
     highest = state.leaderEpoch
@@ -215,10 +221,10 @@ function activeController(answers: readonly (DescribeQuorumResponse | null)[]): 
 
 /** Picks each partition's state with the highest leader epoch. On a tie, the first one wins. */
 function newestPartitions(
-  answers: readonly MetadataResponse[],
+  responses: readonly MetadataResponse[],
 ): ReadonlyMap<string, WatchedPartition> {
   const newest = new Map<string, WatchedPartition>()
-  for (const { topics } of answers) {
+  for (const { topics } of responses) {
     for (const { name, partitions } of topics) {
       for (const each of partitions) {
         const key = `${name ?? ''}-${each.partitionIndex}`

@@ -1,13 +1,13 @@
 import { CoordinatorType } from '../../src/client/network/coordinator.ts'
 import { parseTarget, type Target } from '../../checker/plan/target.ts'
-import type { ClusterPicture, WatchedPartition } from './cluster-watch.ts'
+import type { ClusterSnapshot, WatchedPartition } from './cluster-watch.ts'
 import { nodeNameOf } from './stage-layout.ts'
 import type { StageNode } from './stage-node.ts'
 
 export interface TargetContext {
   readonly nodes: readonly StageNode[]
   readonly clients: readonly string[]
-  readonly picture: ClusterPicture
+  readonly snapshot: ClusterSnapshot
   /** Returns a node ID, or -1 if no coordinator is available. */
   readonly coordinatorOf: (type: CoordinatorType, key: string) => Promise<number>
 }
@@ -30,12 +30,12 @@ export async function resolveTarget(
 }
 
 async function nodeIdOf(target: Target, context: TargetContext): Promise<number> {
-  const { nodes, picture } = context
+  const { nodes, snapshot } = context
   switch (target.kind) {
     case 'leader':
     case 'follower':
     case 'replica': {
-      const found = picture.partitions.get(`${target.topic}-${target.partition}`)
+      const found = snapshot.partitions.get(`${target.topic}-${target.partition}`)
       return found === undefined ? -1 : replicaIdOf(target, found)
     }
     case 'coordinator':
@@ -43,10 +43,10 @@ async function nodeIdOf(target: Target, context: TargetContext): Promise<number>
     case 'txn-coordinator':
       return context.coordinatorOf(CoordinatorType.TRANSACTION, target.transactionalId)
     case 'controller':
-      return picture.controller
+      return snapshot.controller
     case 'other-controller':
       return at(
-        nodes.flatMap(({ id, isVoter }) => (isVoter && id !== picture.controller ? [id] : [])),
+        nodes.flatMap(({ id, isVoter }) => (isVoter && id !== snapshot.controller ? [id] : [])),
         target.index,
       )
     case 'any-broker':

@@ -77,7 +77,7 @@ export class KafketteNode implements StageNode {
   start(): Promise<void> {
     this.#isPaused = false
     this.#hasGivenUp = false
-    this.disks.beginLife()
+    this.disks.beginIncarnation()
     return this.#broker.start()
   }
 

@@ -17,7 +17,7 @@ export class NodeDisks extends DiskBook {
     return this.#hasFailed
   }
 
-  beginLife(): void {
+  beginIncarnation(): void {
     this.#hasFailed = false
   }
 

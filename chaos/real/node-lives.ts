@@ -7,7 +7,7 @@ const POLL_MS = 20
  * Starts nodes in the background and stops them. If a fault stops a node during startup, the failed
  * start is not reported.
  */
-export class NodeLives {
+export class NodeSupervisor {
   readonly #starts = new Map<StageNode, Promise<void>>()
   /** Nodes whose startup was interrupted deliberately. */
   readonly #takenDown = new Set<StageNode>()

@@ -4,15 +4,15 @@ import type { Random } from '../../src/ports/random.ts'
 import { FAULT_DEFAULTS } from '../../checker/plan/fault-table.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Undo } from './link-table.ts'
-import type { NodeLives } from './node-lives.ts'
+import type { NodeSupervisor } from './node-lives.ts'
 import { corruptIndexes, flipBit, loseTails, takeAway, wipe } from './process-files.ts'
 import type { StageNode } from './stage-node.ts'
 
 export interface DiskWorld {
   readonly random: Random
-  readonly lives: NodeLives
+  readonly supervisor: NodeSupervisor
   /** Emits an event on behalf of a dead node, in the same form as the simulator. */
-  readonly tell: (event: Omit<NodeEvent, 'atMs'>) => void
+  readonly emit: (event: Omit<NodeEvent, 'atMs'>) => void
 }
 
 /** Injects a disk fault into a running node. Returns null if the fault does not apply. */
@@ -21,11 +21,11 @@ export async function injectOnDisks(
   { kind, params }: Fault,
   world: DiskWorld,
 ): Promise<Undo | null> {
-  const { lives, random } = world
+  const { supervisor, random } = world
   const whileDown = async (damage: () => void): Promise<Undo> => {
-    await lives.kill(node)
+    await supervisor.kill(node)
     damage()
-    return () => lives.start(node)
+    return () => supervisor.start(node)
   }
   const lasting = (options: DiskFaultOptions): Undo | null => node.disks?.break(options) ?? null
   switch (kind) {
@@ -54,9 +54,9 @@ export async function injectOnDisks(
   }
 }
 
-function losePower({ name, directories }: StageNode, { random, tell }: DiskWorld): void {
-  tell({ node: name, kind: 'node.crashed', fields: { losesUnsynced: true } })
+function losePower({ name, directories }: StageNode, { random, emit }: DiskWorld): void {
+  emit({ node: name, kind: 'node.crashed', fields: { losesUnsynced: true } })
   for (const { path, lostBytes } of loseTails(directories, random)) {
-    tell({ node: name, kind: 'disk.lost-tail', fields: { path, lostBytes } })
+    emit({ node: name, kind: 'disk.lost-tail', fields: { path, lostBytes } })
   }
 }

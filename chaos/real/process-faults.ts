@@ -57,7 +57,7 @@ async function injectOnProcess(
   fault: Fault,
   world: FaultWorld,
 ): Promise<Injected> {
-  const { lives } = world
+  const { supervisor: lives } = world
   const restart: Injected = { undo: () => lives.start(node) }
   if (!node.isUp) return null
   switch (fault.kind) {

@@ -10,11 +10,11 @@ import type { Plan, TopicPlan } from '../../checker/plan/plan.ts'
 import { problemOf, type Problem } from '../run/problem.ts'
 import type { FiredFault } from '../run/run-result.ts'
 import { ClientHost } from './client-host.ts'
-import { ClusterWatch, type ClusterPicture } from './cluster-watch.ts'
+import { ClusterWatch, type ClusterSnapshot } from './cluster-watch.ts'
 import { resolveTarget } from './fault-targets.ts'
 import { LinkProxy } from './link-proxy.ts'
 import { LinkTable, type Undo } from './link-table.ts'
-import { NodeLives } from './node-lives.ts'
+import { NodeSupervisor } from './node-lives.ts'
 import { onExit } from './on-exit.ts'
 import { canInject, type FaultReach } from './process-fault-kinds.ts'
 import { clog, injectOn, type FaultWorld } from './process-faults.ts'
@@ -24,7 +24,7 @@ import { hostOf } from './stage-layout.ts'
 import type { StageNode } from './stage-node.ts'
 
 /** How long a fault waits for fresh metadata before it uses the last poll. */
-const LOOK_MS = 300
+const FRESH_SNAPSHOT_MS = 300
 const PREPARE_LIMIT_MS = 30_000
 
 export interface ProcessStageOptions {
@@ -60,7 +60,7 @@ export class ProcessStage implements LiveStage {
   readonly #listeners: ((event: NodeEvent) => void)[] = []
   readonly #undos = new Set<Undo>()
   readonly #timers = new Set<NodeJS.Timeout>()
-  readonly #lives = new NodeLives((node, error) => {
+  readonly #supervisor = new NodeSupervisor((node, error) => {
     this.#failure ??= `${node.name} failed to restart: ${messageOf(error)}`
   })
   readonly #stopListening: () => void
@@ -86,7 +86,7 @@ export class ProcessStage implements LiveStage {
       this.#reach === 'clients-only'
         ? []
         : this.nodes.flatMap((node) => proxiesOf(node, this.#table))
-    this.#watch = new ClusterWatch(this.nodes, (event) => this.hear(event))
+    this.#watch = new ClusterWatch(this.nodes, (event) => this.publish(event))
     this.admin = new StageAdmin(this.bootstrap)
     this.#stopListening = onExit(() => {
       for (const node of this.nodes) node.abandon()
@@ -112,18 +112,18 @@ export class ProcessStage implements LiveStage {
     const deadlineMs = performance.now() + PREPARE_LIMIT_MS
     const isThere = ({ name, partitions }: TopicPlan): boolean =>
       Array.from({ length: partitions }, (_, index) => `${name}-${index}`).every((key) =>
-        this.#watch.picture.partitions.has(key),
+        this.#watch.snapshot.partitions.has(key),
       )
     for (;;) {
       const missing = topics.find((topic) => !isThere(topic))
       const reason =
         missing === undefined
-          ? notWhole(this.#watch.picture, this.nodes)
+          ? unhealthyReason(this.#watch.snapshot, this.nodes)
           : `topic ${missing.name} is not in the metadata`
       if (reason === null || this.#failure !== null) return
       if (performance.now() > deadlineMs)
         throw new TimeoutError(`The cluster was not ready after ${PREPARE_LIMIT_MS} ms: ${reason}`)
-      await pause(LOOK_MS / 10)
+      await pause(FRESH_SNAPSHOT_MS / 10)
     }
   }
 
@@ -135,7 +135,7 @@ export class ProcessStage implements LiveStage {
     let client = this.#clients.get(name)
     if (client === undefined) {
       const random = this.#random.fork(`client ${name}`)
-      client = new ClientHost(name, random, (event) => this.hear(event))
+      client = new ClientHost(name, random, (event) => this.publish(event))
       this.#clients.set(name, client)
     }
     return client.begin()
@@ -150,7 +150,7 @@ export class ProcessStage implements LiveStage {
   }
 
   /** Publishes an event to the listeners. */
-  hear(event: NodeEvent): void {
+  publish(event: NodeEvent): void {
     for (const listener of this.#listeners) listener(event)
   }
 
@@ -163,15 +163,15 @@ export class ProcessStage implements LiveStage {
    * Handles a node's expected shutdown after a disk failure. It stays down until the heal phase.
    */
   nodeGaveUp(node: StageNode): void {
-    if (this.#healedMs !== Infinity) this.#lives.start(node)
+    if (this.#healedMs !== Infinity) this.#supervisor.start(node)
   }
 
   get failure(): string | null {
     return this.#failure
   }
 
-  get picture(): ClusterPicture {
-    return this.#watch.picture
+  get snapshot(): ClusterSnapshot {
+    return this.#watch.snapshot
   }
 
   inject(fault: Fault): void {
@@ -192,7 +192,7 @@ export class ProcessStage implements LiveStage {
     this.#table.clear()
     for (const node of this.nodes) {
       node.resume()
-      this.#lives.start(node)
+      this.#supervisor.start(node)
     }
     for (const client of this.#clients.values()) {
       client.resume()
@@ -202,17 +202,17 @@ export class ProcessStage implements LiveStage {
   }
 
   pending(): Problem | null {
-    const { picture } = this.#watch
-    return problemOf('L1', this.#notUp()) ?? problemOf('L2', notWhole(picture, this.nodes))
+    const { snapshot } = this.#watch
+    return problemOf('L1', this.#notUp()) ?? problemOf('L2', unhealthyReason(snapshot, this.nodes))
   }
 
   #notUp(): string | null {
     if (this.#injecting > 0) return 'a fault is being injected'
-    const { starting } = this.#lives
+    const { starting } = this.#supervisor
     if (starting !== null) return `${starting} is starting`
     const down = this.nodes.find(({ isUp }) => !isUp)
     if (down !== undefined) return `${down.name} is down`
-    const isOld = this.#watch.picture.askedMs <= this.#healedMs
+    const isOld = this.#watch.snapshot.polledAtMs <= this.#healedMs
     return isOld ? 'the cluster has not been polled since the faults were removed' : null
   }
 
@@ -231,7 +231,7 @@ export class ProcessStage implements LiveStage {
         .catch(() => undefined)
     }
     await this.admin.close()
-    await this.#lives.close(this.nodes)
+    await this.#supervisor.close(this.nodes)
     await Promise.all(this.#proxies.map((proxy) => proxy.close()))
     this.#release()
     this.#stopListening()
@@ -257,7 +257,7 @@ export class ProcessStage implements LiveStage {
     const names = await resolveTarget(fault.target, {
       nodes: this.nodes,
       clients: [...this.#clients.keys()],
-      picture: await this.#freshPicture(),
+      snapshot: await this.#freshSnapshot(),
       coordinatorOf: (type, key) => this.#watch.coordinatorOf(type, key),
     })
     if (names.length === 0) this.#note(fault, fault.target, true)
@@ -270,9 +270,9 @@ export class ProcessStage implements LiveStage {
   }
 
   /** Falls back to the last poll, so that an unresponsive cluster cannot delay a fault. */
-  async #freshPicture(): Promise<ClusterPicture> {
-    const late = Promise.withResolvers<ClusterPicture>()
-    const timer = setTimeout(() => late.resolve(this.#watch.picture), LOOK_MS)
+  async #freshSnapshot(): Promise<ClusterSnapshot> {
+    const late = Promise.withResolvers<ClusterSnapshot>()
+    const timer = setTimeout(() => late.resolve(this.#watch.snapshot), FRESH_SNAPSHOT_MS)
     try {
       return await Promise.race([this.#watch.look(), late.promise])
     } finally {
@@ -300,7 +300,7 @@ export class ProcessStage implements LiveStage {
       () => {
         this.#timers.delete(timer)
         this.#undo(undo)
-        this.hear({
+        this.publish({
           atMs: performance.now(),
           node: 'stage',
           kind: 'fault.undone',
@@ -323,8 +323,8 @@ export class ProcessStage implements LiveStage {
       table: this.#table,
       proxies: this.#proxies,
       random: this.#random,
-      lives: this.#lives,
-      tell: (event) => this.hear({ ...event, atMs: performance.now() }),
+      supervisor: this.#supervisor,
+      emit: (event) => this.publish({ ...event, atMs: performance.now() }),
       startClient: ({ name }) => this.#startClient(name),
     }
   }
@@ -345,14 +345,14 @@ function proxiesOf(node: StageNode, table: LinkTable): readonly LinkProxy[] {
 }
 
 /** Returns why the cluster is not yet healthy and fully replicated, or null if it is. */
-function notWhole(picture: ClusterPicture, nodes: readonly StageNode[]): string | null {
+function unhealthyReason(snapshot: ClusterSnapshot, nodes: readonly StageNode[]): string | null {
   const knowsControllers = nodes.some(({ addresses }) => addresses.controller !== null)
-  if (knowsControllers && picture.controller === -1) return 'there is no active controller'
-  const silent = nodes.find(({ id }) => !picture.answering.includes(id))
+  if (knowsControllers && snapshot.controller === -1) return 'there is no active controller'
+  const silent = nodes.find(({ id }) => !snapshot.responding.includes(id))
   if (silent !== undefined) return `${silent.name} is not responding`
-  const fenced = nodes.find(({ id }) => !picture.unfenced.includes(id))
+  const fenced = nodes.find(({ id }) => !snapshot.unfenced.includes(id))
   if (fenced !== undefined) return `${fenced.name} is fenced`
-  for (const [key, { leader, isr, replicas }] of picture.partitions) {
+  for (const [key, { leader, isr, replicas }] of snapshot.partitions) {
     if (leader === -1) return `${key} has no leader`
     if (isr.length < replicas.length) {
       const missing = replicas.filter((id) => !isr.includes(id))

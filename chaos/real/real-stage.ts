@@ -20,7 +20,7 @@ export async function startRealStage(plan: Plan): Promise<ProcessStage> {
         clusterId,
         properties: propertiesOf(plan, layout, layouts),
         startTimeoutMs: START_TIMEOUT_MS,
-        onEvent: (event) => stage.hear(event),
+        onEvent: (event) => stage.publish(event),
         onDied: (reason) => stage.nodeDied(layout.name, reason),
         onGaveUp: (node) => stage.nodeGaveUp(node),
       }),

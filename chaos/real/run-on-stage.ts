@@ -139,10 +139,10 @@ class StageRun {
     this.#options.onPhase?.('heal')
     this.#stage.heal()
     for (const { actor } of this.#actors) actor.calm?.()
-    const notWhole: Problem | null = await this.#until(this.#plan.healLimitMs, () =>
+    const unhealthy: Problem | null = await this.#until(this.#plan.healLimitMs, () =>
       this.#stage.pending(),
     )
-    if (notWhole !== null) return notWhole
+    if (unhealthy !== null) return unhealthy
     await pause(AFTERWARDS_MS)
     const notStopped = (await this.#stopAll(isSource)) ?? (await this.#stopAll(isCopier))
     return problemOf('L3', notStopped ?? (await this.#verify()))

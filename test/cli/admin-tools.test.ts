@@ -36,7 +36,11 @@ function run(tool: KafkaTool, line: string): Promise<ToolOutcome> {
 }
 
 /** Metadata reaches brokers asynchronously, so the command is repeated until its output matches. */
-async function shown(tool: KafkaTool, line: string, expected: string | RegExp): Promise<string> {
+async function expectOutput(
+  tool: KafkaTool,
+  line: string,
+  expected: string | RegExp,
+): Promise<string> {
   let out = ''
   const state = (): string => out
   await until({ what: `${expected}`, timeoutMs: WAIT_MS, state }, async () => {
@@ -88,8 +92,8 @@ describe('kafkette topics', () => {
       code: 0,
       out: '',
     })
-    await shown(topicsTool, '--list --topic pl.*', 'plain\n')
-    const described = await shown(topicsTool, '--describe --topic plain', /Partition: 1/)
+    await expectOutput(topicsTool, '--list --topic pl.*', 'plain\n')
+    const described = await expectOutput(topicsTool, '--describe --topic plain', /Partition: 1/)
     const lines = described.split('\n')
     expect(lines[0]).toMatch(
       /^Topic: plain\tTopicId: \S{22}\tPartitionCount: 2\tReplicationFactor: \d\tConfigs: .*retention.ms=5000/,
@@ -99,9 +103,9 @@ describe('kafkette topics', () => {
     )
     expect(lines).toHaveLength(4)
     expect((await run(topicsTool, '--alter --topic plain --partitions 3')).code).toBe(0)
-    await shown(topicsTool, '--describe --topic plain', /PartitionCount: 3/)
+    await expectOutput(topicsTool, '--describe --topic plain', /PartitionCount: 3/)
     expect((await run(topicsTool, '--delete --topic plain')).code).toBe(0)
-    await shown(
+    await expectOutput(
       topicsTool,
       '--describe --topic plain',
       "Error while executing topic command : Topic 'plain' does not exist as expected\n",
@@ -110,7 +114,7 @@ describe('kafkette topics', () => {
 
   it('places replicas as they are named', async () => {
     await run(topicsTool, '--create --topic placed --replica-assignment 1:2,3:1')
-    const out = await shown(topicsTool, '--describe --topic placed', /Partition: 1/)
+    const out = await expectOutput(topicsTool, '--describe --topic placed', /Partition: 1/)
     expect(out).toMatch(/Partition: 0\tLeader: 1\tReplicas: 1,2\t/)
     expect(out).toMatch(/Partition: 1\tLeader: 3\tReplicas: 3,1\t/)
     expect((await run(topicsTool, '--describe --under-replicated-partitions')).out).toBe('')
@@ -163,14 +167,18 @@ describe('kafkette configs', () => {
       '--alter --topic conf --add-config retention.ms=5000,cleanup.policy=[compact,delete]',
     )
     expect(set).toEqual({ code: 0, out: 'Completed updating config for topic conf.\n', err: '' })
-    const out = await shown(configsTool, '--describe --topic conf', /retention/)
+    const out = await expectOutput(configsTool, '--describe --topic conf', /retention/)
     expect(out.split('\n').slice(0, 2)).toEqual([
       'Dynamic configs for topic conf are:',
       '  cleanup.policy=compact,delete sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:cleanup.policy=compact,delete, ' +
         'DEFAULT_CONFIG:log.cleanup.policy=delete}',
     ])
     await run(configsTool, '--alter --topic conf --delete-config retention.ms,cleanup.policy')
-    await shown(configsTool, '--describe --topic conf', 'Dynamic configs for topic conf are:\n')
+    await expectOutput(
+      configsTool,
+      '--describe --topic conf',
+      'Dynamic configs for topic conf are:\n',
+    )
   })
 
   it('tells what a broker refuses with the class that Kafka names', async () => {
@@ -203,7 +211,7 @@ describe('kafkette configs', () => {
 
   it('sets and shows quotas', async () => {
     await run(configsTool, '--alter --user alice --client app --add-config producer_byte_rate=1024')
-    await shown(
+    await expectOutput(
       configsTool,
       '--describe --user alice --client app',
       "Quota configs for user-principal 'alice', client-id 'app' are producer_byte_rate=1024.0\n",
@@ -215,7 +223,7 @@ describe('kafkette get-offsets', () => {
   it('shows first, last and sought offsets', async () => {
     await run(topicsTool, '--create --topic counted --partitions 2')
     await produce('counted')
-    await shown(getOffsetsTool, '--topic counted', `counted:0:${RECORDS}\ncounted:1:0\n`)
+    await expectOutput(getOffsetsTool, '--topic counted', `counted:0:${RECORDS}\ncounted:1:0\n`)
     expect((await run(getOffsetsTool, '--topic counted --time earliest')).out).toBe(
       'counted:0:0\ncounted:1:0\n',
     )
@@ -274,13 +282,13 @@ describe('kafkette features', () => {
 describe('kafkette client-metrics and broker-api-versions', () => {
   it('subscribe to metrics, and show what brokers serve', async () => {
     await run(clientMetricsTool, '--alter --name all --interval 1000 --metrics a,b')
-    await shown(
+    await expectOutput(
       clientMetricsTool,
       '--describe --name all',
       /^Client metrics configs for all are:\n {2}interval\.ms=1000\n {2}match=.*\n {2}metrics=a,b\n$/,
     )
     await run(clientMetricsTool, '--delete --name all')
-    await shown(clientMetricsTool, '--list', '\n')
+    await expectOutput(clientMetricsTool, '--list', '\n')
     const { out } = await run(brokerApiVersionsTool, '')
     expect(out.match(/\tMetadata\(3\): 0 to 13 \[usable: 13\]/g)).toHaveLength(3)
   })
@@ -322,9 +330,9 @@ describe('kafkette leader-election', () => {
       err: '',
     })
     await cluster.brokers[1]!.kill()
-    await shown(topicsTool, '--describe --topic led', /Leader: 1/)
+    await expectOutput(topicsTool, '--describe --topic led', /Leader: 1/)
     await cluster.brokers[1]!.start()
-    await shown(topicsTool, '--describe --topic led', /Isr: 1,3,2/)
+    await expectOutput(topicsTool, '--describe --topic led', /Isr: 1,3,2/)
     const elected = await run(
       leaderElectionTool,
       '--election-type preferred --all-topic-partitions',
@@ -401,7 +409,7 @@ describe('kafkette reassign-partitions', () => {
     const started = await run(reassignPartitionsTool, `--execute --reassignment-json-file ${path}`)
     expect(started.code).toBe(0)
     expect(started.out).toMatch(/\nSuccessfully started partition reassignment for moved-0\n$/)
-    await shown(
+    await expectOutput(
       reassignPartitionsTool,
       `--verify --reassignment-json-file ${path}`,
       /Reassignment of partition moved-0 is completed\.\n/,
@@ -409,6 +417,6 @@ describe('kafkette reassign-partitions', () => {
     expect((await run(reassignPartitionsTool, '--list')).out).toBe(
       'No partition reassignments found.\n',
     )
-    await shown(topicsTool, '--describe --topic moved', /Replicas: 3,2\t/)
+    await expectOutput(topicsTool, '--describe --topic moved', /Replicas: 3,2\t/)
   })
 })

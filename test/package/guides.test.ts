@@ -45,6 +45,15 @@ it('every code block names its language, so that none is left out by accident', 
   expect(unnamed).toEqual([])
 })
 
+it('the guides assert their results instead of showing them in unchecked comments', () => {
+  const resultComment =
+    /^.*\S +\/\/ *(=>.*|-?[\d.]+|true|false|null|undefined|'.*'|\[.*\]|\{.*\})$/gm
+  const unchecked = [README, ...GUIDES].flatMap(({ blocks }) =>
+    blocks.flatMap(({ text }) => text.match(resultComment) ?? []),
+  )
+  expect(unchecked).toEqual([])
+})
+
 it('the guides and the README type-check against the installed declarations', async () => {
   const project = await UserProject.shared()
   for (const page of [README, ...GUIDES]) writeFiles(page, project, `pages/${page.path}`)

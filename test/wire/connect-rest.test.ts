@@ -8,10 +8,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { DistributedWorker } from '../../connect/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { findFreePort } from '../../src/real/free-port.ts'
-import { callsFor, SCENES } from '../comparison/connect/calls.ts'
+import { callsFor, CASES } from '../comparison/connect/calls.ts'
 import { exceptionFor, textOf, type WorkerKind } from '../comparison/connect/exceptions.ts'
 import { play, type Place } from '../comparison/connect/play.ts'
-import { brief, tidy, type TidyAnswer } from '../comparison/connect/same-answer.ts'
+import { brief, tidy, type NormalizedResponse } from '../comparison/connect/same-answer.ts'
 import { startOurWorker } from '../comparison/connect/transcript.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-connect-rest-'))
@@ -70,7 +70,7 @@ describe.each([
 ] as const)('the REST API of %s', (what, kind, workers) => {
   const vectors = JSON.parse(
     readFileSync(new URL(`../vectors/connect-rest-${kind}.json`, import.meta.url), 'utf8'),
-  ) as Readonly<Record<string, readonly (TidyAnswer | null)[]>>
+  ) as Readonly<Record<string, readonly (NormalizedResponse | null)[]>>
   const files = join(directory, what)
   const group: Asked[] = []
 
@@ -84,16 +84,16 @@ describe.each([
 
   afterAll(() => Promise.all(group.map((worker) => worker.stop())))
 
-  it.each(Object.keys(SCENES))('answers as Apache Kafka does: %s', async (scene) => {
+  it.each(Object.keys(CASES))('answers as Apache Kafka does: %s', async (testCase) => {
     const [url, ...others] = group.map((worker) => worker.url!).toReversed()
     const place: Place = { url: url!, others, directory: files, topic: 'rest-calls' }
     const expected: Record<string, unknown> = {}
     const seen: Record<string, unknown> = {}
-    for (const [at, call] of callsFor(scene, kind).entries()) {
+    for (const [at, call] of callsFor(testCase, kind).entries()) {
       const answer = brief(tidy(await play(place, call), place))
       if (exceptionFor(call, kind) !== undefined) continue
       const name = `${at} ${textOf(call)}`
-      expected[name] = vectors[scene]![at]
+      expected[name] = vectors[testCase]![at]
       seen[name] = answer
     }
     expect(seen).toEqual(expected)

@@ -11,9 +11,9 @@ import { createTopicsApi } from '../../src/wire/messages/19-create-topics.ts'
 import { writeBatch } from '../../src/wire/record-batch.ts'
 import { encodeRequest } from '../../src/wire/request.ts'
 import { until } from '../../scenarios/lib/until.ts'
-import { neverRead, openIdle, throwAt } from '../../tools/conformance/fuzz/bad-clients.ts'
+import { neverRead, openIdle, sendAndClose } from '../../tools/conformance/fuzz/bad-clients.ts'
 import { bombs } from '../../tools/conformance/fuzz/bombs.ts'
-import { brokenFrames, wholeFrames } from '../../tools/conformance/fuzz/broken-frames.ts'
+import { corruptFrames, validFrames } from '../../tools/conformance/fuzz/broken-frames.ts'
 import { ask } from '../support/client/raw-client.ts'
 
 const SEED = 5
@@ -63,10 +63,10 @@ async function expectServed(): Promise<void> {
 
 describe('bad clients', () => {
   it('break requests in every way, and others are served', async () => {
-    const frames = brokenFrames(wholeFrames())
+    const frames = corruptFrames(validFrames())
     for (let round = 0; round < ROUNDS; round += 1) {
       const sent = fc.sample(frames, { seed: SEED + round, numRuns: FRAMES_A_ROUND })
-      await Promise.all(sent.map((frame) => throwAt(broker, [frame])))
+      await Promise.all(sent.map((frame) => sendAndClose(broker, [frame])))
       expect(broker.isRunning).toBe(true)
       await expectServed()
     }

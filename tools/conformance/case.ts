@@ -36,7 +36,7 @@ export interface Step {
 export type ListenerName = 'broker' | 'controller'
 
 /** A request that is sent to both clusters, with its setup. */
-export interface Scene {
+export interface TestCase {
   readonly name: string
   readonly body: Body
   readonly listener?: ListenerName

@@ -5,11 +5,11 @@ import type { ApacheKafka } from '../../chaos/apache-kafka/apache-kafka.ts'
 import { LaunchedProcess, type Command } from '../../chaos/process/launched-process.ts'
 import { STEPS } from './clients/steps.ts'
 
-/** With the compilation of those that need one, on a small machine. */
+/** Includes the time to compile a Go or Java client on a small machine. */
 const TIMEOUT_MS = 600_000
 const CONFLUENT_VERSION = '2.16.1'
 
-/** What each client needs to be run, or the line that says what is missing and how to get it. */
+/** The command that runs a client, or a message that says what to install. */
 export type ClientCommand =
   | { readonly command: Command; readonly cwd: string }
   | { readonly missing: string }
@@ -18,9 +18,9 @@ export type KafkaOrMissing = ApacheKafka | { readonly missing: string }
 
 export interface ClientProgram {
   readonly name: string
-  /** Library and version, as far as it is fixed here. */
+  /** The library and, if it is pinned here, its version. */
   readonly about: string
-  /** What it prints `ok` of; the steps that all clients have unless given. */
+  /** The client prints `STEP ok` for each of these. Defaults to `STEPS`. */
   readonly steps?: readonly string[]
   command(setting: ClientSetting): ClientCommand
 }
@@ -35,7 +35,7 @@ export interface ClientResult {
   readonly about: string
   readonly state: 'ok' | 'failed' | 'skipped'
   readonly stepsPassed: number
-  /** What failed, or what is missing. */
+  /** Why the client failed or was skipped. */
   readonly reason: string
 }
 
@@ -48,50 +48,53 @@ export const CLIENT_PROGRAMS: readonly ClientProgram[] = [
   },
   {
     name: 'confluent-python',
-    about: `librdkafka by confluent-kafka ${CONFLUENT_VERSION}`,
+    about: `librdkafka through confluent-kafka ${CONFLUENT_VERSION}`,
     command: (setting) => python('confluent-python/main.py', setting),
   },
   {
     name: 'confluent-python-groups',
-    about: 'the same: groups of both protocols, transactions',
+    about: 'confluent-kafka: classic and consumer group protocols, transactions',
     steps: ['classic', 'consumer', 'transactions'],
     command: (setting) => python('confluent-python/flows.py', setting),
   },
   {
     name: 'kcat',
-    about: 'librdkafka by kcat',
+    about: 'librdkafka through kcat',
     command: ({ bootstrapServers }) => {
       const file = pathOf('kcat/main.sh')
       const isThere = canRun('kcat', ['-V']) || canRun('kafkacat', ['-V'])
       if (isThere) return { command: [file, bootstrapServers], cwd: dirname(file) }
-      return { missing: 'kcat is missing: install the package kcat (kafkacat in older systems)' }
+      return {
+        missing: 'kcat was not found. Install the package kcat (kafkacat on older systems).',
+      }
     },
   },
   {
     name: 'java',
-    about: 'kafka-clients, as Apache Kafka has it',
+    about: 'kafka-clients from the Apache Kafka release',
     command: (setting) => java('java/Main.java', setting),
   },
   {
     name: 'java-groups',
-    about: 'kafka-clients in groups of both protocols',
+    about: 'kafka-clients: classic and consumer group protocols',
     steps: ['classic', 'upgrade', 'downgrade', 'expression'],
     command: (setting) => java('java-groups/Main.java', setting),
   },
   {
     name: 'java-flows',
-    about: 'kafka-clients: members that come and go, transactions, share groups',
+    about: 'kafka-clients: membership changes, transactions, share groups',
     steps: ['classic', 'consumer', 'pattern', 'transactions', 'share'],
     command: (setting) => java('java/Flows.java', setting),
   },
   {
     name: 'franz-go',
-    about: 'franz-go, as its go.mod says',
+    about: 'franz-go, at the version in go.mod',
     command: (setting) => go('franz-go/main.go', setting),
   },
   {
     name: 'sarama',
-    about: 'IBM/sarama, as its go.mod says, with the protocols of Kafka 0.11, 1.0 and 2.0: groups',
+    about:
+      'IBM/sarama, at the version in go.mod: groups with the protocols of Kafka 0.11, 1.0 and 2.0',
     steps: ['V0_11', 'V1_0', 'V2_0'],
     command: (setting) => go('sarama/main.go', setting),
   },
@@ -129,7 +132,7 @@ function node(name: string, { bootstrapServers }: ClientSetting): ClientCommand 
 function python(name: string, { bootstrapServers }: ClientSetting): ClientCommand {
   if (!canRun('python3', ['-c', 'import confluent_kafka'])) {
     return {
-      missing: `python3 with confluent-kafka is missing: pip install confluent-kafka==${CONFLUENT_VERSION}`,
+      missing: `python3 cannot import confluent_kafka. Run: pip install confluent-kafka==${CONFLUENT_VERSION}`,
     }
   }
   const file = pathOf(name)

@@ -2,9 +2,9 @@ import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { TimeoutError, WireError } from '../../src/base/errors.ts'
 import { apis } from '../../src/wire/messages/index.ts'
 import { encodeToBuffer, type Api, type Input } from '../../src/wire/schema.ts'
-import { SCENES } from './cases/index.ts'
+import { CASES } from './cases/index.ts'
 import { batch, DATA_RECORDS, DATA_TOPIC, produceBody, WIDE_TOPIC } from './cases/data-scenes.ts'
-import type { BodyValue, Scene, Step } from './case.ts'
+import type { BodyValue, TestCase, Step } from './case.ts'
 import type { Difference } from './differences.ts'
 import { normalForm } from './normal-form.ts'
 import { judge, type Play } from './steadiness.ts'
@@ -128,21 +128,21 @@ export class Comparison {
 
   async #comparePair({ api, version, isServed }: Wanted): Promise<Pair> {
     const about = { key: api.key, api: api.name, version }
-    const scenes = SCENES.get(api.key)
-    if (!isServed || scenes === undefined) {
+    const testCases = CASES.get(api.key)
+    if (!isServed || testCases === undefined) {
       return { ...about, state: 'not served', cases: 0, differences: [], unsteady: [] }
     }
     const differences: FoundDifference[] = []
     const unsteady: FoundDifference[] = []
     let cases = 0
-    for (const scene of this.#casesOf(scenes, api, version)) {
-      const play = (): Promise<Play | null> => this.#play(scene, api, version)
+    for (const testCase of this.#casesOf(testCases, api, version)) {
+      const play = (): Promise<Play | null> => this.#play(testCase, api, version)
       const first = await play()
       if (first === null) continue
       cases += 1
       const found = (difference: Difference): FoundDifference => {
-        const tolerated = this.#options.tolerated.find(api.name, version, scene.name, difference)
-        return { ...difference, case: scene.name, tolerated }
+        const tolerated = this.#options.tolerated.find(api.name, version, testCase.name, difference)
+        return { ...difference, case: testCase.name, tolerated }
       }
       const judged = await judge(first, play, (difference) => found(difference).tolerated !== null)
       differences.push(...judged.differences.map(found))
@@ -152,65 +152,65 @@ export class Comparison {
     return { ...about, state, cases, differences, unsteady }
   }
 
-  #casesOf(scenes: readonly Scene[], api: AnyApi, version: number): readonly Scene[] {
+  #casesOf(testCases: readonly TestCase[], api: AnyApi, version: number): readonly TestCase[] {
     const { fields } = api.request
-    return scenes.flatMap((scene) => {
-      const own = { ...scene, body: bodyOfVersion(scene.body, fields, version) }
-      if (this.#options.isShort || scene.isVaried === false) return [own]
+    return testCases.flatMap((testCase) => {
+      const own = { ...testCase, body: bodyOfVersion(testCase.body, fields, version) }
+      if (this.#options.isShort || testCase.isVaried === false) return [own]
       return [own, ...variationsOf(own, fields, version)]
     })
   }
 
   /** Returns null if the body cannot be encoded in this version. */
-  async #play(scene: Scene, api: AnyApi, version: number): Promise<Play | null> {
+  async #play(testCase: TestCase, api: AnyApi, version: number): Promise<Play | null> {
     this.#caseNumber += 1
     const caseNumber = this.#caseNumber
     const { kafka, ours } = this.#options
     const bodies = await Promise.all(
-      this.#targets.map((target) => this.#bodyFor(scene, target, caseNumber)),
+      this.#targets.map((target) => this.#bodyFor(testCase, target, caseNumber)),
     )
     const [theirBody, ourBody] = bodies
     if (theirBody === undefined || ourBody === undefined) return null
     if (!isEncodable(api, version, theirBody) || !isEncodable(api, version, ourBody)) return null
-    const mayBeSilent = scene.mayBeSilent === true
+    const mayBeSilent = testCase.mayBeSilent === true
     const timeoutMs = mayBeSilent ? SILENCE_MS : undefined
-    const theirs = kafka.send(api, version, theirBody, scene.listener, timeoutMs)
-    const own = ours.send(api, version, ourBody, scene.listener, timeoutMs)
+    const theirs = kafka.send(api, version, theirBody, testCase.listener, timeoutMs)
+    const own = ours.send(api, version, ourBody, testCase.listener, timeoutMs)
     const outcomes = await (mayBeSilent ? bothOutcomes(theirs, own) : Promise.all([theirs, own]))
-    await this.#askAgain(scene, api, version, outcomes, [theirBody, ourBody])
+    await this.#retryIfNotReady(testCase, api, version, outcomes, [theirBody, ourBody])
     // A late response would be mistaken for the response to the next request.
     if (outcomes.some(({ kind }) => kind === 'silent'))
       for (const target of this.#targets) target.close()
     return {
       caseNumber,
-      kafka: normalForm(api, version, outcomes[0], kafka, caseNumber, scene.isOrdered),
-      ours: normalForm(api, version, outcomes[1], ours, caseNumber, scene.isOrdered),
+      kafka: normalForm(api, version, outcomes[0], kafka, caseNumber, testCase.isOrdered),
+      ours: normalForm(api, version, outcomes[1], ours, caseNumber, testCase.isOrdered),
     }
   }
 
   /** Retries if only one cluster returned a transient error, such as for a newly elected leader. */
-  async #askAgain(
-    scene: Scene,
+  async #retryIfNotReady(
+    testCase: TestCase,
     api: AnyApi,
     version: number,
     outcomes: [Outcome, Outcome],
     bodies: readonly Input<unknown>[],
   ): Promise<void> {
-    for (let attempt = 0; attempt < MAX_ASKED_AGAIN; attempt += 1) {
+    for (let attempt = 0; attempt < MAX_RETRIES; attempt += 1) {
       const [kafka, ours] = outcomes.map(isNotReady)
       if (kafka === ours) return
       const index = kafka === true ? 0 : 1
       const [target, body] = [this.#targets[index], bodies[index]]
       if (target === undefined || body === undefined) return
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
-      outcomes[index] = await target.send(api, version, body, scene.listener)
+      outcomes[index] = await target.send(api, version, body, testCase.listener)
     }
   }
 
-  async #bodyFor(scene: Scene, target: Target, caseNumber: number): Promise<Input<unknown>> {
-    for (const topic of scene.topics ?? []) await target.needTopic(topic, caseNumber)
-    for (const step of scene.before ?? []) await this.#prelude(step, target, caseNumber)
-    return target.fill(scene.body, caseNumber)
+  async #bodyFor(testCase: TestCase, target: Target, caseNumber: number): Promise<Input<unknown>> {
+    for (const topic of testCase.topics ?? []) await target.needTopic(topic, caseNumber)
+    for (const step of testCase.before ?? []) await this.#prelude(step, target, caseNumber)
+    return target.fill(testCase.body, caseNumber)
   }
 
   async #prelude(step: Step, target: Target, caseNumber: number): Promise<void> {
@@ -275,7 +275,7 @@ const RETRY_MS = 50
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
 const LOADING = /"errorCode":(14|15|16)\b/
 
-const MAX_ASKED_AGAIN = 40
+const MAX_RETRIES = 40
 /** NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS. */
 const NOT_READY = /"errorCode":(6|14|51)\b/
 
@@ -313,7 +313,7 @@ function isEncodable(api: AnyApi, version: number, body: Input<unknown>): boolea
 
 function apiOf(key: number): AnyApi {
   const api = apis.find((candidate) => candidate.key === key)
-  if (api === undefined) throw new WireError(`there is no API key ${key}`)
+  if (api === undefined) throw new WireError(`Unknown API key ${key}`)
   return api
 }
 

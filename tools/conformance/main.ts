@@ -25,7 +25,7 @@ import { ToleratedList } from './tolerated.ts'
 const RECORD = new URL('../../docs/reference/conformance.md', import.meta.url)
 const BAR_COLUMNS = 30
 const CLIENT_BROKERS = 3
-/** Small clusters, the same on both sides. */
+/** Both single-node clusters use these settings. */
 const PROPERTIES = {
   'offsets.topic.replication.factor': '1',
   'offsets.topic.num.partitions': '5',
@@ -35,10 +35,10 @@ const PROPERTIES = {
   'share.coordinator.state.topic.replication.factor': '1',
   'share.coordinator.state.topic.min.isr': '1',
   'share.coordinator.state.topic.num.partitions': '5',
-  // Transactions that time out do so soon.
+  // Abort timed-out transactions promptly.
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
   'group.initial.rebalance.delay.ms': '0',
-  // Longer than any case: whether a second member is assigned to at once must not depend on the machine.
+  // Longer than any case, so that a second member's assignment does not depend on timing.
   'group.consumer.assignment.interval.ms': '15000',
   'group.share.assignment.interval.ms': '15000',
 }
@@ -55,20 +55,28 @@ interface Options {
 interface Selection {
   readonly keys: ReadonlySet<number>
   readonly clients: readonly (typeof CLIENT_PROGRAMS)[number][]
-  readonly isWhole: boolean
+  readonly isFull: boolean
 }
 
 async function main(args: readonly string[]): Promise<void> {
   const program = new Command('npm run conformance --')
     .description(
-      'Compares our brokers with Apache Kafka, request by request, and runs other clients against them.',
+      'Compare the responses of Kafkette and Apache Kafka, and run third-party clients against Kafkette.',
     )
-    .option('--only <name...>', 'API keys (by number or name) and clients; all unless given', [])
-    .option('--short', 'the cases written by hand, oldest and newest version of each key', false)
-    .option('--json', 'the result as one JSON object', false)
-    .option('--record', 'write docs/reference/conformance.md', false)
-    .option('--fuzz <seconds>', 'send broken requests for so long instead', wholeNumber)
-    .option('--seed <number>', 'where the broken requests of --fuzz start', wholeNumber, 1)
+    .option('--only <name...>', 'run only these APIs (by key or name) or clients', [])
+    .option(
+      '--short',
+      'run only hand-written cases, on the oldest and newest version of each API',
+      false,
+    )
+    .option('--json', 'print the result as JSON', false)
+    .option('--record', 'write the result to docs/reference/conformance.md', false)
+    .option(
+      '--fuzz <seconds>',
+      'send malformed requests for this long instead of comparing',
+      parseInteger,
+    )
+    .option('--seed <number>', 'random seed for --fuzz', parseInteger, 1)
     .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
     .parse([...args], { from: 'user' })
   const options = program.opts<Options>()
@@ -77,23 +85,23 @@ async function main(args: readonly string[]): Promise<void> {
     return
   }
   const selection = select(options.only, program)
-  if (options.record && (options.short || !selection.isWhole)) {
-    program.error('error: only a whole run can be recorded', { exitCode: 2 })
+  if (options.record && (options.short || !selection.isFull)) {
+    program.error('error: --record cannot be combined with --short or --only', { exitCode: 2 })
   }
   const kafka = await findKafka()
   const tolerated = ToleratedList.read()
   const skipped = 'missing' in kafka ? [`the comparison with Apache Kafka. ${kafka.missing}`] : []
   const pairs = await compare(kafka, selection, options, tolerated)
   const clients = await runClients(kafka, selection, options)
-  const isWholeComparison = selection.isWhole && !options.short && pairs.length > 0
+  const isFullComparison = selection.isFull && !options.short && pairs.length > 0
   const result: ConformanceResult = {
     kafkaVersion: kafkaVersion(),
     pairs,
     clients,
     skipped,
-    unusedTolerated: isWholeComparison ? tolerated.unused() : [],
+    unusedTolerated: isFullComparison ? tolerated.unused() : [],
   }
-  if (options.record && isWholeComparison) writeFileSync(RECORD, record(result, new Date()))
+  if (options.record && isFullComparison) writeFileSync(RECORD, record(result, new Date()))
   process.stdout.write(options.json ? `${JSON.stringify(result)}\n` : printed(result))
   process.exitCode = isGood(result) ? 0 : 1
 }
@@ -109,11 +117,11 @@ async function findKafka(): Promise<KafkaOrMissing> {
 
 async function compare(
   kafka: KafkaOrMissing,
-  { keys, isWhole }: Selection,
+  { keys, isFull }: Selection,
   options: Options,
   tolerated: ToleratedList,
 ): Promise<readonly Pair[]> {
-  if ('missing' in kafka || (keys.size === 0 && !isWhole)) return []
+  if ('missing' in kafka || (keys.size === 0 && !isFull)) return []
   await using ours = await LocalCluster.start(kafketteDistribution(), { properties: PROPERTIES })
   await using theirs = await LocalCluster.start(kafka, { properties: PROPERTIES })
   const kafkaTarget = new Target('Apache Kafka', addressesOf(theirs))
@@ -143,7 +151,7 @@ async function runClients(
 ): Promise<readonly ClientResult[]> {
   if (clients.length === 0 || (options.short && options.only.length === 0)) return []
   const brokers = CLIENT_BROKERS
-  // Kafka's default, which kcat counts on: it makes no topics itself.
+  // kcat cannot create topics, so it relies on this Kafka default.
   const properties = { 'auto.create.topics.enable': true }
   await using cluster = await startCluster({ brokers, isolation: 'process', properties })
   const results: ClientResult[] = []
@@ -156,7 +164,7 @@ async function runClients(
 }
 
 function select(only: readonly string[], program: Command): Selection {
-  if (only.length === 0) return { keys: new Set(), clients: CLIENT_PROGRAMS, isWhole: true }
+  if (only.length === 0) return { keys: new Set(), clients: CLIENT_PROGRAMS, isFull: true }
   const keys = new Set<number>()
   const clients: (typeof CLIENT_PROGRAMS)[number][] = []
   for (const word of only) {
@@ -166,26 +174,22 @@ function select(only: readonly string[], program: Command): Selection {
     else if (client !== undefined) clients.push(client)
     else {
       const names = [...apis, ...CLIENT_PROGRAMS].map(({ name }) => name)
-      program.error(
-        `error: no API key and no client is called '${word}'${didYouMean(word, names)}`,
-        {
-          exitCode: 2,
-        },
-      )
+      program.error(`error: unknown API or client '${word}'${didYouMean(word, names)}`, {
+        exitCode: 2,
+      })
     }
   }
-  return { keys, clients, isWhole: false }
+  return { keys, clients, isFull: false }
 }
 
-/** On a terminal only; elsewhere the result is what counts. */
 function showProgress(done: number, of: number, what: string): void {
   if (!process.stdout.isTTY) return
   const filled = Math.round((done / of) * BAR_COLUMNS)
   logUpdate(`[${'#'.repeat(filled)}${'.'.repeat(BAR_COLUMNS - filled)}] ${done}/${of} ${what}`)
 }
 
-function wholeNumber(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a whole number')
+function parseInteger(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.')
   return Number(text)
 }
 

@@ -29,13 +29,13 @@ export async function judge(
   const disputed = differences.filter((difference) => !isTolerated(difference))
   for (let count = 0; disputed.length > 0 && count < MAX_REPLAYS; count += 1) {
     const next = await replay()
-    if (next === null || ourAnswer(next) !== ourAnswer(first)) break
+    if (next === null || ourResponse(next) !== ourResponse(first)) break
     const left = differencesOf(next.kafka, next.ours)
     if (left.every(isTolerated)) return { differences: left, unsteady: disputed }
   }
   return { differences, unsteady: [] }
 }
 
-function ourAnswer({ ours, caseNumber }: Play): string {
+function ourResponse({ ours, caseNumber }: Play): string {
   return JSON.stringify(ours).replaceAll(new RegExp(`(?<=[a-z][-._])${caseNumber}\\b`, 'gi'), '{c}')
 }

@@ -16,7 +16,7 @@ export const SILENCE_MS = 4000
 /** If neither cluster responds in this time, no response is expected, as with acks=0. */
 const QUIET_MS = 1000
 const SETTLE_TIMEOUT_MS = 20_000
-const ASK_EVERY_MS = 15
+const POLL_MS = 15
 
 /** The outcome of a request. `silent` means no response on a connection that stayed open. */
 export type Outcome =
@@ -64,8 +64,8 @@ export class Target {
   /** The versions that a listener advertises, by key. */
   async versions(listener: ListenerName): Promise<ReadonlyMap<number, VersionRange>> {
     const body = { clientSoftwareName: 'conformance', clientSoftwareVersion: '1' }
-    const answer = await this.#ask(apiVersionsApi, 3, body, listener)
-    const ranges = answer.apiKeys.map(
+    const response = await this.#request(apiVersionsApi, 3, body, listener)
+    const ranges = response.apiKeys.map(
       ({ apiKey, minVersion, maxVersion }): [number, VersionRange] => [
         apiKey,
         { min: minVersion, max: maxVersion },
@@ -111,7 +111,7 @@ export class Target {
     const topic = named(name, caseNumber)
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
     const topics = [{ name: topic, numPartitions: partitions, replicationFactor: 1, configs }]
-    await this.#ask(createTopicsApi, 7, { timeoutMs: 5000, topics }, 'broker')
+    await this.#request(createTopicsApi, 7, { timeoutMs: 5000, topics }, 'broker')
     await this.topicId(topic, partitions)
   }
 
@@ -120,7 +120,7 @@ export class Target {
     const deadlineMs = this.#clock.monoMs() + SETTLE_TIMEOUT_MS
     for (;;) {
       const body = { topics: [{ name }], allowAutoTopicCreation: false }
-      const [topic] = (await this.#ask(metadataApi, 12, body, 'broker')).topics
+      const [topic] = (await this.#request(metadataApi, 12, body, 'broker')).topics
       const led = topic?.partitions.filter(({ leaderId }) => leaderId >= 0).length ?? 0
       if (
         topic !== undefined &&
@@ -132,8 +132,10 @@ export class Target {
         return topic.topicId
       }
       if (this.#clock.monoMs() > deadlineMs)
-        throw new TimeoutError(`${this.name}: no leader of ${name}`)
-      await new Promise((resolve) => setTimeout(resolve, ASK_EVERY_MS))
+        throw new TimeoutError(
+          `${this.name}: topic ${name} has no leader after ${SETTLE_TIMEOUT_MS} ms`,
+        )
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   }
 
@@ -146,7 +148,7 @@ export class Target {
       timestamp: -1,
     }))
     const body = { replicaId: -1, topics: [{ name, partitions }] }
-    const { topics } = await this.#ask(listOffsetsApi, 1, body, 'broker')
+    const { topics } = await this.#request(listOffsetsApi, 1, body, 'broker')
     return topics.every((topic) => topic.partitions.every(({ errorCode }) => errorCode === 0))
   }
 
@@ -176,7 +178,7 @@ export class Target {
     return captured ?? filled
   }
 
-  async #ask<Req, Res>(
+  async #request<Req, Res>(
     api: Api<Req, Res>,
     version: number,
     body: Input<Req>,
@@ -184,7 +186,9 @@ export class Target {
   ): Promise<Res> {
     const outcome = await this.send(api, version, body, listener)
     if (outcome.kind === 'answer') return outcome.body as Res
-    throw new WireError(`${this.name}: ${api.name} v${version} was answered by: ${outcome.kind}`)
+    throw new WireError(
+      `${this.name}: ${api.name} v${version} got no valid response (${outcome.kind})`,
+    )
   }
 
   #connection(listener: ListenerName): ClientConnection {

@@ -39,7 +39,10 @@ export class ToleratedList {
     for (const entry of entries) {
       const { path, case: name, kafka, ours, reason } = entry
       if ((reason ?? '').trim() === '') {
-        throw new KafketteError('TOLERATED', `an entry of ${entry.api} has no reason`)
+        throw new KafketteError(
+          'TOLERATED',
+          `An entry for ${entry.api} in tolerated.json has no reason`,
+        )
       }
       for (const pattern of [path, name, kafka, ours]) RegExp(pattern ?? '')
     }

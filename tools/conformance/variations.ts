@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
 import { isArray, isBytes, isInVersions } from '../../src/wire/field-default.ts'
 import type { Field } from '../../src/wire/schema.ts'
-import type { Body, BodyValue, Scene } from './case.ts'
+import type { Body, BodyValue, TestCase } from './case.ts'
 
 /** Invalid and boundary values for each type. */
 const WRONG_NUMBERS: Readonly<Record<string, readonly number[]>> = {
@@ -26,12 +26,16 @@ const LIMITS: readonly (readonly [pattern: RegExp, limit: number])[] = [
 ]
 
 /** Derives cases that each have one unusual field value, or one list with duplicate elements. */
-export function variationsOf(scene: Scene, fields: readonly Field[], version: number): Scene[] {
-  const varied: Scene[] = []
+export function variationsOf(
+  testCase: TestCase,
+  fields: readonly Field[],
+  version: number,
+): TestCase[] {
+  const varied: TestCase[] = []
   const add = (path: string, shown: string, body: Body): void => {
-    const { listener, topics, before } = scene
+    const { listener, topics, before } = testCase
     varied.push({
-      name: `${scene.name}, ${path} ${shown}`,
+      name: `${testCase.name}, ${path} ${shown}`,
       body,
       mayBeSilent: true,
       ...(listener === undefined ? {} : { listener }),
@@ -39,7 +43,7 @@ export function variationsOf(scene: Scene, fields: readonly Field[], version: nu
       ...(before === undefined ? {} : { before }),
     })
   }
-  vary(scene.body, fields, version, '', add)
+  vary(testCase.body, fields, version, '', add)
   return varied
 }
 

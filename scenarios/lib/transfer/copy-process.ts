@@ -19,7 +19,7 @@ export class CopyProcess {
   #child: LaunchedProcess
   #isStopped = false
   /** The number of times that the copier has been started. */
-  lives = 0
+  starts = 0
 
   /** `onExit` is called when the copier exits without being killed. */
   constructor(task: CopyTask, onExit: (stderr: string) => void) {
@@ -43,7 +43,7 @@ export class CopyProcess {
   }
 
   #start(): LaunchedProcess {
-    this.lives += 1
+    this.starts += 1
     const child = new LaunchedProcess([process.execPath, MAIN, JSON.stringify(this.task)])
     void child.exited.then(({ code, stderr }) => {
       if (this.#isStopped) return

@@ -35,7 +35,7 @@ export async function killInTurn(options: KillCycleOptions): Promise<Kills> {
     switch (turn % 5) {
       case 0:
       case 3:
-        story.tell(`copier ${id} (pid ${copier.pid}) gets SIGKILL`)
+        story.tell(`Sending SIGKILL to copier ${id} (pid ${copier.pid})`)
         copier.kill()
         kills.copiers += 1
         break
@@ -61,22 +61,23 @@ async function killBroker(
   id: string,
 ): Promise<void> {
   const { cluster, story, client, into } = options
-  const victim = await until({ what: `who has the ${role} of ${id}`, timeoutMs: 30_000 }, () =>
-    brokerOf(options, role, id),
+  const victim = await until(
+    { what: `the broker to kill (${role}, ${id})`, timeoutMs: 30_000 },
+    () => brokerOf(options, role, id),
   )
-  const words = {
-    transactions: `the coordinator of the transactions of ${id}`,
+  const description = {
+    transactions: `the transaction coordinator of ${id}`,
     leader: `the leader of ${into}-0`,
-    offsets: `the coordinator of the offsets of ${id}`,
+    offsets: `the group coordinator of ${id}`,
   }[role]
   const broker = cluster.broker(victim)
-  story.tell(`broker ${victim} (pid ${broker.pid}), ${words}, gets SIGKILL`)
+  story.tell(`Sending SIGKILL to broker ${victim} (pid ${broker.pid}), ${description}`)
   await broker.kill()
   await pause(DOWN_MS)
   await broker.start()
   // Wait for full ISRs before killing another broker.
   await until({ what: 'all replicas to be in sync', timeoutMs: 120_000, everyMs: 200 }, async () =>
-    isWhole(client, cluster.brokers.length),
+    isFullyReplicated(client, cluster.brokers.length),
   )
 }
 
@@ -92,7 +93,7 @@ async function brokerOf(
   return leader < 0 ? null : leader
 }
 
-async function isWhole(client: Client, replicas: number): Promise<boolean> {
+async function isFullyReplicated(client: Client, replicas: number): Promise<boolean> {
   const admin = client.admin()
   try {
     const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name)

@@ -40,7 +40,7 @@ export async function transfer(story: Story, count: number): Promise<ScenarioRes
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
       },
     })
-    story.tell(`${BROKERS} brokers, one process each, their logs on disk`)
+    story.tell(`Started ${BROKERS} broker processes with logs on disk`)
     const client = createClient({
       bootstrapServers: cluster.bootstrapServers,
       ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
@@ -91,11 +91,11 @@ class Transfer {
     await this.#withProgress('written', (progress) =>
       writeNumbers({ ...this.#numbers(FROM), onProgress: (done) => progress.show(done, '') }),
     )
-    this.#story.tell(`${this.#count} numbers are in topic ${FROM}`)
+    this.#story.tell(`Wrote ${this.#count} numbered records to topic ${FROM}`)
     const fromMs = this.#story.nowMs()
     const kills = await this.#copy()
     const tookMs = this.#story.nowMs() - fromMs
-    this.#story.tell(`all offsets are committed; reading topic ${INTO}`)
+    this.#story.tell(`All offsets are committed; reading topic ${INTO}`)
     const found = await this.#withProgress('read back', (progress) =>
       readNumbers({ ...this.#numbers(INTO), onProgress: (done) => progress.show(done, '') }),
     )
@@ -113,7 +113,7 @@ class Transfer {
         into: INTO,
       }
       const copier = new CopyProcess(task, (why) => {
-        this.#story.tell(`${task.transactionalId} ends by itself and is started again: ${why}`)
+        this.#story.tell(`${task.transactionalId} exited and is restarting: ${why}`)
       })
       this.#copiers.push(copier)
     }
@@ -134,7 +134,7 @@ class Transfer {
           copied = Math.max(copied, await this.#committed())
           progress.show(
             copied,
-            `${this.#copiers.reduce((sum, { lives }) => sum + lives, 0)} lives of copiers`,
+            `${this.#copiers.reduce((sum, { starts }) => sum + starts, 0)} copier starts`,
           )
           return isOver()
         },
@@ -186,7 +186,7 @@ function resultOf(
       passed: missing === 0,
       detail: `${missing} of ${count} are missing`,
     },
-    { name: 'nothing was copied twice', passed: twice === 0, detail: `${twice} stand there twice` },
+    { name: 'nothing was copied twice', passed: twice === 0, detail: `${twice} duplicates` },
     {
       name: 'the order is kept',
       passed: outOfOrder === 0,
@@ -194,7 +194,11 @@ function resultOf(
     },
   ]
   const killed = Object.values(kills).reduce((sum, each) => sum + each, 0)
-  checks.push({ name: 'there were kills', passed: killed > 0, detail: `${killed} times SIGKILL` })
+  checks.push({
+    name: 'there were kills',
+    passed: killed > 0,
+    detail: `${killed} processes killed`,
+  })
   return {
     checks,
     figures: {

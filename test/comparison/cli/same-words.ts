@@ -11,7 +11,7 @@ import type { ToolName } from './kafka-tools.ts'
  * - the order of lists that are merged from several brokers' responses;
  * - IDs, timestamps and metadata log offsets, which differ between runs.
  */
-export function sameWords(
+export function normalizeOutput(
   outcome: ToolOutcome,
   tool: ToolName,
   names: readonly string[],

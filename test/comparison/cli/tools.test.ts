@@ -32,7 +32,7 @@ import { CASES, FILES } from './cases.ts'
 import { findKafka } from '../find-kafka.ts'
 import { isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
 import { LiveGroups } from './live-groups.ts'
-import { sameWords } from './same-words.ts'
+import { normalizeOutput } from './same-words.ts'
 
 const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> = {
   topics: (line) => runLine(topicsTool, line),
@@ -158,7 +158,12 @@ describe.skipIf(runtime === null || tools.length === 0)(
         if (tool === 'reassign-partitions') await untilNothingMoves()
         const kafkette = await OURS[tool](lineFor(line, ours))
         const tidy = (outcome: ToolOutcome): ToolOutcome =>
-          sameWords(outcome, tool, NAMES, line.includes('--list') || tool === 'broker-api-versions')
+          normalizeOutput(
+            outcome,
+            tool,
+            NAMES,
+            line.includes('--list') || tool === 'broker-api-versions',
+          )
         expect(tidy(kafkette)).toEqual(tidy(kafka))
       })
     })

@@ -13,7 +13,7 @@ const sink = { 'connector.class': SINK, file: '{d}/out.txt', topics: '{t}' }
 const OFFSETS = '/connectors/src/offsets'
 
 /** The REST calls, grouped into test cases that clean up after themselves. Their order matters. */
-export const SCENES: Readonly<Record<string, readonly Call[]>> = {
+export const CASES: Readonly<Record<string, readonly Call[]>> = {
   'the worker itself': [
     get('/'),
     get('/health'),
@@ -406,8 +406,8 @@ export const SCENES: Readonly<Record<string, readonly Call[]>> = {
   ...validations,
 }
 
-export function callsFor(scene: string, kind: WorkerKind): readonly Call[] {
-  return SCENES[scene]!.filter((call) => kind === 'distributed' || !call.isDistributedOnly)
+export function callsFor(testCase: string, kind: WorkerKind): readonly Call[] {
+  return CASES[testCase]!.filter((call) => kind === 'distributed' || !call.isDistributedOnly)
 }
 
 function sinkOffsets(): readonly Call[] {

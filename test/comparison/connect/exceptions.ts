@@ -15,33 +15,36 @@ const MALFORMED = 'a body that is no JSON is refused in the words of another JSO
 
 /** The comparison fails if an entry is no longer needed. */
 export const EXCEPTIONS: readonly Exception[] = [
-  { call: 'GET //', why: 'Jetty refuses a path with an empty part, with a page of HTML' },
-  { call: 'GET /connectors/a%2Fb/status', why: 'Jetty refuses a slash in a name, with HTML' },
+  { call: 'GET //', why: 'Jetty rejects an empty path segment with an HTML page' },
+  {
+    call: 'GET /connectors/a%2Fb/status',
+    why: 'Jetty rejects a slash in a name with an HTML page',
+  },
   { call: 'POST /connectors {"name":"x"', why: MALFORMED },
   { call: 'POST /connectors {"name":}', why: MALFORMED },
   { call: 'POST /connectors name=x', why: MALFORMED },
   { call: 'POST /connectors {}{}', why: MALFORMED },
   {
     call: 'POST /connectors/none/restart',
-    why: 'a bug of the standalone worker: it goes on after its 404 and ends in a NullPointerException',
+    why: 'the Java worker continues after its 404 and throws a NullPointerException',
     only: 'standalone',
   },
   {
     call: 'DELETE /connectors/x',
-    why: 'a connector whose settings it cannot read is made in Java, though the answer is an error; here it is not',
+    why: 'only Java creates a connector with an unreadable config, despite returning an error',
     only: 'standalone',
   },
   {
     call: 'GET /admin/loggers/root',
-    why: 'the level before any change: in Java that of its logging file',
+    why: 'Java takes the initial level from its logging configuration',
   },
   {
     call: 'GET /connector-plugins/InsertField$Value/config',
-    why: 'nested classes have a short name here; in Java only the full one',
+    why: 'Kafkette accepts the short name of a nested class; Java requires the full name',
   },
   {
     call: 'PUT /connector-plugins/FileStreamSource/config/validate {"connector.class":"FileStreamSource","name":"v","topic":"t","file":"f","key.converter":"org.apache.kafka.connect.storage.Converter"}',
-    why: 'Java knows its own interfaces, and says that they are abstract',
+    why: 'Java resolves its own interfaces and reports that they are abstract',
   },
 ]
 

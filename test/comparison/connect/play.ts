@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Call } from './call.ts'
 
 const PATIENCE_MS = 20_000
-const ASK_EVERY_MS = 100
+const POLL_MS = 100
 /** A worker rejects some requests while its group rebalances, and clients are expected to retry. */
 const REBALANCING = /due to stale configuration|a rebalance is expected|e\.g\. worker rebalance/
 
@@ -34,7 +34,7 @@ export async function play(place: Place, call: Call): Promise<Answer> {
         ? answer.status < 400 || !REBALANCING.test(answer.body)
         : has(answer, call.until.replace('{t}', place.topic))
     if (isFinal || Date.now() > deadline) return answer
-    await pause(ASK_EVERY_MS)
+    await pause(POLL_MS)
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Answer, Place } from './play.ts'
 
 /** A response without addresses, IDs, timestamps and project-specific wording. */
-export interface TidyAnswer {
+export interface NormalizedResponse {
   readonly status: number
   readonly type: string | null
   readonly location: string | null
@@ -28,7 +28,7 @@ const MORE_PLUGINS = /^(kafkette|io\.confluent|org\.apache\.kafka\.connect\.tool
 const MORE_DESCRIBED =
   /PluginDesc\{klass=class (kafkette|io\.confluent|org\.apache\.kafka\.connect\.tools)\.[^}]*\}(, )?/g
 
-export function tidy(answer: Answer, place: Place): TidyAnswer {
+export function tidy(answer: Answer, place: Place): NormalizedResponse {
   const hosts = [place.url, ...(place.others ?? [])].map((url) => new URL(url).host)
   const plain = (text: string): string =>
     hosts
@@ -91,7 +91,7 @@ function isMore(item: unknown): boolean {
 }
 
 /** Shortens a validation response to the settings that have errors, for the vector file. */
-export function brief(answer: TidyAnswer): TidyAnswer {
+export function brief(answer: NormalizedResponse): NormalizedResponse {
   const { body } = answer
   if (typeof body !== 'object' || body === null || !('error_count' in body)) return answer
   const { configs } = body as unknown as {

@@ -14,7 +14,7 @@ import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
 import { callsFor } from './calls.ts'
 import type { WorkerKind } from './exceptions.ts'
 import { play, type Place } from './play.ts'
-import { tidy, type TidyAnswer } from './same-answer.ts'
+import { tidy, type NormalizedResponse } from './same-answer.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 const GROUP_PROPERTIES = {
@@ -28,7 +28,7 @@ const GROUP_PROPERTIES = {
 }
 
 /** The responses of each case, in the order of its calls. */
-export type Transcript = Record<string, readonly TidyAnswer[]>
+export type Transcript = Record<string, readonly NormalizedResponse[]>
 
 type StartWorker = (
   kind: WorkerKind,
@@ -56,11 +56,11 @@ export function javaWorkerStarter(kafka: ApacheKafka): StartWorker {
 }
 
 /** Sends every call to the last worker that started, which is a follower if there are several. */
-export async function playScenes(
+export async function playCases(
   startWorker: StartWorker,
   kind: WorkerKind,
   workers: number,
-  scenes: readonly string[],
+  testCases: readonly string[],
 ): Promise<Transcript> {
   await using cleanup = new AsyncDisposableStack()
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-rest-'))
@@ -86,10 +86,10 @@ export async function playScenes(
   }
   const place: Place = { url: urls[0]!, others: urls.slice(1), directory, topic: 'rest-calls' }
   const transcript: Transcript = {}
-  for (const scene of scenes) {
-    const answers: TidyAnswer[] = []
-    for (const call of callsFor(scene, kind)) answers.push(tidy(await play(place, call), place))
-    transcript[scene] = answers
+  for (const testCase of testCases) {
+    const answers: NormalizedResponse[] = []
+    for (const call of callsFor(testCase, kind)) answers.push(tidy(await play(place, call), place))
+    transcript[testCase] = answers
   }
   return transcript
 }

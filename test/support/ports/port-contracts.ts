@@ -301,7 +301,7 @@ export function describeStore(name: string, create: () => StoreHarness): void {
       const { store } = start()
       store.put('a', 1)
       store.close()
-      store.close()
+      expect(() => store.close()).not.toThrow()
     })
   })
 }

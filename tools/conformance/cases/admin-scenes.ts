@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import type { Body, BodyValue, Scene } from '../case.ts'
+import type { Body, BodyValue, TestCase } from '../case.ts'
 
 const TOPIC_RESOURCE = 2
 const BROKER_RESOURCE = 4
@@ -24,9 +24,9 @@ const withConfig = (name: string, value: string | null): Body =>
 const withAssignment = (assignments: BodyValue): Body =>
   topicToCreate({ numPartitions: -1, replicationFactor: -1, assignments })
 
-const named = (name: string, body: Body): Scene => ({ name, body, isVaried: false })
+const named = (name: string, body: Body): TestCase => ({ name, body, isVaried: false })
 
-export const CREATE_TOPICS_SCENES: readonly Scene[] = [
+export const CREATE_TOPICS_CASES: readonly TestCase[] = [
   { name: 'a topic', body: topicToCreate() },
   { name: 'a topic with a setting', body: withConfig('retention.ms', '5000') },
   {
@@ -64,7 +64,7 @@ export const CREATE_TOPICS_SCENES: readonly Scene[] = [
 
 const topics = [{ name: 'd-{c}', partitions: 2 }]
 
-export const DELETE_TOPICS_SCENES: readonly Scene[] = [
+export const DELETE_TOPICS_CASES: readonly TestCase[] = [
   {
     name: 'by name',
     topics,
@@ -83,7 +83,7 @@ export const DELETE_TOPICS_SCENES: readonly Scene[] = [
   named('unknown', { timeoutMs: 5000, topicNames: ['none'], topics: [{ name: 'none' }] }),
 ]
 
-export const CREATE_PARTITIONS_SCENES: readonly Scene[] = [
+export const CREATE_PARTITIONS_CASES: readonly TestCase[] = [
   {
     name: 'one more',
     topics,
@@ -120,7 +120,7 @@ const describe = (
   includeDocumentation: false,
 })
 
-export const DESCRIBE_CONFIGS_SCENES: readonly Scene[] = [
+export const DESCRIBE_CONFIGS_CASES: readonly TestCase[] = [
   {
     name: 'of a topic',
     body: describe(TOPIC_RESOURCE, 'data', ['retention.ms', 'cleanup.policy']),
@@ -147,7 +147,7 @@ const alter = (
   resources: [{ resourceType, resourceName, configs: [{ name, configOperation: 0, value }] }],
 })
 
-function alterScenes(topic: string): readonly Scene[] {
+function alterCases(topic: string): readonly TestCase[] {
   return [
     { name: 'of a topic', topics, body: alter(TOPIC_RESOURCE, topic, 'retention.ms', '5000') },
     ...(
@@ -175,9 +175,9 @@ function alterScenes(topic: string): readonly Scene[] {
   ]
 }
 
-export const ALTER_CONFIGS_SCENES: readonly Scene[] = alterScenes('d-{c}')
-export const INCREMENTAL_ALTER_CONFIGS_SCENES: readonly Scene[] = [
-  ...alterScenes('d-{c}'),
+export const ALTER_CONFIGS_CASES: readonly TestCase[] = alterCases('d-{c}')
+export const INCREMENTAL_ALTER_CONFIGS_CASES: readonly TestCase[] = [
+  ...alterCases('d-{c}'),
   ...[
     [1, 'retention.ms', null],
     [2, 'cleanup.policy', 'compact'],
@@ -202,7 +202,7 @@ export const INCREMENTAL_ALTER_CONFIGS_SCENES: readonly Scene[] = [
   })),
 ]
 
-export const ELECT_LEADERS_SCENES: readonly Scene[] = [
+export const ELECT_LEADERS_CASES: readonly TestCase[] = [
   {
     name: 'the preferred one',
     body: {
@@ -224,7 +224,7 @@ const reassign = (replicas: BodyValue): Body => ({
   topics: [{ name: 'wide', partitions: [{ partitionIndex: 0, replicas }] }],
 })
 
-export const REASSIGN_SCENES: readonly Scene[] = [
+export const REASSIGN_CASES: readonly TestCase[] = [
   { name: 'where it is', body: reassign([1]) },
   ...[null, [], [9], [1, 1], [-1]].map((replicas) =>
     named(`to ${replicas === null ? 'nothing' : replicas.join(' and ')}`, reassign(replicas)),
@@ -235,32 +235,32 @@ export const REASSIGN_SCENES: readonly Scene[] = [
   }),
 ]
 
-export const LIST_REASSIGNMENTS_SCENES: readonly Scene[] = [
+export const LIST_REASSIGNMENTS_CASES: readonly TestCase[] = [
   {
     name: 'of a topic',
     body: { timeoutMs: 3000, topics: [{ name: 'wide', partitionIndexes: [0, 9] }] },
   },
 ]
 
-export const LOG_DIR_SCENES: readonly Scene[] = [
+export const LOG_DIR_CASES: readonly TestCase[] = [
   { name: 'of a partition', body: { topics: [{ topic: 'data', partitions: [0, 7] }] } },
 ]
 
-export const ALTER_LOG_DIR_SCENES: readonly Scene[] = [
+export const ALTER_LOG_DIR_CASES: readonly TestCase[] = [
   {
     name: 'a directory that is not there',
     body: { dirs: [{ path: '/nowhere', topics: [{ name: 'data', partitions: [0, 7] }] }] },
   },
 ]
 
-export const DESCRIBE_QUOTAS_SCENES: readonly Scene[] = [
+export const DESCRIBE_QUOTAS_CASES: readonly TestCase[] = [
   {
     name: 'of a user',
     body: { components: [{ entityType: 'user', matchType: 0, match: 'u' }], strict: false },
   },
 ]
 
-export const ALTER_QUOTAS_SCENES: readonly Scene[] = [
+export const ALTER_QUOTAS_CASES: readonly TestCase[] = [
   {
     name: 'of a user',
     body: {

@@ -1,9 +1,9 @@
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 
-const named = (name: string, body: Body): Scene => ({ name, body, isVaried: false })
+const named = (name: string, body: Body): TestCase => ({ name, body, isVaried: false })
 
-export const METADATA_SCENES: readonly Scene[] = [
+export const METADATA_CASES: readonly TestCase[] = [
   {
     name: 'of a topic',
     body: {
@@ -26,11 +26,11 @@ export const METADATA_SCENES: readonly Scene[] = [
   named('created by asking', { topics: [{ name: 'auto-{c}' }], allowAutoTopicCreation: true }),
 ]
 
-export const API_VERSIONS_SCENES: readonly Scene[] = [
+export const API_VERSIONS_CASES: readonly TestCase[] = [
   { name: 'as a client', body: { clientSoftwareName: 'conformance', clientSoftwareVersion: '1' } },
 ]
 
-export const PRODUCER_ID_SCENES: readonly Scene[] = [
+export const PRODUCER_ID_CASES: readonly TestCase[] = [
   {
     name: 'idempotent',
     body: { transactionalId: null, transactionTimeoutMs: 1000, producerId: -1, producerEpoch: -1 },
@@ -53,13 +53,13 @@ const push = {
 }
 
 const pushed = (more: Body = {}): Step => ({ key: 72, version: 0, body: { ...push, ...more } })
-const subscribed = (name: string, body: Body, ...steps: readonly Step[]): Scene => ({
+const subscribed = (name: string, body: Body, ...steps: readonly Step[]): TestCase => ({
   ...named(name, body),
   before: [subscribe, ...steps],
 })
 const sameClient = { clientInstanceId: '$instance' }
 
-export const TELEMETRY_SCENES: readonly Scene[] = [
+export const TELEMETRY_CASES: readonly TestCase[] = [
   { name: 'a new client', body: { clientInstanceId: ZERO_UUID } },
   subscribed('again at once', sameClient),
   subscribed('after a push', sameClient, pushed()),
@@ -67,7 +67,7 @@ export const TELEMETRY_SCENES: readonly Scene[] = [
   subscribed('after a push in an unknown codec', sameClient, pushed({ compressionType: 9 })),
 ]
 
-export const PUSH_TELEMETRY_SCENES: readonly Scene[] = [
+export const PUSH_TELEMETRY_CASES: readonly TestCase[] = [
   { name: 'of a new client', before: [subscribe], body: push },
   subscribed('again at once', push, pushed()),
   subscribed('after one that was refused', push, pushed({ subscriptionId: 5 })),
@@ -75,13 +75,13 @@ export const PUSH_TELEMETRY_SCENES: readonly Scene[] = [
   subscribed('after the last one', push, pushed({ terminating: true })),
 ]
 
-export const CONFIG_RESOURCES_SCENES: readonly Scene[] = [
+export const CONFIG_RESOURCES_CASES: readonly TestCase[] = [
   { name: 'of client metrics', body: { resourceTypes: [16] } },
   named('of topics and brokers', { resourceTypes: [4, 8] }),
   named('of nothing known', { resourceTypes: [99] }),
 ]
 
-export const DESCRIBE_CLUSTER_SCENES: readonly Scene[] = [
+export const DESCRIBE_CLUSTER_CASES: readonly TestCase[] = [
   {
     name: 'brokers',
     body: {
@@ -98,7 +98,7 @@ export const DESCRIBE_CLUSTER_SCENES: readonly Scene[] = [
   },
 ]
 
-export const TOPIC_PARTITIONS_SCENES: readonly Scene[] = [
+export const TOPIC_PARTITIONS_CASES: readonly TestCase[] = [
   {
     name: 'of a topic',
     body: {
@@ -115,14 +115,14 @@ export const TOPIC_PARTITIONS_SCENES: readonly Scene[] = [
 
 const METADATA_PARTITION = '__cluster_metadata'
 
-export const QUORUM_SCENES: readonly Scene[] = [
+export const QUORUM_CASES: readonly TestCase[] = [
   {
     name: 'of the metadata',
     body: { topics: [{ topicName: METADATA_PARTITION, partitions: [{ partitionIndex: 0 }] }] },
   },
 ]
 
-export const FEATURES_SCENES: readonly Scene[] = [
+export const FEATURES_CASES: readonly TestCase[] = [
   {
     name: 'of an unknown feature',
     body: {
@@ -141,7 +141,7 @@ export const FEATURES_SCENES: readonly Scene[] = [
 ]
 
 /** These use stale epochs, so that they cannot depose the quorum leader. */
-export const VOTE_SCENES: readonly Scene[] = [
+export const VOTE_CASES: readonly TestCase[] = [
   {
     name: 'of an old epoch',
     listener: 'controller',
@@ -185,13 +185,13 @@ const oldLeader = (clusterId: string, topicName: string): Body => ({
   leaderEndpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 1 }],
 })
 
-export const QUORUM_EPOCH_SCENES: readonly Scene[] = [
+export const QUORUM_EPOCH_CASES: readonly TestCase[] = [
   ['of an old epoch', oldLeader('$clusterId', METADATA_PARTITION)] as const,
   ['of another cluster', oldLeader('other', METADATA_PARTITION)] as const,
   ['of another topic', oldLeader('$clusterId', 'none')] as const,
 ].map(([name, body]) => ({ name, body, listener: 'controller', isVaried: false }))
 
-export const ALTER_PARTITION_SCENES: readonly Scene[] = [
+export const ALTER_PARTITION_CASES: readonly TestCase[] = [
   {
     name: 'of a stale broker',
     listener: 'controller',
@@ -217,7 +217,7 @@ export const ALTER_PARTITION_SCENES: readonly Scene[] = [
   },
 ]
 
-export const ENVELOPE_SCENES: readonly Scene[] = [
+export const ENVELOPE_CASES: readonly TestCase[] = [
   {
     name: 'of nothing',
     listener: 'controller',
@@ -229,7 +229,7 @@ export const ENVELOPE_SCENES: readonly Scene[] = [
   },
 ]
 
-export const REGISTRATION_SCENES: readonly Scene[] = [
+export const REGISTRATION_CASES: readonly TestCase[] = [
   {
     name: 'of another cluster',
     listener: 'controller',
@@ -245,7 +245,7 @@ export const REGISTRATION_SCENES: readonly Scene[] = [
   },
 ]
 
-export const BROKER_HEARTBEAT_SCENES: readonly Scene[] = [
+export const BROKER_HEARTBEAT_CASES: readonly TestCase[] = [
   {
     name: 'of a stale broker',
     listener: 'controller',
@@ -260,13 +260,13 @@ export const BROKER_HEARTBEAT_SCENES: readonly Scene[] = [
   },
 ]
 
-export const UNREGISTER_SCENES: readonly Scene[] = [named('an unknown broker', { brokerId: 77 })]
+export const UNREGISTER_CASES: readonly TestCase[] = [named('an unknown broker', { brokerId: 77 })]
 
-export const ALLOCATE_SCENES: readonly Scene[] = [
+export const ALLOCATE_CASES: readonly TestCase[] = [
   { name: 'of a stale broker', listener: 'controller', body: { brokerId: 1, brokerEpoch: -1 } },
 ]
 
-export const ASSIGN_DIRECTORIES_SCENES: readonly Scene[] = [
+export const ASSIGN_DIRECTORIES_CASES: readonly TestCase[] = [
   {
     name: 'of a stale broker',
     listener: 'controller',
@@ -293,7 +293,7 @@ const CONTROLLER = {
 }
 
 /** There are no variations, because a listener without a host crashes Kafka's active controller. */
-export const CONTROLLER_SCENES: readonly Scene[] = [
+export const CONTROLLER_CASES: readonly TestCase[] = [
   ['of a controller', CONTROLLER] as const,
   ['of one without listeners', { ...CONTROLLER, listeners: [], features: [] }] as const,
   ['of an impossible one', { ...CONTROLLER, controllerId: -1, incarnationId: ZERO_UUID }] as const,

@@ -1,4 +1,4 @@
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 
 /** The consumer protocol's metadata: version 0, one topic `data`, no user data. */
 const SUBSCRIPTION = Buffer.from('00000000000100046461746100000000', 'hex')
@@ -71,14 +71,14 @@ const syncedWith = (assignment: Buffer): Step => ({
   },
 })
 
-const after = (name: string, before: readonly Step[], body: Body): Scene => ({
+const after = (name: string, before: readonly Step[], body: Body): TestCase => ({
   name,
   before,
   body,
   isVaried: false,
 })
 
-export const CONSUMER_GROUP_HEARTBEAT_SCENES: readonly Scene[] = [
+export const CONSUMER_GROUP_HEARTBEAT_CASES: readonly TestCase[] = [
   { name: 'the first member', body: joining },
   { name: 'of a member', before: [CONSUMER_JOINED], body: staying },
   after('all that a member can tell', [CONSUMER_JOINED], {
@@ -159,7 +159,7 @@ export const CONSUMER_GROUP_HEARTBEAT_SCENES: readonly Scene[] = [
 
 const described: Body = { groupIds: [GROUP], includeAuthorizedOperations: false }
 
-export const CONSUMER_GROUP_DESCRIBE_SCENES: readonly Scene[] = [
+export const CONSUMER_GROUP_DESCRIBE_CASES: readonly TestCase[] = [
   { name: 'nothing of this name', body: described },
   after('a stable group', [CONSUMER_JOINED], described),
   after('an empty group', [CONSUMER_JOINED, CONSUMER_LEFT], described),
@@ -206,7 +206,7 @@ const ofClassicMember: Body = {
 }
 
 /** Cases that call the other group APIs on a consumer group, by API key. */
-export const ON_CONSUMER_GROUPS: ReadonlyMap<number, readonly Scene[]> = new Map([
+export const ON_CONSUMER_GROUPS: ReadonlyMap<number, readonly TestCase[]> = new Map([
   [
     8,
     [

@@ -1,5 +1,5 @@
 import { writeBatch } from '../../../src/wire/record-batch.ts'
-import type { Body, NeededTopic, Scene, Step } from '../case.ts'
+import type { Body, NeededTopic, TestCase, Step } from '../case.ts'
 import { withPayload } from '../fuzz/bombs.ts'
 
 /** The current time, because retention would delete older records. */
@@ -36,7 +36,7 @@ function damaged(change: (bytes: Buffer) => void): Buffer {
   return bytes
 }
 
-const produce = (name: string, body: Body): Scene => ({
+const produce = (name: string, body: Body): TestCase => ({
   name,
   body,
   topics: [{ name: 'p-{c}', partitions: 1 }],
@@ -54,7 +54,7 @@ function batchAt(timestampMs: number, codec: 0 | typeof ZSTD = 0): Buffer {
 export function written(
   settings: Readonly<Record<string, string>>,
   ...batches: readonly Buffer[]
-): Omit<Scene, 'name' | 'body'> {
+): Omit<TestCase, 'name' | 'body'> {
   const until = ['responses.0.partitionResponses.0.errorCode', 0] as const
   const before = batches.map((records): Step => ({
     key: 0,
@@ -65,7 +65,7 @@ export function written(
   return { topics: [{ name: 'p-{c}', partitions: 1, settings }], before, isVaried: false }
 }
 
-export const PRODUCE_SCENES: readonly Scene[] = [
+export const PRODUCE_CASES: readonly TestCase[] = [
   produce('one batch', produceBody('p-{c}', batch())),
   produce('acks of the leader', produceBody('p-{c}', batch(), { acks: 1 })),
   produce(
@@ -148,7 +148,7 @@ export const fetchOf = (topic: string): Body => ({
 })
 const fetchBody = fetchOf('data')
 
-export const FETCH_SCENES: readonly Scene[] = [
+export const FETCH_CASES: readonly TestCase[] = [
   { name: 'from the start', body: fetchBody },
   {
     name: 'of a topic in zstd',
@@ -175,7 +175,7 @@ export const offsetsOf = (timestamp: number | bigint, name = 'data'): Body => ({
   topics: [{ name, partitions: [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp }] }],
 })
 
-export const LIST_OFFSETS_SCENES: readonly Scene[] = [
+export const LIST_OFFSETS_CASES: readonly TestCase[] = [
   { name: 'latest', body: offsetsOf(-1) },
   {
     name: 'LogAppendTime, later than the time that was sent',
@@ -192,7 +192,7 @@ export const LIST_OFFSETS_SCENES: readonly Scene[] = [
   })),
 ]
 
-export const DELETE_RECORDS_SCENES: readonly Scene[] = [
+export const DELETE_RECORDS_CASES: readonly TestCase[] = [
   {
     name: 'nothing of an empty topic',
     topics: [{ name: 'dr-{c}', partitions: 1 }],
@@ -213,7 +213,7 @@ export const DELETE_RECORDS_SCENES: readonly Scene[] = [
   },
 ]
 
-export const LEADER_EPOCH_SCENES: readonly Scene[] = [
+export const LEADER_EPOCH_CASES: readonly TestCase[] = [
   {
     name: 'the first epoch',
     body: {
@@ -227,7 +227,7 @@ export const LEADER_EPOCH_SCENES: readonly Scene[] = [
 
 const consumerGroup: Body = { key: 'g-{c}', keyType: 0, coordinatorKeys: ['g-{c}'] }
 
-export const FIND_COORDINATOR_SCENES: readonly Scene[] = [
+export const FIND_COORDINATOR_CASES: readonly TestCase[] = [
   { name: 'of a group', body: consumerGroup },
   {
     name: 'of two groups',

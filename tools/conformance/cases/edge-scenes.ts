@@ -1,7 +1,7 @@
 // Behaviour that varying one field does not reach: byte limits, response order, value formats.
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 import { batch, fetchOf, offsetsOf, produceBody, written } from './data-scenes.ts'
 
 const TOPIC = 'p-{c}'
@@ -25,7 +25,7 @@ const TRAILING_BYTES = [11, 12, 16, 17, 70].flatMap((length) =>
     zeros: Buffer.alloc(length),
     text: Buffer.alloc(length, 'x'),
     'a batch': batch().subarray(0, length),
-  }).map(([kind, tail]): Scene => ({
+  }).map(([kind, tail]): TestCase => ({
     name: `${length} trailing bytes of ${kind}`,
     ...written({}),
     body: produceBody(TOPIC, Buffer.concat([batch(), tail])),
@@ -36,19 +36,19 @@ const LARGE_TIMESTAMPS = [
   ANY_TIMESTAMP,
   { 'message.timestamp.type': 'LogAppendTime' },
   { 'message.timestamp.type': 'CreateTime' },
-].map((settings): Scene => ({
+].map((settings): TestCase => ({
   name: `nanosecond timestamps with ${JSON.stringify(settings)}`,
   ...written(settings),
   body: produceBody(TOPIC, nanosecondBatch),
 }))
 
-const FETCH_LIMITS = [1, batch().length + 1, 190].map((maxBytes): Scene => ({
+const FETCH_LIMITS = [1, batch().length + 1, 190].map((maxBytes): TestCase => ({
   name: `limited to ${maxBytes} bytes`,
   ...written({}, batch(), batch(), batch()),
   body: { ...fetchOf(TOPIC), maxBytes },
 }))
 
-const TIMESTAMP_LOOKUPS = [-3, NANOSECONDS + 1n, NANOSECONDS + 3n].map((timestamp): Scene => ({
+const TIMESTAMP_LOOKUPS = [-3, NANOSECONDS + 1n, NANOSECONDS + 3n].map((timestamp): TestCase => ({
   name: `timestamp ${timestamp} in recompressed nanosecond timestamps`,
   ...written({ ...ANY_TIMESTAMP, 'compression.type': 'gzip' }, nanosecondBatch),
   body: offsetsOf(timestamp, TOPIC),
@@ -59,7 +59,7 @@ function inBothOrders(
   name: string,
   bodyOf: (topics: readonly (typeof KNOWN)[]) => Body,
   before: readonly Step[] = [],
-): readonly Scene[] {
+): readonly TestCase[] {
   return [
     { name: `${name}, unknown first`, body: bodyOf([UNKNOWN, KNOWN]), before, isOrdered: true },
     { name: `${name}, unknown last`, body: bodyOf([KNOWN, UNKNOWN]), before, isOrdered: true },
@@ -103,7 +103,7 @@ const UNUSUAL_VALUES = {
   'retention.ms': '9223372036854775000',
 }
 
-const DESCRIBED_CONFIGS: Scene = {
+const DESCRIBED_CONFIGS: TestCase = {
   name: 'documentation and normalized values',
   ...written(UNUSUAL_VALUES),
   body: {
@@ -133,7 +133,7 @@ const QUOTA_KEYS = [
   'request_percentage',
   'controller_mutation_rate',
 ]
-const QUOTA_ORDER = [2, 3, 4].map((count): Scene => {
+const QUOTA_ORDER = [2, 3, 4].map((count): TestCase => {
   const body = { components: [{ entityType: 'client-id', matchType: 0, match: 'q-{c}' }] }
   const before: readonly Step[] = [
     { key: 49, version: 1, body: quotaBody('client-id', 'q-{c}', QUOTA_KEYS.slice(0, count)) },
@@ -147,12 +147,12 @@ const IP_QUOTAS = [
   ['[::1]', '::ffff:1.2.3.4', ':::', '1::2::3', '1:2', '12345::1'],
 ]
   .flat()
-  .map((ip): Scene => ({
+  .map((ip): TestCase => ({
     name: `of IP address ${ip}`,
     body: { ...quotaBody('ip', ip, ['connection_creation_rate']), validateOnly: true },
   }))
 
-const BY_API_KEY: Readonly<Record<number, readonly Scene[]>> = {
+const BY_API_KEY: Readonly<Record<number, readonly TestCase[]>> = {
   0: [...TRAILING_BYTES, ...LARGE_TIMESTAMPS],
   1: FETCH_LIMITS,
   2: TIMESTAMP_LOOKUPS,
@@ -166,6 +166,6 @@ const BY_API_KEY: Readonly<Record<number, readonly Scene[]>> = {
   52: [{ name: 'on the broker listener, which closes the connection', body: {} }],
 }
 
-export function edgeScenesOf(apiKey: number): readonly Scene[] {
-  return (BY_API_KEY[apiKey] ?? []).map((scene) => ({ ...scene, isVaried: false }))
+export function edgeCasesOf(apiKey: number): readonly TestCase[] {
+  return (BY_API_KEY[apiKey] ?? []).map((testCase) => ({ ...testCase, isVaried: false }))
 }

@@ -1,4 +1,4 @@
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 
 /** The consumer protocol's metadata: version 0, one topic `data`, no user data. */
 const SUBSCRIPTION = Buffer.from('00000000000100046461746100000000', 'hex')
@@ -81,7 +81,7 @@ const commitBody = (member: string, generation: string | number): Body => ({
   ],
 })
 
-export const OFFSET_COMMIT_SCENES: readonly Scene[] = [
+export const OFFSET_COMMIT_CASES: readonly TestCase[] = [
   { name: 'without members', body: commitBody('', -1) },
   {
     name: 'of a member',
@@ -105,7 +105,7 @@ export const OFFSET_COMMIT_SCENES: readonly Scene[] = [
 
 const asked = [{ name: 'data', topicId: '$topicId:data', partitionIndexes: [0, 7] }]
 
-export const OFFSET_FETCH_SCENES: readonly Scene[] = [
+export const OFFSET_FETCH_CASES: readonly TestCase[] = [
   {
     name: 'what was committed',
     before: [COMMITTED],
@@ -124,7 +124,7 @@ export const OFFSET_FETCH_SCENES: readonly Scene[] = [
   },
 ]
 
-export const JOIN_GROUP_SCENES: readonly Scene[] = [
+export const JOIN_GROUP_CASES: readonly TestCase[] = [
   { name: 'the first member', body: joinBody },
   {
     name: 'again as the same member',
@@ -147,7 +147,7 @@ export const JOIN_GROUP_SCENES: readonly Scene[] = [
   },
 ]
 
-export const HEARTBEAT_SCENES: readonly Scene[] = [
+export const HEARTBEAT_CASES: readonly TestCase[] = [
   {
     name: 'of a member',
     before: [JOINED, SYNCED],
@@ -171,7 +171,7 @@ export const HEARTBEAT_SCENES: readonly Scene[] = [
   },
 ]
 
-export const LEAVE_GROUP_SCENES: readonly Scene[] = [
+export const LEAVE_GROUP_CASES: readonly TestCase[] = [
   {
     name: 'of a member',
     before: [JOINED, SYNCED],
@@ -183,7 +183,7 @@ export const LEAVE_GROUP_SCENES: readonly Scene[] = [
   },
 ]
 
-export const SYNC_GROUP_SCENES: readonly Scene[] = [
+export const SYNC_GROUP_CASES: readonly TestCase[] = [
   {
     name: 'of the leader',
     before: [JOINED],
@@ -201,7 +201,7 @@ export const SYNC_GROUP_SCENES: readonly Scene[] = [
 
 const described: Body = { groups: [GROUP], includeAuthorizedOperations: false }
 
-export const DESCRIBE_GROUPS_SCENES: readonly Scene[] = [
+export const DESCRIBE_GROUPS_CASES: readonly TestCase[] = [
   { name: 'nothing of this name', body: described },
   { name: 'a stable group', before: [JOINED, SYNCED], body: described, isVaried: false },
   { name: 'before the assignment', before: [JOINED], body: described, isVaried: false },
@@ -215,7 +215,7 @@ export const DESCRIBE_GROUPS_SCENES: readonly Scene[] = [
   },
 ]
 
-export const LIST_GROUPS_SCENES: readonly Scene[] = [
+export const LIST_GROUPS_CASES: readonly TestCase[] = [
   { name: 'of a state that none is in', body: { statesFilter: ['Dead'], typesFilter: [] } },
   { name: 'of another type', body: { statesFilter: [], typesFilter: ['share'] }, isVaried: false },
   {
@@ -225,7 +225,7 @@ export const LIST_GROUPS_SCENES: readonly Scene[] = [
   },
 ]
 
-export const DELETE_GROUPS_SCENES: readonly Scene[] = [
+export const DELETE_GROUPS_CASES: readonly TestCase[] = [
   { name: 'with offsets', before: [COMMITTED], body: { groupsNames: [GROUP] } },
   {
     name: 'with members',
@@ -236,7 +236,7 @@ export const DELETE_GROUPS_SCENES: readonly Scene[] = [
   { name: 'of illegal names', body: { groupsNames: ['', 'none', 'none'] }, isVaried: false },
 ]
 
-export const OFFSET_DELETE_SCENES: readonly Scene[] = [
+export const OFFSET_DELETE_CASES: readonly TestCase[] = [
   {
     name: 'what was committed',
     before: [COMMITTED],

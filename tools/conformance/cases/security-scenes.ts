@@ -1,10 +1,10 @@
-import type { Scene, Step } from '../case.ts'
+import type { TestCase, Step } from '../case.ts'
 
 // Neither node has an authorizer, nor a listener that authenticates.
 
 const HMAC = Buffer.from('token')
 
-export const SASL_HANDSHAKE_SCENES: readonly Scene[] = [
+export const SASL_HANDSHAKE_CASES: readonly TestCase[] = [
   { name: 'on a plain listener', body: { mechanism: 'PLAIN' } },
   {
     name: 'to a controller',
@@ -14,7 +14,7 @@ export const SASL_HANDSHAKE_SCENES: readonly Scene[] = [
   },
 ]
 
-export const SASL_AUTHENTICATE_SCENES: readonly Scene[] = [
+export const SASL_AUTHENTICATE_CASES: readonly TestCase[] = [
   { name: 'on a plain listener', body: { authBytes: Buffer.from('\0user\0password') } },
 ]
 
@@ -28,12 +28,12 @@ const FILTER = {
   permissionType: 3,
 }
 
-export const DESCRIBE_ACLS_SCENES: readonly Scene[] = [
+export const DESCRIBE_ACLS_CASES: readonly TestCase[] = [
   { name: 'of a topic', body: FILTER },
   { name: 'at a controller', listener: 'controller', body: FILTER, isVaried: false },
 ]
 
-export const CREATE_ACLS_SCENES: readonly Scene[] = [
+export const CREATE_ACLS_CASES: readonly TestCase[] = [
   {
     name: 'of a topic',
     body: {
@@ -53,12 +53,12 @@ export const CREATE_ACLS_SCENES: readonly Scene[] = [
   { name: 'none', body: { creations: [] }, isVaried: false },
 ]
 
-export const DELETE_ACLS_SCENES: readonly Scene[] = [
+export const DELETE_ACLS_CASES: readonly TestCase[] = [
   { name: 'of a topic', body: { filters: [FILTER] } },
   { name: 'none', body: { filters: [] }, isVaried: false },
 ]
 
-export const CREATE_TOKEN_SCENES: readonly Scene[] = [
+export const CREATE_TOKEN_CASES: readonly TestCase[] = [
   {
     name: 'for oneself',
     body: {
@@ -80,15 +80,15 @@ export const CREATE_TOKEN_SCENES: readonly Scene[] = [
   },
 ]
 
-export const RENEW_TOKEN_SCENES: readonly Scene[] = [
+export const RENEW_TOKEN_CASES: readonly TestCase[] = [
   { name: 'unknown', body: { hmac: HMAC, renewPeriodMs: 1000 } },
 ]
 
-export const EXPIRE_TOKEN_SCENES: readonly Scene[] = [
+export const EXPIRE_TOKEN_CASES: readonly TestCase[] = [
   { name: 'unknown', body: { hmac: HMAC, expiryTimePeriodMs: 1000 } },
 ]
 
-export const DESCRIBE_TOKEN_SCENES: readonly Scene[] = [
+export const DESCRIBE_TOKEN_CASES: readonly TestCase[] = [
   { name: 'all', body: { owners: null } },
   {
     name: 'of one owner',
@@ -119,7 +119,7 @@ const findCredential: Step = {
   until: ['results.0.errorCode', 0],
 }
 
-export const DESCRIBE_SCRAM_SCENES: readonly Scene[] = [
+export const DESCRIBE_SCRAM_CASES: readonly TestCase[] = [
   {
     name: 'of a user',
     before: [setCredential, findCredential],
@@ -128,7 +128,7 @@ export const DESCRIBE_SCRAM_SCENES: readonly Scene[] = [
   { name: 'of a stranger', body: { users: [{ name: ALICE }] }, isVaried: false },
 ]
 
-export const ALTER_SCRAM_SCENES: readonly Scene[] = [
+export const ALTER_SCRAM_CASES: readonly TestCase[] = [
   { name: 'a new one', body: { deletions: [], upsertions: [CREDENTIAL] } },
   {
     name: 'one less',

@@ -1,9 +1,9 @@
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 
 const GROUP = 'share-{c}'
 const MEMBER = 'member-{c}'
 
-const named = (name: string, body: Body, before: readonly Step[] = []): Scene => ({
+const named = (name: string, body: Body, before: readonly Step[] = []): TestCase => ({
   name,
   body,
   before,
@@ -32,13 +32,13 @@ const WRITTEN: Body = {
 }
 const written: Step = { key: 85, version: 1, body: stateBody(WRITTEN) }
 
-export const INITIALIZE_STATE_SCENES: readonly Scene[] = [
+export const INITIALIZE_STATE_CASES: readonly TestCase[] = [
   { name: 'of a new group', body: stateBody({ stateEpoch: 1, startOffset: -1 }) },
   named('of an older epoch', stateBody({ stateEpoch: 0, startOffset: 1 }), [initialized()]),
   named('again', stateBody({ stateEpoch: 1, startOffset: 1 }), [initialized()]),
 ]
 
-export const READ_STATE_SCENES: readonly Scene[] = [
+export const READ_STATE_CASES: readonly TestCase[] = [
   { name: 'written before', body: stateBody({ leaderEpoch: 2 }), before: [initialized(), written] },
   named('never begun', stateBody({ leaderEpoch: 2 })),
   named('by a leader of the past', stateBody({ leaderEpoch: 1 }), [
@@ -47,18 +47,18 @@ export const READ_STATE_SCENES: readonly Scene[] = [
   ]),
 ]
 
-export const WRITE_STATE_SCENES: readonly Scene[] = [
+export const WRITE_STATE_CASES: readonly TestCase[] = [
   { name: 'of two batches', body: stateBody(WRITTEN), before: [initialized()] },
   named('never begun', stateBody(WRITTEN)),
   named('of an older epoch', stateBody({ ...WRITTEN, stateEpoch: 0 }), [initialized()]),
 ]
 
-export const DELETE_STATE_SCENES: readonly Scene[] = [
+export const DELETE_STATE_CASES: readonly TestCase[] = [
   { name: 'written before', body: stateBody({}), before: [initialized(), written] },
   named('never begun', stateBody({})),
 ]
 
-export const STATE_SUMMARY_SCENES: readonly Scene[] = [
+export const STATE_SUMMARY_CASES: readonly TestCase[] = [
   { name: 'written before', body: stateBody({ leaderEpoch: 2 }), before: [initialized(), written] },
   named('never begun', stateBody({ leaderEpoch: 2 })),
 ]
@@ -72,7 +72,7 @@ const joinBody: Body = {
 }
 const joined: Step = { key: 76, version: 1, body: joinBody, capture: { epoch: 'memberEpoch' } }
 
-export const SHARE_HEARTBEAT_SCENES: readonly Scene[] = [
+export const SHARE_HEARTBEAT_CASES: readonly TestCase[] = [
   { name: 'of a new member', body: joinBody },
   named('that goes on', { ...joinBody, memberEpoch: '$epoch', subscribedTopicNames: null }, [
     joined,
@@ -87,7 +87,7 @@ export const SHARE_HEARTBEAT_SCENES: readonly Scene[] = [
   named('of an epoch to come', { ...joinBody, memberEpoch: 99 }, [joined]),
 ]
 
-export const SHARE_DESCRIBE_SCENES: readonly Scene[] = [
+export const SHARE_DESCRIBE_CASES: readonly TestCase[] = [
   {
     name: 'of one member',
     body: { groupIds: [GROUP], includeAuthorizedOperations: false },
@@ -127,7 +127,7 @@ const renewal: Body = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 
 /** Apache Kafka rejects a fetch for an unknown group only after `maxWaitMs`. */
 const shortFetch: Body = { ...fetchBody, maxWaitMs: 2000 }
 
-export const SHARE_FETCH_SCENES: readonly Scene[] = [
+export const SHARE_FETCH_CASES: readonly TestCase[] = [
   { name: 'of all there is', body: shortFetch, before: [begun] },
   named('of a group that never began', shortFetch),
   named('of some records', { ...fetchBody, maxRecords: 2 }, [begun]),
@@ -169,7 +169,7 @@ const acknowledgeBody: Body = {
   ...acknowledging(0, 4, [1]),
 }
 
-export const SHARE_ACKNOWLEDGE_SCENES: readonly Scene[] = [
+export const SHARE_ACKNOWLEDGE_CASES: readonly TestCase[] = [
   { name: 'of all', body: acknowledgeBody, before: [begun, fetched] },
   named('of each', { ...acknowledgeBody, ...acknowledging(0, 4, [1, 2, 3, 0, 1]) }, [
     begun,
@@ -198,7 +198,7 @@ const alterBody: Body = {
 }
 const altered: Step = { key: 91, version: 0, body: alterBody }
 
-export const DESCRIBE_SHARE_OFFSETS_SCENES: readonly Scene[] = [
+export const DESCRIBE_SHARE_OFFSETS_CASES: readonly TestCase[] = [
   {
     name: 'of one topic',
     body: { groups: [{ groupId: GROUP, topics: [{ topicName: 'data', partitions: [0] }] }] },
@@ -208,12 +208,12 @@ export const DESCRIBE_SHARE_OFFSETS_SCENES: readonly Scene[] = [
   named('of an unknown group', { groups: [{ groupId: 'share-nothing', topics: null }] }),
 ]
 
-export const ALTER_SHARE_OFFSETS_SCENES: readonly Scene[] = [
+export const ALTER_SHARE_OFFSETS_CASES: readonly TestCase[] = [
   { name: 'of a new group', body: alterBody },
   named('of a group at work', alterBody, [joined]),
 ]
 
-export const DELETE_SHARE_OFFSETS_SCENES: readonly Scene[] = [
+export const DELETE_SHARE_OFFSETS_CASES: readonly TestCase[] = [
   {
     name: 'of one topic',
     body: { groupId: GROUP, topics: [{ topicName: 'data' }] },

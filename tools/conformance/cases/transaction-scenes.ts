@@ -1,4 +1,4 @@
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 import {
   TRANSACTION_STATES,
   initStep,
@@ -10,7 +10,7 @@ import {
 /** A producer ID that was never assigned. */
 const STRANGER = { producerId: 999_999, producerEpoch: 0 }
 
-const named = (name: string, body: Body, before: readonly Step[] = []): Scene => ({
+const named = (name: string, body: Body, before: readonly Step[] = []): TestCase => ({
   name,
   body,
   before,
@@ -18,7 +18,7 @@ const named = (name: string, body: Body, before: readonly Step[] = []): Scene =>
 })
 
 /** Sends the request in each transaction state. Only the `varied` state gets variations. */
-function inEachState(body: Body, varied: TransactionState = 'ongoing'): readonly Scene[] {
+function inEachState(body: Body, varied: TransactionState = 'ongoing'): readonly TestCase[] {
   return Object.entries(TRANSACTION_STATES).map(([state, before]) => ({
     name: `of ${state} transactions`,
     body,
@@ -27,13 +27,13 @@ function inEachState(body: Body, varied: TransactionState = 'ongoing'): readonly
   }))
 }
 
-export const TRANSACTIONAL_ID_SCENES: readonly Scene[] = [
+export const TRANSACTIONAL_ID_CASES: readonly TestCase[] = [
   ...inEachState(
     { transactionalId: ID, transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 },
     'new',
   ),
   ...inEachState({ transactionalId: ID, transactionTimeoutMs: 60_000, ...PRODUCER }).map(
-    (scene) => ({ ...scene, name: `${scene.name}, by their producer`, isVaried: false }),
+    (testCase) => ({ ...testCase, name: `${testCase.name}, by their producer`, isVaried: false }),
   ),
 ]
 
@@ -49,26 +49,26 @@ function addingPartitions(producer: Body, verifyOnly = false): Body {
   }
 }
 
-export const ADD_PARTITIONS_SCENES: readonly Scene[] = [
+export const ADD_PARTITIONS_CASES: readonly TestCase[] = [
   ...inEachState(addingPartitions(PRODUCER), 'new'),
-  ...inEachState(addingPartitions(PRODUCER, true)).map((scene) => ({
-    ...scene,
-    name: `${scene.name}, to verify`,
+  ...inEachState(addingPartitions(PRODUCER, true)).map((testCase) => ({
+    ...testCase,
+    name: `${testCase.name}, to verify`,
     isVaried: false,
   })),
   named('of a stranger', addingPartitions(STRANGER)),
 ]
 
-export const ADD_OFFSETS_SCENES: readonly Scene[] = [
+export const ADD_OFFSETS_CASES: readonly TestCase[] = [
   ...inEachState({ transactionalId: ID, ...PRODUCER, groupId: 'txn-group' }),
   named('of a stranger', { transactionalId: ID, ...STRANGER, groupId: 'txn-group' }),
 ]
 
-export const END_TXN_SCENES: readonly Scene[] = [
+export const END_TXN_CASES: readonly TestCase[] = [
   ...inEachState({ transactionalId: ID, ...PRODUCER, committed: true }),
-  ...inEachState({ transactionalId: ID, ...PRODUCER, committed: false }).map((scene) => ({
-    ...scene,
-    name: `${scene.name}, to abort`,
+  ...inEachState({ transactionalId: ID, ...PRODUCER, committed: false }).map((testCase) => ({
+    ...testCase,
+    name: `${testCase.name}, to abort`,
     isVaried: false,
   })),
   named('of a stranger', { transactionalId: ID, ...STRANGER, committed: true }),
@@ -93,7 +93,7 @@ const mark: Step = {
   version: 1,
   body: { markers: [marker(5)] },
 }
-const marking = (name: string, markers: readonly Body[]): Scene => ({
+const marking = (name: string, markers: readonly Body[]): TestCase => ({
   name,
   body: { markers },
   topics: [MARKED],
@@ -101,7 +101,7 @@ const marking = (name: string, markers: readonly Body[]): Scene => ({
   isVaried: false,
 })
 
-export const WRITE_MARKERS_SCENES: readonly Scene[] = [
+export const WRITE_MARKERS_CASES: readonly TestCase[] = [
   named('of nothing', { markers: [] }),
   { ...marking('of a producer', [marker(6)]), isVaried: true },
   marking('of an older producer epoch', [marker(4)]),
@@ -140,7 +140,7 @@ const addOffsets: Step = {
   body: { transactionalId: ID, ...PRODUCER, groupId: 'txn-group-{c}' },
 }
 
-export const TXN_OFFSET_COMMIT_SCENES: readonly Scene[] = [
+export const TXN_OFFSET_COMMIT_CASES: readonly TestCase[] = [
   {
     name: 'of a group that was added',
     body: committingOffsets(PRODUCER),
@@ -155,11 +155,11 @@ export const TXN_OFFSET_COMMIT_SCENES: readonly Scene[] = [
     committingOffsets(PRODUCER, { generationIdOrMemberEpoch: 3 }),
     [initStep(), addOffsets],
   ),
-  ...inEachState(committingOffsets(PRODUCER)).map((scene) => ({ ...scene, isVaried: false })),
+  ...inEachState(committingOffsets(PRODUCER)).map((testCase) => ({ ...testCase, isVaried: false })),
   named('of a stranger', committingOffsets(STRANGER)),
 ]
 
-export const DESCRIBE_PRODUCERS_SCENES: readonly Scene[] = [
+export const DESCRIBE_PRODUCERS_CASES: readonly TestCase[] = [
   {
     name: 'of a producer',
     body: { topics: [{ name: MARKED.name, partitionIndexes: [0, 1] }] },
@@ -175,7 +175,7 @@ export const DESCRIBE_PRODUCERS_SCENES: readonly Scene[] = [
   named('of quiet partitions', { topics: [{ name: 'wide', partitionIndexes: [2] }] }),
 ]
 
-export const DESCRIBE_TRANSACTIONS_SCENES: readonly Scene[] = [
+export const DESCRIBE_TRANSACTIONS_CASES: readonly TestCase[] = [
   named('of none', { transactionalIds: [] }),
   named('of an unknown id', { transactionalIds: ['nobody', ''] }),
   named('of one twice', { transactionalIds: [ID, ID] }, [initStep()]),
@@ -190,7 +190,7 @@ const listed = (more: Body): Body => ({
   ...more,
 })
 
-export const LIST_TRANSACTIONS_SCENES: readonly Scene[] = [
+export const LIST_TRANSACTIONS_CASES: readonly TestCase[] = [
   ...inEachState(listed({})),
   named('in one state', listed({ stateFilters: ['Ongoing'] }), TRANSACTION_STATES.ongoing),
   named('in other states', listed({ stateFilters: ['Empty', 'Dead'] }), TRANSACTION_STATES.ongoing),

@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
-import type { Body, Scene, Step } from '../case.ts'
+import type { Body, TestCase, Step } from '../case.ts'
 import { METADATA_TOPIC } from '../../../broker/metadata/topic-name.ts'
 
 // Both quorums have static voters, so kraft.version is 0. There are no variations, because a
@@ -8,7 +8,7 @@ import { METADATA_TOPIC } from '../../../broker/metadata/topic-name.ts'
 const VOTER = { voterId: 7, voterDirectoryId: 'conformancevoter7xxxxA' }
 const LISTENERS = [{ name: 'CONTROLLER', host: 'localhost', port: 9093 }]
 
-export const ADD_VOTER_SCENES: readonly Scene[] = [
+export const ADD_VOTER_CASES: readonly TestCase[] = [
   {
     name: 'a controller',
     body: {
@@ -49,7 +49,7 @@ export const ADD_VOTER_SCENES: readonly Scene[] = [
   },
 ]
 
-export const REMOVE_VOTER_SCENES: readonly Scene[] = [
+export const REMOVE_VOTER_CASES: readonly TestCase[] = [
   { name: 'a controller', body: { clusterId: '$clusterId', ...VOTER }, isVaried: false },
   { name: 'of another cluster', body: { clusterId: 'another', ...VOTER }, isVaried: false },
   {
@@ -60,18 +60,18 @@ export const REMOVE_VOTER_SCENES: readonly Scene[] = [
 ]
 
 /** Cases for other APIs may have advanced the epoch. */
-const askForEpoch: Step = {
+const fetchEpoch: Step = {
   key: 55,
   version: 0,
   body: { topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] },
   capture: { leaderEpoch: 'topics.0.partitions.0.leaderEpoch' },
 }
 
-export const UPDATE_VOTER_SCENES: readonly Scene[] = [
+export const UPDATE_VOTER_CASES: readonly TestCase[] = [
   {
     name: 'of another cluster',
     listener: 'controller',
-    before: [askForEpoch],
+    before: [fetchEpoch],
     body: {
       clusterId: 'another',
       currentLeaderEpoch: '$leaderEpoch',
@@ -83,14 +83,14 @@ export const UPDATE_VOTER_SCENES: readonly Scene[] = [
   {
     name: 'in a later epoch',
     listener: 'controller',
-    before: [askForEpoch],
+    before: [fetchEpoch],
     body: { clusterId: '$clusterId', currentLeaderEpoch: 99, ...VOTER, listeners: LISTENERS },
     isVaried: false,
   },
   {
     name: 'without a directory',
     listener: 'controller',
-    before: [askForEpoch],
+    before: [fetchEpoch],
     body: {
       clusterId: '$clusterId',
       currentLeaderEpoch: '$leaderEpoch',
@@ -103,7 +103,7 @@ export const UPDATE_VOTER_SCENES: readonly Scene[] = [
   {
     name: 'a controller',
     listener: 'controller',
-    before: [askForEpoch],
+    before: [fetchEpoch],
     body: {
       clusterId: '$clusterId',
       currentLeaderEpoch: '$leaderEpoch',
@@ -130,7 +130,7 @@ const snapshotAt = (currentLeaderEpoch: number | string, name = METADATA_TOPIC):
 })
 
 /** There are no variations, because a request without topics or partitions crashes Kafka. */
-export const SNAPSHOT_SCENES: readonly Scene[] = [
+export const SNAPSHOT_CASES: readonly TestCase[] = [
   ['that is not there', snapshotAt('$leaderEpoch')] as const,
   ['of an old epoch', snapshotAt(0)] as const,
   ['of another topic', snapshotAt('$leaderEpoch', 'none')] as const,
@@ -138,7 +138,7 @@ export const SNAPSHOT_SCENES: readonly Scene[] = [
 ].map(([name, body]) => ({
   name,
   body,
-  before: [askForEpoch],
+  before: [fetchEpoch],
   listener: 'controller',
   isVaried: false,
 }))

@@ -10,7 +10,10 @@ export interface BrokerAddress {
 }
 
 /** Sends the frames on a new connection, ignores any responses and disconnects. */
-export async function throwAt(address: BrokerAddress, frames: readonly Buffer[]): Promise<void> {
+export async function sendAndClose(
+  address: BrokerAddress,
+  frames: readonly Buffer[],
+): Promise<void> {
   const socket = await open(address)
   if (socket === null) return
   socket.resume()
@@ -47,7 +50,7 @@ export async function neverRead(
   maxBytes: number,
 ): Promise<{ readonly socket: Socket; readonly isStopped: boolean }> {
   const socket = await open(address)
-  if (socket === null) throw new Error('the broker takes no connection')
+  if (socket === null) throw new Error('Could not connect to the broker')
   socket.pause()
   let sentBytes = 0
   while (sentBytes < maxBytes && !socket.destroyed) {

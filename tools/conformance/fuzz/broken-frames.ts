@@ -5,7 +5,7 @@ import { apis } from '../../../src/wire/messages/index.ts'
 import { encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import type { Body, BodyValue } from '../case.ts'
-import { SCENES } from '../cases/index.ts'
+import { CASES } from '../cases/index.ts'
 import { bodyOfVersion } from '../variations.ts'
 
 /** A valid request to these APIs could break the cluster's configs, features or membership. */
@@ -15,14 +15,14 @@ const API_BYTES = 4
 const CLIENT_ID = 'fuzz'
 
 /** Builds valid frames for the oldest and newest version of each API on the broker listener. */
-export function wholeFrames(): readonly Buffer[] {
+export function validFrames(): readonly Buffer[] {
   const frames: Buffer[] = []
   for (const api of apis) {
     if (LEFT_OUT.has(api.key)) continue
-    for (const scene of SCENES.get(api.key) ?? []) {
-      if (scene.listener === 'controller') continue
+    for (const testCase of CASES.get(api.key) ?? []) {
+      if (testCase.listener === 'controller') continue
       for (const version of new Set(api.request.validVersions)) {
-        const body = bodyOfVersion(filled(scene.body), api.request.fields, version)
+        const body = bodyOfVersion(filled(testCase.body), api.request.fields, version)
         const frame = tryEncode(api, version, body)
         if (frame !== null) frames.push(frame)
       }
@@ -32,7 +32,7 @@ export function wholeFrames(): readonly Buffer[] {
 }
 
 /** One corruption of a frame. `at` is a relative position from 0 to 1. */
-type Damage =
+type Corruption =
   | { readonly kind: 'flip'; readonly at: number; readonly bits: number }
   | { readonly kind: 'overwrite'; readonly at: number; readonly value: number }
   | { readonly kind: 'cut'; readonly at: number }
@@ -41,7 +41,7 @@ type Damage =
   | { readonly kind: 'version'; readonly value: number }
 
 const place = fc.double({ min: 0, max: 1, noNaN: true })
-const damage: fc.Arbitrary<Damage> = fc.oneof(
+const corruption: fc.Arbitrary<Corruption> = fc.oneof(
   fc.record({
     kind: fc.constant('flip' as const),
     at: place,
@@ -67,13 +67,13 @@ const damage: fc.Arbitrary<Damage> = fc.oneof(
 )
 
 /** Generates requests with one to four corruptions and a correct size prefix. */
-export function brokenFrames(whole: readonly Buffer[]): fc.Arbitrary<Buffer> {
+export function corruptFrames(valid: readonly Buffer[]): fc.Arbitrary<Buffer> {
   return fc
-    .tuple(fc.constantFrom(...whole), fc.array(damage, { minLength: 1, maxLength: 4 }))
-    .map(([frame, damages]) => sized(damages.reduce(apply, frame.subarray(SIZE_BYTES))))
+    .tuple(fc.constantFrom(...valid), fc.array(corruption, { minLength: 1, maxLength: 4 }))
+    .map(([frame, corruptions]) => sized(corruptions.reduce(apply, frame.subarray(SIZE_BYTES))))
 }
 
-function apply(bytes: Buffer, change: Damage): Buffer {
+function apply(bytes: Buffer, change: Corruption): Buffer {
   if (change.kind === 'version') {
     const copy = Buffer.from(bytes)
     if (copy.length >= API_BYTES) copy.writeInt16BE(change.value, 2)

@@ -14,9 +14,15 @@ import { encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
 import { batch } from '../cases/data-scenes.ts'
 import { addressesOf, Target } from '../target.ts'
-import { leaveUnfinished, neverRead, openIdle, throwAt, type BrokerAddress } from './bad-clients.ts'
+import {
+  leaveUnfinished,
+  neverRead,
+  openIdle,
+  sendAndClose,
+  type BrokerAddress,
+} from './bad-clients.ts'
 import { bombs } from './bombs.ts'
-import { brokenFrames, wholeFrames } from './broken-frames.ts'
+import { corruptFrames, validFrames } from './broken-frames.ts'
 
 /** The request timeout of the well-behaved client. */
 const SERVED_WITHIN_MS = 4000
@@ -27,7 +33,7 @@ const PROBE_LIMIT_MS = 3000
 const CONNECTIONS = 10_000
 /** File descriptors reserved for this process. */
 const OWN_FILES = 200
-const FRAMES_AT_ONCE = 40
+const FRAMES_PER_ROUND = 40
 const UNREAD_BYTES = 64 * MIB
 const UNFINISHED_FRAMES = 32
 const UNFINISHED_BYTES = 60_000_000
@@ -49,11 +55,11 @@ export async function runFuzz({ seconds, seed }: FuzzOptions): Promise<number> {
   const run = new FuzzRun(cluster)
   try {
     await run.prepare()
-    await run.phase('large frames left unfinished', () => run.leaveFrames())
+    await run.phase('large incomplete frames', () => run.leaveFrames())
     await run.phase('decompression bombs', () => run.sendBombs())
     await run.phase('idle and half-open connections', () => run.holdConnections())
     await run.phase('a client that never reads', () => run.stopReading())
-    await run.phase('broken requests', () => run.sendBroken(seconds, seed))
+    await run.phase('malformed requests', () => run.sendBroken(seconds, seed))
     return run.failures === 0 ? 0 : 1
   } finally {
     run.close()
@@ -76,7 +82,7 @@ class FuzzRun {
   async prepare(): Promise<void> {
     const configs = [{ name: 'cleanup.policy', value: 'compact' }]
     const topics = [{ name: COMPACTED, numPartitions: 1, replicationFactor: 1, configs }]
-    await this.#ask(createTopicsApi, 7, { timeoutMs: 5000, topics })
+    await this.#request(createTopicsApi, 7, { timeoutMs: 5000, topics })
     await this.#target.topicId(COMPACTED)
     await this.#target.needTopic({ name: PLAIN, partitions: 1 }, 0)
   }
@@ -100,9 +106,10 @@ class FuzzRun {
     } catch (error) {
       problems.push(error instanceof Error ? error.message : String(error))
     }
-    if (!this.#node.isRunning) problems.push(`the node ended: ${this.#node.output}`)
+    if (!this.#node.isRunning) problems.push(`the node exited: ${this.#node.output}`)
     const peakBytes = this.#node.isRunning ? peakMemoryBytes(this.#node.pid) : 0
-    if (peakBytes > MEMORY_BOUND_BYTES) problems.push('its memory grew beyond the bound')
+    if (peakBytes > MEMORY_BOUND_BYTES)
+      problems.push(`memory exceeded ${MEMORY_BOUND_BYTES / MIB} MiB`)
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1)
     const verdict = problems.length === 0 ? 'ok' : `FAILED: ${problems.join('; ')}`
     process.stdout.write(
@@ -121,7 +128,9 @@ class FuzzRun {
       const { errorCode } = await this.#produce(COMPACTED, batch)
       said.push(`${codec} ${Math.round(expandedBytes / MIB)} MiB: ${errorName(errorCode)}`)
       if (errorCode !== expected) {
-        throw new Error(`a ${codec} bomb was answered by ${errorName(errorCode)}`)
+        throw new Error(
+          `a ${codec} bomb returned ${errorName(errorCode)} instead of ${errorName(expected)}`,
+        )
       }
     }
     return said.join(', ')
@@ -132,10 +141,11 @@ class FuzzRun {
     const sockets = await openIdle(this.#address, count)
     try {
       const probeMs = await this.#probe()
-      if (sockets.length < count) throw new Error(`only ${sockets.length} of ${count} were taken`)
+      if (sockets.length < count)
+        throw new Error(`only ${sockets.length} of ${count} connections were accepted`)
       if (probeMs > PROBE_LIMIT_MS)
         throw new Error(`another client waited ${Math.round(probeMs)} ms`)
-      return `${sockets.length} connections, another client waits ${Math.round(probeMs)} ms`
+      return `${sockets.length} connections, another client waited ${Math.round(probeMs)} ms`
     } finally {
       for (const socket of sockets) socket.destroy()
     }
@@ -150,7 +160,7 @@ class FuzzRun {
     try {
       const probeMs = Math.round(await this.#probe(batch(FULL_BATCH_RECORDS)))
       if (probeMs > PROBE_LIMIT_MS) throw new Error(`another client waited ${probeMs} ms`)
-      return `${sockets.length} of ${UNFINISHED_BYTES / 1e6} MB each, another client's full batch waits ${probeMs} ms`
+      return `${sockets.length} frames of ${UNFINISHED_BYTES / 1e6} MB, another client's full batch waited ${probeMs} ms`
     } finally {
       for (const socket of sockets) socket.destroy()
     }
@@ -164,22 +174,25 @@ class FuzzRun {
     const { socket, isStopped } = await neverRead(this.#address, request, UNREAD_BYTES)
     try {
       const probeMs = await this.#probe()
-      if (!isStopped) throw new Error(`the broker took ${UNREAD_BYTES / MIB} MiB of requests`)
-      return `it stopped reading, another client waits ${Math.round(probeMs)} ms`
+      if (!isStopped)
+        throw new Error(
+          `the broker read ${UNREAD_BYTES / MIB} MiB of requests without applying backpressure`,
+        )
+      return `the broker stopped reading, another client waited ${Math.round(probeMs)} ms`
     } finally {
       socket.destroy()
     }
   }
 
   async sendBroken(seconds: number, seed: number): Promise<string> {
-    const broken = brokenFrames(wholeFrames())
+    const broken = corruptFrames(validFrames())
     const endMs = performance.now() + seconds * 1000
     let sent = 0
     for (let round = 0; performance.now() < endMs; round += 1) {
-      const frames = fc.sample(broken, { seed: seed + round, numRuns: FRAMES_AT_ONCE })
-      await Promise.all(frames.map((frame) => throwAt(this.#address, [frame])))
+      const frames = fc.sample(broken, { seed: seed + round, numRuns: FRAMES_PER_ROUND })
+      await Promise.all(frames.map((frame) => sendAndClose(this.#address, [frame])))
       sent += frames.length
-      if (!this.#node.isRunning) throw new Error(`after round ${round} of seed ${seed}`)
+      if (!this.#node.isRunning) throw new Error(`failed in round ${round} of seed ${seed}`)
       const probeMs = await this.#probe()
       if (probeMs > PROBE_LIMIT_MS) {
         throw new Error(
@@ -194,7 +207,7 @@ class FuzzRun {
   /** Times a Metadata and a Produce request from a well-behaved client. */
   async #probe(records = batch()): Promise<number> {
     const startedMs = performance.now()
-    await this.#ask(metadataApi, 12, { topics: [{ name: PLAIN }] })
+    await this.#request(metadataApi, 12, { topics: [{ name: PLAIN }] })
     const { errorCode } = await this.#produce(PLAIN, records)
     if (errorCode !== ErrorCode.NONE) throw new Error(`another client got ${errorName(errorCode)}`)
     return performance.now() - startedMs
@@ -202,7 +215,7 @@ class FuzzRun {
 
   async #produce(name: string, records: Buffer): Promise<{ readonly errorCode: number }> {
     const topicData = [{ name, partitionData: [{ index: 0, records }] }]
-    const answer: ProduceResponse = await this.#ask(produceApi, 9, {
+    const answer: ProduceResponse = await this.#request(produceApi, 9, {
       acks: -1,
       timeoutMs: 5000,
       topicData,
@@ -212,10 +225,10 @@ class FuzzRun {
     )
   }
 
-  async #ask<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Promise<Res> {
+  async #request<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): Promise<Res> {
     const outcome = await this.#target.send(api, version, body, 'broker', SERVED_WITHIN_MS)
     if (outcome.kind === 'answer') return outcome.body as Res
-    throw new Error(`${api.name} of another client was answered by: ${outcome.kind}`)
+    throw new Error(`another client's ${api.name} request got no response (${outcome.kind})`)
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ClusterPicture } from '../../../../chaos/real/cluster-watch.ts'
+import type { ClusterSnapshot } from '../../../../chaos/real/cluster-watch.ts'
 import { resolveTarget } from '../../../../chaos/real/fault-targets.ts'
 import { outOfReach } from '../../../../chaos/real/process-fault-kinds.ts'
 import { hostOf, nodeNameOf } from '../../../../chaos/real/stage-layout.ts'
@@ -8,10 +8,10 @@ import { failover } from '../../../../scenarios/replication/failover.ts'
 import { at } from '../../../../scenarios/lib/plan-builders.ts'
 
 const nodes = [1, 2, 3].map((id) => ({ id, name: `n${id}`, isVoter: id < 3 }) as StageNode)
-const picture: ClusterPicture = {
-  askedMs: 1,
+const snapshot: ClusterSnapshot = {
+  polledAtMs: 1,
   controller: 2,
-  answering: [1, 2, 3],
+  responding: [1, 2, 3],
   unfenced: [1, 2, 3],
   partitions: new Map([
     [
@@ -23,7 +23,7 @@ const picture: ClusterPicture = {
 const context = {
   nodes,
   clients: ['producer-1'],
-  picture,
+  snapshot,
   coordinatorOf: (type: number, key: string) => Promise.resolve(key === 'g' ? 3 - type : -1),
 }
 

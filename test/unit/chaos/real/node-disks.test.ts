@@ -12,7 +12,7 @@ describe('the disks of a node', () => {
     expect(disks.hasFailed).toBe(false)
     disks.onHit(3)
     expect(disks.hasFailed).toBe(true)
-    disks.beginLife()
+    disks.beginIncarnation()
     expect(disks.hasFailed).toBe(false)
   })
 

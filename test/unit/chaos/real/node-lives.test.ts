@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { NodeLives } from '../../../../chaos/real/node-lives.ts'
+import { NodeSupervisor } from '../../../../chaos/real/node-lives.ts'
 import { StageNodeStub } from '../../../support/chaos/stage-node-stub.ts'
 
 let failures: string[]
-let lives: NodeLives
+let lives: NodeSupervisor
 let node: StageNodeStub
 
 beforeEach(() => {
   failures = []
-  lives = new NodeLives(({ name }, error) => {
+  lives = new NodeSupervisor(({ name }, error) => {
     failures.push(`${name}: ${String(error)}`)
   })
   node = new StageNodeStub('n1')

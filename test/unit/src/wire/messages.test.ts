@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { metadataRequest } from '../../../../src/wire/messages/03-metadata.ts'
 import { apiByKey, apis } from '../../../../src/wire/messages/index.ts'
 import { Reader } from '../../../../src/wire/reader.ts'
 import { decodeFromBuffer, decodeMessage, encodeToBuffer } from '../../../../src/wire/schema.ts'
@@ -75,7 +76,7 @@ describe.each([
     }
   })
 
-  it('does not allocate for the count of an array that cannot follow', () => {
+  it('throws only WireError when every length and count is huge', () => {
     const hostile = Buffer.alloc(64, 0x7f)
     for (const schema of schemas) {
       for (const version of versionsOf(schema)) {
@@ -83,6 +84,11 @@ describe.each([
       }
     }
   })
+})
+
+it('rejects an oversized array count before it reads any element', () => {
+  const hugeCount = Buffer.from('7fffffff0000', 'hex')
+  expect(() => decodeFromBuffer(metadataRequest, 1, hugeCount)).toThrow(/\b2147483647\b/)
 })
 
 describe('the api tables', () => {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { metadataApi } from '../../../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../../../src/wire/messages/19-create-topics.ts'
-import { SCENES } from '../../../../tools/conformance/cases/index.ts'
+import { CASES } from '../../../../tools/conformance/cases/index.ts'
 import { differencesOf } from '../../../../tools/conformance/differences.ts'
 import { normalForm } from '../../../../tools/conformance/normal-form.ts'
 import { isGood, verdict, type ConformanceResult } from '../../../../tools/conformance/report.ts'
@@ -18,10 +18,8 @@ const target = (brokerPort: number): Target =>
 const answer = (body: unknown): Outcome => ({ kind: 'answer', body })
 
 describe('what is asked', () => {
-  it('has a scene for every API that is served', () => {
-    const without = API_HANDLERS.filter(({ api }) => !SCENES.has(api.key)).map(
-      ({ api }) => api.name,
-    )
+  it('has a test case for every API that is served', () => {
+    const without = API_HANDLERS.filter(({ api }) => !CASES.has(api.key)).map(({ api }) => api.name)
     expect(without).toEqual([])
   })
 
@@ -169,7 +167,9 @@ describe('the verdict', () => {
 
   it('counts what is not served as not equal, and a pair without a case as bad', () => {
     const pairs = [pair('equal'), pair('tolerated'), pair('not served')]
-    expect(verdict(pairs)).toBe('2 of 3 (key, version) pairs equal')
+    expect(verdict(pairs)).toBe(
+      '2 of 3 API versions match Apache Kafka or have only documented differences',
+    )
     expect(isGood(result(pairs))).toBe(true)
     expect(isGood(result([...pairs, pair('different')]))).toBe(false)
     expect(isGood(result([...pairs, pair('not compared')]))).toBe(false)

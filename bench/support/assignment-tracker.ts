@@ -1,7 +1,7 @@
 import { TimeoutError } from '../../src/base/errors.ts'
 
-/** Who has which partitions of one topic, as the members say; tells when everybody has its share. */
-export class Shares {
+/** Tracks the partitions of one topic that each group member reports owning. */
+export class AssignmentTracker {
   readonly #partitions: number
   readonly #byMember = new Map<number, readonly number[]>()
   #wake: (() => void) | null = null
@@ -19,7 +19,7 @@ export class Shares {
     this.#byMember.delete(member)
   }
 
-  /** Resolves when `members` share all partitions evenly and nothing has two owners. */
+  /** Resolves when the partitions are spread evenly over `members`, with one owner each. */
   async whenStable(members: number, limitMs: number): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>()
     const timer = setTimeout(() => reject(new TimeoutError(this.#describe(members))), limitMs)
@@ -43,6 +43,6 @@ export class Shares {
     const all = [...this.#byMember.values()]
     const owned = all.flat()
     const some = `${all.filter((each) => each.length > 0).length} of ${members} members`
-    return `${some} have ${new Set(owned).size} of ${this.#partitions} partitions, ${owned.length} claims`
+    return `The group did not stabilize: ${some} own ${new Set(owned).size} of ${this.#partitions} partitions (${owned.length} assignments)`
   }
 }
