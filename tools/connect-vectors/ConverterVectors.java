@@ -21,12 +21,12 @@ import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
 
-/** Writes data with every converter, and reads the texts of a file with it. */
+/** Serializes records and deserializes sample inputs with every converter. */
 final class ConverterVectors {
     private final Encoder encoder = new Encoder();
     private final Map<String, SchemaAndValue> data = new LinkedHashMap<>();
 
-    /** Lines of cases: `write CLASS SETTING=VALUE;...`, then `read CLASS SETTINGS` followed by the texts to read, indented. */
+    /** A case is `write CLASS KEY=VALUE;...`, or `read CLASS SETTINGS` with indented inputs. */
     static void write(Path cases, Path out) throws Exception {
         ConverterVectors vectors = new ConverterVectors();
         vectors.addData();
@@ -92,7 +92,7 @@ final class ConverterVectors {
         }
     }
 
-    /** Text where the bytes are one. */
+    /** Returns a string if the bytes are valid text. */
     private JsonNode bytes(byte[] bytes) {
         if (bytes == null) return Encoder.JSON.nullNode();
         try {
@@ -100,7 +100,7 @@ final class ConverterVectors {
             text = text.replaceAll("\\[B@[0-9a-f]+", "[B@...");
             if (text.chars().noneMatch(sign -> sign < ' ')) return Encoder.JSON.textNode(text);
         } catch (CharacterCodingException error) {
-            // Then as bytes.
+            // Fall back to bytes.
         }
         return encoder.value(bytes);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
 
-/** Formats points in time by the patterns of dates.txt, and reads the texts below each of them. */
+/** Formats timestamps with each pattern in dates.txt, and parses the inputs listed below it. */
 final class DateVectors {
     private static final List<Long> TIMES = List.of(0L, -1L, 1717245296789L, 1735603199999L, 1704067200000L,
         951827696005L, 32503680000000L, -2208988800000L, 1709164800000L, 1767225599000L);

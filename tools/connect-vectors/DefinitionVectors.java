@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.runtime.AbstractHerder;
 
-/** Writes how the settings of transforms, predicates, converters and file connectors are defined, as the REST API tells it. */
+/** Records the config definitions of the built-in plugins, as the REST API reports them. */
 final class DefinitionVectors {
     private static final List<String> OTHERS = List.of("json.JsonConverter", "storage.StringConverter",
         "storage.SimpleHeaderConverter", "converters.ByteArrayConverter", "converters.BooleanConverter",
@@ -16,7 +16,7 @@ final class DefinitionVectors {
         "converters.FloatConverter", "converters.DoubleConverter", "file.FileStreamSourceConnector",
         "file.FileStreamSinkConnector");
 
-    /** `transforms`: the cases that name every transform and predicate. */
+    /** `transforms` holds the cases, which name every transform and predicate. */
     static void write(Path transforms, Path out) throws Exception {
         Stream<String> named = Files.readAllLines(transforms).stream()
             .filter(line -> !line.startsWith("#") && !line.isBlank())
@@ -28,7 +28,7 @@ final class DefinitionVectors {
             ArrayNode keys = all.putArray("org.apache.kafka.connect." + name);
             for (ConfigDef.ConfigKey key : def.configKeys().values()) {
                 ObjectNode node = new ObjectMapper().valueToTree(AbstractHerder.convertConfigKey(key));
-                // Ours are in other words.
+                // Kafkette has its own documentation strings.
                 node.remove("documentation");
                 keys.add(node);
             }

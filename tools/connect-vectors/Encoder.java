@@ -15,7 +15,7 @@ import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
-/** Connect data as JSON that keeps the Java class of every value. Schemas go to a table and are named by their place in it. */
+/** Encodes Connect data as JSON with each value's Java class. Schemas are indexes into a table. */
 final class Encoder {
     static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -95,13 +95,13 @@ final class Encoder {
         return node;
     }
 
-    /** The class of an error and what it says, without the addresses of objects. */
+    /** Returns an error's class and message, without object hash codes. */
     ObjectNode error(Throwable error) {
         return JSON.objectNode().put("error", error.getClass().getSimpleName())
             .put("message", error.getMessage() == null ? null : error.getMessage().replaceAll("@[0-9a-f]{4,8}", "@..."));
     }
 
-    /** One member a line, so that a change of one case is a change of one line. */
+    /** Writes one member per line, so that diffs are readable. */
     static String lines(ObjectNode node) throws Exception {
         ObjectMapper mapper = new ObjectMapper();
         StringBuilder text = new StringBuilder("{\n");

@@ -3,9 +3,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Writes what Apache Kafka's transforms, predicates and converters do, as data for the tests of ours. */
+/** Records the results of Kafka's transforms, predicates and converters as test vectors. */
 public final class Main {
-    /** Directory of the cases, directory to write to. */
+    /** The arguments are the input and output directories. */
     public static void main(String[] parameters) throws Exception {
         Path out = Path.of(parameters[1]);
         Files.createDirectories(out.resolve("transforms"));

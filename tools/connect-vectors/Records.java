@@ -16,7 +16,7 @@ import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** The records that every transform gets. */
+/** The input records for every transform. */
 final class Records {
     private static final long NOON = 1717245296789L;
     private static final Schema TAGS = SchemaBuilder.map(Schema.STRING_SCHEMA, Schema.INT32_SCHEMA).build();

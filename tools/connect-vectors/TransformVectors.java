@@ -11,7 +11,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 
-/** Feeds the records through every configuration of transforms.txt and writes what Kafka made of them. */
+/** Applies every configuration in transforms.txt to the records, and writes the results. */
 final class TransformVectors {
     private static final String PACKAGE = "org.apache.kafka.connect.transforms.";
 
@@ -71,7 +71,7 @@ final class TransformVectors {
         }
     }
 
-    /** What differs from `before`; everything when that is null. */
+    /** Returns the fields that differ from `before`, or all fields if it is null. */
     private ObjectNode record(SinkRecord record, SinkRecord before) {
         ObjectNode node = Encoder.JSON.objectNode();
         if (before == null || !Objects.equals(record.topic(), before.topic())) node.put("topic", record.topic());

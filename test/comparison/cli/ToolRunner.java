@@ -14,10 +14,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.utils.Exit;
 
 /**
- * Runs Kafka's command-line tools one after the other in one JVM, which takes a twentieth of the time of a JVM each.
- * A line of standard input is a main class and its arguments with tabs between; the answer is a line with the exit
- * code and, in base64, what was printed on standard output and on standard error. When a tool ends the JVM itself, past
- * Kafka's Exit, the line says "exit" and the code is that of the process.
+ * Runs Kafka's command-line tools in one JVM, which is twenty times faster than one JVM each.
+ * Each input line is a main class and its arguments, separated by tabs. Each output line is the
+ * exit code, then stdout and stderr in base64. If a tool bypasses Kafka's Exit class and stops
+ * the JVM, the line starts with "exit" and the process's exit code applies.
  */
 public class ToolRunner {
     private static final int TIMEOUT_SECONDS = 100;
@@ -29,7 +29,7 @@ public class ToolRunner {
         Capture err = new Capture();
         System.setOut(new PrintStream(out, true));
         System.setErr(new PrintStream(err, true));
-        // A tool that exits is held where it is: an exception could be caught on its way out.
+        // Block a tool that exits, because it might catch an exception.
         Exit.Procedure hold = (code, message) -> {
             ended.complete(code);
             while (true) LockSupport.park();
@@ -80,7 +80,7 @@ public class ToolRunner {
         }
     }
 
-    /** One stream for all runs, since a tool may keep the one that it saw first. */
+    /** All runs share one stream, because a tool may cache the first one that it sees. */
     private static class Capture extends OutputStream {
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 

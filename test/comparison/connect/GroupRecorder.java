@@ -1,7 +1,8 @@
 package org.apache.kafka.connect.runtime.distributed;
 
-// Prints what the classes of Apache Kafka write and decide in a group of Connect workers, as JSON for
-// test/vectors/connect-group.json. Beside them it may see what is open to their package only. To run it:
+// Prints the messages and assignments of Kafka's Connect group classes as JSON, for
+// test/vectors/connect-group.json. It is in their package to access package-private members.
+// Usage:
 //   javac -cp "JARS/*" -d OUT GroupRecorder.java
 //   java -cp "JARS/*:OUT" org.apache.kafka.connect.runtime.distributed.GroupRecorder
 
@@ -63,7 +64,7 @@ public class GroupRecorder {
         return String.join(",", fields);
     }
 
-    /** A group whose members come and go while connectors are made; only numbers of parts are kept, not which. */
+    /** Simulates workers joining and leaving while connectors are created. Records only counts. */
     private static class History {
         private final Random random;
         private final ManualTime time = new ManualTime();
@@ -121,10 +122,10 @@ public class GroupRecorder {
             steps.add("{\"join\":\"" + worker + "\"}");
         }
 
-        /** True: something was revoked, so that all join again. `deaf` never gets its assignment. */
+        /** Returns true if a revocation forces another rebalance. `deaf` misses its assignment. */
         private boolean round(String deaf) {
             generation++;
-            // The assignor keeps and changes what it is given.
+            // The assignor retains and modifies its input.
             Map<String, ConnectorsAndTasks> reported = new TreeMap<>();
             members.forEach((worker, work) -> reported.put(worker,
                 new ConnectorsAndTasks.Builder().with(work.connectors(), work.tasks()).build()));

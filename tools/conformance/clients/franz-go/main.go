@@ -1,4 +1,4 @@
-// Command franz-go runs the Go client through its steps: one line for each, 1 on a failure.
+// Command franz-go prints one line per step and exits with 1 on failure.
 package main
 
 import (

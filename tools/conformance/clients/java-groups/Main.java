@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** The Java consumer in groups of both protocols (KIP-848): one line for each step, 1 on a failure. */
+/** Tests both group protocols (KIP-848). Prints one line per step; exits with 1 on failure. */
 public final class Main {
   private static final long LIMIT_MS = 60_000;
   private static final int PARTITIONS = 4;
@@ -57,7 +57,7 @@ public final class Main {
     return settle(1, "Classic");
   }
 
-  /** The first member of the consumer protocol takes the group over while the other one goes on. */
+  /** The first consumer-protocol member upgrades the group while a classic member remains. */
   private Object upgradeStep() throws Exception {
     join(group, "consumer").subscribe(List.of(topic));
     return settle(2, "Consumer");
@@ -98,7 +98,7 @@ public final class Main {
     return consumer;
   }
 
-  /** Polls until everybody has a part and every partition one owner; then the group must be of this type. */
+  /** Polls until all members have partitions, each with one owner, then checks the group type. */
   private Object settle(int count, String type) throws Exception {
     long end = System.currentTimeMillis() + LIMIT_MS;
     while (System.currentTimeMillis() < end) {

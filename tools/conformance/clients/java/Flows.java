@@ -27,7 +27,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Groups, transactions and share groups by the Java clients: one line for each step, 1 on a failure. */
+/**
+ * Tests groups, transactions and share groups. Prints one line per step; exits with 1 on failure.
+ */
 public final class Flows {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final long TIMEOUT_NS = Duration.ofSeconds(40).toNanos();
@@ -62,7 +64,7 @@ public final class Flows {
     System.exit(0);
   }
 
-  /** A second member takes half, the first leaves, and nobody reads anything twice or never. */
+  /** A second member joins and the first leaves. Every record must be read exactly once. */
   private Object twoMembers(String protocol) throws Exception {
     String topic = createTopic(protocol, PARTITIONS);
     List<String> seen = new ArrayList<>();
@@ -85,7 +87,7 @@ public final class Flows {
     return null;
   }
 
-  /** The broker finds the topics of a pattern (KIP-848). */
+  /** The broker resolves a pattern subscription (KIP-848). */
   private Object pattern() throws Exception {
     String topic = createTopic("pattern", 1);
     List<String> seen = new ArrayList<>();
@@ -97,7 +99,7 @@ public final class Flows {
     return null;
   }
 
-  /** Copies in transactions that take the offsets along; what is aborted is seen by nobody, and a zombie writes nothing. */
+  /** Copies with transactional offsets. Aborted records stay invisible, and a zombie is fenced. */
   private Object transactions() throws Exception {
     String from = createTopic("from", 1);
     String to = createTopic("to", 1);
@@ -140,7 +142,7 @@ public final class Flows {
     return null;
   }
 
-  /** Two consumers share one partition; what is released comes again, what is rejected does not (KIP-932). */
+  /** In a share group, released records are redelivered and rejected ones are not (KIP-932). */
   private Object share() throws Exception {
     String topic = createTopic("share", 1);
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, topic);
@@ -214,7 +216,7 @@ public final class Flows {
     return new KafkaShareConsumer<>(all, new StringDeserializer(), new StringDeserializer());
   }
 
-  /** Reads and commits what is there; returns how many partitions the consumer has. */
+  /** Polls and commits, and returns the number of assigned partitions. */
   private static int read(KafkaConsumer<String, String> consumer, List<String> seen) {
     int before = seen.size();
     for (ConsumerRecord<String, String> record : consumer.poll(POLL)) seen.add(record.value());

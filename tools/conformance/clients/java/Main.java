@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The Java clients: one line for each step, 1 on a failure. */
+/** Tests the Java clients. Prints one line per step and exits with 1 on failure. */
 public final class Main {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final List<String> CODECS = List.of("gzip", "lz4", "snappy", "zstd");

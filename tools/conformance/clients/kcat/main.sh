@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# librdkafka by kcat: one line for each step, 1 on a failure. kcat makes no topics by itself; the broker does.
+# Tests librdkafka through kcat. Prints one line per step and exits with 1 on failure. The broker
+# must auto-create topics.
 set -uo pipefail
 kcat=$(command -v kcat || command -v kafkacat)
 bootstrap=$1

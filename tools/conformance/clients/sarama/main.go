@@ -1,4 +1,5 @@
-// Command sarama runs the Go client IBM/sarama, pinned to the protocol of older releases, through a group: one line for each release, 1 on a failure.
+// Command sarama tests a consumer group with the protocols of older Kafka releases. It prints one
+// line per release and exits with 1 on failure.
 package main
 
 import (
@@ -21,7 +22,7 @@ const (
 
 var bootstrap = strings.Split(os.Args[1], ",")
 
-// The oldest protocol that Kafka 4 still speaks with this client, and two that living applications are pinned to.
+// The oldest protocol that works with Kafka 4, and two that applications commonly pin.
 var releases = []struct {
 	name    string
 	version sarama.KafkaVersion
@@ -41,7 +42,7 @@ func main() {
 	}
 }
 
-// run lets two members of a group share a topic, each with its half, until all records are read once.
+// run consumes a topic with two group members until every record has been read once.
 func run(name string, version sarama.KafkaVersion) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -168,7 +169,7 @@ func (m *member) Setup(session sarama.ConsumerGroupSession) error {
 // Cleanup is called when an assignment ends.
 func (m *member) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
-// ConsumeClaim reads one partition until it is taken away.
+// ConsumeClaim reads one partition until it is revoked.
 func (m *member) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for record := range claim.Messages() {
 		m.mutex.Lock()
