@@ -144,7 +144,7 @@ async function laterStartMs(
   return median(ready)
 }
 
-/** Times the creation of the connectors, then a restart of all workers, until tasks are balanced. */
+/** Times creating the connectors, then a restart of all workers, until tasks are balanced. */
 async function measureGroup(): Promise<Record<string, Record<string, number>>> {
   showProgress(`${CONNECTORS} connectors with ${CONNECTORS * TASKS} tasks`)
   await using k = await startCluster({ connect: { workers: WORKERS, plugins: [idlePlugin] } })

@@ -1,4 +1,4 @@
-// Measures what a test pays for its cluster: startup, reset, fork and memory. Each figure comes from
+// Measures the cost of a test cluster: startup, reset, fork and memory. Each figure comes from
 // new processes that load the built package.
 //
 //   npm run bench fixture [REPEATS] [BASELINE]

@@ -16,7 +16,7 @@ import { NodeRandom } from '../src/real/node-random.ts'
 
 const REPEATS = 3
 const LIMIT_MS = 60_000
-/** With the consumer protocol, the broker sets the heartbeat interval. Assignments stay 1 s apart. */
+/** The broker sets the consumer protocol's heartbeat interval. Assignments stay 1 s apart. */
 const PROPERTIES = {
   'group.consumer.min.heartbeat.interval.ms': 100,
   'group.consumer.heartbeat.interval.ms': 100,

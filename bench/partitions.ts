@@ -1,5 +1,5 @@
 // Measures the cost of many partitions on one broker process: creating, listing, idling and
-// restarting. Each partition gets one record, so that its files are in use. A start is complete when
+// restarting. Each partition gets one record, so its files are in use. A start is complete when
 // ListOffsets succeeds for every partition. After SIGKILL, that includes a 2 s broker session.
 //
 //   npm run bench partitions -- --help

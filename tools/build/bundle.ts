@@ -15,7 +15,7 @@ const PROGRAMS = [
 ]
 /**
  * Automatic code splitting would make `import 'kafkette'` load dozens of small chunks, which is
- * slower than a few large ones. Each of its modules goes to the first of these chunks that needs it.
+ * slower than a few large ones. Each module goes to the first of these chunks that needs it.
  */
 const STARTUP_CHUNKS = [
   { chunk: 'plugins', entry: 'connect/main/connector-thread' },

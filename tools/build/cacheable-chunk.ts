@@ -8,7 +8,7 @@ import { parseAst } from 'rolldown/parseAst'
 
 export const CACHE_LOADER = 'src/real/code-cache'
 
-/** Syntax that scripts lack. Each parameter is as long as its keyword, to keep source maps valid. */
+/** Syntax that scripts lack. Each parameter is as long as its keyword, so source maps hold. */
 const MODULE_SYNTAX = [
   { type: 'MetaProperty', keyword: 'import.meta', parameter: '$importMeta', value: 'import.meta' },
   { type: 'ImportExpression', keyword: 'import', parameter: '$impor', value: '(id) => import(id)' },

@@ -1,4 +1,4 @@
-// `npm run build`. The layout of `dist` is explained in docs/decisions/0020-bundled-dependencies.md.
+// `npm run build`. For the layout of `dist`, see docs/decisions/0020-bundled-dependencies.md.
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeBundle } from './bundle.ts'
