@@ -1,4 +1,4 @@
-/** A broken promise inside our own code. It stops the node; it is never a client's fault. */
+/** A violated invariant in Kafkette's own code. It stops the node and is never a client error. */
 export class AssertionError extends Error {
   readonly code = 'ASSERTION'
 }

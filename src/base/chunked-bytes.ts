@@ -2,21 +2,21 @@ import { assert } from './assert.ts'
 
 const SMALLEST_CHUNK_BYTES = 1024
 const LARGEST_CHUNK_BYTES = 1024 * 1024
-/** An append beyond this gets a chunk of exactly its own size, so little room is wasted. */
+/** A larger append gets a chunk of exactly its own size, so that little memory is wasted. */
 const OWN_CHUNK_BYTES = 256 * 1024
 
 interface Chunk {
-  /** Position of the chunk's first byte in the whole. */
+  /** Position of the chunk's first byte in the sequence. */
   readonly start: number
-  /** Memory of the chunk, the unused room at its end included. */
+  /** Includes the unused capacity at the end. */
   bytes: Buffer
   usedBytes: number
 }
 
 /**
- * A growing byte sequence in memory, made of chunks. Bytes once appended never change in place (after
- * a truncation new bytes go to new memory), so what `read` returns may be kept. One append lies in one
- * chunk, so reading it back as a whole costs no copy.
+ * A growable in-memory byte sequence. Appended bytes are never overwritten, even after a
+ * truncation, so callers may keep the result of `read`. Each append is stored in one chunk, so
+ * reading it back needs no copy.
  */
 export class ChunkedBytes {
   #chunks: Chunk[] = []
@@ -40,7 +40,7 @@ export class ChunkedBytes {
     return position
   }
 
-  /** Adds `view` itself to the end; it must never change afterwards. */
+  /** Appends `view` without copying it. The caller must not modify it afterwards. */
   appendView(view: Buffer): void {
     if (view.length === 0) return
     const last = this.#chunks.at(-1)
@@ -53,9 +53,9 @@ export class ChunkedBytes {
     this.#size += view.length
   }
 
-  /** Up to `length` bytes from `position`; a view where they lie in one chunk. Not to be written to. */
+  /** Reads up to `length` bytes. The result may share memory with a chunk; do not modify it. */
   read(position: number, length: number): Buffer {
-    // No text is made for what holds: this is read all the time.
+    // This is a hot path, so the message is built only on failure.
     if (!(position >= 0 && length >= 0)) assert(false, `read of ${length} bytes at ${position}`)
     const wanted = Math.min(length, this.#size - position)
     if (wanted <= 0) return Buffer.alloc(0)
@@ -119,7 +119,6 @@ export class ChunkedBytes {
   }
 }
 
-/** Bytes in all of `parts` together. */
 export function totalBytes(parts: readonly Uint8Array[]): number {
   let total = 0
   for (const part of parts) total += part.byteLength

@@ -9,73 +9,72 @@ import {
 import { ConfigError } from './errors.ts'
 import { nearestName } from './nearest-name.ts'
 
-/** One setting under Kafka's name. */
+/** The definition of one configuration property (Kafka's `ConfigDef.ConfigKey`). */
 export interface ConfigKey {
   readonly name: string
   readonly type: ConfigType
-  /** Undefined: there is no default and a value must be given. Null: the default is "not set". */
+  /** Undefined if the property is required; null if it is unset by default. */
   readonly defaultValue: ConfigValue | undefined
-  /** Kafka's text of the allowed values, or null. */
+  /** The valid values in the notation of Kafka's documentation, such as `[1,...]`. */
   readonly valid: string | null
   readonly importance: 'high' | 'medium' | 'low'
   readonly isInternal: boolean
-  /** A rule that `valid` cannot say: the whole message of what is wrong with the parsed value, or null. */
+  /** A validator for rules that `valid` cannot express. Returns the error message, or null. */
   readonly check?: ((value: ConfigValue) => string | null) | undefined
-  /** What forms and the Connect REST API show of it. */
   readonly about?: SettingAbout | undefined
 }
 
-/** How a setting presents itself (Java's ConfigKey beyond type and default). Everything may be left out. */
+/** Presentation metadata of a configuration property, as shown by the Connect REST API. */
 export interface SettingAbout {
   /** One or two sentences for users. */
   readonly documentation?: string
-  /** Heading under which it stands. Without one it is not part of a form. */
+  /** The form section. A property without a group is not shown in forms. */
   readonly group?: string
-  /** Place under the heading; -1 without a group. */
+  /** Position within the group; -1 without a group. */
   readonly order?: number
-  /** Of its input field. Default: `none`. */
+  /** Width of the input field. Default: `none`. */
   readonly width?: 'none' | 'short' | 'medium' | 'long'
   /** Default: the name. */
   readonly displayName?: string
-  /** Names of settings whose allowed values or visibility hang on this one. */
+  /** Names of the properties whose valid values or visibility depend on this one. */
   readonly dependents?: readonly string[]
   readonly recommender?: Recommender
 }
 
-/** Suggests values, given all parsed values of the same set by name (Java's ConfigDef.Recommender). */
+/** Recommends values based on the other parsed values (Kafka's `ConfigDef.Recommender`). */
 export interface Recommender {
-  /** Values that a given one must be among; none: everything goes. */
+  /** The valid values. An empty list allows any value. */
   validValues?(values: ReadonlyMap<string, ConfigValue>): readonly ConfigValue[]
   /** Default: visible. */
   isVisible?(values: ReadonlyMap<string, ConfigValue>): boolean
 }
 
-/** A name that is no setting, with the nearest that is. */
+/** An unknown property name and the most similar known name. */
 export interface UnknownName {
   readonly name: string
   readonly nearest: string | null
 }
 
-/** A set of settings: parses properties as Kafka's ConfigDef does. */
+/** Defines and parses a set of configuration properties, like Kafka's `ConfigDef`. */
 export class ConfigDef {
   readonly keys: ReadonlyMap<string, ConfigKey>
 
   readonly #noun: string
 
-  /** `noun` is what the settings are of, for messages. */
+  /** `noun` names the configured resource in error messages. */
   constructor(keys: readonly ConfigKey[], noun = 'topic') {
     this.#noun = noun
     this.keys = new Map(keys.map((key) => [key.name, key]))
   }
 
-  /** Throws `ConfigError` on a value that cannot be used or a required one that is missing. */
+  /** Throws `ConfigError` if a value is invalid or a required property is missing. */
   parse(properties: Readonly<Record<string, string>>): Config {
     const values = new Map<string, ConfigValue>()
     for (const key of this.keys.values()) values.set(key.name, this.#valueOf(key, properties))
     return new Config(values, properties)
   }
 
-  /** Why `text` cannot be the value of `name`; null when it can. */
+  /** Returns the error message if `text` is not a valid value for `name`, otherwise null. */
   problemWith(name: string, text: string): string | null {
     const key = this.keys.get(name)
     if (key === undefined) return `Unknown ${this.#noun} config name: ${name}`
@@ -108,14 +107,14 @@ export class ConfigDef {
   }
 }
 
-/** How a parsed value breaks the rules of its setting, as Kafka says it; null when it does not. */
+/** Returns Kafka's error message if a parsed value is invalid, otherwise null. */
 export function problemOfValue(key: ConfigKey, value: ConfigValue): string | null {
   const broken = checkConfigValue(key, value)
   if (broken !== null) return invalidValue(key.name, broken.shown, broken.problem)
   return key.check?.(value) ?? null
 }
 
-/** Parsed settings. A getter of the wrong type, or a name that is no setting, is an assertion. */
+/** Parsed configuration. Getters assert that the property exists and has the requested type. */
 export class Config {
   #values: ReadonlyMap<string, ConfigValue>
   #originals: Readonly<Record<string, string>>
@@ -128,12 +127,12 @@ export class Config {
     this.#originals = originals
   }
 
-  /** The text that was given, by name; settings left at their default are not in it. */
+  /** The unparsed values of the properties that were set explicitly. */
   get originals(): Readonly<Record<string, string>> {
     return this.#originals
   }
 
-  /** Takes the settings of another: whoever holds this one and asks again sees them. For settings that change at run time. */
+  /** Replaces all values in place, so that every holder of this object sees a dynamic update. */
   become(other: Config): void {
     this.#values = other.#values
     this.#originals = other.#originals
@@ -161,7 +160,6 @@ export class Config {
     return this.#number(name)
   }
 
-  /** A number, or null for a setting that is not set. */
   nullableNumber(name: string): number | null {
     return this.value(name) === null ? null : this.#number(name)
   }
@@ -182,7 +180,7 @@ export class Config {
     return this.value(name) === null ? null : this.string(name)
   }
 
-  /** The entries; empty when not set. */
+  /** Returns an empty list if the property is not set. */
   list(name: string): readonly string[] {
     const value = this.value(name)
     if (value === null) return []

@@ -1,25 +1,25 @@
 import { problemOfValue, type ConfigKey } from './config-def.ts'
 import { invalidValue, parseConfigValue, type ConfigValue } from './config-value.ts'
 
-/** Given settings as JSON has them: null is no value. */
+/** Unparsed values from a JSON request, which may contain explicit nulls. */
 export type GivenValues = Readonly<Record<string, string | null>>
 
-/** One setting, looked at: its value, and everything that is wrong with it (Java's ConfigValue). */
+/** The validation result for one property (Kafka's `ConfigValue`). */
 export interface CheckedSetting {
   readonly name: string
-  /** Null also when the text could not be read. */
+  /** Null if the property is unset or could not be parsed. */
   readonly value: ConfigValue
   readonly errors: string[]
   readonly recommended: readonly ConfigValue[]
   readonly isVisible: boolean
 }
 
-/** The full name of the class that a short name means; null: there is none. */
+/** Resolves an alias to a fully qualified class name; returns null for an unknown class. */
 export type ClassOf = (name: string) => string | null
 
 /**
- * Looks at every setting and goes on after errors, unlike `ConfigDef.parse`; the messages and their number are those of
- * Java's ConfigDef.validate. Names that `keys` lack are not looked at.
+ * Validates every property and collects the errors, whereas `ConfigDef.parse` throws the first. The
+ * messages match those of Kafka's `ConfigDef.validate`. Unknown properties are ignored.
  */
 export function checkSettings(
   keys: Iterable<ConfigKey>,
@@ -38,11 +38,11 @@ export function checkSettings(
   )
 }
 
-/** How a value, or its absence, breaks the rules of its setting; null when it does not. */
+/** Returns the error message if a value, which may be null, is invalid; otherwise null. */
 export function problemOfAny(key: ConfigKey, value: ConfigValue): string | null {
   if (value !== null) return problemOfValue(key, value)
   const { name, valid, defaultValue } = key
-  // A rule whose default is "not set" lets that pass; any other wants a value.
+  // A validator accepts null only if the property's default is null.
   if (valid === null || defaultValue === null) return key.check?.(null) ?? null
   if (/^\[-?[\d.]+,\.\.\./.test(valid)) return invalidValue(name, 'null', 'Value must be non-null')
   const choices = /^(\(case insensitive\) )?\[([\w, ]+)\]$/.exec(valid)

@@ -1,6 +1,6 @@
 import { isInt64, roundInt64 } from './int64.ts'
 
-/** Kafka's configuration types (ConfigDef.Type). `short` and `int` differ from `long` only in range. */
+/** Kafka's `ConfigDef.Type`. `short` and `int` differ from `long` only in range. */
 export type ConfigType =
   | 'boolean'
   | 'int'
@@ -19,15 +19,14 @@ const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
   short: [-32768, 32767],
 }
 
-/** What Java's String.trim takes away: control characters too, but no other blanks of Unicode. */
+/** Java's `String.trim` removes spaces and control characters, but no other Unicode whitespace. */
 const JAVA_BLANKS = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
 
-/** A parsed value, or why the text is none. */
 export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: string }
 
 /**
- * Reads a setting's text by its type: booleans in any case, lists split at commas and trimmed,
- * Long.MAX_VALUE as Infinity. The rules of Kafka's ConfigDef.parseType.
+ * Parses a value like Kafka's `ConfigDef.parseType`: booleans are case-insensitive, and lists are
+ * split at commas and trimmed. `Long.MAX_VALUE` becomes `Infinity`.
  */
 export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
   const trimmed = text.replace(JAVA_BLANKS, '')
@@ -51,18 +50,18 @@ export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
   }
 }
 
-/** What breaks a rule, as a message shows it, and the rule in Kafka's words. */
+/** An invalid value as the error message prints it, and Kafka's description of the rule. */
 export interface BrokenRule {
   readonly shown: string
   readonly problem: string
 }
 
-/** The message of Java's ConfigException. */
+/** Formats a message like Kafka's `ConfigException`. */
 export function invalidValue(name: string, shown: string, problem: string): string {
   return `Invalid value ${shown} for configuration ${name}: ${problem}`
 }
 
-/** How `value` breaks a rule such as `[1,...,100]`, `[a, b]` or `non-empty string`; null when it does not. */
+/** Checks `value` against a rule such as `[1,...,100]`, `[a, b]` or `non-empty string`. */
 export function checkConfigValue(key: CheckedKey, value: ConfigValue): BrokenRule | null {
   const { name, valid, type } = key
   if (valid === null || value === null) return null
@@ -77,7 +76,7 @@ export function checkConfigValue(key: CheckedKey, value: ConfigValue): BrokenRul
 export interface CheckedKey {
   readonly name: string
   readonly type: ConfigType
-  /** Kafka's text of the allowed values, or null. */
+  /** The valid values in the notation of Kafka's documentation. */
   readonly valid: string | null
 }
 
@@ -85,7 +84,7 @@ type NamedRule = (name: string, value: ConfigValue) => BrokenRule | null
 
 const THROTTLED_REPLICAS = '[partitionId]:[brokerId],[partitionId]:[brokerId],...'
 const OFFSET_RESET = '[latest, earliest, by_duration:PnDTnHnMn.nS]'
-/** A duration of ISO 8601 in days and smaller, as Java reads it. */
+/** An ISO 8601 duration in days and smaller units, as Java's `Duration.parse` accepts it. */
 const DURATION =
   /^by_duration:P(?=.)(?:\d+D)?(?:T(?=.)(?:\d+H)?(?:\d+M)?(?:\d+(?:\.\d{1,9})?S)?)?$/i
 

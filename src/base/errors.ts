@@ -1,4 +1,4 @@
-/** All errors that this package throws on purpose. `code` is stable; the message may improve. */
+/** The base class of Kafkette's errors. `code` is stable; messages may change between releases. */
 export class KafketteError extends Error {
   readonly code: string
 
@@ -13,7 +13,7 @@ export function hasErrorCode(error: unknown, ...codes: readonly string[]): boole
   return error instanceof KafketteError && codes.includes(error.code)
 }
 
-/** Bytes that are not what the protocol says: too long, cut short, an illegal value. */
+/** Bytes that violate the Kafka protocol: oversized, truncated or invalid. Code: `WIRE`. */
 export class WireError extends KafketteError {
   constructor(message: string) {
     super('WIRE', message)
@@ -22,7 +22,7 @@ export class WireError extends KafketteError {
 
 export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT' | 'EACCES' | 'EBADF'
 
-/** A disk operation that failed. */
+/** A failed disk operation. The code is a POSIX error name such as `ENOSPC`. */
 export class DiskError extends KafketteError {
   declare readonly code: DiskErrorCode
 
@@ -32,28 +32,28 @@ export class DiskError extends KafketteError {
   }
 }
 
-/** Stored bytes that cannot be right and cannot be repaired without losing committed data. */
+/** Stored data is corrupt, and repairing it would lose committed data. Code: `CORRUPTION`. */
 export class CorruptionError extends KafketteError {
   constructor(message: string) {
     super('CORRUPTION', message)
   }
 }
 
-/** A leader does not have what this node knows to be committed: to follow it would be to destroy the last copy. */
+/** The leader lacks records that this node knows are committed; truncating would destroy them. */
 export class CommittedLossError extends KafketteError {
   constructor(message: string) {
     super('COMMITTED_LOSS', message)
   }
 }
 
-/** A setting or an option that cannot be used; the message names it, what was given and what is allowed. */
+/** An invalid option or configuration property, which the message names. Code: `CONFIG`. */
 export class ConfigError extends KafketteError {
   constructor(message: string) {
     super('CONFIG', message)
   }
 }
 
-/** An answer that did not come in time, with what was awaited. */
+/** A request or a wait timed out. Code: `TIMEOUT`. */
 export class TimeoutError extends KafketteError {
   constructor(message: string) {
     super('TIMEOUT', message)
@@ -61,8 +61,8 @@ export class TimeoutError extends KafketteError {
 }
 
 /**
- * A connection that ended or could not be made. It has no stack: that would show a callback of the network, and
- * while a broker is down these are made by the hundred.
+ * A connection failed or was closed. Code: `CONNECTION`. The error has no stack trace, which would
+ * show only a network callback and is expensive to capture while a broker is down.
  */
 export class ConnectionError extends KafketteError {
   constructor(message: string, options?: { readonly cause?: unknown }) {
@@ -78,12 +78,12 @@ export function isError(value: unknown): value is Error {
   return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]'
 }
 
-/** The text of anything that was thrown. */
+/** The message of any thrown value. */
 export function messageOf(error: unknown): string {
   return isError(error) ? error.message : String(error)
 }
 
-/** The code of the `DiskError` that the action throws; null when it throws none. */
+/** Runs `action` and returns the code of the `DiskError` that it throws, or null on success. */
 export function diskErrorIn(action: () => void): DiskErrorCode | null {
   try {
     action()

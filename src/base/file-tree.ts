@@ -3,7 +3,7 @@ import { DiskError } from './errors.ts'
 
 const KEPT_PATHS = 1000
 
-/** A directory itself, whatever its path is now. */
+/** A directory keeps its identity when it is renamed. */
 export interface Directory<File> {
   readonly kind: 'directory'
   readonly entries: Map<string, Entry<File>>
@@ -11,22 +11,22 @@ export interface Directory<File> {
 
 export type Entry<File> = Directory<File> | { readonly kind: 'file'; readonly file: File }
 
-/** A name in a directory that now means something else; null: nothing. */
+/** A directory entry that was created or replaced, or removed if `entry` is null. */
 export interface NameChange<File> {
   readonly directory: Directory<File>
   readonly name: string
   readonly entry: Entry<File> | null
 }
 
-/** Names and directories of a disk in memory. What a file is, the owner of the tree decides. */
+/** The directory tree of an in-memory disk. The owner supplies the file type. */
 export class FileTree<File> {
   readonly root: Directory<File> = { kind: 'directory', entries: new Map() }
   readonly #createFile: () => File
   readonly #onChanged: ((changes: readonly NameChange<File>[]) => void) | null
-  /** Parts of the paths that were looked up: the same few are, all the time. */
+  /** Caches split paths, because the same few paths are looked up repeatedly. */
   readonly #parts = new Map<string, readonly string[]>()
 
-  /** `onChanged` hears of every step that changes names, after it; the changes of one call are one step. */
+  /** `onChanged` is called after each atomic operation, with the entries that it changed. */
   constructor(
     createFile: () => File,
     onChanged: ((changes: readonly NameChange<File>[]) => void) | null = null,
@@ -35,7 +35,7 @@ export class FileTree<File> {
     this.#onChanged = onChanged
   }
 
-  /** The file at `path`, created with its directories when missing. */
+  /** Returns the file at `path`, creating it and its directories if necessary. */
   open(path: string): File {
     const { parent, name } = this.#parentOf(path, true)
     const entry = parent.entries.get(name)
@@ -46,7 +46,6 @@ export class FileTree<File> {
     return file
   }
 
-  /** The file at `path`; null when there is none. */
   file(path: string): File | null {
     const entry = this.#find(path)
     return entry?.kind === 'file' ? entry.file : null
@@ -101,7 +100,7 @@ export class FileTree<File> {
     this.#change([{ directory: parent, name, entry: null }])
   }
 
-  /** A tree of its own with the same names; `copy` makes its files. */
+  /** Copies the tree, using `copy` for each file. */
   clone(copy: (file: File) => File): FileTree<File> {
     const tree = new FileTree(this.#createFile)
     fill(tree.root, this.root, copy)
@@ -168,8 +167,8 @@ export class FileTree<File> {
 }
 
 /**
- * Segments of a disk path; none for the root (`''` or `'.'`). A path that is absolute or leaves the
- * root is a programmer's error.
+ * Splits a disk path into segments; the root (`''` or `'.'`) has none. Asserts that the path is
+ * relative and stays under the root.
  */
 export function pathParts(path: string): string[] {
   if (path === '' || path === '.') return []

@@ -1,6 +1,7 @@
 /**
- * Numbers with a meaning. A plain number may be used as any of them, but one of them never as another,
- * so an offset cannot be passed for a timestamp. All are safe integers; Long.MAX_VALUE is `Infinity`.
+ * A weakly branded number. A plain number is assignable to each of these types, but they are not
+ * assignable to each other, so an offset cannot be passed as a timestamp. Values are safe integers,
+ * except that `Long.MAX_VALUE` is `Infinity`.
  */
 type Meaning<Name extends string> = number & { readonly meaning?: Name }
 

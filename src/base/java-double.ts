@@ -1,7 +1,7 @@
 const SMALLEST_PLAIN = 1e-3
 const FIRST_SCIENTIFIC = 1e7
 
-/** `Double.toString`: `10.0`, `0.5`, `1.0E7`. */
+/** Formats a number like Java's `Double.toString`: `10.0`, `0.5`, `1.0E7`. */
 export function javaDouble(value: number): string {
   if (!Number.isFinite(value)) return `${value}`
   const size = Math.abs(value)
@@ -11,7 +11,7 @@ export function javaDouble(value: number): string {
   return `${withPoint(digits)}E${Number(exponent)}`
 }
 
-/** Java's `Double.parseDouble`; null when the text is no number. */
+/** Parses a number like Java's `Double.parseDouble`; returns null for invalid input. */
 export function parseDouble(text: string): number | null {
   const [, digits] =
     /^\s*([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?\s*$/.exec(text) ?? []

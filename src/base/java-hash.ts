@@ -1,6 +1,6 @@
 const INT_MIN = -0x8000_0000
 
-/** Java's `String.hashCode`: 32 bits over the UTF-16 units. */
+/** Java's `String.hashCode`. */
 export function javaHash(text: string): number {
   let hash = 0
   for (let index = 0; index < text.length; index += 1) {
@@ -10,8 +10,8 @@ export function javaHash(text: string): number {
 }
 
 /**
- * The partition of a coordinator's topic that holds `key` (a group id, a transactional id, ...). The
- * absolute value of the hash counts (Kafka's `Utils.abs`), not its lower 31 bits as for record keys.
+ * The partition of a coordinator's topic for a group ID or transactional ID. Kafka takes the
+ * absolute value of the hash here (`Utils.abs`), whereas it masks the sign bit for record keys.
  */
 export function coordinatorPartition(key: string, partitionCount: number): number {
   const hash = javaHash(key)

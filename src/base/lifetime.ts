@@ -1,6 +1,6 @@
 /**
- * One life of a node that can be killed without its process. Every callback into the node goes through
- * `run`, so nothing of a dead life runs again.
+ * One incarnation of a node that can be killed without ending its process. Every callback into the
+ * node goes through `run`, so a killed incarnation never runs again.
  */
 export class Lifetime {
   #isAlive = true
@@ -13,7 +13,7 @@ export class Lifetime {
     this.#isAlive = false
   }
 
-  /** Runs `fn` if this life lasts. What a step throws after its own node was killed is nobody's concern. */
+  /** Runs `fn` unless the node was killed. Ignores an exception thrown after a kill during `fn`. */
   run(fn: () => void): void {
     if (!this.#isAlive) return
     try {

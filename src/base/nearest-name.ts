@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein'
 
 /**
- * The known name that `name` was probably meant to be: within a third of its length, or null.
- * Ties go to the first in `known`.
+ * The most similar known name, or null if none is within an edit distance of 2 or a third of the
+ * length of `name`, whichever is larger. The first name wins a tie.
  */
 export function nearestName(name: string, known: Iterable<string>): string | null {
   const limit = Math.max(2, Math.floor(name.length / 3))
@@ -18,9 +18,9 @@ export function nearestName(name: string, known: Iterable<string>): string | nul
   return best
 }
 
-/** ` (did you mean "x"?)`, or nothing when no known name is near. */
+/** Returns ` (did you mean "x"?)`, or the empty string if no known name is similar. */
 export function didYouMean(name: string | undefined, known: Iterable<string>): string {
-  // Whoever writes JavaScript may have left it out.
+  // JavaScript callers may omit the name.
   const nearest = nearestName(name ?? '', known)
   return nearest === null ? '' : ` (did you mean "${nearest}"?)`
 }

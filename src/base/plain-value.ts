@@ -1,6 +1,6 @@
 /**
- * A deep copy as a store on disk would give it back: plain data only, bytes come back as `Buffer`. Throws `TypeError` for anything
- * else, and for `undefined`.
+ * Deep-copies plain data as a round trip through an on-disk store would: byte arrays become
+ * `Buffer`s. Throws `TypeError` for functions, class instances and `undefined`.
  */
 export function copyOfPlain(value: unknown): unknown {
   if (value === null || PLAIN.has(typeof value)) return value

@@ -1,6 +1,6 @@
 import { parseLines } from 'dot-properties'
 
-/** Settings of a Java properties file; the last of several lines for one name counts. */
+/** Parses the text of a Java properties file. If a key is repeated, the last value wins. */
 export function parsePropertiesText(text: string): Readonly<Record<string, string>> {
   const settings = new Map<string, string>()
   for (const line of parseLines(text)) {

@@ -1,12 +1,12 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 
-/** A hash that SCRAM (RFC 5802, RFC 7677) is defined with, as Kafka numbers and names them. */
+/** A SCRAM mechanism (RFC 5802, RFC 7677) with Kafka's code and name for it. */
 export interface ScramMechanism {
   readonly code: number
   readonly name: string
-  /** As `node:crypto` calls the hash. */
+  /** The hash algorithm's name in `node:crypto`. */
   readonly digest: string
-  /** Of the hash, and so of every key. */
+  /** The length of the hash, and therefore of every key. */
   readonly keyBytes: number
 }
 
@@ -18,13 +18,15 @@ export const SCRAM_MECHANISMS: readonly ScramMechanism[] = [
 export const MIN_SCRAM_ITERATIONS = 4096
 export const MAX_SCRAM_ITERATIONS = 16_384
 
-/** What a server keeps instead of a password: with it a client can be checked, but not be played. */
+/**
+ * The server stores these instead of the password. They can verify a client but not impersonate it.
+ */
 export interface ScramKeys {
   readonly storedKey: Buffer
   readonly serverKey: Buffer
 }
 
-/** What a client sends in place of a password when it sets one. */
+/** The salted password, which an admin client sends when it creates a credential. */
 export function saltedPasswordOf(
   { keyBytes, digest }: ScramMechanism,
   password: string | Buffer,
@@ -34,7 +36,7 @@ export function saltedPasswordOf(
   return pbkdf2Sync(password, salt, iterations, keyBytes, digest)
 }
 
-/** The keys of RFC 5802, section 3. The same input gives the same keys: nothing here is random. */
+/** Derives the keys of RFC 5802, section 3. */
 export function scramKeysOf({ digest }: ScramMechanism, saltedPassword: Buffer): ScramKeys {
   const keyFor = (purpose: string): Buffer =>
     createHmac(digest, saltedPassword).update(purpose).digest()
@@ -42,7 +44,7 @@ export function scramKeysOf({ digest }: ScramMechanism, saltedPassword: Buffer):
   return { storedKey, serverKey: keyFor('Server Key') }
 }
 
-/** Whether the client that sent this proof knows the password. */
+/** Verifies the client's proof that it knows the password. */
 export function isScramProof(
   mechanism: ScramMechanism,
   { storedKey }: Pick<ScramKeys, 'storedKey'>,
@@ -55,7 +57,7 @@ export function isScramProof(
   return createHash(mechanism.digest).update(clientKey).digest().equals(storedKey)
 }
 
-/** What a server proves with that it knows the password too. */
+/** The signature with which the server proves that it holds the credential. */
 export function serverSignatureOf(
   { digest }: ScramMechanism,
   { serverKey }: Pick<ScramKeys, 'serverKey'>,

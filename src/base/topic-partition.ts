@@ -1,4 +1,3 @@
-/** One partition of one topic, by name. */
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
@@ -7,10 +6,10 @@ export interface TopicPartition {
 const KEPT_TOPICS = 500
 const KEPT_PARTITIONS = 100
 
-/** The keys made last, by topic and partition: a text that is made anew must be hashed and compared anew wherever it is used. */
+/** Reusing key strings saves hashing and comparing a new string on every map lookup. */
 const recent = new Map<string, string[]>()
 
-/** `topic-partition`, also the name of its directory; usable as a map key. */
+/** Returns `topic-partition`, which serves as a map key and as the partition's directory name. */
 export function topicPartitionKey(topic: string, partition: number): string {
   const keys = recent.get(topic)
   const known = keys?.[partition]

@@ -1,8 +1,8 @@
 import { assert } from './assert.ts'
 
 /**
- * A uniform integer in [0, limit), `limit` from 1 to 2^32, out of uniform 32-bit draws. Draws that would favour the
- * small numbers are thrown away.
+ * A uniform integer in [0, limit), for `limit` from 1 to 2^32. Uses rejection sampling to avoid
+ * modulo bias.
  */
 export function uniformBelow(limit: number, u32: () => number): number {
   if (!(Number.isInteger(limit) && limit >= 1 && limit <= 2 ** 32))

@@ -1,4 +1,4 @@
-/** The settings whose names begin with `prefix`, without it. */
+/** The properties whose names start with `prefix`, with the prefix removed. */
 export function withPrefix(
   properties: Readonly<Record<string, string>>,
   prefix: string,

@@ -1,13 +1,13 @@
-/** A timer that was set; only good for `Clock.cancel`. */
+/** A handle for `Clock.cancel`. */
 export interface Timer {
   readonly tag: string
 }
 
-/** Time and timers of one node. Milliseconds throughout; fractions are allowed. */
+/** The time and timers of one node, in milliseconds. Fractions are allowed. */
 export interface Clock {
-  /** Monotonic time. Never goes back; use it for every time-out and deadline. */
+  /** Monotonic time. Use it for every timeout and deadline. */
   monoMs(): number
-  /** Wall time since the Unix epoch, whole. May jump; use it only for timestamps that are stored or shown. */
+  /** Integer milliseconds since the Unix epoch. It may jump, so use it only for timestamps. */
   wallMs(): number
   /**
    * The wall time of clients in the same process, which differs when a test fakes `Date`. Record
@@ -15,16 +15,16 @@ export interface Clock {
    */
   clientWallMs?(): number
   /**
-   * Runs `fn` once when `delayMs` (at least 0; `Infinity` is never) have passed, never early and never from
-   * inside this call. `tag` names the purpose in traces.
+   * Calls `fn` once after `delayMs`, never early and never synchronously. The delay must not be
+   * negative; a delay of `Infinity` never expires. `tag` identifies the timer in traces.
    */
   after(delayMs: number, tag: string, fn: () => void): Timer
   /** Safe to call on a timer that has already run. */
   cancel(timer: Timer): void
   /**
-   * The clock for what machines and clients tell each other every moment: heartbeats, elections, time-outs of requests. It has
-   * the same wall time. Where a test moves time on by hours, or blocks the thread of its brokers, that time does not pass
-   * here, so nobody takes a neighbour for dead; everywhere else it is the clock itself.
+   * The clock for heartbeats, elections and request timeouts. It has the same wall time, but its
+   * monotonic time excludes jumps made by a test and stalls of the event loop, so that neither
+   * triggers failure detection. Where neither can happen, it is this clock itself.
    */
   readonly steady: Clock
 }

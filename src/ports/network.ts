@@ -3,44 +3,43 @@ export interface Address {
   readonly port: number
 }
 
-/** Where to listen, and whether in the clear. */
 export interface ListenAddress extends Address {
-  /** For TLS: Kafka's `ssl.` settings by their names. A network without sockets has no use for them. */
+  /** Kafka's `ssl.*` properties, which enable TLS. In-process networks ignore them. */
   readonly tls?: Readonly<Record<string, string>>
   /** Called for a client whose TLS handshake failed. Its connection is never accepted. */
   readonly onHandshakeFailure?: (client: Address, reason: string) => void
 }
 
-/** What the owner of a connection does with it. None of these is called from inside `connect` or `write`. */
+/** The callbacks of a connection. None is called synchronously from `connect` or `write`. */
 export interface ConnectionHandler {
   /** The connection is established (called for outgoing connections only). */
   onOpen?(): void
-  /** Bytes in the order they were sent, cut anywhere. The buffer belongs to the receiver. */
+  /** Delivers bytes in order, split at arbitrary points. The receiver owns the buffer. */
   onData(bytes: Buffer): void
   /** The write buffer has emptied after `write` returned false. */
   onDrain?(): void
   /**
-   * Called exactly once at the end. `error` says why, unless either side closed the connection in order or
-   * this side destroyed it.
+   * Called exactly once. `error` is null if either side closed the connection cleanly, or if this
+   * side destroyed it.
    */
   onClose(error: Error | null): void
 }
 
-/** One ordered byte stream. Bytes arrive in order within a connection; nothing is promised across two. */
+/** An ordered byte stream. There is no ordering guarantee between connections. */
 export interface Connection {
   readonly local: Address
   readonly remote: Address
   /**
-   * Queues the chunks; they must not be changed afterwards. False asks the caller to wait for `onDrain`, or
-   * says that the connection has ended.
+   * Queues the chunks, which must not be modified afterwards. Returns false if the caller should
+   * wait for `onDrain`, or if the connection is closed.
    */
   write(chunks: readonly Uint8Array[]): boolean
-  /** Stops (resumes) delivery of `onData`, which in time stops the sender. */
+  /** Suspends `onData`, which eventually applies backpressure to the sender. */
   pauseReading(): void
   resumeReading(): void
-  /** Sends what is queued, then ends the stream. Nothing is delivered to this side any more but `onClose`. */
+  /** Flushes queued data and ends the stream. This side then receives only `onClose`. */
   close(): void
-  /** Drops the connection at once; queued bytes may be lost, and the other side sees an error. */
+  /** Resets the connection. Queued data may be lost, and the peer sees an error. */
   destroy(): void
 }
 
@@ -53,8 +52,8 @@ export interface Listener {
 
 export interface Network {
   /**
-   * Port 0 asks for any free port. `accept` gives the handler of each new connection. `done` is called later;
-   * the message of its error contains EADDRINUSE when the address is taken.
+   * Port 0 selects a free port. `accept` returns the handler for each new connection. `done` is
+   * called asynchronously; if the address is taken, its error message contains EADDRINUSE.
    */
   listen(
     address: ListenAddress,

@@ -5,15 +5,15 @@ import type { Network } from './network.ts'
 import type { Random } from './random.ts'
 import type { Store } from './store.ts'
 
-/** Everything a node may use of the world outside. */
+/** A node's only access to the outside world. */
 export interface NodePorts {
   readonly clock: Clock
   readonly network: Network
-  /** Of the log directory that has the metadata log. */
+  /** The log directory that holds the metadata log. */
   readonly disk: Disk
   /**
-   * Another of the log directories, by its path in `log.dirs`; throws `DiskError` when it cannot be used. A node with one
-   * directory never asks.
+   * Opens another log directory by its path in `log.dirs`; throws `DiskError` if it is unusable. A
+   * node with one log directory never calls this.
    */
   readonly logDisk?: (path: string) => Disk
   readonly store: Store

@@ -4,8 +4,7 @@ export interface Random {
   u32(): number
   /** Uniform integer in [0, limit); `limit` from 1 to 2^32. */
   below(limit: number): number
-  /** `count` random bytes. */
   bytes(count: number): Buffer
-  /** An independent stream; the same label of the same parent gives the same stream in simulation. */
+  /** An independent stream. In simulation, it is determined by the parent's seed and the label. */
   fork(label: string): Random
 }

@@ -1,8 +1,8 @@
 /**
- * Small node-level state by key: quorum vote and term, recovery points, high watermarks, offsets of a
- * standalone Connect worker. Values are plain data (what msgpackr can carry, but not undefined); what `get`
- * returns is read only. A put is visible at once and
- * durable after the next `sync` that was asked for later has answered.
+ * A key-value store for small node state: the quorum vote and epoch, recovery points, high
+ * watermarks and the offsets of a standalone Connect worker. Values are plain data other than
+ * `undefined`, and callers must not modify the result of `get`. A put is visible immediately, and
+ * durable once a later `sync` completes.
  */
 export interface Store {
   get(key: string): unknown
@@ -10,7 +10,7 @@ export interface Store {
   delete(key: string): void
   /** Keys that begin with `prefix`, sorted by code unit. */
   keys(prefix: string): readonly string[]
-  /** Answers later, never from inside, when all earlier puts and deletes are durable. */
+  /** Calls `done` asynchronously when all earlier puts and deletes are durable. */
   sync(done: (error: Error | null) => void): void
   close(): void
 }

@@ -1,6 +1,6 @@
 import pc from 'picocolors'
 
-/** Colours of text for people: on a terminal and when `FORCE_COLOR` asks for them. A pipe gets plain text, in CI as well. */
+/** Colours output on a terminal or with `FORCE_COLOR`. Pipes get plain text, even in CI. */
 export const colors = pc.createColors(
   pc.isColorSupported && (process.stdout.isTTY || process.env['FORCE_COLOR'] !== undefined),
 )

@@ -2,17 +2,17 @@ import { type Channel, channel } from 'node:diagnostics_channel'
 import type { Clock } from '../ports/clock.ts'
 import type { EventField, EventSink, NodeEvent } from '../ports/events.ts'
 
-/** The channel of `node:diagnostics_channel` on which all nodes of a process publish. */
+/** The diagnostics channel on which every node in the process publishes its events. */
 export const EVENT_CHANNEL = 'kafkette:event'
 
-/** Publishes what happens in a node. Costs nothing while nobody listens. */
+/** Publishes a node's events. No event object is created unless there is a subscriber. */
 export class DiagnosticsEvents implements EventSink {
   readonly #node: string
   readonly #clock: Clock
   readonly #listener: ((event: NodeEvent) => void) | null
   readonly #channel: Channel = channel(EVENT_CHANNEL)
 
-  /** `listener`, if given, hears the events of this node only. */
+  /** `listener` receives the events of this node only. */
   constructor(node: string, clock: Clock, listener?: (event: NodeEvent) => void) {
     this.#node = node
     this.#clock = clock

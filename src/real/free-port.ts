@@ -3,27 +3,27 @@ import { KafketteError } from '../base/errors.ts'
 import { NodeRandom } from './node-random.ts'
 
 /**
- * Ports below the range from which systems take the ports of outgoing connections. So nobody's outgoing
- * connection can sit on the port of a broker that is down, nor connect to itself there.
+ * This range is below the ephemeral ports, so an outgoing connection cannot take the port of a
+ * stopped broker or connect to itself there.
  */
 const FIRST_PORT = 10_000
 const LAST_PORT = 32_000
-/** Ports come in blocks. A process listens on the first port of a block as long as it lives, so that no other one takes from it. */
+/** A process reserves a block of ports by listening on its first port until it exits. */
 const BLOCK_PORTS = 100
-/** The two ports on both sides of one that was given are nobody's: brokers may listen on ports in a row. */
+/** Two ports are left unused between allocations, because brokers may use consecutive ports. */
 const STEP = 3
 const PROBES_LIMIT = 1000
 const LOOPBACK = '127.0.0.1'
 
-/** First ports of the blocks that this process has. */
+/** The first port of each block that this process has reserved. */
 const blocks: number[] = []
-/** Ports of them that were not given out yet. */
+/** Reserved ports that have not been allocated yet. */
 let left: number[] = []
 let claiming: Promise<void> | null = null
 
 /**
- * A TCP port of `host` that nobody listens on, from 10000 to 32000. Each call gives another one, also in other processes: a
- * broker that is down, or is still to listen, keeps its port.
+ * Finds a free TCP port from 10000 to 32000. Calls return distinct ports, even across processes, so
+ * a broker keeps its port while it is not listening.
  */
 export async function findFreePort(host = LOOPBACK): Promise<number> {
   for (let probe = 0; probe < PROBES_LIMIT; probe += 1) {
@@ -60,7 +60,7 @@ async function claimBlock(): Promise<void> {
     const text = `other processes have all ports from ${FIRST_PORT} to ${LAST_PORT}`
     throw new KafketteError('NO_PORT', text)
   }
-  // What was given out long ago is free again, or is found not to be.
+  // Reuse the ports allocated earlier. The caller probes each one.
   left = blocks.flatMap(portsOf)
 }
 
@@ -77,7 +77,7 @@ async function isFree(host: string, port: number): Promise<boolean> {
   })
 }
 
-/** Null when somebody else listens there. */
+/** Resolves with null if the port cannot be bound. */
 function listen(host: string, port: number): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy())

@@ -1,4 +1,4 @@
-// LMDB maps its file into memory and trusts it, so a damaged file ends the process with SIGSEGV or
+// LMDB maps its file into memory and trusts it, so a corrupt file ends the process with SIGSEGV or
 // SIGBUS. This module checks every page that LMDB can reach before LMDB opens the file. The offsets
 // are those of data format 2 on 64-bit little-endian machines; other machines skip the check.
 import { endianness } from 'node:os'
@@ -31,7 +31,7 @@ const TREE = { flags: 4, depth: 6, entries: 32, root: 40 } as const
 const NODE = { valueBytes: 0, flags: 4, keyBytes: 6, key: 8 } as const
 const OVERFLOW = { firstPage: 0, pageCount: 16 } as const
 
-/** Throws `CorruptionError` if the structure is damaged. Keys and values have no checksums. */
+/** Throws `CorruptionError` if the structure is corrupt. Keys and values have no checksums. */
 export function checkLmdbFile(file: Buffer): void {
   if (endianness() !== 'LE' || !process.arch.endsWith('64')) return
   try {

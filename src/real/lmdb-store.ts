@@ -28,8 +28,9 @@ const OPTIONS = {
 }
 
 /**
- * A store in an LMDB file, with values in msgpackr. All values are also kept in memory, so `get`
- * sees a put at once. After a failed commit nothing more is written, and every sync fails.
+ * A store in an LMDB file, with values encoded by msgpackr. All values are also kept in memory, so
+ * `get` sees a put immediately. After a failed commit, nothing more is written and every sync
+ * fails.
  */
 export class LmdbStore implements Store {
   readonly #path: string
@@ -138,7 +139,7 @@ export class LmdbStore implements Store {
       }
     })
     // lmdb would start the commit from the global setImmediate, which a test may have faked. With
-    // our txnStartThreshold, a second operation starts it at once.
+    // our txnStartThreshold, a second operation starts it immediately.
     writes.push(
       batch,
       database.batch(() => undefined),

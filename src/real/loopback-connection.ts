@@ -5,18 +5,18 @@ export interface LoopbackConnectionOptions {
   readonly local: Address
   readonly remote: Address
   readonly highWaterBytes: number
-  /** The connection wants `serve` to be called in a later turn. */
+  /** Requests a call to `serve` in a later turn of the event loop. */
   readonly onReady: (connection: LoopbackConnection) => void
 }
 
-/** One end of a connection inside the process. What its peer writes waits in its inbox for a turn. */
+/** One end of an in-process connection. Incoming data waits in the inbox until `serve` runs. */
 export class LoopbackConnection implements Connection {
   readonly local: Address
   readonly remote: Address
   handler: ConnectionHandler | null = null
   readonly #options: LoopbackConnectionOptions
   #peer: LoopbackConnection | null = null
-  /** `ended`: by this side; nothing is read or sent any more and `onClose` is due. */
+  /** `ended` means that this side has closed the connection and `onClose` is still to be called. */
   #state: 'connecting' | 'open' | 'ended' | 'closed' = 'connecting'
   #closesOnceOpen = false
   #unsent: Uint8Array[] = []
@@ -75,13 +75,13 @@ export class LoopbackConnection implements Connection {
     peer?.fail(new ConnectionError(`ECONNRESET: connection with ${host}:${port} was reset`))
   }
 
-  /** The accepting end gets to know its peer. */
+  /** Opens the server end. */
   joinTo(peer: LoopbackConnection): void {
     this.#peer = peer
     this.#state = 'open'
   }
 
-  /** The connecting end was accepted: sends what was written so far. */
+  /** Opens the client end and sends the data written while it was connecting. */
   openTo(peer: LoopbackConnection): void {
     this.#peer = peer
     if (this.#state !== 'connecting') return
@@ -93,7 +93,7 @@ export class LoopbackConnection implements Connection {
     else this.handler?.onOpen?.()
   }
 
-  /** Ends the connection with an error; what is in the inbox is lost. */
+  /** Closes the connection with an error and discards unread data. */
   fail(error: Error): void {
     if (this.isClosed) return
     this.#failure = error
@@ -101,7 +101,7 @@ export class LoopbackConnection implements Connection {
     this.#becomeReady()
   }
 
-  /** Hands over what has come since the last turn. */
+  /** Delivers pending data, or the close, to the handler. */
   serve(): void {
     this.#isReady = false
     if (this.#state === 'closed') return
@@ -121,7 +121,7 @@ export class LoopbackConnection implements Connection {
     if (isAtEnd && this.#state === 'open') this.#finish(null)
   }
 
-  /** Returns the bytes that now wait to be taken. */
+  /** Returns the number of bytes that the peer has yet to read. */
   #queue(chunks: readonly Uint8Array[]): number {
     if (this.#peer !== null) {
       this.#peer.#receive(chunks)
@@ -143,7 +143,7 @@ export class LoopbackConnection implements Connection {
     this.#becomeReady()
   }
 
-  /** The peer's inbox is empty. */
+  /** Called when the peer has emptied its inbox. */
   #taken(): void {
     if (!this.#wantsDrain || this.#state !== 'open') return
     this.#wantsDrain = false

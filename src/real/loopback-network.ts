@@ -14,32 +14,31 @@ const DEFAULT_VIRTUAL_HOST = 'loopback'
 const HIGH_WATER_BYTES = 1024 * 1024
 const FIRST_FREE_PORT = 1
 const FIRST_OUTGOING_PORT = 100_000
-/** Turns of the event loop without traffic after which nothing is on its way: a disk in memory answers in the next. */
+/** Event loop turns without traffic that count as idle. An in-memory fsync takes one turn. */
 const QUIET_TURNS = 8
-/** Somebody who never stops talking cannot be waited for. */
+/** Bounds the wait if the traffic never stops. */
 const MAX_TURNS = 2000
 
 type Accept = (connection: Connection) => ConnectionHandler
 type ListenDone = (error: Error | null, listener: Listener | null) => void
 
 export interface LoopbackNetworkOptions {
-  /** For every address whose host is not virtual. Without it such an address cannot be used. */
+  /** The network for non-virtual hosts, which are unreachable without it. */
   readonly inner?: Network
-  /** The host whose ports exist only in here; `loopback` unless given. */
+  /** The host name whose ports exist only in this network. Default: `loopback`. */
   readonly virtualHost?: string
   /**
-   * Whether a connection to an address that somebody listens on through this network stays in the process,
-   * also when the host is a real one; true unless given.
+   * Whether connections to this network's own listeners on real hosts bypass TCP. Default: true.
    */
   readonly shortcutsInner?: boolean
   readonly highWaterBytes?: number
 }
 
 /**
- * The network inside a process, shared by the nodes of a cluster. Ports of the virtual host exist only in
- * here. A listener on any other host is opened by the inner network as well, so clients outside reach it
- * by TCP while connections made through this object skip the sockets. Bytes are copied on the way and
- * arrive in a later turn of the event loop, all that was written in one turn at once.
+ * An in-process network shared by the nodes of a cluster. A listener on a real host is also opened
+ * on the inner network, so external clients reach it over TCP while connections made through this
+ * object bypass the sockets. Data written in one turn of the event loop is copied and delivered
+ * together in a later turn.
  */
 export class LoopbackNetwork implements Network {
   readonly #inner: Network | null
@@ -84,7 +83,7 @@ export class LoopbackNetwork implements Network {
     return this.#connectInside(address, handler)
   }
 
-  /** Resolves when no bytes have moved in here for some turns of the event loop, or after very many. */
+  /** Resolves when the network has been idle for `QUIET_TURNS`, or after `MAX_TURNS`. */
   async quiet(): Promise<void> {
     let [seen, quietTurns] = [this.#turns, 0]
     for (let turn = 0; turn < MAX_TURNS && quietTurns < QUIET_TURNS; turn += 1) {
@@ -161,7 +160,7 @@ export class LoopbackNetwork implements Network {
     setImmediate(() => this.#turn())
   }
 
-  /** Serves all that became ready before this turn. */
+  /** Serves the connections that became ready before this turn. */
   #turn(): void {
     const ready = this.#ready
     this.#ready = []
@@ -174,13 +173,13 @@ export class LoopbackNetwork implements Network {
         connection.serve()
       }
     } finally {
-      // A handler that threw must not silence the other connections.
+      // An exception from one handler must not stall the other connections.
       for (const connection of ready.slice(served)) this.#schedule(connection)
     }
   }
 }
 
-/** One name for the addresses by which this machine calls itself. */
+/** Normalizes the local host's aliases. */
 function nameOf({ host, port }: Address): string {
   const isSelf = host === 'localhost' || host === '0.0.0.0' || host === ''
   return `${isSelf ? '127.0.0.1' : host}:${port}`

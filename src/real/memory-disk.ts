@@ -6,15 +6,15 @@ import type { Disk, DiskFile } from '../ports/disk.ts'
 import { setImmediate } from './system-timers.ts'
 
 export interface MemoryDiskOptions {
-  /** Runs `fn` soon, never at once; `setImmediate` unless given. */
+  /** Schedules `fn` asynchronously. Default: `setImmediate`. */
   readonly defer?: (fn: () => void) => void
-  /** All files together; an append beyond it fails with ENOSPC. Unlimited unless given. */
+  /** The limit for all files together; an append beyond it fails with ENOSPC. Default: none. */
   readonly capacityBytes?: number
 }
 
 /**
- * A disk in memory: the storage of embedded clusters. It belongs to the cluster, not to a broker, so a
- * broker that is killed finds its files again, as after a SIGKILL with the page cache kept.
+ * The in-memory disk of embedded clusters. The cluster owns it, so a killed broker finds its files
+ * again on restart, as after a SIGKILL that leaves the page cache intact.
  */
 export class MemoryDisk implements Disk {
   /** May be changed at any time. */
@@ -61,13 +61,12 @@ export class MemoryDisk implements Disk {
     return null
   }
 
-  /** Another disk with the same files, at once: the two share the memory of what is there now, and nothing else. */
+  /** An independent copy that shares the memory of the existing data. */
   clone(): MemoryDisk {
     const tree = this.#tree.clone((bytes) => bytes.clone())
     return new MemoryDisk({ defer: this.#defer, capacityBytes: this.capacityBytes }, tree)
   }
 
-  /** Bytes in all files. */
   usedBytes(): number {
     let used = 0
     for (const [, bytes] of this.#tree.files()) used += bytes.size

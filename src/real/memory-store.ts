@@ -4,11 +4,11 @@ import type { Store } from '../ports/store.ts'
 import { setImmediate } from './system-timers.ts'
 
 export interface MemoryStoreOptions {
-  /** Runs `fn` soon, never at once; `setImmediate` unless given. */
+  /** Schedules `fn` asynchronously. Default: `setImmediate`. */
   readonly defer?: (fn: () => void) => void
 }
 
-/** A store in memory. Like `MemoryDisk` it belongs to the cluster and outlives its broker. */
+/** An in-memory store. Like `MemoryDisk`, it belongs to the cluster and outlives its broker. */
 export class MemoryStore implements Store {
   readonly #values: Map<string, unknown>
   readonly #defer: (fn: () => void) => void
@@ -18,7 +18,6 @@ export class MemoryStore implements Store {
     this.#defer = options.defer ?? setImmediate
   }
 
-  /** Another store with the same values. */
   clone(): MemoryStore {
     return new MemoryStore({ defer: this.#defer }, this.#values)
   }
@@ -44,6 +43,6 @@ export class MemoryStore implements Store {
     this.#defer(() => done(null))
   }
 
-  /** Nothing to give back: the next user of the store finds all values. */
+  /** Keeps the values for the broker's next incarnation. */
   close(): void {}
 }

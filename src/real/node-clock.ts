@@ -9,19 +9,19 @@ import {
   wallClockMs,
 } from './system-timers.ts'
 
-/** `setTimeout` takes no more. */
+/** The largest delay that `setTimeout` accepts. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1
 
 export interface NodeClockOptions {
-  /** Whether timers with a delay let the process end; false unless given. */
+  /** Whether the process may exit while timers with a delay are pending. Default: false. */
   readonly unref?: boolean
-  /** Monotonic milliseconds that go no faster than the machine's, which they are unless given. */
+  /** The monotonic time source; it must not run faster than the default, the system's. */
   readonly monoMs?: () => number
-  /** The clock itself unless given. */
+  /** Default: this clock. */
   readonly steady?: Clock
 }
 
-/** The machine's time. A timer never runs early, which `setTimeout` alone does not promise. */
+/** The system clock. Unlike `setTimeout`, its timers never fire early. */
 export class NodeClock implements Clock {
   readonly steady: Clock
   readonly #monoMs: () => number

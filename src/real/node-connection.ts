@@ -4,13 +4,13 @@ import type { Address, Connection, ConnectionHandler } from '../ports/network.ts
 import { resetSocket } from './reset-socket.ts'
 import { clearTimeout, nextTick, setTimeout } from './system-timers.ts'
 
-/** How long a connection that we ended waits for the other side to end it too. */
+/** How long `close` waits for the peer to close its side. */
 const LINGER_MS = 250
 
 /**
- * A connection over a socket. What is written in one turn leaves in one system call. A connection ended
- * by `close` goes on reading, and forgets what it reads, until the other side ends too: were the socket
- * closed with unread bytes, the system would reset the connection and the other side lose our last words.
+ * A connection over a socket. Writes in the same tick are sent in one system call. After `close`,
+ * it reads and discards data until the peer closes too: closing a socket with unread data would
+ * reset the connection, and the peer could lose the last response.
  */
 export class NodeConnection implements Connection {
   handler: ConnectionHandler | null = null
@@ -26,7 +26,7 @@ export class NodeConnection implements Connection {
 
   constructor(socket: Socket, remote: Address | null, highWaterBytes: number) {
     this.#socket = socket
-    // Below its own mark the socket would not tell when it has drained.
+    // The socket emits `drain` only after it has exceeded its own high water mark.
     this.#highWaterBytes = Math.max(highWaterBytes, socket.writableHighWaterMark)
     this.#local = localOf(socket)
     this.#remote = remote ?? { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }

@@ -35,8 +35,8 @@ export interface NodeDiskOptions {
 }
 
 /**
- * Files under one directory of the machine. All handles on a file share one descriptor and one size.
- * No other process may write there meanwhile.
+ * The files under one directory of the real file system. All handles on a file share one descriptor
+ * and one cached size, so no other process may write to the directory.
  */
 export class NodeDisk implements Disk {
   readonly #root: string
@@ -186,7 +186,7 @@ export class NodeDisk implements Disk {
       : join(this.#root, this.#names.storedName(first), ...rest)
   }
 
-  /** The same for what is renamed, removed or opened, which the root cannot be. */
+  /** The full path of an entry to open, rename or remove. Asserts that it is not the root. */
   #entryPath(path: string): string {
     const full = this.#fullPath(path)
     assert(full !== this.#root, 'the root of a disk is no entry of it')
@@ -240,7 +240,7 @@ class NodeDiskFile implements DiskFile {
   }
 }
 
-/** Kafka also goes on without the directory sync on Windows (KAFKA-13391). */
+/** Kafka also skips the directory sync on Windows (KAFKA-13391). */
 function directorySyncError(error: NodeJS.ErrnoException | null): DiskErrorCode | null {
   if (error === null || DIRECTORY_SYNC_UNSUPPORTED.has(error.code)) return null
   return diskErrorCodeOf(error)

@@ -17,7 +17,7 @@ const CHUNKS_PER_WRITE = 1024
 /** Node accepts this descriptor, and the operating system fails every call on it with EBADF. */
 const NO_DESCRIPTOR = 2 ** 31 - 1
 
-/** The calls through which bytes are written; a test puts short writes and full disks here. */
+/** The system calls for writing. Tests replace them to inject short writes and full disks. */
 export interface WriteCalls {
   write(fd: number, bytes: Uint8Array, from: number, position: number): number
   writev(fd: number, chunks: readonly Uint8Array[], position: number): number
@@ -30,8 +30,8 @@ export const NODE_WRITE_CALLS: WriteCalls = {
 }
 
 /**
- * One open file of the machine, shared by all handles on it. Its descriptor is closed when the last
- * handle is gone and no fsync is under way.
+ * An open file, shared by all its handles. The descriptor is closed when the last handle is
+ * released and no fsync is in progress.
  */
 export class NodeFile {
   readonly #path: string
@@ -44,7 +44,7 @@ export class NodeFile {
   #suspendedSync: { error: DiskErrorCode | null } | null = null
   /** The callbacks of the running fsync. */
   #syncing: ((error: DiskErrorCode | null) => void)[] = []
-  /** Those who asked while an fsync ran; the next one is for them all. */
+  /** The callbacks of requests made during the running fsync. The next fsync covers them all. */
   #waiting: ((error: DiskErrorCode | null) => void)[] = []
 
   constructor(path: string, calls: WriteCalls) {
@@ -164,7 +164,7 @@ export class NodeFile {
     })
   }
 
-  /** At once: to hand it to a thread takes longer. What was written is there, whatever closing says. */
+  /** Closes synchronously, which is faster than the thread pool. A failed close undoes no write. */
   #close(): void {
     if (this.#fd === NO_DESCRIPTOR) return
     try {
@@ -174,7 +174,7 @@ export class NodeFile {
     }
   }
 
-  /** Writes all chunks, however little the system takes at a time; returns their size. */
+  /** Writes all chunks, continuing after short writes, and returns their total size. */
   #writeAll(chunks: readonly Uint8Array[], position: number): number {
     let written = 0
     for (let index = 0; index < chunks.length; index += CHUNKS_PER_WRITE) {
@@ -199,7 +199,7 @@ export class NodeFile {
     }
   }
 
-  /** After a failed append: no half of it may stay. */
+  /** Removes the partial data of a failed append. */
   #restoreSize(size: number): void {
     try {
       ftruncateSync(this.#fd, size)
@@ -209,7 +209,7 @@ export class NodeFile {
   }
 }
 
-/** A `DiskError` for what the file system threw. */
+/** Converts a file system error to a `DiskError`. */
 export function diskErrorOf(error: unknown, what: string): DiskError {
   if (error instanceof DiskError) return error
   const code = diskErrorCodeOf(error)

@@ -17,13 +17,13 @@ const LARGEST_PORT = 65_535
 const BACKLOG = 511
 
 export interface NodeNetworkOptions {
-  /** Whether open sockets and listeners let the process end; false unless given. */
+  /** Whether the process may exit while sockets and listeners are open. Default: false. */
   readonly unref?: boolean
-  /** Unsent bytes of a connection beyond which `write` asks to wait; 1 MiB unless given. */
+  /** `write` returns false when more bytes than this are unsent. Default: 1 MiB. */
   readonly highWaterBytes?: number
 }
 
-/** TCP of the machine. */
+/** A network of real TCP sockets. */
 export class NodeNetwork implements Network {
   readonly #unref: boolean
   readonly #highWaterBytes: number
@@ -60,7 +60,7 @@ export class NodeNetwork implements Network {
     server.once('error', fail)
     server.once('listening', () => {
       server.off('error', fail)
-      // A failed accept (no descriptors left) costs that one connection; the listener goes on.
+      // A failed accept, for lack of file descriptors for example, must not stop the listener.
       server.on('error', () => {})
       done(null, listenerOf(server, address, dropStrangers))
     })

@@ -4,7 +4,7 @@ import type { Random } from '../ports/random.ts'
 
 const POOL_WORDS = 1024
 
-/** The machine's randomness. */
+/** Unseeded random numbers from `node:crypto`. */
 export class NodeRandom implements Random {
   readonly #pool = new Uint32Array(POOL_WORDS)
   #used = POOL_WORDS

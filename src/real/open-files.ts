@@ -1,6 +1,6 @@
 import type { NodeFile } from './node-file.ts'
 
-/** A place for one path. It moves with the directories above it, and is out of the tree once its name means something else. */
+/** A node of the path tree. It follows renames and is detached when its path is removed. */
 export interface OpenPlace {
   file: NodeFile | null
   readonly below: Map<string, OpenPlace>
@@ -14,13 +14,13 @@ export interface OpenEntry {
 }
 
 /**
- * Open files by the parts of their path now. A tree: a broker has tens of thousands open, and removes and renames files
- * all the time.
+ * Open files by their current path. This is a tree because a broker may have tens of thousands of
+ * open files, and frequently removes and renames files and directories.
  */
 export class OpenFiles {
   readonly #root: OpenPlace = placeIn(null, '')
 
-  /** The place of a path, made when it is missing. */
+  /** Returns the node for a path, creating it if necessary. */
   at(parts: readonly string[]): OpenPlace {
     let place = this.#root
     for (const name of parts) {
@@ -38,7 +38,7 @@ export class OpenFiles {
     return place === null ? [] : entriesOf(place, [])
   }
 
-  /** The names at and under the path are gone; handles on those files stay good. */
+  /** Detaches a path and its descendants. Open handles stay valid. */
   forget(parts: readonly string[]): void {
     const place = this.#find(parts)
     if (place !== null) detach(place)
@@ -56,7 +56,7 @@ export class OpenFiles {
     above.below.set(name, place)
   }
 
-  /** Forgets the file of a place when nobody holds it any more. */
+  /** Drops a node's file once it is closed. */
   release(place: OpenPlace): void {
     if (place.file?.isHeld === true) return
     place.file = null
@@ -79,7 +79,7 @@ function placeIn(above: OpenPlace | null, name: string): OpenPlace {
   return { file: null, below: new Map(), above, name }
 }
 
-/** Takes a place out, and the directories above it that hold nothing else. */
+/** Detaches a node, and any ancestors that become empty. */
 function detach(place: OpenPlace): void {
   const { above } = place
   if (above === null) return

@@ -1,8 +1,8 @@
 import { Lifetime } from '../base/lifetime.ts'
 
-/** A life that can stand still, as that of a process after SIGSTOP: what comes meanwhile happens when it goes on, in order. */
+/** A lifetime that can be paused, as by SIGSTOP. Callbacks queue up and run in order on resume. */
 export class PausableLifetime extends Lifetime {
-  /** Null while it goes on. */
+  /** Null unless paused. */
   #held: (() => void)[] | null = null
 
   get isPaused(): boolean {

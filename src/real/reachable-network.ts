@@ -9,8 +9,8 @@ import type {
 } from '../ports/network.ts'
 
 /**
- * A network for somebody who knows which addresses are of no use now, as those of a broker that is paused: connections to
- * them are refused at once, where others would wait for an answer until their time is up.
+ * Fails connections to ports that are known to be unresponsive, such as those of a paused broker,
+ * instead of letting their requests time out.
  */
 export class ReachableNetwork implements Network {
   readonly #inner: Network
@@ -48,7 +48,7 @@ export class ReachableNetwork implements Network {
     return connection
   }
 
-  /** Ends the connections to ports that are open no more. */
+  /** Destroys the connections to ports that have become unresponsive. */
   review(): void {
     for (const connection of this.#connections) {
       if (!this.#isOpen(connection.remote.port)) connection.destroy()

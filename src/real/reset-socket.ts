@@ -1,10 +1,9 @@
 import type { Socket } from 'node:net'
 
 /**
- * Ends a connection at once, with a reset where the system can send one. It refuses that (EINVAL) while the end of the
- * stream is on its way, and Node then forgets the socket without closing it: the descriptor stays open for good and
- * keeps the process alive. Such a socket is closed instead, and one that is still connecting too. Node cannot reset
- * one that encrypts.
+ * Destroys a socket, with a TCP reset where possible. A reset fails with EINVAL while the socket is
+ * shutting down, and Node then leaks the descriptor, which keeps the process alive. Such sockets
+ * are destroyed without a reset, as are TLS sockets and those still connecting.
  */
 export function resetSocket(socket: Socket): void {
   const isEnding = socket.writableEnded && !socket.writableFinished

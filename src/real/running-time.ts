@@ -1,12 +1,12 @@
 import { clearInterval, monotonicMs, setInterval } from './system-timers.ts'
 
 const LOOK_EVERY_MS = 50
-/** What one stall counts for at most: well below any time-out between nodes, and above the time between two looks. */
+/** The most that one stall counts for: above the sampling interval, below any node timeout. */
 const LONGEST_STEP_MS = 100
 
 /**
- * Monotonic time without the stretches in which this process stood still: at a breakpoint, in `execSync`, on a machine that
- * is busy with others (`docs/decisions/0025-a-stall-is-no-failure.md`). It does not keep the process alive.
+ * Monotonic time that excludes stalls of this process, such as a breakpoint, `execSync` or CPU
+ * starvation. See `docs/decisions/0025-a-stall-is-no-failure.md`. Its timer is unref'd.
  */
 export class RunningTime {
   #lookedMs = monotonicMs()
@@ -19,7 +19,7 @@ export class RunningTime {
     return machineMs - this.#stalledMs - this.#excessMs(machineMs)
   }
 
-  /** From now on all time counts. Safe to call again. */
+  /** Stops excluding stalls. Safe to call twice. */
   stop(): void {
     if (this.#looks !== null) clearInterval(this.#looks)
     this.#noteLoopTurn()

@@ -4,7 +4,7 @@ import type { Disk, DiskFile, DiskSpace } from '../ports/disk.ts'
 
 type Done = (error: DiskErrorCode | null) => void
 
-/** A disk whose user can be killed; part of `ScopedPorts`. */
+/** The disk of `ScopedPorts`. */
 export class ScopedDisk implements Disk {
   readonly #inner: Disk
   readonly #lifetime: Lifetime

@@ -8,7 +8,7 @@ import type {
 } from '../ports/network.ts'
 import type { PausableLifetime } from './pausable-lifetime.ts'
 
-/** A network whose user can be killed or paused; part of `ScopedPorts`. */
+/** The network of `ScopedPorts`. */
 export class ScopedNetwork implements Network {
   readonly #inner: Network
   readonly #lifetime: PausableLifetime
@@ -65,7 +65,7 @@ export class ScopedNetwork implements Network {
     this.#lifetime.run(() => {
       handler = accept(connection)
     })
-    // One that is paused gets to know of it later.
+    // A paused node gets its handler when it resumes.
     if (handler === null && !this.#lifetime.isPaused) {
       connection.destroy()
       this.#connections.delete(connection)
@@ -91,7 +91,7 @@ export class ScopedNetwork implements Network {
     }
   }
 
-  /** Who sends to one that is paused must wait in the end. */
+  /** Applies backpressure to the sender until the paused node resumes. */
   #holdBack(connection: Connection): void {
     connection.pauseReading()
     this.#lifetime.run(() => connection.resumeReading())
@@ -109,7 +109,7 @@ export class ScopedNetwork implements Network {
   }
 }
 
-/** What a killed node gets for a connection: nothing ever comes of it. */
+/** An inert connection for a killed node. */
 function deadConnection(remote: Address): Connection {
   return {
     local: { host: '', port: 0 },

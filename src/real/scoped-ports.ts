@@ -9,10 +9,10 @@ import { ScopedNetwork } from './scoped-network.ts'
 import { setImmediate } from './system-timers.ts'
 
 /**
- * The ports of one life of a node that runs inside a process it does not own. `kill` does to it what
- * SIGKILL does to a process: from then on no timer and no callback of it runs, its connections are reset,
- * its listeners and files closed. What it still tries on its disk or store throws `KILLED`. The disk and
- * the store themselves belong to the caller and stay open, also when the node closes its store.
+ * The ports of one incarnation of a node that shares its process. `kill` emulates SIGKILL: timers
+ * and callbacks stop, connections are reset, listeners and files are closed, and further disk and
+ * store writes throw `KILLED`. The caller owns the underlying disk and store, which stay open even
+ * if the node closes its store.
  */
 export class ScopedPorts {
   readonly ports: NodePorts
@@ -52,12 +52,12 @@ export class ScopedPorts {
     return this.#lifetime.isAlive
   }
 
-  /** What SIGSTOP does: no timer and no callback of it runs. Its connections stay open, and the clock goes on. */
+  /** Emulates SIGSTOP: timers and callbacks wait, but connections stay open and time passes. */
   pause(): void {
     this.#lifetime.pause()
   }
 
-  /** Resolves when all that came meanwhile has been handled. */
+  /** Resolves when the callbacks queued during the pause have run. */
   resume(): Promise<void> {
     return new Promise((resolve) => {
       setImmediate(() => {
@@ -67,7 +67,7 @@ export class ScopedPorts {
     })
   }
 
-  /** Safe to call twice, and after an orderly stop, which it completes. */
+  /** Safe to call twice. After a clean shutdown, it releases any remaining resources. */
   kill(): void {
     this.#lifetime.end()
     this.#clock.end()
@@ -103,7 +103,7 @@ class ScopedClock implements Clock {
   after(delayMs: number, tag: string, fn: () => void): Timer {
     if (!this.#lifetime.isAlive) return { tag }
     const timer = this.#inner.after(delayMs, tag, () => {
-      // One that was due in a pause may be cancelled at its end, by what was due before it.
+      // On resume, an earlier queued callback may cancel a timer that fired during the pause.
       this.#lifetime.run(() => {
         if (this.#timers.delete(timer)) fn()
       })

@@ -1,6 +1,6 @@
 import type { DiskFile } from '../ports/disk.ts'
 
-/** Where a batch lies in a file of a log. */
+/** The location of a record batch in a segment file. */
 export interface StoredBatch {
   readonly position: number
   readonly sizeBytes: number
@@ -8,13 +8,13 @@ export interface StoredBatch {
   readonly lastOffset: number
 }
 
-/** Base offset and length, which does not count them. */
+/** The base offset and length fields, which the batch length excludes. */
 const OVERHEAD_BYTES = 12
 const HEADER_BYTES = 61
 const LENGTH_AT = 8
 const LAST_OFFSET_DELTA_AT = 23
 
-/** The whole batches of a file, as far as their lengths lead. For who damages them: readers of logs know more of a batch. */
+/** Locates the complete batches of a segment for fault injection. It does not validate them. */
 export function batchesIn(file: DiskFile): readonly StoredBatch[] {
   const batches: StoredBatch[] = []
   const end = file.size()

@@ -4,13 +4,13 @@ import { serverTls } from './tls-settings.ts'
 
 export interface TlsServer {
   readonly server: Server
-  /** Ends the connections that are not handed over yet; nobody else knows of them. */
+  /** Destroys the sockets that are still in the handshake, which no connection owns yet. */
   readonly dropStrangers: () => void
 }
 
 /**
- * Hands a connection over when both sides have shaken hands. Throws `ConfigError` and what OpenSSL says of keys and certificates
- * that cannot be used.
+ * Creates a server that calls `onSocket` after each successful handshake. Throws `ConfigError` for
+ * invalid properties, and OpenSSL's error for an unusable key or certificate.
  */
 export function createTlsServer(
   tls: NonNullable<ListenAddress['tls']>,
@@ -19,7 +19,7 @@ export function createTlsServer(
   onHandshakeFailure: ListenAddress['onHandshakeFailure'],
 ): TlsServer {
   const strangers = new Map<string, Socket>()
-  // Loaded only now: it costs every start milliseconds, and few clusters encrypt.
+  // Loading node:tls takes milliseconds, and few clusters use it.
   const { createServer } = process.getBuiltinModule('node:tls')
   const server = createServer({ ...options, ...serverTls(tls, '') }, (socket) => {
     strangers.delete(nameOf(socket))

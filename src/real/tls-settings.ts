@@ -5,15 +5,15 @@ import { withPrefix } from '../base/with-prefix.ts'
 
 type Properties = Readonly<Record<string, string>>
 
-/** First bytes of Java's own key store format. */
+/** The magic number of Java's JKS key store format. */
 const JKS_MAGIC = Buffer.from([0xfe, 0xed, 0xfe, 0xed])
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const
 
 type TlsVersion = (typeof VERSIONS)[number]
 
 /**
- * The `ssl.*` settings for a listener: those under `prefix` (`listeners.https.`) stand before those without. PEM in a
- * file or in the setting itself, and PKCS12, which is what Java's keytool writes. Throws `ConfigError`.
+ * Converts a listener's `ssl.*` properties; those under `prefix`, such as `listeners.https.`, take
+ * precedence. Supports PEM, in a file or inline, and PKCS12. Throws `ConfigError`.
  */
 export function serverTls(properties: Properties, prefix: string): TlsOptions {
   const settings = settingsOf(properties, prefix)
@@ -33,7 +33,7 @@ export function serverTls(properties: Properties, prefix: string): TlsOptions {
   }
 }
 
-/** For requests to other workers over https. Throws `ConfigError`. */
+/** The TLS options for HTTPS requests to other Connect workers. Throws `ConfigError`. */
 export function clientTls(properties: Properties): SecureContextOptions {
   const settings = settingsOf(properties, 'listeners.https.')
   const isNameChecked = settings['ssl.endpoint.identification.algorithm'] !== ''
@@ -56,7 +56,7 @@ function keyOptions(settings: Properties): SecureContextOptions {
   if (key !== undefined && chain !== undefined) return { key, cert: chain, passphrase }
   const store = read(settings, 'ssl.keystore.location')
   if (store === null) return {}
-  // A PEM file holds the key and the chain; each takes what it needs.
+  // A PEM key store holds both the key and the certificate chain.
   return isPem(store) ? { key: store, cert: store, passphrase } : { pfx: store, passphrase }
 }
 

@@ -1,6 +1,6 @@
 export type DamageKind = 'flipped-bit' | 'lost-write' | 'misdirected-write'
 
-/** Bytes of a file that read other than they were written. */
+/** A range of a file that reads back differently from how it was written. */
 export interface Damage {
   readonly kind: DamageKind
   readonly position: number
@@ -8,13 +8,13 @@ export interface Damage {
 }
 
 interface Layer extends Damage {
-  /** Stands in the place of the pristine bytes; for a flipped bit it is a mask over them. */
+  /** The replacement bytes, or an XOR mask for a flipped bit. */
   readonly bytes: Buffer
 }
 
 /**
- * Damage of one file, kept apart from its pristine bytes, so that it can be told and undone. What is cut
- * off or written anew is not damaged any more.
+ * The corrupt ranges of a file. They are stored apart from the original bytes so that they can be
+ * reported and repaired. Truncation removes the corruption beyond the new size.
  */
 export class DamageOverlay {
   #layers: Layer[] = []
@@ -35,7 +35,6 @@ export class DamageOverlay {
     if (bytes.length > 0) this.#add(kind, position, bytes)
   }
 
-  /** The file ends at `size`. */
   truncate(size: number): void {
     this.#layers = this.#layers.flatMap((layer) => {
       const length = Math.min(layer.length, size - layer.position)
@@ -48,7 +47,7 @@ export class DamageOverlay {
     this.#layers = []
   }
 
-  /** The pristine bytes from `position` as they read; a copy where anything differs. */
+  /** Applies the corruption to bytes read at `position`, copying them if any are affected. */
   applied(position: number, pristine: Buffer): Buffer {
     let bytes = pristine
     for (const layer of this.#layers) {

@@ -3,8 +3,8 @@ import type { DiskErrorCode } from '../base/errors.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
 
 /**
- * A folder of a disk as a disk of its own: the further log directories of a simulated node, whose disk tears and loses all
- * of them together in a power cut and can fail each alone (`SimDisk.failFolder`).
+ * Presents a directory of a simulated disk as an additional log directory. A power cut affects all
+ * of a node's log directories, and `SimDisk.failFolder` fails a single one.
  */
 export class FolderDisk implements Disk {
   readonly #disk: Disk
@@ -18,7 +18,7 @@ export class FolderDisk implements Disk {
   open(path: string): DiskFile {
     const file = this.#disk.open(this.#path(path))
     return {
-      // As this disk knows it: its owner removes and renames it by that.
+      // Callers remove and rename the file by this path, so it must be relative to this disk.
       path,
       size: () => file.size(),
       append: (chunks) => file.append(chunks),

@@ -17,13 +17,12 @@ const CRYPTO_FUNCTIONS = [
 ] as const
 
 /**
- * Runs `fn` while everything by which code could take in the real world through a global throws: the
- * clock, timers and ambient randomness. For tests of what must live on its ports alone. Only the
- * synchronous run of `fn` is guarded.
+ * Runs `fn` while the global clocks, timers and random sources throw, to test that code uses only
+ * its ports. Only the synchronous part of `fn` is guarded.
  *
- * Microtasks count as well: what a node does is decided by its events, never by the order in which
- * promises settle. Clients that await, in a sandbox of their own, run outside of this guard
- * (`SimWorld.runUntilAsync`).
+ * Microtasks are forbidden too, because a node's behaviour must not depend on the order in which
+ * promises settle. Sandboxed clients that use promises run outside this guard; see
+ * `SimWorld.runUntilAsync`.
  */
 export function withForbiddenGlobals<T>(fn: () => T): T {
   const restores: Restore[] = []
@@ -40,7 +39,7 @@ export function withForbiddenGlobals<T>(fn: () => T): T {
     restores.push(forbid(globalThis.crypto, 'randomUUID'))
     restores.push(forbid(globalThis.crypto, 'getRandomValues'))
     restores.push(replace(globalThis, 'Date', TimelessDate))
-    // Named imports of a built-in module follow its object only when told to.
+    // Named imports of built-in modules are not updated without this call.
     syncBuiltinESMExports()
     return fn()
   } finally {
@@ -55,7 +54,7 @@ function forbiddenHrtime(): () => never {
   })
 }
 
-/** Dates of a given time work; the present is unknown. */
+/** Allows dates with an explicit time, but not the current time. */
 const TimelessDate = new Proxy(Date, {
   apply: () => refuse('Date'),
   construct: (target, args: unknown[], newTarget) =>

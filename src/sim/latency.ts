@@ -1,10 +1,10 @@
 import type { SimRandom } from './sim-random.ts'
 
-/** How long something takes: uniform between two bounds, and rarely much longer. */
+/** A uniform latency distribution with a rare long tail. */
 export interface Latency {
   readonly minUs: number
   readonly maxUs: number
-  /** This many of a thousand draws take `tailFactor` times as long. */
+  /** The samples per thousand that are multiplied by `tailFactor`. */
   readonly tailPermille: number
   readonly tailFactor: number
 }

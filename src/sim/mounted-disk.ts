@@ -6,7 +6,7 @@ import type { DiskOperation, SimDisk } from './sim-disk.ts'
 import type { SimFile } from './sim-file.ts'
 import type { SimProcessor } from './sim-processor.ts'
 
-/** A simulated disk as one life of its node uses it. */
+/** A simulated disk as seen by one incarnation of its node. */
 export class MountedDisk implements Disk {
   readonly #disk: SimDisk
   readonly #lifetime: Lifetime
@@ -112,7 +112,7 @@ class OpenSimFile implements DiskFile {
     if (size < before) this.#disk.countOperation()
   }
 
-  // The disk finishes what it was asked for also when the process is paused or dead; only a power cut ends it.
+  // An fsync completes even if the process is paused or killed. Only a power cut aborts it.
   fsync(done: (error: DiskErrorCode | null) => void): void {
     this.#assertOpen()
     const mark = this.#file.operationCount

@@ -3,18 +3,18 @@ import type { SimRandom } from './sim-random.ts'
 export const SECTOR_BYTES = 512
 
 /**
- * How the bytes of a file leave a power cut that were not synced: `ordered`, as a prefix of what was
- * written, torn at a sector; `any`, each sector of that prefix for itself kept, torn, zeros or garbage.
+ * The effect of a power cut on unsynced data. With `ordered`, a prefix survives, torn at a sector
+ * boundary. With `any`, each sector of that prefix may also be torn, zeroed or filled with garbage.
  */
 export type PowerCutMode = 'ordered' | 'any'
 
-/** The first sectors of an append that was under way. */
+/** Keeps a random number of the leading sectors of an interrupted append. */
 export function tear(bytes: Buffer, random: SimRandom): Buffer {
   const sectors = random.below(Math.ceil(bytes.length / SECTOR_BYTES))
   return bytes.subarray(0, sectors * SECTOR_BYTES)
 }
 
-/** An append at `position` of which each sector of the file fared for itself; a copy. */
+/** Copies an append at `position`, corrupting each of its sectors independently at random. */
 export function scatter(bytes: Buffer, position: number, random: SimRandom): Buffer {
   const found = Buffer.from(bytes)
   let from = 0

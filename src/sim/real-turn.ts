@@ -1,8 +1,8 @@
-// Taken before a sandbox of a simulated client replaces it by a virtual one.
+// Captured before the sandbox of a simulated client replaces it.
 // oxlint-disable-next-line no-restricted-globals
 const setImmediateOfHost = globalThis.setImmediate
 
-/** One turn of the real event loop: all promises and next ticks that are ready have run when it resolves. */
+/** Waits one turn of the real event loop, so that pending microtasks and next ticks have run. */
 export function realTurn(): Promise<void> {
   return new Promise((resolve) => {
     setImmediateOfHost(resolve)

@@ -1,15 +1,15 @@
 import type { EventField } from '../ports/events.ts'
 
-/** Words that are gathered before they are handed on. */
+/** The initial buffer size. The buffer is flushed when it is half full. */
 const BATCH_WORDS = 16 * 1024
-/** Longer texts are seldom seen twice. */
+/** Longer strings rarely repeat, so they are not interned. */
 const LONGEST_KEPT_TEXT = 80
 const KEPT_TEXTS = 20_000
-/** Of one kind, so many sets of fields are remembered; the first serves whatever comes after them anew. */
+/** The number of shapes cached per kind. Any others are rebuilt for each row. */
 const KEPT_SHAPES = 8
 const NO_NUMBER = -1
 
-/** The kinds of value, in three bits each. */
+/** Value types, encoded in three bits each. */
 const TAG = {
   null: 0,
   false: 1,
@@ -21,47 +21,47 @@ const TAG = {
   list: 7,
 } as const
 const TAGS_A_WORD = 10
-/** More than any one value but a text takes. */
+/** Enough space for any value other than a string. */
 const ROOM_WORDS = 8
 
-/** Names of the fields that rows of a kind had, as they came and sorted. */
+/** The field names of a kind of row, in insertion order. */
 interface Shape {
   readonly names: readonly string[]
-  /** Of the names in sorted order: where each stands in `names`. */
+  /** Indexes into `names` that sort them. */
   readonly order: readonly number[]
-  /** Tells it, and its kind, from every other. */
+  /** Uniquely identifies the kind and its field names. */
   readonly label: string
-  /** What stands for the label once it was packed whole; `NO_NUMBER` before, and when it is too long to be kept. */
+  /** The label's number in the string table, or `NO_NUMBER` if it is not interned. */
   labelNumber: number
-  /** Of each field, by its place in `order`: the text that it had last and what stands for it, if anything does. */
+  /** The last string of each field and its number in the string table, in sorted field order. */
   readonly lastTexts: (string | null)[]
   readonly lastNumbers: number[]
 }
 
 /**
- * Turns rows into bytes, for a hash. Equal sequences of rows give equal bytes and different ones different
- * bytes; the order in which a row's fields were written down does not count. A text is packed whole when
- * it is first seen and as a number later. Ten values at a time follow a word that says what each of them is.
+ * Encodes trace rows for hashing. Two sequences of rows have the same encoding only if they are
+ * equal, ignoring the order of fields. A string is written in full the first time and as a number
+ * after that. Every ten values are preceded by a word that holds their type tags.
  */
 export class RowPacker {
   readonly #onBatch: (bytes: Buffer) => void
   readonly #texts = new Map<string, number>()
-  /** Of the row before: one event of the world makes several of the same node. */
+  /** Consecutive rows often belong to the same node. */
   #lastNode = ''
   #lastNodeNumber = NO_NUMBER
   readonly #shapes = new Map<string, Shape[]>()
   readonly #doubles = new Float64Array(1)
   readonly #doubleWords = new Int32Array(this.#doubles.buffer)
-  /** Of the row at hand, in the order of its shape's names. */
+  /** The values of the current row, in the order of its shape's `names`. */
   readonly #values: (EventField | undefined)[] = []
   #words = new Int32Array(BATCH_WORDS)
   #used = 0
-  /** Where the word for the present tags stands. */
+  /** The index of the current tag word. */
   #tagsAt = 0
   #tags = 0
   #tagCount = 0
 
-  /** `onBatch` gets bytes that are good only while it runs. */
+  /** The buffer passed to `onBatch` is valid only during the call. */
   constructor(onBatch: (bytes: Buffer) => void) {
     this.#onBatch = onBatch
   }
@@ -72,7 +72,7 @@ export class RowPacker {
     kind: string,
     fields: Readonly<Record<string, EventField>>,
   ): void {
-    // Between rows only: where a batch ends must not show in what is packed.
+    // Flush only between rows, so that batch boundaries do not affect the encoding.
     if (this.#used > BATCH_WORDS / 2) this.flush()
     const shape = this.#shapeOf(kind, fields)
     this.#beginTags()
@@ -95,7 +95,7 @@ export class RowPacker {
     this.#used = 0
   }
 
-  /** The shape of these fields, whose values are then in `#values`. */
+  /** Returns the shape of the fields, and loads their values into `#values`. */
   #shapeOf(kind: string, fields: Readonly<Record<string, EventField>>): Shape {
     let known = this.#shapes.get(kind)
     if (known === undefined) {
@@ -123,7 +123,7 @@ export class RowPacker {
     return shape
   }
 
-  /** Whether the fields have these names in this order; takes their values on the way. */
+  /** Loads the values into `#values`; returns false unless the fields have exactly these names. */
   #takes(names: readonly string[], fields: Readonly<Record<string, EventField>>): boolean {
     const values = this.#values
     let index = 0
@@ -157,14 +157,14 @@ export class RowPacker {
       return
     }
     this.#tag(TAG.double)
-    // The bits of a NaN are the engine's choice; as two words these cannot be those of another number.
+    // The bit pattern of NaN depends on the engine, so it is replaced by a canonical one.
     this.#doubles[0] = value
     const isNumber = !Number.isNaN(value)
     this.#words[this.#used++] = isNumber ? (this.#doubleWords[0] ?? 0) : -1
     this.#words[this.#used++] = isNumber ? (this.#doubleWords[1] ?? 0) : -1
   }
 
-  /** As any other text. */
+  // The next three methods encode like `#text`, but skip its map lookup for a repeated string.
   #nodeName(node: string): void {
     if (this.#lastNodeNumber !== NO_NUMBER && node === this.#lastNode) {
       return this.#knownText(this.#lastNodeNumber)
@@ -173,13 +173,11 @@ export class RowPacker {
     this.#lastNodeNumber = this.#text(node)
   }
 
-  /** As any other text; that of a known shape need not be looked up. */
   #label(shape: Shape): void {
     if (shape.labelNumber === NO_NUMBER) shape.labelNumber = this.#text(shape.label)
     else this.#knownText(shape.labelNumber)
   }
 
-  /** As any other text; one that is the same row after row need not be looked up. */
   #fieldText({ lastTexts, lastNumbers }: Shape, index: number, text: string): void {
     const last = lastNumbers[index] ?? NO_NUMBER
     if (last !== NO_NUMBER && lastTexts[index] === text) return this.#knownText(last)
@@ -192,7 +190,7 @@ export class RowPacker {
     this.#words[this.#used++] = number
   }
 
-  /** Returns what stands for the text from now on, or `NO_NUMBER`. */
+  /** Returns the string's number in the string table, or `NO_NUMBER` if it is not interned. */
   #text(text: string): number {
     const known = this.#texts.get(text)
     if (known !== undefined) {
@@ -201,14 +199,14 @@ export class RowPacker {
     }
     this.#tag(TAG.newText)
     this.#newText(text)
-    // Which texts have numbers depends on the rows so far alone.
+    // Interning depends only on the preceding rows, so the encoding stays deterministic.
     const number = this.#texts.size
     if (text.length > LONGEST_KEPT_TEXT || number >= KEPT_TEXTS) return NO_NUMBER
     this.#texts.set(text, number)
     return number
   }
 
-  /** Its length, then two units of it a word. */
+  /** Writes the length, followed by two UTF-16 code units per word. */
   #newText(text: string): void {
     const { length } = text
     this.#reserve(length + ROOM_WORDS)
@@ -222,7 +220,7 @@ export class RowPacker {
     this.#used = at
   }
 
-  /** Says what the next value is, and makes room for it. */
+  /** Records the type of the next value and reserves space for it. */
   #tag(tag: number): void {
     this.#reserve(2 * ROOM_WORDS)
     if (this.#tagCount === TAGS_A_WORD) {

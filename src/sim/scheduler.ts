@@ -3,20 +3,20 @@ import { assert, present } from '../base/assert.ts'
 const EVENTS_PER_INSTANT_LIMIT = 50_000
 const COMPACTION_THRESHOLD = 1024
 
-/** One event to come. Good for `Scheduler.cancel`. */
+/** A pending event, which is also the handle for `Scheduler.cancel`. */
 export interface ScheduledEvent {
   readonly tag: string
   readonly atUs: number
   readonly seq: number
-  /** Whose event it is, for `owners`. */
+  /** Reported by `Scheduler.owners`. */
   readonly owner: object | null
   /** Null once the event has run or was cancelled. */
   fn: (() => void) | null
 }
 
 /**
- * The one clock and the one queue of a simulated world. Time is whole microseconds and moves only by
- * running the next event; events of one instant run in the order in which they were scheduled.
+ * The clock and event queue of a simulation. Time is in integer microseconds and advances from
+ * event to event. Events with the same time run in the order in which they were scheduled.
  */
 export class Scheduler {
   #nowUs = 0
@@ -25,7 +25,7 @@ export class Scheduler {
   #cancelled = 0
   #eventsAtInstant = 0
   #eventsRun = 0
-  /** Called after every event, with the event's own effects done. */
+  /** Called after every event. */
   onStep: (() => void) | null = null
 
   get nowUs(): number {
@@ -36,22 +36,20 @@ export class Scheduler {
     return this.#nowUs / 1000
   }
 
-  /** Events run since the world began. */
   get eventsRun(): number {
     return this.#eventsRun
   }
 
-  /** Events that will still run. */
   get pending(): number {
     return this.#heap.length - this.#cancelled
   }
 
-  /** Runs `fn` after `delayUs` (at least 0, rounded). An infinite delay never ends. */
+  /** Runs `fn` after `delayUs`, which must not be negative. An infinite delay never expires. */
   after(delayUs: number, tag: string, fn: () => void, owner: object | null = null): ScheduledEvent {
     if (!(delayUs >= 0)) assert(false, `${tag}: a delay of ${delayUs} us`)
     const event: ScheduledEvent = {
       tag,
-      // Never early, by no fraction: who waits for a deadline must find it passed when it wakes.
+      // Round up, so that a deadline has passed by the time its timer fires.
       atUs: this.#nowUs + Math.ceil(delayUs),
       seq: this.#seq++,
       owner,
@@ -61,7 +59,7 @@ export class Scheduler {
     return event
   }
 
-  /** Safe on an event that has run or was cancelled. */
+  /** Safe to call for an event that has already run or been cancelled. */
   cancel(event: ScheduledEvent): void {
     if (event.fn === null) return
     event.fn = null
@@ -72,7 +70,7 @@ export class Scheduler {
     }
   }
 
-  /** Owners of all events that will still run, in the order in which they would. */
+  /** The owners of the pending events, in execution order. */
   owners(): readonly object[] {
     return this.#heap
       .filter((event) => event.fn !== null)
@@ -89,7 +87,7 @@ export class Scheduler {
     return this.#heap[0]?.atUs ?? Infinity
   }
 
-  /** Runs the next event unless it lies after `limitUs`; says whether it ran one. */
+  /** Runs the next event unless it is due after `limitUs`. Returns whether an event ran. */
   step(limitUs = Infinity): boolean {
     const atUs = this.nextAtUs()
     if (atUs > limitUs || atUs === Infinity) return false
@@ -109,7 +107,7 @@ export class Scheduler {
     return true
   }
 
-  /** Runs all events up to and at `atUs`; then it is `atUs`. */
+  /** Runs all events up to and including `atUs`, and advances the time to `atUs`. */
   runUntilUs(atUs: number): void {
     assert(atUs >= this.#nowUs && atUs < Infinity, `run until ${atUs} us at ${this.#nowUs} us`)
     while (this.step(atUs));

@@ -2,12 +2,12 @@ import type { SimConnection } from './sim-connection.ts'
 import type { SimPipe } from './sim-pipe.ts'
 import type { SimRandom } from './sim-random.ts'
 
-/** A connection as the network sees it: two ends, two directions. */
+/** Both ends and both directions of a simulated connection. */
 export class SimChannel {
   readonly toServer: SimPipe
   readonly toClient: SimPipe
   readonly client: SimConnection
-  /** Null until the attempt has been accepted, and for good when it was refused. */
+  /** Null until the connection is accepted. */
   server: SimConnection | null = null
 
   constructor(toServer: SimPipe, toClient: SimPipe, client: SimConnection) {
@@ -20,7 +20,9 @@ export class SimChannel {
     return [this.toServer, this.toClient]
   }
 
-  /** Nothing can come of it any more. */
+  /**
+   * Whether both ends are closed, or a closed client's connection attempt is no longer in flight.
+   */
   get isOver(): boolean {
     if (!this.client.isClosed) return false
     return this.server === null ? this.toServer.isEmpty : this.server.isClosed
@@ -35,7 +37,7 @@ export class SimChannel {
     return (local.host === a && remote.host === b) || (local.host === b && remote.host === a)
   }
 
-  /** Both ends see a reset; of what was under way perhaps a first part arrives. */
+  /** Resets both ends. With `random`, a prefix of the in-flight data may still arrive. */
   breakOff(random: SimRandom | null): void {
     for (const pipe of this.pipes) pipe.breakOff(random)
   }

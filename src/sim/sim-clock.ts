@@ -5,23 +5,23 @@ import type { ScheduledEvent, Scheduler } from './scheduler.ts'
 import type { SimProcessor } from './sim-processor.ts'
 import type { SimTime } from './sim-time.ts'
 
-/** Wall time at the begin of every simulated world. */
+/** The wall time at which every simulation starts. */
 export const SIM_EPOCH_MS = 1_700_000_000_000
 
 export interface SimClockOptions {
   readonly scheduler: Scheduler
   readonly time: SimTime
   readonly processor: SimProcessor
-  /** Wall clock error of the node, in milliseconds, read at every look. */
+  /** The node's current wall clock error. */
   readonly wallOffsetMs: () => number
-  /** The life that owns the clock; its timers end with it. */
+  /** The incarnation that owns the clock. Its timers end with it. */
   readonly lifetime: Lifetime
 }
 
 class SimTimer implements Timer {
   readonly tag: string
   readonly clock: SimClock
-  /** By the node's own monotonic clock. */
+  /** On the node's monotonic clock. */
   readonly dueMs: number
   /** Null once the timer has run or was cancelled. */
   fn: (() => void) | null
@@ -35,7 +35,7 @@ class SimTimer implements Timer {
   }
 }
 
-/** Time as one lifetime of a simulated node sees it. */
+/** The clock of one incarnation of a simulated node. */
 export class SimClock implements Clock {
   readonly steady: Clock = this
   readonly #options: SimClockOptions
@@ -66,7 +66,7 @@ export class SimClock implements Clock {
     own.event = null
   }
 
-  /** The node's rate has changed: every timer is due when the clock says so. */
+  /** Reschedules the pending timers after the clock rate has changed. */
   rateChanged(): void {
     const { scheduler } = this.#options
     for (const timer of scheduler.owners()) {
@@ -90,7 +90,7 @@ export class SimClock implements Clock {
       return
     }
     const { processor, lifetime } = this.#options
-    // Between its time and its turn on a busy or paused node a timer can still be cancelled.
+    // A due timer can still be cancelled while it is queued on a busy or paused node.
     processor.deliver(lifetime, 'timer', () => {
       const { fn } = timer
       timer.fn = null

@@ -6,11 +6,11 @@ import type { Scheduler } from './scheduler.ts'
 import { type DataItem, type PipeItem, type SimPipe, sizeOf } from './sim-pipe.ts'
 import type { SimProcessor } from './sim-processor.ts'
 
-/** What the ends of all connections share. */
+/** Settings shared by all connections. */
 export interface ConnectionRules {
   readonly scheduler: Scheduler
   readonly highWaterBytes: number
-  /** Where to cut what one write sends, so that it arrives in two pieces; 0: in one. */
+  /** The position at which to split a write into two deliveries, or 0 for no split. */
   readonly cutAt: (length: number) => number
 }
 
@@ -24,9 +24,9 @@ export interface SimConnectionOptions {
   readonly incoming: SimPipe
   readonly isOpen: boolean
   readonly onEnded: () => void
-  /** The other end, once there is one. */
+  /** The other end, or null until the connection is accepted. */
   readonly peer: () => SimConnection | null
-  /** Runs `fn` when word of something has reached the other end. */
+  /** Runs `fn` after the time that a signal takes to reach the other end. */
   readonly afterLatency: (fn: () => void) => void
 }
 
@@ -40,9 +40,9 @@ export class SimConnection implements Connection {
   #closesOnceOpen = false
   #unsent: Buffer[] = []
   #unsentBytes = 0
-  /** What has reached the host and waits for its processor, in order. */
+  /** Items that have reached the host and are waiting for its CPU. */
   #arrivals: PipeItem[] = []
-  /** What the handler has not been given because it paused reading. */
+  /** Items held back because the handler has paused reading. */
   #inbox: PipeItem[] = []
   #isPaused = false
   #wantsDrain = false
@@ -109,21 +109,23 @@ export class SimConnection implements Connection {
     this.#later(0, 'network.destroyed', () => this.handler?.onClose(null))
   }
 
-  /** The end of a crashed node: its peer is reset, its handler hears nothing. */
+  /** Closes the end of a crashed process: the peer is reset, and the handler is not called. */
   abandon(): void {
     if (this.#state === 'closed') return
     this.#end()
     this.#options.outgoing.send({ kind: 'reset' })
   }
 
-  /** The end of a machine without power: the peer hears nothing. Says whether it was open. */
+  /**
+   * Closes the end without notifying the peer, as a power cut does. Returns whether it was open.
+   */
   vanish(): boolean {
     if (this.#state === 'closed') return false
     this.#end()
     return true
   }
 
-  /** Something from the other end has reached this host; its code hears of it when its turn comes. */
+  /** Queues an item that has reached this host for the node's CPU. */
   arrived(item: PipeItem): void {
     if (this.#state === 'closed') {
       if (item.kind === 'data') this.#taken(sizeOf(item))
@@ -133,7 +135,7 @@ export class SimConnection implements Connection {
     this.#options.processor.deliver(this.#options.lifetime, 'message', this.#handleArrival)
   }
 
-  /** The other end has taken all bytes. */
+  /** Called when the peer has read all data. */
   drained(): void {
     if (!this.#wantsDrain || this.#state !== 'open') return
     if (this.#options.outgoing.bufferedBytes > 0) return
@@ -260,7 +262,7 @@ export class SimConnection implements Connection {
   }
 }
 
-/** Always a copy: no two nodes may share memory, whatever they do with it. */
+/** Always copies, so that nodes never share memory. */
 function joined(chunks: readonly Uint8Array[]): Buffer {
   const bytes = Buffer.allocUnsafe(totalBytes(chunks))
   let position = 0

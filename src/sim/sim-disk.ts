@@ -30,39 +30,38 @@ export interface SimDiskOptions {
   readonly scheduler: Scheduler
   readonly random: SimRandom
   readonly fsyncLatency: Latency
-  /** Takes every fault that is set, planted or undone. */
+  /** Records each fault that is injected or cleared. */
   readonly note: EventSink['emit']
-  /** How power cuts treat bytes that were not synced; drawn at each cut when it is left out. */
+  /** The effect of a power cut on unsynced data. Default: chosen at random for each power cut. */
   readonly powerCut?: PowerCutMode
 }
 
-/** A file that came out of a power cut other than it went in. */
+/** A file whose size was changed by a power cut. */
 export interface LostTail {
   readonly path: string
   readonly lostBytes: number
 }
 
-/** What a power cut took. */
+/** The data lost in a power cut. */
 export interface DiskLoss {
   readonly files: readonly LostTail[]
-  /** Creations, renames and removals that are undone. */
+  /** The number of creations, renames and removals that were undone. */
   readonly names: number
 }
 
-/** Where damage lies. */
 export interface DiskDamage extends Damage {
   readonly path: string
 }
 
-/** All files as they were at one time; good for any number of restores. */
+/** A snapshot of all files, which can be restored any number of times. */
 export interface DiskBackup {
   readonly directories: readonly string[]
   readonly files: readonly { readonly path: string; readonly file: SimFile }[]
 }
 
 /**
- * The disk of a simulated node; it outlives the node's crashes. Bytes are durable after an fsync, names
- * after a sync of their directory. Each fault is a switch or a planted one-off.
+ * The disk of a simulated node, which survives the node's crashes. Data is durable after an fsync,
+ * and directory entries after a sync of their directory.
  */
 export class SimDisk {
   readonly #options: SimDiskOptions
@@ -85,7 +84,7 @@ export class SimDisk {
     return this.#names.tree
   }
 
-  /** All files together; an append beyond it fails with ENOSPC. */
+  /** The limit for all files together; an append beyond it fails with ENOSPC. */
   get capacityBytes(): number {
     return this.#capacityBytes
   }
@@ -95,7 +94,7 @@ export class SimDisk {
     this.#capacityBytes = bytes
   }
 
-  /** Syncs answer and make nothing durable; what they left out, a later honest sync makes up for. */
+  /** While set, syncs report success but make nothing durable. A later sync catches up. */
   get isLying(): boolean {
     return this.#isLying
   }
@@ -105,7 +104,7 @@ export class SimDisk {
     this.#isLying = isLying
   }
 
-  /** Every sync takes so much longer. */
+  /** Latency added to every sync. */
   get extraFsyncUs(): number {
     return this.#extraFsyncUs
   }
@@ -115,17 +114,16 @@ export class SimDisk {
     this.#extraFsyncUs = extraUs
   }
 
-  /** Operations so far that have changed the disk: appends, changes of names, completed syncs. */
+  /** The number of appends, truncations, directory operations and completed syncs so far. */
   get operationsRun(): number {
     return this.#operationsRun
   }
 
-  /** The disk as one life of the node uses it. */
   mount(lifetime: Lifetime, processor: SimProcessor): Disk {
     return new MountedDisk(this, lifetime, processor)
   }
 
-  /** Calls `fn`, once, right after the `at`-th operation that changes the disk (see `operationsRun`). */
+  /** Calls `fn` once, as soon as `operationsRun` reaches `at`. */
   crashAfterOperation(at: number, fn: () => void): void {
     assert(at > this.#operationsRun, `a crash after operation ${at} of ${this.#operationsRun}`)
     this.#crashPoint = { at, fn }
@@ -139,13 +137,13 @@ export class SimDisk {
     this.#faults.set(operation, codes)
   }
 
-  /** What `failNext` has set for this operation; it is used up by the question. */
+  /** Consumes the next fault that `failNext` has queued for this operation. */
   takeFault(operation: DiskOperation): DiskErrorCode | null {
     if (this.#faults.size === 0) return null
     return this.#faults.get(operation)?.shift() ?? null
   }
 
-  /** Everything in the folder fails with EIO, until it is mended: one of several log directories is lost. */
+  /** Fails every operation in one log directory with EIO until it is repaired. */
   failFolder(folder: string): void {
     this.#note('disk.folder-failed', { folder })
     this.#failedFolders.add(folder)
@@ -163,25 +161,25 @@ export class SimDisk {
     return false
   }
 
-  /** Nothing that was planted and has not happened yet will happen. */
+  /** Discards the one-off faults that have not fired yet. */
   clearFaults(): void {
     this.#faults.clear()
     this.#appendFates.length = 0
   }
 
-  /** The next append is acknowledged and does not happen: its place reads as zeros. */
+  /** The next append reports success but is not written, so its range reads as zeros. */
   loseNextAppend(): void {
     this.#note('disk.fault-planted', { operation: 'append', code: 'lost' })
     this.#appendFates.push('lost')
   }
 
-  /** The next append lands on earlier bytes of its file; its own place reads as zeros. */
+  /** The next append overwrites earlier bytes of its file, and its own range reads as zeros. */
   misdirectNextAppend(): void {
     this.#note('disk.fault-planted', { operation: 'append', code: 'misdirected' })
     this.#appendFates.push('misdirected')
   }
 
-  /** Flips a bit (0 to 7) of a byte. Says whether there is such a byte. */
+  /** Flips bit 0 to 7 of a byte. Returns false if the byte does not exist. */
   flipBit(path: string, byte: number, bit: number): boolean {
     if (!this.tree.exists(path) || this.tree.isDirectory(path)) return false
     const file = this.tree.open(path)
@@ -197,7 +195,7 @@ export class SimDisk {
     )
   }
 
-  /** All bytes read again as they were written. */
+  /** Removes all corruption. */
   repairAll(): void {
     const damages = this.damages().length
     if (damages === 0) return
@@ -205,7 +203,7 @@ export class SimDisk {
     this.#note('disk.repaired', { damages })
   }
 
-  /** Bytes of a file as they were written, past damage and planted errors; fewer at its end, none without it. */
+  /** Reads bytes as they were written, bypassing corruption and faults. A missing file is empty. */
   written(path: string, position: number, length: number): Buffer {
     return this.tree.file(path)?.written(position, length) ?? Buffer.alloc(0)
   }
@@ -215,7 +213,7 @@ export class SimDisk {
     return [...this.tree.files()].map(([path]) => path)
   }
 
-  /** The node died. With its process only, all written bytes stay; with its power, unsynced ones may go. */
+  /** A process crash keeps all written data. A power cut may lose unsynced data. */
   crash(losesUnsynced: boolean, tear?: PowerCutMode): DiskLoss {
     this.clearFaults()
     if (!losesUnsynced) return { files: [], names: 0 }
@@ -243,7 +241,7 @@ export class SimDisk {
     }
   }
 
-  /** The disk is as it was, all of it durable. */
+  /** Replaces the contents with a backup, all of it durable. */
   restoreBackup(backup: DiskBackup): void {
     this.wipe()
     for (const path of backup.directories) this.tree.makeDirectory(path)
@@ -268,7 +266,7 @@ export class SimDisk {
     return file.appendMisdirected(chunks, this.#options.random)
   }
 
-  /** Runs `change`, which may change names, and counts it if it did. */
+  /** Runs `change`, and counts it as an operation if it changed a directory entry. */
   changeNames<T>(change: () => T): T {
     const before = this.#names.operationCount
     const result = change()
@@ -276,7 +274,7 @@ export class SimDisk {
     return result
   }
 
-  /** Makes durable what is known of `directory` now, later, and answers. */
+  /** Makes the current entries of `directory` durable after the fsync latency. */
   syncNames(directory: string, tag: string, done: (error: DiskErrorCode | null) => void): void {
     const found: Directory<SimFile> | null = this.tree.directory(directory)
     const refusal = this.isFailed(directory) ? 'EIO' : this.takeFault('sync-directory')
@@ -289,7 +287,7 @@ export class SimDisk {
     })
   }
 
-  /** To be called right after an operation that has changed the disk. */
+  /** Must be called after each operation that changes the disk. */
   countOperation(): void {
     this.#operationsRun += 1
     const point = this.#crashPoint
@@ -302,7 +300,7 @@ export class SimDisk {
     this.#options.note(kind, fields)
   }
 
-  /** Runs `fn` after the time that an fsync takes, unless the power goes before. */
+  /** Runs `fn` after the fsync latency, unless a power cut comes first. */
   afterFsyncLatency(tag: string, fn: () => void): void {
     const { scheduler, random, fsyncLatency } = this.#options
     const powerCycle = this.#powerCycle

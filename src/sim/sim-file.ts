@@ -8,15 +8,15 @@ type PendingOperation =
   | { readonly kind: 'truncate'; readonly size: number }
 
 /**
- * A file of a simulated disk: what programs see (the page cache), what is durable, the operations in
- * between, in order, and the damage that lies over the bytes.
+ * A file on a simulated disk: its page cache contents, its durable contents, the unsynced
+ * operations between the two, and any injected corruption.
  */
 export class SimFile {
   #cached = new ChunkedBytes()
   #durable = new ChunkedBytes()
   #damage = new DamageOverlay()
   #pending: PendingOperation[] = []
-  /** Operations that left `#pending` so far. */
+  /** The number of operations that have left `#pending`. */
   #settledCount = 0
 
   get size(): number {
@@ -27,7 +27,7 @@ export class SimFile {
     return this.#durable.size
   }
 
-  /** A mark of all operations so far, for `settle`. */
+  /** Serves as the `mark` for `settle`. */
   get operationCount(): number {
     return this.#settledCount + this.#pending.length
   }
@@ -43,14 +43,14 @@ export class SimFile {
     return position
   }
 
-  /** An append that the disk reports as done and has not done: its place reads as zeros. */
+  /** An append that reports success but is not written, so its range reads as zeros. */
   appendLost(chunks: readonly Uint8Array[]): number {
     const position = this.append(chunks)
     this.#damage.replace('lost-write', position, Buffer.alloc(totalBytes(chunks)))
     return position
   }
 
-  /** An append that lands on earlier bytes of the file; its own place reads as zeros. */
+  /** An append that overwrites earlier bytes of the file; its own range reads as zeros. */
   appendMisdirected(chunks: readonly Uint8Array[], random: SimRandom): number {
     const position = this.append(chunks)
     const length = this.#cached.size - position
@@ -66,7 +66,7 @@ export class SimFile {
     return this.#damage.isEmpty ? bytes : this.#damage.applied(position, bytes)
   }
 
-  /** As `read`, past all damage: what was written. */
+  /** Like `read`, but bypasses corruption. */
   written(position: number, length: number): Buffer {
     return this.#cached.read(position, length)
   }
@@ -87,8 +87,8 @@ export class SimFile {
   }
 
   /**
-   * Ends the wait of all operations before the mark: they become durable, or, after a failed fsync,
-   * count as written although they are not (what Linux does with the pages of a failed fsync).
+   * Completes an fsync of the operations before `mark`. If it failed, they are no longer pending
+   * but not durable either, just as Linux marks the pages of a failed fsync clean.
    */
   settle(mark: number, isDurable: boolean): void {
     const count = mark - this.#settledCount
@@ -99,9 +99,9 @@ export class SimFile {
   }
 
   /**
-   * A power cut: of the pending operations a seeded number survives, in order, and of the next one, if it
-   * is an append, perhaps some sectors. With mode `any` the sectors of all of them fare each for itself; the
-   * size is still one that the file has had. Returns how many bytes the file is shorter than it seemed.
+   * Keeps a random prefix of the pending operations, and possibly some sectors of the next append.
+   * In mode `any`, each surviving sector may also be corrupt. Returns the number of bytes by which
+   * the file has shrunk.
    */
   cutPower(random: SimRandom, mode: PowerCutMode = 'ordered'): number {
     const seen = this.#cached.size
@@ -125,7 +125,7 @@ export class SimFile {
     return seen - this.#cached.size
   }
 
-  /** The file as it now reads, all of it durable. */
+  /** A fully durable copy of the current contents. */
   image(): SimFile {
     const copy = new SimFile()
     copy.#cached = this.#cached.clone()

@@ -1,7 +1,6 @@
-/** A host of the network as its links see it. */
 export interface SimHost {
   readonly name: string
-  /** Its machine is off: what comes in finds nobody, not even a refusal. */
+  /** A host without power does not respond at all, not even with a reset. */
   isDark: boolean
   latencyFactor: number
 }
@@ -10,7 +9,7 @@ export interface SimHost {
 export interface SimLink {
   readonly from: SimHost
   readonly to: SimHost
-  /** Nothing travels until it is healed. */
+  /** Whether a network partition blocks this link. */
   isCut: boolean
 }
 
@@ -18,7 +17,7 @@ export function isBlocked(link: SimLink): boolean {
   return link.isCut || link.to.isDark
 }
 
-/** How much longer than usual data takes over this link; a host's own traffic stays inside it. */
+/** The latency multiplier of a link. A host's traffic to itself is not slowed down. */
 export function latencyFactor({ from, to }: SimLink): number {
   return from === to ? 1 : from.latencyFactor * to.latencyFactor
 }

@@ -4,17 +4,17 @@ import type { SimRandom } from './sim-random.ts'
 
 type SimDirectory = Directory<SimFile>
 
-/** One step on names that is not yet durable: it survives a power cut as a whole or not at all. */
+/** A directory operation that is not yet durable. A power cut keeps or undoes it atomically. */
 interface NameOperation {
   readonly seq: number
   readonly changes: readonly NameChange<SimFile>[]
 }
 
 /**
- * The names of a simulated disk: what programs see, what is durable, and the steps in between. As on a
- * journaling file system the steps of one directory become durable in their order, those of different
- * directories independently, and a rename as a whole. A step is made durable by a sync of a directory
- * that it touches. The removal of a tree is a step for each name in it.
+ * The directory entries of a simulated disk, both cached and durable. As on a journaling file
+ * system, the operations in one directory become durable in order, different directories are
+ * independent, and a rename is atomic. Syncing a directory makes the operations that touch it
+ * durable. Removing a tree takes one operation per entry.
  */
 export class SimNamespace {
   readonly tree: FileTree<SimFile>
@@ -31,7 +31,7 @@ export class SimNamespace {
     )
   }
 
-  /** Steps so far; a mark for `settle`. */
+  /** Serves as the `mark` for `settle`. */
   get operationCount(): number {
     return this.#operationCount
   }
@@ -40,7 +40,7 @@ export class SimNamespace {
     return this.#pending.length
   }
 
-  /** Makes the steps before the mark that touch `directory` durable, and what they rest on. */
+  /** Makes the operations on `directory` before `mark` durable, along with their prerequisites. */
   settle(directory: SimDirectory, mark: number): void {
     const touched = new Set([directory])
     const settled = new Set<NameOperation>()
@@ -54,7 +54,7 @@ export class SimNamespace {
     this.#pending = this.#pending.filter((operation) => !settled.has(operation))
   }
 
-  /** Gives a file that exists a name. */
+  /** Links an existing file at `path`. */
   adopt(path: string, file: SimFile): void {
     this.#adopted = file
     this.tree.open(path)
@@ -66,7 +66,7 @@ export class SimNamespace {
     this.#pending = []
   }
 
-  /** A power cut: of each directory's pending steps a seeded number of the first survives. Says how many went. */
+  /** Keeps a random prefix of each directory's pending operations. Returns the number lost. */
   cutPower(random: SimRandom): number {
     const kept = this.#drawKept(random)
     let lost = 0
@@ -84,7 +84,6 @@ export class SimNamespace {
     return lost
   }
 
-  /** Forgets all names. */
   clear(): void {
     this.tree.root.entries.clear()
     this.#durable.clear()
@@ -109,7 +108,7 @@ export class SimNamespace {
     this.#operationCount += 1
   }
 
-  // The tree itself forgets a directory with all that is in it at once; a file system goes through it.
+  // `FileTree` removes a directory in one step, but a file system removes each entry separately.
   #noteRemovalBelow({ directory, name }: NameChange<SimFile>): void {
     const removed = this.#lastKnown(directory, name)
     if (removed?.kind !== 'directory') return
@@ -121,7 +120,7 @@ export class SimNamespace {
     }
   }
 
-  /** What a name meant before its removal, which the tree has already done. */
+  /** The entry that a name had before `FileTree` removed it. */
   #lastKnown(directory: SimDirectory, name: string): Entry<SimFile> | undefined {
     const present = directory.entries.get(name)
     if (present !== undefined) return present
@@ -153,7 +152,9 @@ export class SimNamespace {
   }
 }
 
-/** A step rests on those before it in its directory, and on the one that made or moved the directory itself. */
+/**
+ * An operation depends on earlier ones in its directory and on the directory's creation or move.
+ */
 function isUnder(
   { directory, entry }: NameChange<SimFile>,
   touched: ReadonlySet<SimDirectory>,

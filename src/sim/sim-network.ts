@@ -25,12 +25,12 @@ export interface SimNetworkOptions {
   readonly random: SimRandom
   readonly trace: Trace
   readonly latency: Latency
-  /** This many of a thousand writes arrive in two pieces, cut anywhere. */
+  /** The writes per thousand that are split into two deliveries at a random position. */
   readonly cutPermille: number
   readonly highWaterBytes: number
 }
 
-/** One life of a node on the network. */
+/** One incarnation of a node on the network. */
 interface Mount {
   readonly host: string
   readonly lifetime: Lifetime
@@ -44,8 +44,8 @@ interface OpenListener {
 }
 
 /**
- * All links of a simulated world. A host is the name of a node. Each direction between two hosts may be
- * cut: what was sent then waits, connection attempts too, and travels on when the link is healed.
+ * The simulated network, in which host names are node names. Each direction between two hosts can
+ * be partitioned; data and connection attempts then wait until the link is healed.
  */
 export class SimNetwork {
   readonly #options: SimNetworkOptions
@@ -55,7 +55,7 @@ export class SimNetwork {
   readonly #listeners = new Map<string, OpenListener>()
   readonly #channels = new Set<SimChannel>()
   readonly #stalled = new Set<SimPipe>()
-  /** Ends that vanished with the power of their host; their peers are reset when it is back. */
+  /** Connection ends lost in a power cut, by host. Their peers are reset when the host restarts. */
   readonly #vanished = new Map<string, SimConnection[]>()
   #portNext = FIRST_FREE_PORT
   #outgoingPortNext = FIRST_OUTGOING_PORT
@@ -73,7 +73,6 @@ export class SimNetwork {
     }
   }
 
-  /** The network as one life of the node `host` uses it. */
   mount(host: string, lifetime: Lifetime, processor: SimProcessor): Network {
     const mount: Mount = { host, lifetime, processor }
     const own = (address: Address): Address =>
@@ -84,7 +83,7 @@ export class SimNetwork {
     }
   }
 
-  /** From now on nothing travels from one host to the other (the way back stays open). */
+  /** Blocks traffic from one host to another. The opposite direction stays open. */
   cut(from: string, to: string): void {
     this.#link(from, to).isCut = true
     this.#trace(to, 'network.cut', { from })
@@ -110,7 +109,7 @@ export class SimNetwork {
     }
   }
 
-  /** Resets every open connection between two hosts; both sides notice, each in its time. */
+  /** Resets every open connection between two hosts. */
   reset(a: string, b: string): void {
     const channels = this.#channelsBetween(a, b).filter(({ server }) => server !== null)
     this.#trace(b, 'network.reset-all', { from: a, connections: channels.length })
@@ -118,8 +117,8 @@ export class SimNetwork {
   }
 
   /**
-   * What is under way on the connections that are open now waits, in both directions, and so does what is
-   * sent on them later. New connections are free, so a retry overtakes what it repeats.
+   * Delays all data on the current connections between two hosts until `release`. New connections
+   * are not affected, so a retry can overtake the original request.
    */
   hold(a: string, b: string): void {
     const channels = this.#channelsBetween(a, b)
@@ -134,8 +133,8 @@ export class SimNetwork {
   }
 
   /**
-   * What `from` has sent or sends on the connections that are open now never arrives; each is reset as
-   * soon as something was lost.
+   * Drops the data that `from` sends on its current connections to `to`, including data in flight.
+   * Each connection is reset as soon as it loses data.
    */
   loseFrom(from: string, to: string): void {
     const channels = this.#channelsBetween(from, to).filter(({ server }) => server !== null)
@@ -145,7 +144,7 @@ export class SimNetwork {
     }
   }
 
-  /** Whether something that this host sent has not been taken by whom it is for, though it may yet be. */
+  /** Whether this host has sent data that its receiver has not read yet but still may. */
   isUnderWayFrom(host: string): boolean {
     for (const { isOver, pipes } of this.#channels) {
       if (isOver) continue
@@ -156,7 +155,7 @@ export class SimNetwork {
     return false
   }
 
-  /** Everything to and from this host takes so many times as long. */
+  /** Multiplies the latency of all traffic to and from this host. */
   setLatencyFactor(host: string, factor: number): void {
     const found = this.#host(host)
     if (found.latencyFactor === factor) return
@@ -165,8 +164,8 @@ export class SimNetwork {
   }
 
   /**
-   * The node is gone: no listener, and a reset for every peer as soon as it can reach them. With
-   * `isSilent` its machine is gone too: its peers hear nothing until it is back.
+   * Closes a node's listeners and resets its connections. With `isSilent`, the host loses power, so
+   * its peers notice nothing until it restarts.
    */
   crash(host: string, isSilent: boolean): void {
     for (const [name, listener] of this.#listeners) {
@@ -185,7 +184,7 @@ export class SimNetwork {
     this.#vanished.set(host, vanished)
   }
 
-  /** The machine is back: whoever still speaks to the old life is reset. */
+  /** Powers the host on, and resets the connections to its previous incarnation. */
   restart(host: string): void {
     this.#host(host).isDark = false
     for (const end of this.#vanished.get(host) ?? []) end.outgoing.send({ kind: 'reset' })
@@ -259,8 +258,8 @@ export class SimNetwork {
   }
 
   /**
-   * A connection attempt is here, and is answered by the host itself: its code may be busy or paused. It is
-   * refused when nobody listens.
+   * Accepts a connection attempt, or refuses it if there is no listener. The host's kernel does
+   * this, so it works even while the node is busy or paused.
    */
   #accept(channel: SimChannel): void {
     const { toServer, toClient, client } = channel

@@ -21,28 +21,27 @@ export interface SimNodeOptions {
   readonly store: SimStore
   readonly processor: SimProcessor
   readonly random: SimRandom
-  /** Takes what happens in and to the node. */
+  /** Receives the node's own events and the faults injected into it. */
   readonly emit: EventSink['emit']
 }
 
 export interface CrashOptions {
-  /** A power cut: bytes and store changes that were not synced may be lost. A process crash otherwise. */
+  /** Simulates a power cut, which may lose unsynced data, instead of a process crash. */
   readonly losesUnsynced?: boolean
-  /** How a power cut treats what was not synced; else as the world says. */
+  /** Overrides the simulation's `powerCut` option. */
   readonly tear?: PowerCutMode
-  /** The machine itself is off: its peers see no reset until it is restarted. */
+  /** The host stays off, so its peers see no reset until it restarts. */
   readonly isSilent?: boolean
 }
 
-/** Disk and store of a node as they were at one time. */
 export interface NodeBackup {
   readonly disk: DiskBackup
   readonly store: StoreBackup
 }
 
 /**
- * A machine of a simulated world. It begins up. A crash ends the life of whatever runs on it (no timer,
- * no callback of that life runs again), a restart gives fresh ports over the same disk and store.
+ * A simulated machine, initially running. After a crash, no timer or callback of that incarnation
+ * runs again. A restart provides new ports over the same disk and store.
  */
 export class SimNode {
   readonly name: string
@@ -65,7 +64,7 @@ export class SimNode {
     this.#ports = this.#createPorts()
   }
 
-  /** The ports of the present life, or of the last one while the node is down. */
+  /** The ports of the current incarnation, or of the last one while the node is down. */
   get ports(): NodePorts {
     return this.#ports
   }
@@ -74,7 +73,7 @@ export class SimNode {
     return this.#lifetime.isAlive
   }
 
-  /** Error of the node's wall clock, skew and jumps together. */
+  /** The wall clock error, including both skew and jumps. */
   get wallOffsetMs(): number {
     return this.#wallOffsetMs
   }
@@ -89,7 +88,7 @@ export class SimNode {
     return this.#options.processor.isPaused
   }
 
-  /** Speed of the monotonic clock and its timers against the world's time, of a thousand. */
+  /** The rate of the monotonic clock and its timers; 1000 matches the simulation's time. */
   get clockRatePermille(): number {
     return this.#time.ratePermille
   }
@@ -101,7 +100,7 @@ export class SimNode {
     this.#options.emit('node.clock-rate-changed', { permille })
   }
 
-  /** How many times as long as usual everything takes that runs on the node. */
+  /** Multiplies the CPU time of all work on the node. */
   get costFactor(): number {
     return this.#options.processor.costFactor
   }
@@ -113,7 +112,7 @@ export class SimNode {
     this.#options.emit('node.cost-changed', { factor })
   }
 
-  /** The node's code uses promises: `SimWorld.runUntilAsync` lets them settle after each of its events. */
+  /** Whether the node uses promises, which `SimWorld.runUntilAsync` must let settle. */
   get mayAwait(): boolean {
     return this.#options.processor.mayAwait
   }
@@ -144,8 +143,8 @@ export class SimNode {
   }
 
   /**
-   * Nothing runs on the node, though its clock goes on: timers, data and answers of the disk wait. Its
-   * host still accepts connections and takes in bytes, as a kernel does for a stopped process.
+   * Emulates SIGSTOP: timers, data and disk completions wait while the clock keeps running. The
+   * host still accepts connections and buffers data, as a kernel does for a stopped process.
    */
   pause(): void {
     assert(this.isUp && !this.isPaused, `pause of ${this.name}, which is down or paused`)
@@ -153,14 +152,14 @@ export class SimNode {
     this.#options.processor.pause()
   }
 
-  /** All that waited runs, in the order in which it came. */
+  /** Runs the queued work in arrival order. */
   resume(): void {
     assert(this.isPaused, `resume of ${this.name}, which is not paused`)
     this.#options.emit('node.resumed', { backlog: this.#options.processor.backlog })
     this.#options.processor.resume()
   }
 
-  /** Empties disk and store of a node that is down. */
+  /** Erases the disk and store. The node must be down. */
   wipe(): void {
     assert(!this.isUp, `wipe of ${this.name}, which is up`)
     this.disk.wipe()
@@ -172,7 +171,7 @@ export class SimNode {
     return { disk: this.disk.backup(), store: this.store.backup() }
   }
 
-  /** Gives a node that is down an earlier disk and store, its own or another's. */
+  /** Restores the disk and store from any node's backup. The node must be down. */
   restoreBackup(backup: NodeBackup): void {
     assert(!this.isUp, `restore of a backup on ${this.name}, which is up`)
     this.disk.restoreBackup(backup.disk)
@@ -219,7 +218,7 @@ export class SimNode {
   }
 }
 
-/** Where on its disk a node keeps a further log directory; the first one is the root. */
+/** The path of an additional log directory on the node's disk. The first one is the root. */
 export function folderOf(logDirectory: string): string {
   return logDirectory.replace(/^\/+/, '')
 }

@@ -3,16 +3,17 @@ import { isBlocked, type SimLink } from './sim-link.ts'
 import type { ScheduledEvent, Scheduler } from './scheduler.ts'
 import type { SimRandom } from './sim-random.ts'
 
-/** What travels from one end of a connection to the other. */
 export type PipeItem =
   | { readonly kind: 'open' | 'accepted' | 'refused' | 'end' | 'reset' }
   | DataItem
 
-/** What one write sent, or a part of it. */
+/** The data of one write, or part of it. */
 export interface DataItem {
   readonly kind: 'data'
   readonly bytes: Buffer
-  /** What the write sent after it and what arrives with it, though in a piece of its own. */
+  /**
+   * The second part of a split write, if it arrives at the same time. It is delivered separately.
+   */
   readonly rest: Buffer | null
 }
 
@@ -23,7 +24,7 @@ export interface SimPipeOptions {
   /** Called once when items begin to wait for `resume`. */
   readonly onStalled: (pipe: SimPipe) => void
   readonly onArrived: (item: PipeItem) => void
-  /** Data was swallowed: see `lose`. */
+  /** Called when data is dropped; see `lose`. */
   readonly onLost: () => void
 }
 
@@ -34,15 +35,15 @@ interface UnderWay {
 
 const RESET: PipeItem = { kind: 'reset' }
 
-/** One direction of a simulated connection: items arrive late, in order, and not while the link is cut. */
+/** One direction of a simulated connection. Items arrive in order, unless the link is blocked. */
 export class SimPipe {
   readonly link: SimLink
-  /** Data sent and not yet taken by the receiver's handler. */
+  /** Bytes sent but not yet delivered to the receiver's handler. */
   bufferedBytes = 0
   readonly #options: SimPipeOptions
   readonly #items: UnderWay[] = []
   #lastArrivalUs = 0
-  /** Of the first item; only one event at a time is on the way. */
+  /** The arrival of the first item. Only one arrival is scheduled at a time. */
   #arrival: ScheduledEvent | null = null
   #isStalled = false
   #isHeld = false
@@ -71,7 +72,7 @@ export class SimPipe {
     if (this.#arrival === null && !this.#isStalled) this.#scheduleArrival()
   }
 
-  /** The second piece of a write whose first was sent just now; both are one arrival when it is not late. */
+  /** Sends the second part of a split write. Parts with equal arrival times share one event. */
   sendRest(rest: Buffer): void {
     const first = this.#items.at(-1)
     if (this.#isBroken || this.#isLosing || first?.item.kind !== 'data') {
@@ -84,12 +85,12 @@ export class SimPipe {
     else this.#items.push({ item: { kind: 'data', bytes: rest, rest: null }, atUs })
   }
 
-  /** Microseconds until all that was sent so far has arrived, if the link holds. */
+  /** The time until everything sent so far has arrived, assuming that the link stays up. */
   untilLastArrivalUs(): number {
     return Math.max(0, this.#lastArrivalUs - this.#options.scheduler.nowUs)
   }
 
-  /** Nothing arrives until the release. */
+  /** Delays all items until `release`. */
   hold(): void {
     this.#isHeld = true
   }
@@ -99,7 +100,7 @@ export class SimPipe {
     this.resume()
   }
 
-  /** The link may be free again: then what waited sets out. Says whether nothing waits any more. */
+  /** Resends the stalled items if the link is open again. Returns false if they must still wait. */
   resume(): boolean {
     if (!this.#isStalled) return true
     if (this.#isStopped()) return false
@@ -110,20 +111,20 @@ export class SimPipe {
     return true
   }
 
-  /** Data under way and data sent later is swallowed; `onLost` is called at each loss. */
+  /** Drops in-flight and future data, and calls `onLost` for each loss. */
   lose(): void {
     this.#isLosing = true
     if (this.#items.some(({ item }) => item.kind === 'data')) this.#options.onLost()
   }
 
-  /** Ends a loss that has hit nothing. */
+  /** Cancels `lose` on a pipe that has not dropped any data yet. */
   stopLosing(): void {
     this.#isLosing = false
   }
 
   /**
-   * All under way is lost, but with `random` perhaps a first part of the next data, cut anywhere; then a
-   * reset arrives, and nothing after it.
+   * Replaces the in-flight items with a final reset. With `random`, a prefix of the next data may
+   * arrive before it.
    */
   breakOff(random: SimRandom | null): void {
     if (this.#isBroken) return
@@ -169,7 +170,7 @@ export class SimPipe {
       return
     }
     const items = this.#items
-    // Nearly always it is the only one; `shift` is the dearer way to the same.
+    // There is nearly always just one item, and `pop` is faster than `shift`.
     const { item } = present(items.length === 1 ? items.pop() : items.shift(), 'item of an arrival')
     this.#scheduleArrival()
     this.#options.onArrived(item)

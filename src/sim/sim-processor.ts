@@ -1,15 +1,15 @@
 import type { Lifetime } from '../base/lifetime.ts'
 import type { Scheduler } from './scheduler.ts'
 
-/** What the world's listeners want to know of the event that has just run. */
+/** Describes the scheduler event that has just run. */
 export interface StepNote {
   /** The node whose code ran; null when none did. */
   node: string | null
-  /** Promises of that node may have been resolved. */
+  /** Whether the event may have resolved promises. */
   mayAwait: boolean
 }
 
-/** How heavy a piece of work is, of a thousand parts of the node's handler cost. */
+/** The cost of each kind of work, in thousandths of `handlerCostUs`. */
 export const WORK_PERMILLE = {
   message: 1000,
   timer: 500,
@@ -21,7 +21,7 @@ export type Work = keyof typeof WORK_PERMILLE
 export interface SimProcessorOptions {
   readonly scheduler: Scheduler
   readonly name: string
-  /** Virtual time that a message costs the node that handles it. */
+  /** The virtual CPU time for handling one message. */
   readonly handlerCostUs: number
   readonly step: StepNote
 }
@@ -33,13 +33,13 @@ interface Task {
 }
 
 /**
- * The one processor of a simulated node. Everything that runs on the node goes through `deliver`: at once
- * when the node is idle, in order of arrival later when it is busy or paused.
+ * The single CPU of a simulated node. All of the node's code runs through `deliver`: immediately if
+ * the node is idle, or later in arrival order if it is busy or paused.
  */
 export class SimProcessor {
-  /** Multiplies what work costs; a slow node has more than 1. */
+  /** Multiplies the cost of work. A slow node has a factor above 1. */
   costFactor = 1
-  /** The node's code uses promises, so the world lets them settle after each of its events. */
+  /** Whether the node uses promises, which the simulation must let settle after each event. */
   mayAwait = false
   readonly #options: SimProcessorOptions
   #isPaused = false
@@ -56,7 +56,7 @@ export class SimProcessor {
     return this.#isPaused
   }
 
-  /** Work that waits. */
+  /** The number of queued tasks. */
   get backlog(): number {
     return this.#queue.length - this.#queueHead
   }
@@ -75,13 +75,12 @@ export class SimProcessor {
     this.#isPaused = true
   }
 
-  /** What waited runs now, in its order, as fast as the processor can. */
   resume(): void {
     this.#isPaused = false
     this.#setWake()
   }
 
-  /** The life that ran here is over, and all that waited for it. */
+  /** Discards the queued work of a crashed incarnation. */
   reset(): void {
     this.#isPaused = false
     this.#busyUntilUs = 0
@@ -109,7 +108,7 @@ export class SimProcessor {
     scheduler.after(Math.max(0, this.#busyUntilUs - scheduler.nowUs), 'processor.next', this.#next)
   }
 
-  // One piece of work an event, so that the world's listeners see the state after each.
+  // Runs one task per scheduler event, so that step listeners see the state after each.
   readonly #next = (): void => {
     this.#isWakeSet = false
     if (this.#isPaused) return

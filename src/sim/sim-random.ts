@@ -4,7 +4,7 @@ import type { Random } from '../ports/random.ts'
 
 const WARM_UP_DRAWS = 12
 
-/** A seeded stream (sfc32). Integers only, so every platform draws the same. */
+/** A seeded generator (sfc32). It uses only integer arithmetic, so all platforms agree. */
 export class SimRandom implements Random {
   readonly #seedHigh: number
   readonly #seedLow: number
@@ -23,7 +23,7 @@ export class SimRandom implements Random {
     for (let draw = 0; draw < WARM_UP_DRAWS; draw += 1) this.u32()
   }
 
-  /** The stream of a seed that is a safe integer of at least 0. */
+  /** `seed` must be a non-negative safe integer. */
   static ofSeed(seed: number): SimRandom {
     assert(Number.isSafeInteger(seed) && seed >= 0, `a seed of ${seed}`)
     return new SimRandom(Math.floor(seed / 2 ** 32), seed % 2 ** 32)
@@ -51,7 +51,7 @@ export class SimRandom implements Random {
     return bytes
   }
 
-  /** Depends on the seed and the label only, not on what was drawn before. */
+  /** The result depends only on the seed and the label, not on the numbers generated so far. */
   fork(label: string): SimRandom {
     return new SimRandom(
       fnv1a(label, this.#seedHigh ^ 0x811c9dc5),
@@ -59,7 +59,7 @@ export class SimRandom implements Random {
     )
   }
 
-  /** True in `permille` of a thousand draws. */
+  /** Returns true with a probability of `permille` / 1000. */
   chance(permille: number): boolean {
     return this.below(1000) < permille
   }

@@ -7,7 +7,7 @@ import type { Scheduler } from './scheduler.ts'
 import type { SimProcessor } from './sim-processor.ts'
 import type { SimRandom } from './sim-random.ts'
 
-/** A put, or with undefined a delete. */
+/** A put, or a delete if `value` is undefined. */
 interface Change {
   readonly key: string
   readonly value: unknown
@@ -17,14 +17,13 @@ export interface SimStoreOptions {
   readonly scheduler: Scheduler
   readonly random: SimRandom
   readonly syncLatency: Latency
-  /** The disk below; its lies and its slowness are the store's too. */
+  /** The underlying disk, whose fsync faults also apply to the store. */
   readonly disk: { readonly isLying: boolean; readonly extraFsyncUs: number }
 }
 
-/** All values as they were at one time. */
 export type StoreBackup = ReadonlyMap<string, unknown>
 
-/** The store of a simulated node; it outlives the node's crashes. Changes are durable after a sync. */
+/** The store of a simulated node, which survives crashes. Changes are durable after a sync. */
 export class SimStore {
   readonly #options: SimStoreOptions
   #cached = new Map<string, unknown>()
@@ -37,12 +36,11 @@ export class SimStore {
     this.#options = options
   }
 
-  /** The store as one life of the node uses it. */
   mount(lifetime: Lifetime, processor: SimProcessor): Store {
     return new MountedStore(this, lifetime, processor)
   }
 
-  /** The next sync answers with `error`; its changes stay pending. */
+  /** The next sync fails with `error`, and its changes stay pending. */
   failNextSync(error: Error): void {
     this.#plantedError = error
   }
@@ -51,7 +49,7 @@ export class SimStore {
     return this.#cached
   }
 
-  /** What any power cut leaves. */
+  /** The values as of the last successful sync. */
   get durableValues(): ReadonlyMap<string, unknown> {
     return this.#durable
   }
@@ -61,7 +59,7 @@ export class SimStore {
     this.#pending.push(change)
   }
 
-  /** `done` runs when the disk has answered, on no node's time. */
+  /** Calls `done` directly from the scheduler, not on the node's CPU. */
   sync(done: (error: Error | null) => void): void {
     const mark = this.#settledCount + this.#pending.length
     const error = this.#plantedError
@@ -82,7 +80,7 @@ export class SimStore {
     return new Map(this.#cached)
   }
 
-  /** The store is as it was, all of it durable. */
+  /** Replaces the contents with a backup, all of it durable. */
   restoreBackup(backup: StoreBackup): void {
     this.#settledCount += this.#pending.length
     this.#pending = []
@@ -90,7 +88,7 @@ export class SimStore {
     this.#durable = new Map(backup)
   }
 
-  /** With the process only, all changes stay; with the power, a seeded number of the last ones goes. */
+  /** A power cut loses a random suffix of the unsynced changes. Returns the number lost. */
   crash(losesUnsynced: boolean): number {
     this.#plantedError = null
     if (!losesUnsynced || this.#pending.length === 0) return 0

@@ -1,12 +1,11 @@
 import { assert } from '../base/assert.ts'
 
 const NORMAL_PERMILLE = 1000
-/** A drift of the nominal rate is a thousand parts; microseconds to milliseconds another thousand. */
+/** Converts from permille, and from microseconds to milliseconds. */
 const RATE_DIVISOR = 1_000_000
 
 /**
- * The monotonic clock of a machine: the world's time at a rate of its own. It never goes back, also when
- * the rate changes.
+ * A machine's monotonic clock, which runs at its own rate and stays continuous when that changes.
  */
 export class SimTime {
   #ratePermille = NORMAL_PERMILLE
@@ -28,7 +27,7 @@ export class SimTime {
     return this.#baseMonoMs + ((nowUs - this.#baseUs) * this.#ratePermille) / RATE_DIVISOR
   }
 
-  /** Microseconds of the world in which this clock goes on by `ms`. */
+  /** The simulation time, in microseconds, that this clock takes to advance by `ms`. */
   worldUs(ms: number): number {
     return this.#ratePermille === NORMAL_PERMILLE
       ? ms * 1000

@@ -17,33 +17,32 @@ const HIGH_WATER_BYTES = 1024 * 1024
 const HANDLER_COST_US = 20
 
 export interface SimWorldOptions {
-  /** A safe integer of at least 0. The same seed and the same code give the same trace. */
+  /** A non-negative safe integer. The same seed and the same code produce the same trace. */
   readonly seed: number
-  /** One-way time of every piece of data; 0.05 to 0.5 ms, rarely 20 times that. */
+  /** One-way latency. Default: 0.05 to 0.5 ms, and rarely 20 times that. */
   readonly networkLatency?: Latency
-  /** Time of an fsync and of a store's sync; 0.2 to 3 ms, rarely 10 times that. */
+  /** The latency of disk and store syncs. Default: 0.2 to 3 ms, and rarely 10 times that. */
   readonly fsyncLatency?: Latency
-  /** Of a thousand writes, so many arrive in two pieces; 100. */
+  /** The writes per thousand that are split into two deliveries. Default: 100. */
   readonly cutPermille?: number
-  /** Bytes under way beyond which `Connection.write` asks to wait; 1 MiB. */
+  /** `Connection.write` returns false when more bytes than this are in flight. Default: 1 MiB. */
   readonly highWaterBytes?: number
-  /** Virtual time that a message costs the node that handles it, a timer half; 20. See `SimNode.costFactor`. */
+  /** The virtual CPU time for a message; a timer takes half. Default: 20. */
   readonly handlerCostUs?: number
-  /** How power cuts treat bytes that were not synced; drawn at each cut when it is left out. */
+  /** The effect of a power cut on unsynced data. Default: chosen at random for each power cut. */
   readonly powerCut?: PowerCutMode
 }
 
-/** After which events `runUntilAsync` lets promises settle. */
 export interface AsyncRunOptions {
-  /** `each` (the default) or only those of nodes that are marked `SimNode.mayAwait`. */
+  /** Lets promises settle after `each` event (the default), or only for nodes with `mayAwait`. */
   readonly settles?: 'each' | 'marked'
 }
 
 type StepListener = (node: string | null) => void
 
 /**
- * A world in one thread: nodes with a clock, links, disks and stores of their own, all driven by one
- * queue of events. Nothing happens outside `runFor`, `runUntil` and `scheduler.step`.
+ * A single-threaded simulation of nodes with their own clocks, links, disks and stores, driven by
+ * one event queue. Time advances only in the `run` methods and `scheduler.step`.
  */
 export class SimWorld {
   readonly seed: number
@@ -72,7 +71,7 @@ export class SimWorld {
     })
   }
 
-  /** The node of this name, created (and up) when it is asked for first. */
+  /** Returns the named node, creating it on first use. */
   node(name: string): SimNode {
     const known = this.#nodes.get(name)
     if (known !== undefined) return known
@@ -81,19 +80,18 @@ export class SimWorld {
     return node
   }
 
-  /** An independent stream of the world's randomness, for workloads and faults. */
+  /** An independent random stream for a workload or fault schedule. */
   random(label: string): SimRandom {
     return this.#random.fork(`world ${label}`)
   }
 
-  /** Calls `listener` with every event of every node, as it is emitted. It may crash nodes. */
+  /** Calls `listener` synchronously for every event of every node. The listener may crash nodes. */
   onEvent(listener: (event: NodeEvent) => void): void {
     this.#listeners.push(listener)
   }
 
   /**
-   * Calls `listener` after every event of the queue, with the node whose code ran; null when only links or
-   * disks worked.
+   * Calls `listener` after each scheduler event with the node whose code ran, or null if none did.
    */
   afterStep(listener: StepListener): void {
     this.#stepListeners.push(listener)
@@ -103,7 +101,7 @@ export class SimWorld {
     this.scheduler.runUntilUs(this.scheduler.nowUs + Math.round(ms * 1000))
   }
 
-  /** Runs until `predicate` holds after an event, at most `limitMs`. False when it never held. */
+  /** Runs until `predicate` holds, for at most `limitMs`. Returns whether it holds. */
   runUntil(predicate: () => boolean, limitMs: number): boolean {
     const limitUs = this.scheduler.nowUs + Math.round(limitMs * 1000)
     while (!predicate()) {
@@ -115,8 +113,8 @@ export class SimWorld {
   }
 
   /**
-   * As `runUntil` for code that awaits: after an event a real turn of the event loop passes, in which every
-   * promise and next tick that the event has set off runs, before the next event is taken.
+   * Like `runUntil`, for code that uses promises. After each event, it yields to the real event
+   * loop so that the microtasks and next ticks caused by that event can run.
    */
   async runUntilAsync(
     predicate: () => boolean,

@@ -6,25 +6,23 @@ import { RowPacker } from './row-packer.ts'
 const ROWS_KEPT = 50_000
 const ROWS_PER_CHECKPOINT = 10_000
 
-/** One thing that happened in a simulated world. */
 export interface TraceRow {
   readonly seq: number
   readonly atUs: number
   readonly node: string
   readonly kind: string
-  /** Never changed once the row is told. */
   readonly fields: Readonly<Record<string, EventField>>
 }
 
 /**
- * What happened in a simulated world, hashed as it goes. The hash covers all rows; only the last 50,000
- * are kept. Two runs that differ are narrowed down by their checkpoints, one for every 10,000 rows.
+ * The event history of a simulation. The hash covers all rows, but only the last 50,000 are kept. A
+ * checkpoint hash every 10,000 rows helps to find where two runs diverge.
  */
 export class Trace {
   readonly #hash = createHash('sha256')
   readonly #packer = new RowPacker((bytes) => this.#hash.update(bytes))
   readonly #checkpoints: string[] = []
-  /** The rows still kept, by `seq % ROWS_KEPT`, in columns: an object for each would be the world's most frequent. */
+  /** A ring buffer in columns, indexed by `seq % ROWS_KEPT`, to avoid an allocation per row. */
   readonly #atUs: number[] = []
   readonly #nodes: string[] = []
   readonly #kinds: string[] = []
@@ -35,7 +33,7 @@ export class Trace {
     return this.#rowCount
   }
 
-  /** `fields` is kept: it must not be changed later. */
+  /** `fields` is retained, so the caller must not modify it afterwards. */
   add(atUs: number, node: string, kind: string, fields: TraceRow['fields']): void {
     const seq = this.#rowCount
     const place = seq % ROWS_KEPT
@@ -79,7 +77,7 @@ export class Trace {
   }
 }
 
-/** A row as one line of text, its fields sorted by name: for people, and to compare rows. */
+/** Formats a row as one line, with its fields sorted by name. */
 export function encodeRow(row: TraceRow): string {
   const names = Object.keys(row.fields).sort()
   const fields = names.map((name) => `${name}=${encodeField(row.fields[name])}`)

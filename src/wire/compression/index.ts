@@ -7,12 +7,12 @@ import { compressZstd, decompressZstd } from './zstd.ts'
 
 export { OutputTooLargeError } from './native-error.ts'
 
-/** What one batch may grow to when nothing else is said. */
+/** The default limit for the decompressed size of one batch. */
 export const DECOMPRESSED_BYTES_MAX = 100 * 1024 * 1024
 
 /**
- * The records of a batch in the framing that Java readers take. `level` is for gzip and zstd; snappy has none, and our
- * lz4 has one level only.
+ * Compresses a batch's records in the framing that the Java client reads. `level` applies to gzip
+ * and zstd only: snappy has no levels, and the LZ4 library supports just one.
  */
 export function compress(codec: CodecId, bytes: Buffer, level?: number): Buffer {
   switch (codec) {
@@ -29,7 +29,10 @@ export function compress(codec: CodecId, bytes: Buffer, level?: number): Buffer 
   }
 }
 
-/** Throws `WireError` for an unknown codec and illegal bytes, `OutputTooLargeError` for more than `maxBytes` of output. */
+/**
+ * Throws `WireError` for an unknown codec or invalid data, and `OutputTooLargeError` if the output
+ * exceeds `maxBytes`.
+ */
 export function decompress(
   codec: number,
   bytes: Buffer,

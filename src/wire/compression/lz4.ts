@@ -10,9 +10,9 @@ const MAGIC_BYTES = 4
 const WORD_BYTES = 4
 const CONTENT_SIZE_BYTES = 8
 const UNCOMPRESSED_BIT = 0x8000_0000
-/** No element of the format grows by more than this. */
+/** An upper bound on the format's compression ratio. */
 const EXPANSION_MAX = 256
-/** By the block size id in the header, of which 4 to 7 exist. */
+/** Indexed by the block size ID in the frame header. */
 const BLOCK_BYTES_MAX: Readonly<Record<number, number>> = {
   4: 64 * 1024,
   5: 256 * 1024,
@@ -23,18 +23,18 @@ const BLOCK_BYTES_MAX: Readonly<Record<number, number>> = {
 interface FrameHeader {
   readonly blockBytesMax: number
   readonly hasBlockChecksum: boolean
-  /** Where the first block stands. */
+  /** The position of the first block. */
   readonly blocksAt: number
 }
 
-/** One LZ4 frame of independent blocks, without checksums of blocks or content, as Java writes it. */
+/** Writes one frame of independent blocks without block or content checksums, as Kafka does. */
 export function compressLz4(bytes: Buffer): Buffer {
   return lz4().compressFrameSync(bytes)
 }
 
 /**
- * One LZ4 frame. As in Kafka's reader the blocks must not depend on each other, the header's and the
- * blocks' checksums must be right and the content's checksum is not looked at.
+ * Reads one frame. As in Kafka, blocks must be independent, header and block checksums are
+ * verified, and the content checksum is ignored.
  */
 export function decompressLz4(bytes: Buffer, maxBytes: number): Buffer {
   try {
@@ -94,7 +94,7 @@ function readFrameHeader(bytes: Buffer): FrameHeader {
   return { blockBytesMax, hasBlockChecksum: (flags & 0x10) !== 0, blocksAt: checksumAt + 1 }
 }
 
-/** The library wants the largest possible output size before the block. */
+/** The library expects the block to be prefixed with its maximum decompressed size. */
 function decompressBlock(input: Buffer, blockBytesMax: number): Buffer {
   const outputBytesMax = Math.min(blockBytesMax, input.length * EXPANSION_MAX)
   const prefixed = Buffer.allocUnsafe(WORD_BYTES + input.length)

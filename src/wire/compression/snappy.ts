@@ -6,15 +6,15 @@ import { nativeError } from './native-error.ts'
 
 const snappy = lazyPackage<typeof Snappy>('snappy')
 
-/** The stream of snappy-java: magic, version and oldest compatible version, both 1. */
+/** The snappy-java stream header: the magic, the version and the minimum compatible version. */
 const XERIAL_HEADER = Buffer.from('82534e41505059000000000100000001', 'hex')
 const XERIAL_MAGIC_BYTES = 8
 const BLOCK_BYTES = 32 * 1024
 const SIZE_BYTES = 4
-/** No element of the format grows by more than this, so a larger claim is a lie. */
+/** An upper bound on the format's compression ratio; a larger declared size is invalid. */
 const EXPANSION_MAX = 64
 
-/** A stream of snappy-java: what Java, kafkajs and sarama read, and librdkafka too. */
+/** Writes a snappy-java stream, which the Java client, KafkaJS, Sarama and librdkafka all read. */
 export function compressSnappy(bytes: Buffer): Buffer {
   const chunks: Buffer[] = [XERIAL_HEADER]
   for (let position = 0; position < bytes.length; position += BLOCK_BYTES) {
@@ -26,7 +26,7 @@ export function compressSnappy(bytes: Buffer): Buffer {
   return Buffer.concat(chunks)
 }
 
-/** A stream of snappy-java, or one raw block as librdkafka and franz-go send it. */
+/** Reads a snappy-java stream, or a single raw block as sent by librdkafka and franz-go. */
 export function decompressSnappy(bytes: Buffer, maxBytes: number): Buffer {
   return isXerial(bytes, 0) ? decompressXerial(bytes, maxBytes) : decompressBlock(bytes, maxBytes)
 }

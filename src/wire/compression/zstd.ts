@@ -3,7 +3,7 @@ import { WireError } from '../../base/errors.ts'
 import { nativeError, OutputTooLargeError } from './native-error.ts'
 
 const FRAME_MAGIC = 0xfd2f_b528
-/** The last four bits of a skippable frame's magic are free. */
+/** The low four bits of a skippable frame's magic number may have any value. */
 const SKIPPABLE_MAGIC = 0x184d_2a50
 const WORD_BYTES = 4
 const BLOCK_HEADER_BYTES = 3
@@ -17,7 +17,7 @@ export function compressZstd(bytes: Buffer, level?: number): Buffer {
   return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } })
 }
 
-/** Takes several frames one after another (Node's own function stops after the first) and skippable ones. */
+/** Accepts concatenated and skippable frames, whereas `node:zlib` stops after the first frame. */
 export function decompressZstd(bytes: Buffer, maxBytes: number): Buffer {
   try {
     return decompressFrames(bytes, maxBytes)
@@ -45,7 +45,7 @@ function decompressFrames(bytes: Buffer, maxBytes: number): Buffer {
   return outputs.length === 1 && outputs[0] !== undefined ? outputs[0] : Buffer.concat(outputs)
 }
 
-/** Where the frame at `position` ends, by walking over its blocks (RFC 8878, section 3.1.1). */
+/** Finds the end of a frame by walking its block headers (RFC 8878, section 3.1.1). */
 function frameEnd(bytes: Buffer, position: number): number {
   const magic = bytes.readUInt32LE(position)
   if ((magic & 0xffff_fff0) >>> 0 === SKIPPABLE_MAGIC) {
