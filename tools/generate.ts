@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
 import { connectSettings } from './connect-settings.ts'
 import { controlApi } from './control-api.ts'
+import { eventKinds, eventReference } from './event-reference.ts'
 import { faultReference } from './fault-reference.ts'
 import { generateConfigKeys } from './generate-configs.ts'
 import { generateReleases } from './generate-releases.ts'
@@ -24,6 +25,8 @@ files.set('docs/reference/control-api.md', controlApi())
 files.set('docs/reference/faults.md', faultReference())
 files.set('docs/reference/invariants.md', invariantReference())
 files.set('docs/reference/mutants.md', mutantReference())
+files.set('docs/reference/events.md', eventReference())
+files.set('fixture/watch/event-kinds.ts', eventKinds())
 for (const folder of OWNED_FOLDERS) {
   mkdirSync(join(ROOT, folder), { recursive: true })
   for (const name of readdirSync(join(ROOT, folder))) {

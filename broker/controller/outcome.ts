@@ -1,5 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
-import type { EventField } from '../../src/ports/events.ts'
+import type { EventData } from '../../src/ports/events.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
@@ -10,10 +10,7 @@ export const MAX_RECORDS_PER_BATCH = 10_000
 export const BATCH_TOO_LARGE = 'Unable to perform excessively large batch operation.'
 
 /** An event to emit once its records are committed. */
-export interface PendingEvent {
-  readonly kind: string
-  readonly fields: Readonly<Record<string, EventField>>
-}
+export type PendingEvent = EventData
 
 /** The records to append as one batch, and the response to send once they are committed. */
 export interface ControllerResult<Response> {

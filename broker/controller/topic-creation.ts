@@ -68,7 +68,10 @@ export function createTopics(
   if (records.length > MAX_RECORDS_PER_BATCH) {
     return policyViolation(request, BATCH_TOO_LARGE)
   }
-  const events = created.map((topic) => ({ kind: 'controller.topic-created', fields: { topic } }))
+  const events = created.map((topic) => ({
+    kind: 'controller.topic-created' as const,
+    fields: { topic },
+  }))
   return request.validateOnly
     ? { records: [], response: { topics: results } }
     : { records, response: { topics: results }, events }

@@ -1,7 +1,7 @@
 import { CorruptionError } from '../../src/base/errors.ts'
 import type { Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { Disk } from '../../src/ports/disk.ts'
-import type { EventSink } from '../../src/ports/events.ts'
+import type { EventKindWith, EventSink, SinkEventFields } from '../../src/ports/events.ts'
 import { batchBaseOffset, batchLeaderEpoch, readBatchHeader } from '../../src/wire/record-batch.ts'
 import { readEndMarker } from './end-marker.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
@@ -356,8 +356,11 @@ class Recovery {
     }
   }
 
-  #emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
+  #emit<Kind extends EventKindWith<'topic' | 'partition'>>(
+    kind: Kind,
+    fields: Omit<SinkEventFields[Kind], 'topic' | 'partition'>,
+  ): void {
     const { topic, partition, events } = this.#options
-    events.emit(kind, { topic, partition, ...fields })
+    events.emit(kind, { topic, partition, ...fields } as SinkEventFields[Kind])
   }
 }

@@ -1,10 +1,10 @@
-import type { EventField } from '../../src/ports/events.ts'
+import type { EventFields } from '../../src/ports/events.ts'
 import { ErrorCode, errorMessage, isRetriable } from '../../src/wire/error-codes.ts'
 import type { RequestContext } from '../api/request-context.ts'
 import type { ErrorName, RequestExchange } from './request-exchange.ts'
 
 type Struct = Readonly<Record<string, unknown>>
-type Fields = Record<string, EventField>
+type Fields = Omit<EventFields['request.rejected'], 'error' | 'reason'>
 
 /** Errors that are not marked retriable, but that healthy clients get and handle themselves. */
 const ROUTINE_ERRORS: ReadonlySet<ErrorName> = new Set([

@@ -132,7 +132,10 @@ export class SaslAuthenticator implements FrameRoute {
     this.#options.events.emit('authentication.failed', { ...this.#describe(origin), reason })
   }
 
-  #describe({ client, listenerName }: RequestOrigin): Readonly<Record<string, string>> {
+  #describe({
+    client,
+    listenerName,
+  }: RequestOrigin): Record<'client' | 'listener' | 'mechanism', string> {
     return {
       client: `${client.host}:${client.port}`,
       listener: listenerName,

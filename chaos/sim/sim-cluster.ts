@@ -8,6 +8,13 @@ import { CLIENT_PORT, nodesOf, type PlannedNode } from '../../checker/plan/clust
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
 
+declare module '../../src/ports/events.ts' {
+  interface SinkEventFields {
+    'node.start-refused': { reason: string }
+    'node.exited': { reason: string }
+  }
+}
+
 const CLUSTER_ID = 'SimulatedClusterAAAAAA'
 /** A clean shutdown that takes longer is killed, as a service manager would do. */
 const SHUTDOWN_LIMIT_MS = 10_000

@@ -1,20 +1,8 @@
+import type { ConnectEvents } from '../../src/ports/event-types/connect.ts'
+
 /** A structured log entry from a Connect worker. */
 export interface WorkerEvent {
-  readonly kind:
-    | 'worker.ready'
-    | 'worker.stopped'
-    | 'connector.running'
-    | 'connector.failed'
-    | 'connector.abandoned'
-    | 'task.failed'
-    | 'task.abandoned'
-    | 'record.failed'
-    | 'rest.answered'
-    | 'rest.rejected'
-    | 'transaction.aborted'
-    | 'setting.unknown'
-    | 'setting.ignored'
-    | 'warning'
+  readonly kind: keyof ConnectEvents
   readonly level: 'debug' | 'info' | 'warn' | 'error'
   /** The Java logger name. Default: `org.apache.kafka.connect.runtime.Worker`. */
   readonly logger?: string

@@ -1,3 +1,4 @@
+import type { EventFields } from '../../src/ports/events.ts'
 import {
   Admin,
   Consumer,
@@ -76,8 +77,10 @@ function warningPorts(ports: ClientPorts, warn: (message: string) => void): Clie
     events: {
       emit: (kind, fields) => {
         ports.events?.emit(kind, fields)
-        if (kind !== 'client.metadata-problem' || fields.topics === last) return
-        last = fields.topics
+        if (kind !== 'client.metadata-problem') return
+        const { topics } = fields as EventFields['client.metadata-problem']
+        if (topics === last) return
+        last = topics
         warn(`The metadata response from the cluster reported a recoverable issue: ${String(last)}`)
       },
     },

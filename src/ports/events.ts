@@ -1,19 +1,76 @@
-/** A field of an event: plain data with a stable text form. */
+// The files in event-types/ declare every event. After changing one, run `npm run generate` to
+// update docs/reference/events.md and the list of kinds that `k.events()` accepts.
+import type { ClientEvents } from './event-types/client.ts'
+import type { ConnectEvents } from './event-types/connect.ts'
+import type { ControllerEvents } from './event-types/controller.ts'
+import type { CoordinatorEvents } from './event-types/coordinators.ts'
+import type { NetworkEvents } from './event-types/network.ts'
+import type { NodeEvents } from './event-types/node.ts'
+import type { QuorumEvents } from './event-types/quorum.ts'
+import type { ReplicationEvents } from './event-types/replication.ts'
+import type { StorageEvents } from './event-types/storage.ts'
+
+/** The fields of each kind of event. */
+export interface EventFields
+  extends
+    NodeEvents,
+    NetworkEvents,
+    QuorumEvents,
+    ControllerEvents,
+    ReplicationEvents,
+    StorageEvents,
+    CoordinatorEvents,
+    ClientEvents,
+    ConnectEvents {}
+
+/** The name of an event, such as `partition.leader-changed`. */
+export type EventKind = keyof EventFields
+
+/** The kinds whose fields include all of `Names`. */
+export type EventKindWith<Names extends string> = {
+  [Kind in EventKind]: [Names] extends [keyof EventFields[Kind]] ? Kind : never
+}[EventKind]
+
+/** The value of an event field. */
 export type EventField = string | number | boolean | null | readonly number[] | readonly string[]
 
-/** One state change worth showing. The sink adds `atMs` (monotonic) and `node`. */
+/** An event of any kind, with untyped fields. Every `KafketteEvent` is assignable to it. */
 export interface NodeEvent {
+  /** Milliseconds on the node's monotonic clock. */
   readonly atMs: number
+  /** The node that emitted the event, such as `broker-1`. */
   readonly node: string
   readonly kind: string
   readonly fields: Readonly<Record<string, EventField>>
 }
 
+/** An event before the sink has added the time and the node. */
+export type EventData<Kind extends EventKind = EventKind> = Kind extends EventKind
+  ? { readonly kind: Kind; readonly fields: Readonly<EventFields[Kind]> }
+  : never
+
 /**
- * Where a node tells what happens in it: elections, ISR changes, high watermarks, groups, tasks, requests,
- * warnings. Story, dashboard, waits and the simulation's trace hash all read this one stream.
- * Kinds are `noun.verb` in kebab-case, e.g. `partition.leader-changed`, `quorum.elected`, `log.truncated`.
+ * The union of all events, discriminated by `kind`. `KafketteEvent<'quorum.elected'>` selects one
+ * member. See docs/reference/events.md.
  */
+export type KafketteEvent<Kind extends EventKind = EventKind> = EventData<Kind> &
+  Pick<NodeEvent, 'atMs' | 'node'>
+
+/**
+ * An event as `k.events()` and `onEvent` deliver it: a `KafketteEvent` whose fields can also be
+ * read by any name, as those of a `NodeEvent` can. It is a `NodeEvent` if `Kind` is not a known kind.
+ */
+export type RecordedEvent<Kind extends string = EventKind> = Kind extends EventKind
+  ? KafketteEvent<Kind> & NodeEvent
+  : NodeEvent
+
+/**
+ * The events that a sink accepts. The simulator and the workloads add their own kinds by module
+ * augmentation, which keeps those out of the public union.
+ */
+export interface SinkEventFields extends EventFields {}
+
+/** A node's event stream, which feeds the logs, `k.events()` and the simulation's trace. */
 export interface EventSink {
-  emit(kind: string, fields: Readonly<Record<string, EventField>>): void
+  emit<Kind extends keyof SinkEventFields>(kind: Kind, fields: SinkEventFields[Kind]): void
 }

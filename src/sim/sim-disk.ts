@@ -4,7 +4,7 @@ import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import type { Directory, FileTree } from '../base/file-tree.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import type { Disk } from '../ports/disk.ts'
-import type { EventSink } from '../ports/events.ts'
+import type { NodeEvent } from '../ports/events.ts'
 import type { Damage } from './damage-overlay.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'
 import { MountedDisk } from './mounted-disk.ts'
@@ -31,7 +31,7 @@ export interface SimDiskOptions {
   readonly random: SimRandom
   readonly fsyncLatency: Latency
   /** Records each fault that is injected or cleared. */
-  readonly note: EventSink['emit']
+  readonly note: (kind: string, fields: NodeEvent['fields']) => void
   /** The effect of a power cut on unsynced data. Default: chosen at random for each power cut. */
   readonly powerCut?: PowerCutMode
 }
@@ -296,7 +296,7 @@ export class SimDisk {
     point.fn()
   }
 
-  #note(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
+  #note(kind: string, fields: NodeEvent['fields']): void {
     this.#options.note(kind, fields)
   }
 

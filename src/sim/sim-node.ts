@@ -13,6 +13,23 @@ import type { SimStore, StoreBackup } from './sim-store.ts'
 import { SimTime } from './sim-time.ts'
 import type { Scheduler } from './scheduler.ts'
 
+declare module '../ports/events.ts' {
+  interface SinkEventFields {
+    'node.wall-clock-changed': { offsetMs: number }
+    'node.clock-rate-changed': { permille: number }
+    'node.cost-changed': { factor: number }
+    'node.crashed': { losesUnsynced: boolean; isSilent: boolean }
+    'node.restarted': { incarnation: number }
+    'node.paused': Record<string, never>
+    'node.resumed': { backlog: number }
+    'node.wiped': Record<string, never>
+    'node.backup-restored': { files: number }
+    'disk.lost-names': { count: number }
+    'disk.lost-tail': { path: string; lostBytes: number }
+    'store.lost-changes': { count: number }
+  }
+}
+
 export interface SimNodeOptions {
   readonly name: string
   readonly scheduler: Scheduler

@@ -16,6 +16,13 @@ import {
   type WorkloadContext,
 } from '../workload-actor.ts'
 
+declare module '../../../src/ports/events.ts' {
+  interface SinkEventFields {
+    'workload.worker-left': Record<string, never>
+    'workload.worker-refused': { reason: string }
+  }
+}
+
 const RETRY_MS = 300
 /** Between two looks at what it waits for. */
 const TICK_MS = 50

@@ -2,7 +2,8 @@ import { present } from '../../base/assert.ts'
 import type { Config } from '../../base/config-def.ts'
 import { ConnectionError } from '../../base/errors.ts'
 import type { BrokerId } from '../../base/ids.ts'
-import type { EventField } from '../../ports/events.ts'
+import type { ClientEvents } from '../../ports/event-types/client.ts'
+import type { SinkEventFields } from '../../ports/events.ts'
 import type { ApiVersions } from './api-versions.ts'
 import { BrokerChannel, type Call, type CallDone } from './broker-channel.ts'
 import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.ts'
@@ -128,8 +129,11 @@ export class Cluster {
     }
   }
 
-  emit(kind: string, fields: Readonly<Record<string, EventField>>): void {
-    this.ports.events?.emit(kind, { client: this.clientId, ...fields })
+  emit<Kind extends keyof ClientEvents>(
+    kind: Kind,
+    fields: Omit<SinkEventFields[Kind], 'client'>,
+  ): void {
+    this.ports.events?.emit(kind, { client: this.clientId, ...fields } as SinkEventFields[Kind])
   }
 
   /** Disconnects and fails pending requests with `ConnectionError`. Safe to call twice. */

@@ -1,16 +1,17 @@
 import { expect, it } from 'vitest'
 import { connectionWarnings } from '../../../cli/connection-warnings.ts'
+import { emitUntyped } from '../../support/untyped-events.ts'
 
 it('warns once for each unreachable node', () => {
   const lines: string[] = []
   const events = connectionWarnings((line) => lines.push(line))
   const lose = (address: string, why: string | null): void =>
-    events.emit('client.disconnected', { address, why })
+    emitUntyped(events, 'client.disconnected', { address, why })
   lose('a:1', 'connection with a:1: connect ECONNREFUSED')
   lose('a:1', 'connection with a:1: connect ECONNREFUSED')
   lose('b:1', 'no answer in time')
   lose('c:1', null)
-  events.emit('client.connected', { address: 'c:1' })
+  emitUntyped(events, 'client.connected', { address: 'c:1' })
   lose('d:1', 'connect ECONNREFUSED')
   expect(lines).toEqual([
     'warning: a:1 cannot be reached (ECONNREFUSED), trying again',
@@ -27,8 +28,8 @@ it.each([
   const lines: string[] = []
   const events = connectionWarnings((line) => lines.push(line))
   for (let attempt = 0; attempt < 10; attempt += 1) {
-    events.emit('client.connected', { address: 'a:1' })
-    events.emit(kind, fields)
+    emitUntyped(events, 'client.connected', { address: 'a:1' })
+    emitUntyped(events, kind, fields)
   }
   expect(lines).toEqual([expect.stringContaining(warning)])
 })

@@ -6,6 +6,7 @@ import type { Fault } from '../../../../checker/plan/fault.ts'
 import { SimStage } from '../../../../chaos/sim/sim-stage.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
+import { emitUntyped } from '../../../support/untyped-events.ts'
 
 class StageWorld {
   readonly world = new SimWorld({ seed: 3 })
@@ -175,7 +176,7 @@ describe('a simulated stage', () => {
     const staged = new StageWorld()
     const { stage, world } = staged
     const views = new Map(stage.cluster.viewsByName)
-    world.node('b2').ports.events.emit('partition.offline', { topic: 't', partition: 0 })
+    emitUntyped(world.node('b2').ports.events, 'partition.offline', { topic: 't', partition: 0 })
     stage.heal()
     staged.settle()
     const isAnew = (name: string): boolean => stage.cluster.view(name) !== views.get(name)

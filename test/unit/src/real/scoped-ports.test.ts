@@ -9,6 +9,7 @@ import { NodeRandom } from '../../../../src/real/node-random.ts'
 import { ScopedPorts } from '../../../../src/real/scoped-ports.ts'
 import { connected, connectTo, listenOn } from '../../../support/ports/network-contract.ts'
 import { untilInEventLoop as until } from '../../../support/ports/port-contracts.ts'
+import { emitUntyped } from '../../../support/untyped-events.ts'
 
 interface Cluster {
   readonly ports: NodePorts
@@ -63,10 +64,10 @@ describe('killed ports', () => {
         onClose: () => ran.push('close'),
       },
     )
-    events.emit('before', {})
+    emitUntyped(events, 'before', {})
     scope.kill()
     scope.kill()
-    events.emit('after', {})
+    emitUntyped(events, 'after', {})
     clock.after(0, 'later', () => ran.push('later'))
     store.sync(() => ran.push('later sync'))
     network.listen(

@@ -5,6 +5,7 @@ import { SIM_EPOCH_MS } from '../../../../src/sim/sim-clock.ts'
 import { withForbiddenGlobals } from '../../../../src/sim/forbidden-globals.ts'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
+import { emitUntyped } from '../../../support/untyped-events.ts'
 
 const NAMES = ['a', 'b', 'c']
 
@@ -16,8 +17,8 @@ function startChatter(node: SimNode, next: string): void {
   network.listen(
     { host: node.name, port: 1 },
     () => ({
-      onData: (bytes) => events.emit('gossip.heard', { bytes: bytes.length }),
-      onClose: (error) => events.emit('gossip.ended', { error: error?.message ?? null }),
+      onData: (bytes) => emitUntyped(events, 'gossip.heard', { bytes: bytes.length }),
+      onClose: (error) => emitUntyped(events, 'gossip.ended', { error: error?.message ?? null }),
     }),
     () => tick(),
   )
@@ -29,7 +30,7 @@ function startChatter(node: SimNode, next: string): void {
     connection.write([random.bytes(1 + random.below(50))])
     if (random.below(2) === 0) connection.close()
     file.append([random.bytes(10)])
-    file.fsync((error) => events.emit('tick.synced', { size: file.size(), error }))
+    file.fsync((error) => emitUntyped(events, 'tick.synced', { size: file.size(), error }))
     clock.after(1 + random.below(20), 'tick', tick)
   }
 }
@@ -79,7 +80,7 @@ describe('a simulated world', () => {
     )
     node.crash()
     const rows = world.trace.rowCount
-    events.emit('ghost.spoke', {})
+    emitUntyped(events, 'ghost.spoke', {})
     expect(world.trace.rowCount).toBe(rows)
     node.restart()
     clock.after(1, 'timer', () => ran.push('late timer'))
@@ -96,7 +97,7 @@ describe('a simulated world', () => {
     })
     const { clock, disk, events } = node.ports
     clock.after(1, 'step', () => {
-      events.emit('step.half-done', {})
+      emitUntyped(events, 'step.half-done', {})
       disk.open('f').append([Buffer.from('never')])
     })
     world.runFor(10)

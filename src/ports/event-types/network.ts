@@ -1,0 +1,44 @@
+type Connection = { client: string; listener: string }
+type Request = {
+  api: string
+  version: number
+  clientId: string | null
+  client: string
+  topics?: readonly string[]
+  group?: string
+  transactionalId?: string
+}
+
+export interface NetworkEvents {
+  /**
+   * The broker closed a connection from `client` (host:port) because of a failed TLS handshake or
+   * an invalid request.
+   */
+  'connection.refused': Connection & { reason: string }
+  /** A client completed SASL authentication. */
+  'connection.authenticated': Connection & { mechanism: string; user: string }
+  /** A client failed SASL authentication. */
+  'authentication.failed': Connection & { mechanism: string; reason: string }
+  /** A response was discarded because its connection had closed. */
+  'connection.answer-dropped': { listener: string }
+  /** A request arrived; `client` is its client ID. */
+  'request.received': { api: string; version: number; client: string }
+  /**
+   * A request finished while `kafka.request.logger` was enabled; `internal` marks requests from
+   * other nodes, and `topics` lists at most ten.
+   */
+  'request.completed': Request & { errors: readonly string[]; internal: boolean }
+  /**
+   * A client's request failed with an error that is not routine; `error` is null for a failed
+   * Produce request with acks=0.
+   */
+  'request.rejected': Request & { error: string | null; reason: string }
+  /** A response could not be encoded, so the connection was closed. */
+  'response.failed': { api: string; version: number; reason: string }
+  /** A client requested metadata for an unknown topic from a broker of a fixture. */
+  'client.absent-topic': { clientId: string; topic: string }
+  /** The automatic creation of a topic failed. */
+  'topic.creation-refused': { topic: string; reason: string; liveBrokers: number }
+  /** The client with the ID `client` pushed metrics (KIP-714). */
+  'telemetry.received': { client: string; clientInstanceId: string; bytes: number }
+}

@@ -1,0 +1,14 @@
+export interface NodeEvents {
+  /** The node hit a fatal error and is stopping. */
+  'node.failed': { reason: string }
+  /** The shutdown was not clean, so the next start recovers the logs. */
+  'node.unclean-end': { reason: string }
+  /** A broker of a fixture stopped without being asked to. */
+  'broker.died': { reason: string }
+  /** This broker learned that the controller has unfenced it. */
+  'broker.unfenced': { broker: number }
+  /** The controller rejected this broker's `registration` or `heartbeat` request. */
+  'broker.refused': { request: string; error: string }
+  /** The broker's logger levels were set; each entry has the form `name=LEVEL`. */
+  'loggers.changed': { levels: readonly string[] }
+}
