@@ -5,7 +5,7 @@ import { compressSync as snappyBlock } from 'snappy'
 import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../src/base/errors.ts'
 import { compress, decompress } from '../../../../src/wire/compression/index.ts'
-import { xxhash32 } from '../../../../src/wire/compression/xxhash32.ts'
+import { xxhash32 } from '../../../../src/base/xxhash.ts'
 import { valueOrWireError } from '../../../support/client/wire-arbitraries.ts'
 
 const CODECS: readonly CodecId[] = [1, 2, 3, 4]

@@ -1,6 +1,6 @@
-// Method: lengths on both sides of every border of the algorithm; the values are those of hash4j, which Kafka uses.
+// The lengths straddle each boundary of the algorithm. The hashes come from Kafka's library, hash4j.
 import { describe, expect, it } from 'vitest'
-import { xxh3 } from '../../../../src/base/xxh3.ts'
+import { xxh3 } from '../../../../src/base/xxhash.ts'
 
 const BY_LENGTH: readonly (readonly [number, bigint])[] = [
   [0, 3244421341483603138n],
