@@ -39,7 +39,8 @@ export type { LogLevel } from './common/loggers.ts'
 export type { Metric } from './runtime/metrics/metric.ts'
 export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
-export { readConnectorFile, readPropertiesFile } from './main/properties-file.ts'
+export { readPropertiesFile } from '../src/real/properties-file.ts'
+export { readConnectorFile } from './main/properties-file.ts'
 export type { ConnectorStatus, TaskStatus } from './main/connector-status.ts'
 export {
   startDistributed,

@@ -37,7 +37,7 @@ const CONNECT_LAYERS = [
   ['testing', 'index.ts', 'plugin-api.ts'],
 ].map((row) => row.map((name) => `connect/${name}`))
 
-const CORE = ['src/base', 'src/ports', 'src/events', 'src/wire']
+const CORE = ['src/base', 'src/ports', 'src/wire']
 const CONNECTION = 'src/client/network/connection.ts'
 const BROKER_SERVICES = [
   'broker/config',
@@ -51,18 +51,17 @@ const BROKER_SERVICES = [
   'broker/controller',
   'broker/telemetry',
 ]
-const CONNECT = [...CORE, 'src/client', 'connect']
+const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect']
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
 const CHAOS = ['src', 'checker', 'fixture', 'broker/index.ts', 'connect/index.ts', 'chaos']
 
 /** Further limits on what a folder or file imports besides itself. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
-  'src/events': [],
-  'src/ports': ['src/base', 'src/events'],
+  'src/ports': ['src/base'],
   'src/wire': ['src/base'],
-  'src/real': ['src/base', 'src/ports', 'src/events'],
-  'src/sim': ['src/base', 'src/ports', 'src/events'],
+  'src/real': ['src/base', 'src/ports'],
+  'src/sim': ['src/base', 'src/ports'],
   'src/client': CORE,
   broker: [...CORE, 'src/client'],
   'broker/config/config.ts': ['src/base', 'broker/config/config-keys.ts'],
@@ -99,6 +98,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'connect/rest': [
     ...CONNECT,
     'src/real/http-server.ts',
+    'src/real/properties-file.ts',
     'src/real/system-timers.ts',
     'src/real/tls-settings.ts',
   ],
@@ -111,7 +111,6 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   fixture: [
     'src/base',
     'src/ports',
-    'src/events',
     'src/real',
     'src/sim',
     'src/client',

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
-import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties-text.ts'
+import { parsePropertiesText } from '../../src/base/properties-text.ts'
+import { readConfigText } from '../../src/real/properties-file.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 
@@ -16,17 +16,12 @@ export interface ConnectorFile {
   readonly target: TargetState
 }
 
-/** Reads a Java properties file. Throws `ConfigError` naming the file. */
-export function readPropertiesFile(path: string): Properties {
-  return parsePropertiesText(textOf(path))
-}
-
 /**
  * Reads a connector config in any format that Kafka accepts: a JSON object, a JSON create request
  * (`name`, `config`, `initial_state`) or properties. Throws `ConfigError` naming the file.
  */
 export function readConnectorFile(path: string): ConnectorFile {
-  const text = textOf(path)
+  const text = readConfigText(path)
   if (!text.trimStart().startsWith('{')) {
     const properties = parsePropertiesText(text)
     // Almost any text parses as properties, which would hide a JSON syntax error.
@@ -63,16 +58,6 @@ function keepLongDigits(
 ): unknown {
   const isLarge = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
   return isLarge ? context?.source : value
-}
-
-function textOf(path: string): string {
-  let bytes: Buffer
-  try {
-    bytes = readFileSync(path)
-  } catch (error) {
-    throw new ConfigError(`cannot read ${path}: ${messageOf(error)}`)
-  }
-  return propertiesTextOf(bytes)
 }
 
 function settingsOf(json: object): ConnectorFile {

@@ -1,7 +1,6 @@
 import { timingSafeEqual, createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
-import { ConfigError, messageOf } from '../../src/base/errors.ts'
-import { parsePropertiesText, propertiesTextOf } from '../../src/base/properties-text.ts'
+import { ConfigError } from '../../src/base/errors.ts'
+import { readConfigText, readPropertiesFile } from '../../src/real/properties-file.ts'
 
 const ENTRY = /KafkaConnect\s*\{([^}]*)\}/
 const MODULE = /\bPropertyFileLoginModule\s+\w+([^;]*);/
@@ -34,7 +33,7 @@ export class BasicAuth {
         'BasicAuthSecurityRestExtension needs a login configuration: set KAFKA_OPTS to -Djava.security.auth.login.config=FILE',
       )
     }
-    const [, entry = ''] = ENTRY.exec(textOf(path)) ?? []
+    const [, entry = ''] = ENTRY.exec(readConfigText(path)) ?? []
     const [, options = ''] = MODULE.exec(entry) ?? []
     const [, file] = FILE_OPTION.exec(options) ?? []
     if (file === undefined) {
@@ -42,7 +41,7 @@ export class BasicAuth {
         `${path} has no KafkaConnect entry with a PropertyFileLoginModule and a file="..." option`,
       )
     }
-    return new BasicAuth(parsePropertiesText(textOf(file)))
+    return new BasicAuth(readPropertiesFile(file))
   }
 
   /** An empty password file allows every request, as in Kafka. */
@@ -62,12 +61,4 @@ export class BasicAuth {
 /** Hashing gives all passwords the same length, which a constant-time comparison needs. */
 function digest(password: string): Buffer {
   return createHash('sha256').update(password).digest()
-}
-
-function textOf(path: string): string {
-  try {
-    return propertiesTextOf(readFileSync(path))
-  } catch (error) {
-    throw new ConfigError(`cannot read ${path}: ${messageOf(error)}`)
-  }
 }

@@ -2,13 +2,16 @@ import { readFileSync } from 'node:fs'
 import { ConfigError, messageOf } from '../base/errors.ts'
 import { parsePropertiesText, propertiesTextOf } from '../base/properties-text.ts'
 
-/** Reads a Java properties file. Throws `ConfigError` naming the file. */
+/** Reads a Java properties file. Throws `ConfigError` if the file cannot be read. */
 export function readPropertiesFile(path: string): Readonly<Record<string, string>> {
-  let bytes: Buffer
+  return parsePropertiesText(readConfigText(path))
+}
+
+/** Reads and decodes a configuration file. Throws `ConfigError` if the file cannot be read. */
+export function readConfigText(path: string): string {
   try {
-    bytes = readFileSync(path)
+    return propertiesTextOf(readFileSync(path))
   } catch (error) {
     throw new ConfigError(`cannot read ${path}: ${messageOf(error)}`)
   }
-  return parsePropertiesText(propertiesTextOf(bytes))
 }

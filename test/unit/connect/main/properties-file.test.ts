@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { readConnectorFile, readPropertiesFile } from '../../../../connect/main/properties-file.ts'
+import { readConnectorFile } from '../../../../connect/main/properties-file.ts'
+import { readPropertiesFile } from '../../../../src/real/properties-file.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-properties-'))
 afterAll(() => rmSync(directory, { recursive: true }))
