@@ -2,17 +2,13 @@ import { assert } from '../base/assert.ts'
 import { totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import type { Directory, FileTree } from '../base/file-tree.ts'
-import type { Lifetime } from '../base/lifetime.ts'
-import type { Disk } from '../ports/disk.ts'
 import type { NodeEvent } from '../ports/events.ts'
 import type { Damage } from './damage-overlay.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'
-import { MountedDisk } from './mounted-disk.ts'
 import type { PowerCutMode } from './power-cut.ts'
 import type { Scheduler } from './scheduler.ts'
 import { SimFile } from './sim-file.ts'
 import { SimNamespace } from './sim-namespace.ts'
-import type { SimProcessor } from './sim-processor.ts'
 import type { SimRandom } from './sim-random.ts'
 
 export type DiskOperation =
@@ -90,7 +86,7 @@ export class SimDisk {
   }
 
   set capacityBytes(bytes: number) {
-    if (bytes !== this.#capacityBytes) this.#note('disk.capacity-changed', { bytes })
+    if (bytes !== this.#capacityBytes) this.#options.note('disk.capacity-changed', { bytes })
     this.#capacityBytes = bytes
   }
 
@@ -100,7 +96,7 @@ export class SimDisk {
   }
 
   set isLying(isLying: boolean) {
-    if (isLying !== this.#isLying) this.#note('disk.honesty-changed', { isLying })
+    if (isLying !== this.#isLying) this.#options.note('disk.honesty-changed', { isLying })
     this.#isLying = isLying
   }
 
@@ -110,17 +106,13 @@ export class SimDisk {
   }
 
   set extraFsyncUs(extraUs: number) {
-    if (extraUs !== this.#extraFsyncUs) this.#note('disk.slowness-changed', { extraUs })
+    if (extraUs !== this.#extraFsyncUs) this.#options.note('disk.slowness-changed', { extraUs })
     this.#extraFsyncUs = extraUs
   }
 
   /** The number of appends, truncations, directory operations and completed syncs so far. */
   get operationsRun(): number {
     return this.#operationsRun
-  }
-
-  mount(lifetime: Lifetime, processor: SimProcessor): Disk {
-    return new MountedDisk(this, lifetime, processor)
   }
 
   /** Calls `fn` once, as soon as `operationsRun` reaches `at`. */
@@ -131,7 +123,7 @@ export class SimDisk {
 
   /** The next operation of this kind fails with `code`; further calls queue up. */
   failNext(operation: DiskOperation, code: DiskErrorCode): void {
-    this.#note('disk.fault-planted', { operation, code })
+    this.#options.note('disk.fault-planted', { operation, code })
     const codes = this.#faults.get(operation) ?? []
     codes.push(code)
     this.#faults.set(operation, codes)
@@ -145,12 +137,12 @@ export class SimDisk {
 
   /** Fails every operation in one log directory with EIO until it is repaired. */
   failFolder(folder: string): void {
-    this.#note('disk.folder-failed', { folder })
+    this.#options.note('disk.folder-failed', { folder })
     this.#failedFolders.add(folder)
   }
 
   mendFolder(folder: string): void {
-    if (this.#failedFolders.delete(folder)) this.#note('disk.folder-mended', { folder })
+    if (this.#failedFolders.delete(folder)) this.#options.note('disk.folder-mended', { folder })
   }
 
   isFailed(path: string): boolean {
@@ -169,13 +161,13 @@ export class SimDisk {
 
   /** The next append reports success but is not written, so its range reads as zeros. */
   loseNextAppend(): void {
-    this.#note('disk.fault-planted', { operation: 'append', code: 'lost' })
+    this.#options.note('disk.fault-planted', { operation: 'append', code: 'lost' })
     this.#appendFates.push('lost')
   }
 
   /** The next append overwrites earlier bytes of its file, and its own range reads as zeros. */
   misdirectNextAppend(): void {
-    this.#note('disk.fault-planted', { operation: 'append', code: 'misdirected' })
+    this.#options.note('disk.fault-planted', { operation: 'append', code: 'misdirected' })
     this.#appendFates.push('misdirected')
   }
 
@@ -185,7 +177,7 @@ export class SimDisk {
     const file = this.tree.open(path)
     if (byte < 0 || byte >= file.size) return false
     file.flipBit(byte, bit & 7)
-    this.#note('disk.bit-flipped', { path, byte, bit: bit & 7 })
+    this.#options.note('disk.bit-flipped', { path, byte, bit: bit & 7 })
     return true
   }
 
@@ -200,7 +192,7 @@ export class SimDisk {
     const damages = this.damages().length
     if (damages === 0) return
     for (const [, file] of this.tree.files()) file.repair()
-    this.#note('disk.repaired', { damages })
+    this.#options.note('disk.repaired', { damages })
   }
 
   /** Reads bytes as they were written, bypassing corruption and faults. A missing file is empty. */
@@ -294,10 +286,6 @@ export class SimDisk {
     if (point === null || point.at !== this.#operationsRun) return
     this.#crashPoint = null
     point.fn()
-  }
-
-  #note(kind: string, fields: NodeEvent['fields']): void {
-    this.#options.note(kind, fields)
   }
 
   /** Runs `fn` after the fsync latency, unless a power cut comes first. */

@@ -3,6 +3,7 @@ import type { EventSink } from '../ports/events.ts'
 import type { NodePorts } from '../ports/ports.ts'
 import { Lifetime } from '../base/lifetime.ts'
 import { FolderDisk } from './folder-disk.ts'
+import { MountedDisk } from './mounted-disk.ts'
 import { SimClock } from './sim-clock.ts'
 import type { DiskBackup, DiskLoss, SimDisk } from './sim-disk.ts'
 import type { PowerCutMode } from './power-cut.ts'
@@ -210,7 +211,7 @@ export class SimNode {
   #createPorts(): NodePorts {
     const { network, processor, random, emit } = this.#options
     const lifetime = this.#lifetime
-    const disk = this.disk.mount(lifetime, processor)
+    const disk = new MountedDisk(this.disk, lifetime, processor)
     return {
       clock: this.#clock,
       network: network.mount(this.name, lifetime, processor),
