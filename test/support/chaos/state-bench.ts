@@ -15,6 +15,7 @@ import {
 import { Partition } from '../../../broker/replica/partition.ts'
 import { topicConfigOf } from '../../../broker/replica/topic-config.ts'
 import { ZERO_UUID } from '../../../src/base/uuid.ts'
+import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import { History } from '../../../checker/history/history.ts'
 import type { InvariantId } from '../../../checker/invariants.ts'
@@ -55,8 +56,7 @@ export class BenchNode implements NodeView {
     this.brokerEpoch = 100 + nodeId
     const { ports } = bench.world.node(`n${nodeId}`)
     const events = {
-      emit: (kind: string, fields: Parameters<NodePorts['events']['emit']>[1]): void =>
-        bench.emit(nodeId, kind, fields),
+      emit: (kind: string, fields: NodeEvent['fields']): void => bench.emit(nodeId, kind, fields),
     }
     this.ports = { ...ports, events }
     const { log } = openMetadataLog({ ports: this.ports })
@@ -188,7 +188,7 @@ export class StateBench implements StateReport {
     return this.nodes.get(nodeId)!
   }
 
-  emit(nodeId: number, kind: string, fields: Parameters<NodePorts['events']['emit']>[1]): void {
+  emit(nodeId: number, kind: string, fields: NodeEvent['fields']): void {
     if (this.#isQuiet) return
     const event = { atMs: this.world.scheduler.nowMs, node: `n${nodeId}`, kind, fields }
     for (const check of this.checks) check.onEvent?.(event)
