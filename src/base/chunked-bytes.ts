@@ -56,7 +56,8 @@ export class ChunkedBytes {
   /** Reads up to `length` bytes. The result may share memory with a chunk; do not modify it. */
   read(position: number, length: number): Buffer {
     // This is a hot path, so the message is built only on failure.
-    if (!(position >= 0 && length >= 0)) assert(false, `read of ${length} bytes at ${position}`)
+    if (!(position >= 0 && length >= 0))
+      assert(false, `invalid read of ${length} bytes at ${position}`)
     const wanted = Math.min(length, this.#size - position)
     if (wanted <= 0) return Buffer.alloc(0)
     let index = this.#chunkIndexAt(position)
@@ -74,7 +75,7 @@ export class ChunkedBytes {
   }
 
   truncate(size: number): void {
-    assert(size >= 0 && size <= this.#size, `truncate to ${size} of ${this.#size} bytes`)
+    assert(size >= 0 && size <= this.#size, `cannot truncate to ${size} of ${this.#size} bytes`)
     if (size === this.#size) return
     while ((this.#chunks.at(-1)?.start ?? -1) >= size) this.#chunks.pop()
     this.#size = size
@@ -114,7 +115,7 @@ export class ChunkedBytes {
 
   #chunkAt(index: number): Chunk {
     const chunk = this.#chunks[index]
-    if (chunk === undefined) assert(false, `chunk ${index} of ${this.#chunks.length}`)
+    if (chunk === undefined) assert(false, `chunk ${index} of ${this.#chunks.length} is missing`)
     return chunk
   }
 }

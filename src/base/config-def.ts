@@ -102,7 +102,7 @@ export class ConfigDef {
     const problem = this.problemWith(key.name, text)
     if (problem !== null) throw new ConfigError(problem)
     const parsed = parseConfigValue(key.type, text)
-    assert('value' in parsed, `${key.name} was checked before it is read`)
+    assert('value' in parsed, `${key.name} passed validation but cannot be parsed`)
     return parsed.value
   }
 }
@@ -144,7 +144,7 @@ export class Config {
 
   value(name: string): ConfigValue {
     const value = this.#values.get(name)
-    assert(value !== undefined, `${name} is not a setting`)
+    assert(value !== undefined, `${name} is not a defined property`)
     return value
   }
 

@@ -79,7 +79,10 @@ export class FileTree<File> {
     const source = this.#parentOf(from, false)
     const entry = source.parent.entries.get(source.name)
     if (entry === undefined) throw new DiskError('ENOENT', `rename: ${from} does not exist`)
-    assert(!`${to}/`.startsWith(`${from}/`) || to === from, `rename of ${from} into itself: ${to}`)
+    assert(
+      !`${to}/`.startsWith(`${from}/`) || to === from,
+      `cannot move ${from} into itself (${to})`,
+    )
     const target = this.#parentOf(to, false)
     const replaced = target.parent.entries.get(target.name)
     if (replaced !== undefined && !mayReplace(replaced, entry)) {
@@ -155,7 +158,7 @@ export class FileTree<File> {
     for (const part of parts) {
       let next = directory.entries.get(part)
       if (next === undefined) {
-        if (!creates) throw new DiskError('ENOENT', `${path}: no directory ${part}`)
+        if (!creates) throw new DiskError('ENOENT', `${path}: directory ${part} does not exist`)
         next = { kind: 'directory', entries: new Map() }
         this.#change([{ directory, name: part, entry: next }])
       }

@@ -8,7 +8,7 @@ export function copyOfPlain(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value)
   const prototype: unknown = typeof value === 'object' ? Object.getPrototypeOf(value) : undefined
   if (prototype !== Object.prototype && prototype !== null) {
-    throw new TypeError('a store takes plain data: no functions and no objects of a class')
+    throw new TypeError('Expected plain data, but found undefined, a function or a class instance')
   }
   const entries = Object.entries(value as object)
   return Object.fromEntries(entries.map(([name, inner]) => [name, copyOfPlain(inner)]))

@@ -6,7 +6,7 @@ import { assert } from './assert.ts'
  */
 export function uniformBelow(limit: number, u32: () => number): number {
   if (!(Number.isInteger(limit) && limit >= 1 && limit <= 2 ** 32))
-    assert(false, `a limit of ${limit}`)
+    assert(false, `expected an integer limit from 1 to 2^32, found ${limit}`)
   const usable = 2 ** 32 - (2 ** 32 % limit)
   for (;;) {
     const drawn = u32()

@@ -27,5 +27,5 @@ export function randomUuid(bytes: (count: number) => Buffer): Uuid {
     const text = uuidFromBytes(drawn)
     if (!isReserved && !text.startsWith('-')) return text
   }
-  throw new Error('the random source gave 100 reserved uuids')
+  throw new Error('The random source produced 100 reserved UUIDs in a row')
 }

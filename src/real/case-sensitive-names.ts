@@ -57,7 +57,7 @@ export class CaseSensitiveNames {
       // Without the directory there is nothing to collide with, and the operation itself fails.
       const { code } = error as NodeJS.ErrnoException
       if (code === 'ENOENT' || code === 'ENOTDIR') return []
-      throw diskErrorOf(error, `list of ${this.#directory}`)
+      throw diskErrorOf(error, `cannot list ${this.#directory}`)
     }
   }
 }

@@ -30,7 +30,7 @@ export async function findFreePort(host = LOOPBACK): Promise<number> {
     const port = await nextPort()
     if (await isFree(host, port)) return port
   }
-  throw new KafketteError('NO_PORT', `no free port on ${host} in ${PROBES_LIMIT} tried`)
+  throw new KafketteError('NO_PORT', `Found no free port on ${host} after ${PROBES_LIMIT} attempts`)
 }
 
 async function nextPort(): Promise<number> {
@@ -57,7 +57,7 @@ async function claimBlock(): Promise<void> {
     return
   }
   if (blocks.length === 0) {
-    const text = `other processes have all ports from ${FIRST_PORT} to ${LAST_PORT}`
+    const text = `Other processes have reserved all ports from ${FIRST_PORT} to ${LAST_PORT}`
     throw new KafketteError('NO_PORT', text)
   }
   // Reuse the ports allocated earlier. The caller probes each one.

@@ -50,7 +50,7 @@ export class LmdbStore implements Store {
     } catch (error) {
       const reason =
         error instanceof CorruptionError
-          ? `the file is damaged (${error.message}); ` +
+          ? `the file is corrupt (${error.message}); ` +
             'restore it, or delete it to recover from the logs'
           : messageOf(error)
       throw new KafketteError('STORE', `the store ${path} cannot be opened: ${reason}`, {
@@ -64,7 +64,7 @@ export class LmdbStore implements Store {
     this.#database = open({ path, ...OPTIONS })
     try {
       for (const { key, value } of this.#database.getRange({})) {
-        if (typeof key !== 'string') throw new CorruptionError('a key is not text')
+        if (typeof key !== 'string') throw new CorruptionError('a key is not a string')
         this.#values.set(key, value)
       }
     } catch (error) {
@@ -84,7 +84,7 @@ export class LmdbStore implements Store {
 
   put(key: string, value: unknown): void {
     this.#assertOpen(key)
-    assert(value !== undefined, `put of ${key} without a value`)
+    assert(value !== undefined, `cannot put ${key} without a value`)
     this.#values.set(key, copyOfPlain(value))
     this.#scheduleCommit(key)
   }
@@ -171,7 +171,7 @@ export class LmdbStore implements Store {
   }
 
   #assertOpen(key: string): void {
-    assert(this.#closing === null, `change of ${key} in a closed store`)
+    assert(this.#closing === null, `cannot change ${key} in a closed store`)
   }
 }
 

@@ -65,7 +65,9 @@ export class LoopbackNetwork implements Network {
       return
     }
     if (this.#inner === null) {
-      const error = new ConnectionError(`EADDRNOTAVAIL: ${nameOf(address)} is not virtual`)
+      const error = new ConnectionError(
+        `EADDRNOTAVAIL: ${nameOf(address)} is not an in-process address`,
+      )
       setImmediate(done, error, null)
       return
     }
@@ -133,7 +135,7 @@ export class LoopbackNetwork implements Network {
       if (client.isClosed) return
       const accept = this.#listeners.get(nameOf(remote))
       if (accept === undefined) {
-        client.fail(new ConnectionError(`ECONNREFUSED: nobody listens on ${nameOf(remote)}`))
+        client.fail(new ConnectionError(`ECONNREFUSED: nothing is listening on ${nameOf(remote)}`))
         return
       }
       const server = this.#createConnection(remote, local)

@@ -115,7 +115,10 @@ class MemoryFile implements DiskFile {
 
   truncate(size: number): void {
     const bytes = this.#open()
-    assert(size >= 0 && size <= bytes.size, `${this.path}: truncate to ${size} of ${bytes.size}`)
+    assert(
+      size >= 0 && size <= bytes.size,
+      `${this.path}: cannot truncate to ${size} of ${bytes.size}`,
+    )
     bytes.truncate(size)
   }
 

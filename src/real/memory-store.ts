@@ -27,7 +27,7 @@ export class MemoryStore implements Store {
   }
 
   put(key: string, value: unknown): void {
-    assert(value !== undefined, `put of ${key} without a value`)
+    assert(value !== undefined, `cannot put ${key} without a value`)
     this.#values.set(key, copyOfPlain(value))
   }
 

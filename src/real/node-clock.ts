@@ -42,14 +42,14 @@ export class NodeClock implements Clock {
   }
 
   after(delayMs: number, tag: string, fn: () => void): Timer {
-    assert(delayMs >= 0, `${tag}: a delay of ${delayMs} ms`)
+    assert(delayMs >= 0, `${tag}: invalid delay of ${delayMs} ms`)
     const timer = new NodeTimer(this, tag, this.monoMs() + delayMs, fn, this.#unref)
     timer.arm(delayMs)
     return timer
   }
 
   cancel(timer: Timer): void {
-    assert(timer instanceof NodeTimer, `timer ${timer.tag} is of another clock`)
+    assert(timer instanceof NodeTimer, `timer ${timer.tag} belongs to another clock`)
     timer.cancel()
   }
 }

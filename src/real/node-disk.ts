@@ -77,7 +77,7 @@ export class NodeDisk implements Disk {
         .sort()
     } catch (error) {
       if (diskErrorCodeOf(error) === 'ENOENT') return []
-      throw diskErrorOf(error, `list of ${full}`)
+      throw diskErrorOf(error, `cannot list ${full}`)
     }
   }
 
@@ -170,7 +170,7 @@ export class NodeDisk implements Disk {
     try {
       return new NodeFile(full, this.#calls)
     } catch (error) {
-      if (diskErrorCodeOf(error) !== 'ENOENT') throw diskErrorOf(error, `open of ${full}`)
+      if (diskErrorCodeOf(error) !== 'ENOENT') throw diskErrorOf(error, `cannot open ${full}`)
     }
     return attempt('open', full, () => {
       mkdirSync(dirname(full), { recursive: true })
@@ -189,7 +189,7 @@ export class NodeDisk implements Disk {
   /** The full path of an entry to open, rename or remove. Asserts that it is not the root. */
   #entryPath(path: string): string {
     const full = this.#fullPath(path)
-    assert(full !== this.#root, 'the root of a disk is no entry of it')
+    assert(full !== this.#root, 'the root of a disk cannot be opened, renamed or removed')
     return full
   }
 }
@@ -254,7 +254,7 @@ function attempt<T>(verb: string, path: string, action: () => T): T {
   try {
     return action()
   } catch (error) {
-    throw diskErrorOf(error, `${verb} of ${path}`)
+    throw diskErrorOf(error, `cannot ${verb} ${path}`)
   }
 }
 

@@ -77,7 +77,7 @@ export class NodeFile {
   }
 
   release(): void {
-    assert(this.#holders > 0, `${this.#path} is closed too often`)
+    assert(this.#holders > 0, `${this.#path} was released more often than it was held`)
     this.#holders -= 1
     if (!this.isHeld) this.#close()
   }
@@ -108,13 +108,13 @@ export class NodeFile {
       this.#size += this.#writeAll(chunks, position)
     } catch (error) {
       this.#restoreSize(position)
-      throw diskErrorOf(error, `append to ${this.#path}`)
+      throw diskErrorOf(error, `cannot append to ${this.#path}`)
     }
     return position
   }
 
   read(position: number, length: number, used?: Buffer): Buffer {
-    assert(position >= 0 && length >= 0, `read of ${length} bytes at ${position}`)
+    assert(position >= 0 && length >= 0, `invalid read of ${length} bytes at ${position}`)
     const wanted = Math.min(length, this.#size - position)
     if (wanted <= 0) return Buffer.alloc(0)
     const isEnough = used !== undefined && used.length >= wanted
@@ -127,17 +127,20 @@ export class NodeFile {
         filled += count
       }
     } catch (error) {
-      throw diskErrorOf(error, `read of ${this.#path}`)
+      throw diskErrorOf(error, `cannot read ${this.#path}`)
     }
     return filled === wanted ? bytes : bytes.subarray(0, filled)
   }
 
   truncate(size: number): void {
-    assert(size >= 0 && size <= this.#size, `${this.#path}: truncate to ${size} of ${this.#size}`)
+    assert(
+      size >= 0 && size <= this.#size,
+      `${this.#path}: cannot truncate to ${size} of ${this.#size}`,
+    )
     try {
       ftruncateSync(this.#fd, size)
     } catch (error) {
-      throw diskErrorOf(error, `truncate of ${this.#path}`)
+      throw diskErrorOf(error, `cannot truncate ${this.#path}`)
     }
     this.#size = size
   }
@@ -194,7 +197,7 @@ export class NodeFile {
     let done = from
     while (done < chunk.byteLength) {
       const count = this.#calls.write(this.#fd, chunk, done, chunkPosition + done)
-      if (count <= 0) throw new DiskError('EIO', `${this.#path}: a write took no bytes`)
+      if (count <= 0) throw new DiskError('EIO', `${this.#path}: a write made no progress`)
       done += count
     }
   }
@@ -204,7 +207,7 @@ export class NodeFile {
     try {
       ftruncateSync(this.#fd, size)
     } catch (error) {
-      throw diskErrorOf(error, `undo of a failed append to ${this.#path}`)
+      throw diskErrorOf(error, `cannot undo a failed append to ${this.#path}`)
     }
   }
 }

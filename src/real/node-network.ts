@@ -65,7 +65,7 @@ export class NodeNetwork implements Network {
       done(null, listenerOf(server, address, dropStrangers))
     })
     if (isPort(port, 0)) server.listen({ host, port, backlog: BACKLOG })
-    else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is no port`))
+    else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
@@ -76,7 +76,7 @@ export class NodeNetwork implements Network {
       socket.setNoDelay(true).setKeepAlive(true)
       socket.connect({ ...address })
     } else {
-      socket.destroy(new Error(`ERR_SOCKET_BAD_PORT: ${address.port} is no port`))
+      socket.destroy(new Error(`ERR_SOCKET_BAD_PORT: ${address.port} is not a valid port`))
     }
     return connection
   }
@@ -105,7 +105,7 @@ function listenError(error: Error, { host, port }: Address): ConnectionError {
   const message =
     code === 'EADDRINUSE'
       ? `port ${port} of ${host} is in use by another program (EADDRINUSE)`
-      : `listen on ${host}:${port}: ${error.message}`
+      : `cannot listen on ${host}:${port}: ${error.message}`
   return new ConnectionError(message, { cause: error })
 }
 

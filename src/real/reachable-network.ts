@@ -35,7 +35,9 @@ export class ReachableNetwork implements Network {
       this.#connections.delete(connection)
       const { port } = address
       const isOpen = this.#isOpen(port)
-      handler.onClose(isOpen ? error : new ConnectionError(`nobody at port ${port} can answer now`))
+      handler.onClose(
+        isOpen ? error : new ConnectionError(`the broker on port ${port} is currently unreachable`),
+      )
     }
     const connection = this.#inner.connect(address, {
       onOpen: () => handler.onOpen?.(),

@@ -105,5 +105,5 @@ class ScopedFile implements DiskFile {
 }
 
 function assertAlive(lifetime: Lifetime, path: string): void {
-  if (!lifetime.isAlive) throw new KafketteError('KILLED', `use of ${path} by a killed node`)
+  if (!lifetime.isAlive) throw new KafketteError('KILLED', `a killed node cannot access ${path}`)
 }

@@ -159,5 +159,5 @@ class ScopedStore implements Store {
 }
 
 function assertAlive(lifetime: Lifetime, key: string): void {
-  if (!lifetime.isAlive) throw new KafketteError('KILLED', `change of ${key} by a killed node`)
+  if (!lifetime.isAlive) throw new KafketteError('KILLED', `a killed node cannot change ${key}`)
 }

@@ -20,7 +20,7 @@ export function serverTls(properties: Properties, prefix: string): TlsOptions {
   const keys = keyOptions(settings)
   if (keys.pfx === undefined && keys.key === undefined) {
     throw new ConfigError(
-      'a listener with TLS needs a key: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain',
+      'a TLS listener requires a private key: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain',
     )
   }
   const clientAuth = settings['ssl.client.auth'] ?? 'none'
@@ -67,8 +67,8 @@ function trustOptions(settings: Properties): SecureContextOptions {
   if (store === null) return {}
   if (isPem(store)) return { ca: store }
   throw new ConfigError(
-    `ssl.truststore.location ${settings['ssl.truststore.location']} is no PEM file: write its certificates with ` +
-      '"keytool -exportcert -rfc" into one',
+    `ssl.truststore.location ${settings['ssl.truststore.location']} is not a PEM file: export its certificates with ` +
+      '"keytool -exportcert -rfc"',
   )
 }
 
@@ -96,7 +96,7 @@ function read(settings: Properties, name: string): Buffer | null {
   }
   if (!bytes.subarray(0, JKS_MAGIC.length).equals(JKS_MAGIC)) return bytes
   throw new ConfigError(
-    `${name} ${path} is a key store in the old format JKS: convert it with ` +
+    `${name} ${path} is a JKS key store, which is not supported: convert it with ` +
       '"keytool -importkeystore -deststoretype PKCS12"',
   )
 }

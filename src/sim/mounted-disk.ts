@@ -107,7 +107,7 @@ class OpenSimFile implements DiskFile {
   truncate(size: number): void {
     this.#begin('truncate')
     const { size: before } = this.#file
-    assert(size >= 0 && size <= before, `${this.path}: truncate to ${size} of ${before}`)
+    assert(size >= 0 && size <= before, `${this.path}: cannot truncate to ${size} of ${before}`)
     this.#file.truncate(size)
     if (size < before) this.#disk.countOperation()
   }
@@ -144,11 +144,12 @@ function assertAlive(lifetime: Lifetime, path: string): void {
 }
 
 function throwIfFailed(disk: SimDisk, path: string): void {
-  if (disk.isFailed(path)) throw new DiskError('EIO', `${path}: its folder has failed`)
+  if (disk.isFailed(path)) throw new DiskError('EIO', `${path}: its log directory has failed`)
 }
 
 function throwFault(disk: SimDisk, operation: DiskOperation, path: string): void {
   throwIfFailed(disk, path)
   const code = disk.takeFault(operation)
-  if (code !== null) throw new DiskError(code, `${path}: ${operation} failed by a planted fault`)
+  if (code !== null)
+    throw new DiskError(code, `${path}: ${operation} failed because of an injected fault`)
 }

@@ -46,7 +46,7 @@ export class Scheduler {
 
   /** Runs `fn` after `delayUs`, which must not be negative. An infinite delay never expires. */
   after(delayUs: number, tag: string, fn: () => void, owner: object | null = null): ScheduledEvent {
-    if (!(delayUs >= 0)) assert(false, `${tag}: a delay of ${delayUs} us`)
+    if (!(delayUs >= 0)) assert(false, `${tag}: invalid delay of ${delayUs} us`)
     const event: ScheduledEvent = {
       tag,
       // Round up, so that a deadline has passed by the time its timer fires.
@@ -100,7 +100,7 @@ export class Scheduler {
     }
     this.#nowUs = atUs
     this.#eventsRun += 1
-    const fn = present(event.fn, 'function of an event')
+    const fn = present(event.fn, 'event callback')
     event.fn = null
     fn()
     this.onStep?.()
@@ -109,7 +109,10 @@ export class Scheduler {
 
   /** Runs all events up to and including `atUs`, and advances the time to `atUs`. */
   runUntilUs(atUs: number): void {
-    assert(atUs >= this.#nowUs && atUs < Infinity, `run until ${atUs} us at ${this.#nowUs} us`)
+    assert(
+      atUs >= this.#nowUs && atUs < Infinity,
+      `cannot run until ${atUs} us at ${this.#nowUs} us`,
+    )
     while (this.step(atUs));
     if (atUs > this.#nowUs) this.#eventsAtInstant = 0
     this.#nowUs = atUs
@@ -173,7 +176,7 @@ export class Scheduler {
 
 function eventAt(heap: readonly ScheduledEvent[], index: number): ScheduledEvent {
   const event = heap[index]
-  if (event === undefined) assert(false, `event ${index} of ${heap.length}`)
+  if (event === undefined) assert(false, `event ${index} of ${heap.length} is missing`)
   return event
 }
 

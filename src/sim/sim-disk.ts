@@ -117,7 +117,10 @@ export class SimDisk {
 
   /** Calls `fn` once, as soon as `operationsRun` reaches `at`. */
   crashAfterOperation(at: number, fn: () => void): void {
-    assert(at > this.#operationsRun, `a crash after operation ${at} of ${this.#operationsRun}`)
+    assert(
+      at > this.#operationsRun,
+      `cannot crash after operation ${at}: ${this.#operationsRun} have already run`,
+    )
     this.#crashPoint = { at, fn }
   }
 

@@ -124,7 +124,7 @@ export class SimNode {
   }
 
   set costFactor(factor: number) {
-    assert(factor >= 0 && factor < Infinity, `a cost factor of ${factor}`)
+    assert(factor >= 0 && factor < Infinity, `invalid cost factor ${factor}`)
     if (factor === this.costFactor) return
     this.#options.processor.costFactor = factor
     this.#options.emit('node.cost-changed', { factor })
@@ -140,7 +140,7 @@ export class SimNode {
   }
 
   crash(options: CrashOptions = {}): void {
-    assert(this.isUp, `crash of ${this.name}, which is down`)
+    assert(this.isUp, `cannot crash ${this.name}, which is down`)
     this.#lifetime.end()
     this.#options.processor.reset()
     const { losesUnsynced = false, isSilent = false } = options
@@ -150,7 +150,7 @@ export class SimNode {
   }
 
   restart(): NodePorts {
-    assert(!this.isUp, `restart of ${this.name}, which is up`)
+    assert(!this.isUp, `cannot restart ${this.name}, which is up`)
     this.#incarnation += 1
     this.#lifetime = new Lifetime()
     this.#clock = this.#createClock()
@@ -165,21 +165,21 @@ export class SimNode {
    * host still accepts connections and buffers data, as a kernel does for a stopped process.
    */
   pause(): void {
-    assert(this.isUp && !this.isPaused, `pause of ${this.name}, which is down or paused`)
+    assert(this.isUp && !this.isPaused, `cannot pause ${this.name}, which is down or paused`)
     this.#options.emit('node.paused', {})
     this.#options.processor.pause()
   }
 
   /** Runs the queued work in arrival order. */
   resume(): void {
-    assert(this.isPaused, `resume of ${this.name}, which is not paused`)
+    assert(this.isPaused, `cannot resume ${this.name}, which is not paused`)
     this.#options.emit('node.resumed', { backlog: this.#options.processor.backlog })
     this.#options.processor.resume()
   }
 
   /** Erases the disk and store. The node must be down. */
   wipe(): void {
-    assert(!this.isUp, `wipe of ${this.name}, which is up`)
+    assert(!this.isUp, `cannot wipe ${this.name}, which is up`)
     this.disk.wipe()
     this.store.wipe()
     this.#options.emit('node.wiped', {})
@@ -191,7 +191,7 @@ export class SimNode {
 
   /** Restores the disk and store from any node's backup. The node must be down. */
   restoreBackup(backup: NodeBackup): void {
-    assert(!this.isUp, `restore of a backup on ${this.name}, which is up`)
+    assert(!this.isUp, `cannot restore a backup on ${this.name}, which is up`)
     this.disk.restoreBackup(backup.disk)
     this.store.restoreBackup(backup.store)
     this.#options.emit('node.backup-restored', { files: backup.disk.files.length })

@@ -25,7 +25,10 @@ export class SimRandom implements Random {
 
   /** `seed` must be a non-negative safe integer. */
   static ofSeed(seed: number): SimRandom {
-    assert(Number.isSafeInteger(seed) && seed >= 0, `a seed of ${seed}`)
+    assert(
+      Number.isSafeInteger(seed) && seed >= 0,
+      `expected a non-negative integer seed, found ${seed}`,
+    )
     return new SimRandom(Math.floor(seed / 2 ** 32), seed % 2 ** 32)
   }
 

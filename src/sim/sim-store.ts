@@ -126,7 +126,7 @@ class MountedStore implements Store {
 
   put(key: string, value: unknown): void {
     this.#assertUsable(key)
-    assert(value !== undefined, `put of ${key} without a value`)
+    assert(value !== undefined, `cannot put ${key} without a value`)
     this.#store.change({ key, value: copyOfPlain(value) })
   }
 
@@ -151,7 +151,7 @@ class MountedStore implements Store {
 
   #assertUsable(key: string): void {
     if (this.#isClosed || !this.#lifetime.isAlive)
-      assert(false, `change of ${key} in a closed store`)
+      assert(false, `cannot change ${key} in a closed store`)
   }
 }
 

@@ -17,7 +17,10 @@ export class SimTime {
   }
 
   setRate(ratePermille: number, nowUs: number): void {
-    assert(ratePermille > 0 && ratePermille < Infinity, `a clock rate of ${ratePermille} permille`)
+    assert(
+      ratePermille > 0 && ratePermille < Infinity,
+      `invalid clock rate of ${ratePermille} permille`,
+    )
     this.#baseMonoMs = this.monoMs(nowUs)
     this.#baseUs = nowUs
     this.#ratePermille = ratePermille

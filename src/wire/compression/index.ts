@@ -50,6 +50,6 @@ export function decompress(
     case 4:
       return decompressZstd(bytes, maxBytes)
     default:
-      throw new WireError(`the unknown compression codec ${codec}`)
+      throw new WireError(`unknown compression codec ${codec}`)
   }
 }

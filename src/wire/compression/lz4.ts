@@ -56,13 +56,13 @@ function decompressFrame(bytes: Buffer, maxBytes: number): Buffer {
     const isCompressed = word < UNCOMPRESSED_BIT
     const size = isCompressed ? word : word - UNCOMPRESSED_BIT
     if (size > header.blockBytesMax || size > bytes.length - position) {
-      throw new WireError(`an lz4 block of ${size} bytes`)
+      throw new WireError(`lz4 block size ${size} exceeds the frame or its block size limit`)
     }
     const input = bytes.subarray(position, position + size)
     position += size
     if (header.hasBlockChecksum) {
       if (bytes.readUInt32LE(position) !== xxhash32(input)) {
-        throw new WireError('a wrong checksum of an lz4 block')
+        throw new WireError('lz4 block checksum mismatch')
       }
       position += WORD_BYTES
     }
@@ -75,21 +75,21 @@ function decompressFrame(bytes: Buffer, maxBytes: number): Buffer {
 }
 
 function readFrameHeader(bytes: Buffer): FrameHeader {
-  if (bytes.readUInt32LE(0) !== MAGIC) throw new WireError('no lz4 frame')
+  if (bytes.readUInt32LE(0) !== MAGIC) throw new WireError('invalid lz4 frame magic number')
   const flags = bytes.readUInt8(MAGIC_BYTES)
   const blockDescriptor = bytes.readUInt8(MAGIC_BYTES + 1)
-  if (flags >>> 6 !== 1) throw new WireError(`an lz4 frame of version ${flags >>> 6}`)
-  if ((flags & 0x20) === 0) throw new WireError('an lz4 frame whose blocks depend on each other')
+  if (flags >>> 6 !== 1) throw new WireError(`unsupported lz4 frame version ${flags >>> 6}`)
+  if ((flags & 0x20) === 0) throw new WireError('dependent lz4 blocks are not supported')
   if ((flags & 0x03) !== 0 || (blockDescriptor & 0x8f) !== 0) {
-    throw new WireError('an lz4 frame with a dictionary or reserved bits')
+    throw new WireError('lz4 frames with a dictionary or reserved bits are not supported')
   }
   const blockBytesMax = BLOCK_BYTES_MAX[blockDescriptor >>> 4]
-  if (blockBytesMax === undefined) throw new WireError('an lz4 frame with an unknown block size')
+  if (blockBytesMax === undefined) throw new WireError('invalid lz4 block size ID')
   const contentSizeBytes = (flags & 0x08) === 0 ? 0 : CONTENT_SIZE_BYTES
   const checksumAt = MAGIC_BYTES + 2 + contentSizeBytes
   const checksum = (xxhash32(bytes.subarray(MAGIC_BYTES, checksumAt)) >>> 8) & 0xff
   if (bytes.readUInt8(checksumAt) !== checksum) {
-    throw new WireError('a wrong checksum of an lz4 header')
+    throw new WireError('lz4 frame header checksum mismatch')
   }
   return { blockBytesMax, hasBlockChecksum: (flags & 0x10) !== 0, blocksAt: checksumAt + 1 }
 }

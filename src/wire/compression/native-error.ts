@@ -6,7 +6,7 @@ const TOO_LARGE = 'ERR_BUFFER_TOO_LARGE'
 /** The data decompresses to more than the caller's limit. */
 export class OutputTooLargeError extends WireError {
   constructor(codec: string) {
-    super(`${codec} data that grows beyond the limit`)
+    super(`decompressed ${codec} data exceeds the size limit`)
   }
 }
 
@@ -16,5 +16,5 @@ export function nativeError(codec: string, error: unknown): WireError {
   const isTooLarge = error instanceof RangeError && 'code' in error && error.code === TOO_LARGE
   return isTooLarge
     ? new OutputTooLargeError(codec)
-    : new WireError(`bad ${codec} data: ${messageOf(error)}`)
+    : new WireError(`cannot decompress ${codec} data: ${messageOf(error)}`)
 }

@@ -56,7 +56,7 @@ function decompressXerial(bytes: Buffer, maxBytes: number): Buffer {
 function decompressBlock(bytes: Buffer, maxBytes: number): Buffer {
   const outputBytes = new Reader(bytes).unsignedVarint()
   if (outputBytes > maxBytes || outputBytes > bytes.length * EXPANSION_MAX) {
-    throw new WireError(`a snappy block that says ${outputBytes} bytes`)
+    throw new WireError(`snappy block declares an excessive size of ${outputBytes} bytes`)
   }
   try {
     return snappy().uncompressSync(bytes, { asBuffer: true }) as Buffer

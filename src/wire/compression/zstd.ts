@@ -51,14 +51,14 @@ function frameEnd(bytes: Buffer, position: number): number {
   if ((magic & 0xffff_fff0) >>> 0 === SKIPPABLE_MAGIC) {
     return checkEnd(bytes, position + 2 * WORD_BYTES + bytes.readUInt32LE(position + WORD_BYTES))
   }
-  if (magic !== FRAME_MAGIC) throw new WireError('no zstd frame')
+  if (magic !== FRAME_MAGIC) throw new WireError('invalid zstd frame magic number')
   const descriptor = bytes.readUInt8(position + WORD_BYTES)
   const hasChecksum = (descriptor & 0x04) !== 0
   let at = position + WORD_BYTES + 1 + frameHeaderBytes(descriptor)
   for (;;) {
     const header = bytes.readUIntLE(at, BLOCK_HEADER_BYTES)
     const type = (header >>> 1) & 0x03
-    if (type === RESERVED_BLOCK) throw new WireError('a zstd block of the reserved type')
+    if (type === RESERVED_BLOCK) throw new WireError('zstd block has the reserved type')
     at += BLOCK_HEADER_BYTES + (type === RLE_BLOCK ? 1 : header >>> 3)
     if ((header & 1) === 1) return checkEnd(bytes, hasChecksum ? at + WORD_BYTES : at)
   }
@@ -76,6 +76,6 @@ function frameHeaderBytes(descriptor: number): number {
 }
 
 function checkEnd(bytes: Buffer, end: number): number {
-  if (end > bytes.length) throw new WireError('zstd data that is cut short')
+  if (end > bytes.length) throw new WireError('zstd frame is truncated')
   return end
 }

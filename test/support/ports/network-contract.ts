@@ -96,7 +96,7 @@ export function describeNetwork(name: string, create: () => NetworkHarness): voi
   describe(`${name} as a network`, () => {
     const start = harnesses(create)
 
-    it('binds a free port when asked for port 0', async () => {
+    it('binds a free port for port 0', async () => {
       const { listener } = await listenOn(start())
       expect(listener.address.port).toBeGreaterThan(0)
     })

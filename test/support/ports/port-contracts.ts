@@ -78,7 +78,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
       expect(file.read(500, 1)).toHaveLength(0)
     })
 
-    it('appends more chunks at once than a system call takes', () => {
+    it('appends more chunks than one system call accepts', () => {
       const { disk } = start()
       const file = disk.open('f')
       const chunks = Array.from({ length: 2500 }, (_, index) => Buffer.from([index & 0xff, 7]))
@@ -120,7 +120,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
       expect(disk.open('f').read(0, 9).toString()).toBe('abcd')
     })
 
-    it('refuses a closed file with EBADF and closes twice in peace', () => {
+    it('fails with EBADF on a closed file, and allows a second close', () => {
       const { disk } = start()
       const file = disk.open('f')
       file.close()
@@ -132,7 +132,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
       expect(codeOf(() => file.fsync(() => {}))).toBe('EBADF')
     })
 
-    it('answers fsync later, in the order asked, even of a file closed meanwhile', async () => {
+    it('completes fsyncs asynchronously and in order, even after the file is closed', async () => {
       const { disk, until } = start()
       const file = disk.open('f')
       const answers: [number, DiskErrorCode | null][] = []
@@ -177,7 +177,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
       expect(disk.open('topic-0/log').size()).toBe(0)
     })
 
-    it('removes files and whole directories, and forgives what is missing', () => {
+    it('removes files and directory trees, and ignores missing paths', () => {
       const { disk } = start()
       const file = disk.open('d/e/f')
       file.append([Buffer.from('abc')])
@@ -203,7 +203,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
       expect(answers.filter((error) => error === null)).toHaveLength(2)
     })
 
-    it('fails with a code for what cannot be', () => {
+    it('fails with an error code for an impossible operation', () => {
       const { disk } = start()
       disk.open('file').close()
       disk.makeDirectory('directory')
@@ -239,7 +239,7 @@ export function describeStore(name: string, create: () => StoreHarness): void {
   describe(`${name} as a store`, () => {
     const start = harnesses(create)
 
-    it('shows a put and a delete at once', () => {
+    it('makes a put and a delete visible immediately', () => {
       const { store } = start()
       expect(store.get('a')).toBeUndefined()
       store.put('a', 1)
@@ -282,7 +282,7 @@ export function describeStore(name: string, create: () => StoreHarness): void {
       expect(store.keys('z')).toEqual([])
     })
 
-    it('answers a sync later, with and without changes before it', async () => {
+    it('completes a sync asynchronously, with or without pending changes', async () => {
       const { store, until } = start()
       const answers: (Error | null)[] = []
       store.sync((error) => answers.push(error))
@@ -293,7 +293,7 @@ export function describeStore(name: string, create: () => StoreHarness): void {
       expect(answers).toEqual([null, null])
     })
 
-    it('refuses to store undefined', () => {
+    it('rejects undefined as a value', () => {
       expect(() => start().store.put('a', undefined)).toThrow('without a value')
     })
 
@@ -311,7 +311,7 @@ export function describeClock(name: string, create: () => ClockHarness): void {
   describe(`${name} as a clock`, () => {
     const start = harnesses(create)
 
-    it('runs timers in order of their time, later than asked and never early', async () => {
+    it('runs timers asynchronously, in deadline order and never early', async () => {
       const { clock, until } = start()
       const ran: string[] = []
       const early: string[] = []
@@ -348,7 +348,7 @@ export function describeClock(name: string, create: () => ClockHarness): void {
       for (const timer of [now, soon, never, far]) clock.cancel(timer)
     })
 
-    it('may be told to cancel a timer that has run, even from inside it', async () => {
+    it('allows cancelling a timer that has run, even from its callback', async () => {
       const { clock, until } = start()
       let runs = 0
       const timer = clock.after(0, 'once', () => {
@@ -360,10 +360,10 @@ export function describeClock(name: string, create: () => ClockHarness): void {
       expect(runs).toBe(1)
     })
 
-    it('gives whole wall milliseconds and refuses a negative delay', () => {
+    it('returns an integer wall time and rejects a negative delay', () => {
       const { clock } = start()
       expect(Number.isInteger(clock.wallMs())).toBe(true)
-      expect(() => clock.after(-1, 'past', () => {})).toThrow('past: a delay of -1 ms')
+      expect(() => clock.after(-1, 'past', () => {})).toThrow('past: invalid delay of -1 ms')
     })
   })
 }
@@ -371,7 +371,7 @@ export function describeClock(name: string, create: () => ClockHarness): void {
 /** What each `Random` does alike. */
 export function describeRandom(name: string, create: () => Random): void {
   describe(`${name} as randomness`, () => {
-    it('draws words, numbers below a limit and bytes', () => {
+    it('generates words, bounded integers and bytes', () => {
       const random = create()
       const words = Array.from({ length: 3000 }, () => random.u32())
       expect(words.every((word) => Number.isInteger(word) && word >= 0 && word < 2 ** 32)).toBe(
@@ -396,7 +396,7 @@ export function describeRandom(name: string, create: () => Random): void {
       expect(one.bytes(16).equals(two.bytes(16))).toBe(false)
     })
 
-    it.each([0, -1, 1.5, 2 ** 32 + 1, NaN])('refuses the limit %s', (limit) => {
+    it.each([0, -1, 1.5, 2 ** 32 + 1, NaN])('rejects the limit %s', (limit) => {
       expect(() => create().below(limit)).toThrow('limit')
     })
   })

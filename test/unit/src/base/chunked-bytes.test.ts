@@ -15,7 +15,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('chunked bytes', () => {
-  it('holds what a plain buffer would, after any steps, and never changes what was read', () => {
+  it('behaves like a plain buffer and never modifies the result of a read', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(1000), fc.nat(5000), runAndCompare),
       { numRuns: 150 },

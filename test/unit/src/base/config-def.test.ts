@@ -25,7 +25,7 @@ const def = new ConfigDef([
 ])
 
 describe('ConfigDef', () => {
-  it('gives defaults for what is not set', () => {
+  it('uses defaults for unset properties', () => {
     const config = def.parse({})
     expect(config.int('port')).toBe(1)
     expect(config.list('names')).toEqual([])
@@ -60,7 +60,7 @@ describe('ConfigDef', () => {
     expect(() => def.parse({ [name]: value })).toThrow(reason)
   })
 
-  it('refuses a missing value that has no default', () => {
+  it('rejects a missing value that has no default', () => {
     const strict = new ConfigDef([key('node.id', {})])
     expect(() => strict.parse({})).toThrow('Missing required configuration "node.id"')
   })

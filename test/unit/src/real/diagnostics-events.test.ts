@@ -25,7 +25,7 @@ describe('diagnostics events', () => {
     ])
   })
 
-  it('do not even look at the clock while nobody listens', () => {
+  it('do not read the clock without a subscriber', () => {
     const clock = new NodeClock()
     clock.monoMs = () => expect.fail('looked at the clock')
     new DiagnosticsEvents('broker-1', clock).emit('x.y', {})

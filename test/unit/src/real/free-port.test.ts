@@ -11,7 +11,7 @@ import { untilInEventLoop as until } from '../../../support/ports/port-contracts
 const PORT_TAKER = fileURLToPath(new URL('../../../support/ports/port-taker.ts', import.meta.url))
 
 describe('a free port', () => {
-  it('lies below the ports of outgoing connections, can be bound and is given once', async () => {
+  it('is below the ephemeral range, can be bound and is allocated once', async () => {
     const ports = await Promise.all(Array.from({ length: 20 }, () => findFreePort()))
     expect(new Set(ports).size).toBe(20)
     expect(ports.every((port) => port >= 10_000 && port <= 32_000)).toBe(true)
@@ -23,7 +23,7 @@ describe('a free port', () => {
   })
 
   // A broker that is down does not listen: its port looked free to other processes, and it could not come back.
-  it('is not given to two processes, also when nobody listens there', async () => {
+  it('is not allocated to two processes, even while it is unbound', async () => {
     const COUNT = 400
     const other = spawn(process.execPath, [PORT_TAKER, String(COUNT)], {
       stdio: ['pipe', 'pipe', 'inherit'],

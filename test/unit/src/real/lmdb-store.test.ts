@@ -28,7 +28,7 @@ async function filledStore(): Promise<string> {
 }
 
 describe('a store in LMDB', () => {
-  it('has after a reopening what was put before, synced or not', async () => {
+  it('keeps synced and unsynced values when it is reopened', async () => {
     const path = join(directory, 'node', 'store')
     const first = LmdbStore.open(path)
     for (let index = 0; index < 500; index += 1) first.put(`key/${index}`, { index })
@@ -44,7 +44,7 @@ describe('a store in LMDB', () => {
     await second.closed()
   })
 
-  it('has what was synced after a SIGKILL', async () => {
+  it('keeps synced values after a SIGKILL', async () => {
     const path = join(directory, 'store')
     const script = `
       import { LmdbStore } from ${JSON.stringify(STORE_MODULE)}
@@ -66,7 +66,7 @@ describe('a store in LMDB', () => {
     await store.closed()
   })
 
-  it('refuses changes once it is closed, and still answers a sync', async () => {
+  it('rejects changes once it is closed, but still completes a sync', async () => {
     const store = LmdbStore.open(join(directory, 'store'))
     store.put('a', 1)
     const synced = new Promise((resolve) => store.sync(resolve))
@@ -130,7 +130,7 @@ describe('a store in LMDB', () => {
     const path = await filledStore()
     const damaged = damage(readFileSync(path))
     writeFileSync(path, damaged)
-    expect(() => LmdbStore.open(path)).toThrow(`${path} cannot be opened: the file is damaged`)
+    expect(() => LmdbStore.open(path)).toThrow(`${path} cannot be opened: the file is corrupt`)
     expect(readFileSync(path).equals(damaged)).toBe(true)
   })
 

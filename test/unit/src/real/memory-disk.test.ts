@@ -4,7 +4,7 @@ import { MemoryStore } from '../../../../src/real/memory-store.ts'
 import { codeOf } from '../../../support/ports/port-contracts.ts'
 
 describe('a disk in memory', () => {
-  it('says ENOSPC beyond its capacity, keeps what it has and recovers with room', () => {
+  it('fails with ENOSPC when full, keeps its data and recovers when space is freed', () => {
     const disk = new MemoryDisk({ capacityBytes: 10 })
     const file = disk.open('f')
     file.append([Buffer.alloc(8, 1)])
@@ -20,7 +20,7 @@ describe('a disk in memory', () => {
     expect(disk.open('g').append([Buffer.alloc(1)])).toBe(10)
   })
 
-  it('answers through the queue it was given', () => {
+  it('calls back through the defer option', () => {
     const queue: (() => void)[] = []
     const defer = (fn: () => void): void => {
       queue.push(fn)

@@ -57,7 +57,7 @@ describe('a disk of the machine', () => {
     expect(file.read(0, 100).toString()).toBe('12345678abcdef')
   })
 
-  it('gives all descriptors back, also when an fsync is under way', async () => {
+  it('closes all descriptors, even with an fsync in progress', async () => {
     const disk = new NodeDisk(root)
     const before = openDescriptors()
     const answers: (DiskErrorCode | null)[] = []
@@ -75,7 +75,7 @@ describe('a disk of the machine', () => {
     expect(new Set(answers)).toEqual(new Set([null]))
   })
 
-  it('opens anew a file that was removed while a handle was open', () => {
+  it('re-creates a file that was removed while a handle was open', () => {
     const disk = new NodeDisk(root)
     const old = disk.open('f')
     old.append([Buffer.from('old')])

@@ -27,7 +27,7 @@ describe('a network of the machine', () => {
     await expect(listenOn(harness, port)).rejects.toThrow('EADDRINUSE')
   })
 
-  it('says what is wrong with an address that cannot be bound', async () => {
+  it('reports why an address cannot be bound', async () => {
     await expect(listenOn(harness, 70_000)).rejects.toThrow('70000')
     await expect(listenOn({ ...harness, host: '203.0.113.1' })).rejects.toThrow('203.0.113.1')
   })
@@ -51,7 +51,7 @@ describe('a network of the machine', () => {
     expect(accepted[0]!.closes[0]).toBeInstanceOf(Error)
   })
 
-  it('sends what one turn wrote as one piece', async () => {
+  it('coalesces the writes of one turn', async () => {
     const { listener, accepted } = await listenOn(harness)
     const pieces: string[] = []
     const socket = connect(listener.address)
@@ -65,7 +65,7 @@ describe('a network of the machine', () => {
     expect(pieces).toEqual(['aabbcc'])
   })
 
-  it('gives up a peer that never ends its side', async () => {
+  it('disconnects a peer that never closes its side', async () => {
     const { listener, accepted } = await listenOn(harness)
     const socket = connect({ ...listener.address, allowHalfOpen: true })
     open.push(socket)
@@ -76,7 +76,7 @@ describe('a network of the machine', () => {
     expect(accepted[0]!.closes).toEqual([null])
   })
 
-  it('closes a connection that is given up right after its end', async () => {
+  it('closes a connection that is destroyed right after close', async () => {
     const { listener, accepted } = await listenOn(harness)
     const socket = connect({ ...listener.address, allowHalfOpen: true })
     open.push(socket)
@@ -115,7 +115,7 @@ describe('a network inside the process', () => {
     expect(client.connection!.local.port).toBeLessThan(65_536)
   })
 
-  it('takes no shortcut when told so', async () => {
+  it('uses TCP when shortcutsInner is false', async () => {
     const network = new LoopbackNetwork({ inner: tcp, shortcutsInner: false })
     const { listener } = await listenOn({ ...harness, server: network })
     const client = connectTo(network, listener.address)
@@ -123,7 +123,7 @@ describe('a network inside the process', () => {
     expect(client.connection!.local.port).toBeLessThan(65_536)
   })
 
-  it('refuses real addresses without an inner network', async () => {
+  it('rejects real addresses without an inner network', async () => {
     const network = new LoopbackNetwork()
     await expect(listenOn({ ...harness, server: network })).rejects.toThrow('EADDRNOTAVAIL')
     const client = connectTo(network, { host: '127.0.0.1', port: 9092 })
@@ -131,7 +131,7 @@ describe('a network inside the process', () => {
     expect(client.closes[0]?.message).toContain('ECONNREFUSED')
   })
 
-  it('hands over copies, all that one turn wrote at once', async () => {
+  it('delivers the writes of one turn as a single copy', async () => {
     const network = new LoopbackNetwork()
     const { listener, accepted } = await listenOn({
       ...harness,

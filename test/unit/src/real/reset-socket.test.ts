@@ -40,7 +40,7 @@ function isClosed(socket: Socket): Promise<void> {
 }
 
 describe('a socket that is reset', () => {
-  it('tells the other end that the connection was reset', async () => {
+  it('reports a reset to the peer', async () => {
     const { own, ends } = await open()
     resetSocket(own)
     await expect

@@ -115,7 +115,7 @@ describe('killed ports', () => {
     await listenOn(harnessOf(peer.ports, peer.ports), incoming.listener.address.port)
   })
 
-  it('leave disk and store to the next life', () => {
+  it('keep the disk and store for the next incarnation', () => {
     const cluster = startCluster()
     const scope = new ScopedPorts(cluster.ports)
     const file = scope.ports.disk.open('log')
@@ -160,7 +160,7 @@ describe('killed ports', () => {
 })
 
 describe('paused ports', () => {
-  it('hold what comes until they are resumed, in order, and timers can still be cancelled', async () => {
+  it('queue callbacks in order until resumed, and allow timers to be cancelled', async () => {
     const scope = new ScopedPorts(startCluster().ports)
     const { clock, disk } = scope.ports
     const ran: string[] = []
@@ -187,7 +187,7 @@ describe('paused ports', () => {
     expect(ran).toEqual(['first', 'fsync'])
   })
 
-  it('make a sender wait in the end, and lose nothing of it', async () => {
+  it('apply backpressure to a sender without losing data', async () => {
     const cluster = startCluster()
     const scope = new ScopedPorts(cluster.ports)
     const { client, server } = await connected(harnessOf(scope.ports, cluster.ports))

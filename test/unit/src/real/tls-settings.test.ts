@@ -72,10 +72,10 @@ describe('an https listener', () => {
     }
   })
 
-  it('says what to do with what it cannot read', () => {
+  it('explains how to fix an unusable key store', () => {
     const jks = file('old.jks', Buffer.from('feedfeed00000002', 'hex'))
     const tls = (properties: Properties) => () => serverTls(properties, 'listeners.https.')
-    expect(tls({})).toThrow('a listener with TLS needs a key')
+    expect(tls({})).toThrow('a TLS listener requires a private key')
     expect(tls({ 'ssl.keystore.location': jks })).toThrow('-deststoretype PKCS12')
     expect(tls({ 'ssl.keystore.location': '/no/such/file' })).toThrow('ssl.keystore.location')
   })

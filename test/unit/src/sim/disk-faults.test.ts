@@ -44,7 +44,7 @@ describe('a power cut', () => {
     fc.record({ kind: fc.constant('sync' as const) }),
   )
 
-  it('never takes what was synced, in neither mode, and never leaves a size that was not', () => {
+  it('keeps synced data in both modes, and leaves a size that the file has had', () => {
     fc.assert(
       fc.property(
         fc.nat(1_000_000),
@@ -84,7 +84,7 @@ describe('a power cut', () => {
     )
   })
 
-  it('may leave holes of zeros, garbage and torn sectors in what was not synced: any', () => {
+  it('may leave zeros, garbage and torn sectors in unsynced data in mode any', () => {
     const seen = new Set<string>()
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed, 'any')
@@ -106,7 +106,7 @@ describe('a power cut', () => {
     expect([...seen].sort()).toEqual(['garbage', 'kept', 'torn', 'zeros'])
   })
 
-  it('is drawn at each cut when the world does not say how', () => {
+  it('picks a random mode unless one is configured', () => {
     const hasHole = (seed: number): boolean => {
       const { world, node } = startNode(seed)
       const file = node.ports.disk.open('f')
@@ -125,8 +125,8 @@ describe('a power cut', () => {
   })
 })
 
-describe('names after a power cut', () => {
-  it('are a prefix of each directory’s steps, and hold at least what was synced', () => {
+describe('directory entries after a power cut', () => {
+  it('reflect a prefix of each directory’s operations, including all synced ones', () => {
     const step = fc.record({ directory: fc.constantFrom('a', 'b'), isSync: fc.boolean() })
     fc.assert(
       fc.property(fc.nat(1_000_000), fc.array(step, { maxLength: 20 }), (seed, steps) => {
@@ -159,7 +159,7 @@ describe('names after a power cut', () => {
     )
   })
 
-  it('may undo creation, rename, removal and directories, each as a whole', () => {
+  it('may atomically undo a creation, rename, removal or mkdir', () => {
     const found = new Set<string>()
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed)
@@ -199,7 +199,7 @@ describe('names after a power cut', () => {
     expect([...found].sort()).toEqual([':', 'd:', 'd:1,2,3', 'd:2,3', 'd:3'])
   })
 
-  it('stay when the directory was synced, with the directory itself and what a rename left behind', () => {
+  it('survive a directory sync, with the directory itself and both sides of a rename', () => {
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed)
       const { disk } = node.ports
@@ -224,8 +224,8 @@ describe('names after a power cut', () => {
   })
 })
 
-describe('damage', () => {
-  it('of a bit is read, told, undone, and gone with a truncation', () => {
+describe('corruption', () => {
+  it('of a bit is visible, reported, repairable and removed by truncation', () => {
     const { node } = startNode()
     const file = node.ports.disk.open('d/f')
     file.append([Buffer.from('abc')])
@@ -289,8 +289,8 @@ describe('damage', () => {
   })
 })
 
-describe('a disk that lies or is slow', () => {
-  it('answers syncs of file, directory and store, and a power cut takes what it had promised', () => {
+describe('a disk that ignores or delays syncs', () => {
+  it('acknowledges file, directory and store syncs, but loses the data in a power cut', () => {
     let lost = 0
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed)
@@ -375,7 +375,7 @@ describe('the trace', () => {
 })
 
 describe('images of a node', () => {
-  it('come back as they were, durable, with their damage, any number of times', () => {
+  it('restore durable contents, including corruption, any number of times', () => {
     const { world, node } = startNode()
     node.ports.disk.open('d/f').append([Buffer.from('old')])
     node.ports.disk.makeDirectory('empty')
@@ -440,7 +440,7 @@ describe('every operation that changes a disk', () => {
     expect(states).toEqual(['f ', 'f abc', 'f ab', 'g ab', 'g ab', 'none'])
   })
 
-  it('fails with what was planted for it, and counts nothing then', () => {
+  it('fails with the injected fault, and does not count the operation', () => {
     const { node } = startNode()
     node.disk.failNext('open', 'EIO')
     expect(codeOf(() => node.ports.disk.open('f'))).toBe('EIO')

@@ -74,7 +74,7 @@ describe('connections between two hosts', () => {
     expect(lengths.size).toBeGreaterThan(4)
   })
 
-  it('wait while they are held, while a new one is free, and deliver late what was sent first', () => {
+  it('delay data while held, so that a new connection overtakes them', () => {
     const { world, connect, accepted, there, here } = startPair()
     there.connection!.write([Buffer.from('first')])
     world.network.hold('client', 'server')
@@ -92,7 +92,7 @@ describe('connections between two hosts', () => {
     expect([here.text(), here.closes.length, retry.closes]).toEqual(['first try', 1, []])
   })
 
-  it('lose what one side sends and are reset for it; the requests before arrive', () => {
+  it('drop the data of one side and are reset, after delivering earlier requests', () => {
     const { world, connect, accepted, there, here } = startPair()
     const idle = connect()
     world.network.loseFrom('server', 'client')
@@ -112,7 +112,7 @@ describe('connections between two hosts', () => {
     expect(idle.text()).toBe('spared')
   })
 
-  it('lose what was under way at once', () => {
+  it('drop in-flight data immediately', () => {
     const { world, there, here } = startPair()
     here.connection!.write([Buffer.from('response')])
     world.network.loseFrom('server', 'client')

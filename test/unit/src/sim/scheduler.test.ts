@@ -81,20 +81,20 @@ describe('the scheduler', () => {
     expect(runs).toBe(20_001)
   })
 
-  it('stops before the limit of a step, and refuses the past', () => {
+  it('stops at the limit of a step, and rejects times in the past', () => {
     const scheduler = new Scheduler()
     scheduler.after(10, 'event', () => {})
     expect(scheduler.step(9)).toBe(false)
     expect(scheduler.nextAtUs()).toBe(10)
     expect(scheduler.step(10)).toBe(true)
     expect(scheduler.step()).toBe(false)
-    expect(() => scheduler.after(-1, 'past', () => {})).toThrow('past: a delay of -1 us')
+    expect(() => scheduler.after(-1, 'past', () => {})).toThrow('past: invalid delay of -1 us')
     expect(() => scheduler.after(NaN, 'nan', () => {})).toThrow('nan')
     expect(() => scheduler.runUntilUs(9)).toThrow('run until 9 us')
   })
 })
 
-describe('a deadline that lies between two microseconds', () => {
+describe('a deadline between two microseconds', () => {
   it('has passed when its timer runs', () => {
     const scheduler = new Scheduler()
     scheduler.after(124_322, 'begin', () => undefined)

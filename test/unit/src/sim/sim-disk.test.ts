@@ -40,7 +40,7 @@ describe('a simulated disk', () => {
     expect(reread(node)).toBe('synced or not')
   })
 
-  it('shows what was written at a path, and nothing where no file is', () => {
+  it('returns the bytes written at a path, and none for a missing file', () => {
     const { node, file } = startNode()
     file.append([Buffer.from('some bytes')])
     node.ports.disk.makeDirectory('directory')
@@ -74,7 +74,7 @@ describe('a simulated disk', () => {
     expect([...sizes].sort((a, b) => a - b)).toEqual([0, 512, 1024, 1500])
   })
 
-  it('scatters what a power cut leaves when it is told to, whatever the world does', () => {
+  it('lets a crash override the power cut mode of the simulation', () => {
     const contents = new Set<string>()
     for (const seed of SEEDS) {
       const { node, file } = startNode(seed)
@@ -98,7 +98,7 @@ describe('a simulated disk', () => {
     expect([...found].sort()).toEqual(['abc', 'abcdef'])
   })
 
-  it('makes durable only what was written before the fsync was asked for', () => {
+  it('makes only the writes before an fsync durable', () => {
     const found = new Set<string>()
     for (const seed of SEEDS) {
       const { world, node, file } = startNode(seed)
@@ -115,7 +115,7 @@ describe('a simulated disk', () => {
     expect([...found].sort()).toEqual(['before.', 'before.after.'])
   })
 
-  it('never answers an fsync of a life that is over', () => {
+  it('never calls back a crashed incarnation after an fsync', () => {
     const { world, node, file } = startNode()
     file.append([Buffer.from('x')])
     file.fsync(() => expect.fail('answered'))
@@ -125,7 +125,7 @@ describe('a simulated disk', () => {
     expect(codeOf(() => file.append([Buffer.from('y')]))).toBe('EBADF')
   })
 
-  it('fails the next operation of a kind with a planted fault, once', () => {
+  it('fails the next operation of a kind with an injected fault, once', () => {
     const { node, file } = startNode()
     const { disk } = node.ports
     file.append([Buffer.from('abc')])
@@ -143,7 +143,7 @@ describe('a simulated disk', () => {
     expect(file.read(0, 9).toString()).toBe('abcd')
   })
 
-  it('loses for good what a failed fsync was to save, as Linux does', () => {
+  it('never persists the data of a failed fsync, as in Linux', () => {
     const { world, node, file } = startNode()
     file.append([Buffer.from('lost')])
     node.disk.failNext('fsync', 'EIO')
@@ -155,7 +155,7 @@ describe('a simulated disk', () => {
     expect(reread(node)).toBe('\0\0\0\0kept')
   })
 
-  it('says ENOSPC at its capacity and goes on when there is room', () => {
+  it('fails with ENOSPC when full, and recovers when space is freed', () => {
     const { node, file } = startNode()
     node.disk.capacityBytes = 5
     file.append([Buffer.from('abc')])
@@ -174,7 +174,7 @@ describe('a simulated store', () => {
     expect(node.restart().store.get('a')).toBe(1)
   })
 
-  it('loses in a power cut at most what was not synced, the last changes first', () => {
+  it('loses at most a suffix of the unsynced changes in a power cut', () => {
     const found = new Set<string>()
     for (const seed of SEEDS) {
       const { world, node } = startNode(seed)
@@ -194,7 +194,7 @@ describe('a simulated store', () => {
     expect([...found].sort()).toEqual(['[1,null]', '[2,9]', '[2,null]'])
   })
 
-  it('answers a planted error once', () => {
+  it('returns an injected error once', () => {
     const { world, node } = startNode()
     const answers: (Error | null)[] = []
     node.store.failNextSync(new Error('planted'))

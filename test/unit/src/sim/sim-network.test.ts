@@ -36,7 +36,7 @@ function startPair(seed = 1, cutPermille = 100) {
 }
 
 describe('a simulated network', () => {
-  it('takes time for every delivery and cuts bytes anywhere', () => {
+  it('delays every delivery and splits writes at any position', () => {
     const { world, there, here } = startPair(3, 1000)
     const pieces: string[] = []
     here.onBytes = (bytes) => pieces.push(bytes.toString())
@@ -49,7 +49,7 @@ describe('a simulated network', () => {
     expect(new Set(pieces.map((piece) => piece.length)).size).toBeGreaterThan(3)
   })
 
-  it('holds back what travels over a cut link, one way only, and delivers it after the heal', () => {
+  it('holds data during a one-way partition, and delivers it after the heal', () => {
     const { world, there, here } = startPair()
     world.network.cut('client', 'server')
     there.connection!.write([Buffer.from('held')])
@@ -63,7 +63,7 @@ describe('a simulated network', () => {
     expect(world.runUntil(() => here.text() === 'held too and on', LIMIT_MS)).toBe(true)
   })
 
-  it('knows whose bytes have not been taken yet, by a reader who pauses as well', () => {
+  it('tracks unread data by sender, including data for a paused reader', () => {
     const { world, there, here } = startPair()
     const { network } = world
     expect(network.isUnderWayFrom('client')).toBe(false)
@@ -83,7 +83,7 @@ describe('a simulated network', () => {
     expect(here.text()).toBe('late')
   })
 
-  it('stalls what was under way when the link was cut', () => {
+  it('stalls in-flight data when the link is partitioned', () => {
     const { world, there, here } = startPair()
     for (let index = 0; index < 10; index += 1) there.connection!.write([Buffer.from(`${index}`)])
     world.network.cut('client', 'server')
@@ -94,7 +94,7 @@ describe('a simulated network', () => {
     expect(here.text()).toBe('0123456789')
   })
 
-  it('lets a connection attempt wait at a cut link, whichever way is cut', () => {
+  it('delays a connection attempt during a partition in either direction', () => {
     for (const [from, to] of [
       ['client', 'server'],
       ['server', 'client'],
@@ -111,7 +111,7 @@ describe('a simulated network', () => {
     }
   })
 
-  it('resets the connections of a crashed node after a while; its own end hears nothing', () => {
+  it('resets the connections of a crashed node after a delay, without calling its handlers', () => {
     const { world, server, there, here } = startPair()
     there.connection!.write([Buffer.from('on its way')])
     server.crash()
@@ -122,7 +122,7 @@ describe('a simulated network', () => {
     expect([here.closes, here.text()]).toEqual([[], ''])
   })
 
-  it('lets the reset of a crashed node wait at a cut link', () => {
+  it('delays the reset of a crashed node during a partition', () => {
     const { world, server, there } = startPair()
     world.network.cut('server', 'client')
     server.crash()
@@ -133,7 +133,7 @@ describe('a simulated network', () => {
     expect(there.closes).toHaveLength(1)
   })
 
-  it('refuses connections to a crashed node until the next life listens', () => {
+  it('refuses connections to a crashed node until it listens again', () => {
     const { world, server, client } = startPair()
     const address = { host: 'server', port: 9092 }
     server.crash()

@@ -63,7 +63,7 @@ describe('a paused node', () => {
     )
   })
 
-  it('keeps its connections, takes in bytes and new connections, and hears of all on waking', () => {
+  it('keeps its connections, and handles buffered data and connections on resume', () => {
     const { world, server, client, there, here, accepted } = startPair()
     let isSynced = false
     server.ports.disk.open('f').fsync(() => {
@@ -84,7 +84,7 @@ describe('a paused node', () => {
     expect(accepted).toHaveLength(2)
   })
 
-  it('may cancel on waking what came due while it slept', () => {
+  it('may cancel a timer that expired during the pause', () => {
     const world = new SimWorld({ seed: 1 })
     const { clock } = world.node('n').ports
     const second = clock.after(2, 'second', () => expect.fail('ran'))
@@ -95,7 +95,7 @@ describe('a paused node', () => {
     world.runFor(10)
   })
 
-  it('forgets all that waited when it crashes, and is not paused in its next life', () => {
+  it('drops queued work when it crashes, and restarts unpaused', () => {
     const { world, server, there } = startPair()
     server.ports.clock.after(1, 'timer', () => expect.fail('ran'))
     server.pause()
@@ -171,7 +171,7 @@ describe('a drifting clock', () => {
     )
   })
 
-  it('goes on over a crash, and leaves the wall clock alone', () => {
+  it('continues across a crash, and does not affect the wall clock', () => {
     const world = new SimWorld({ seed: 1 })
     const [node, other] = [world.node('n'), world.node('other')]
     node.clockRatePermille = 1100
@@ -188,7 +188,7 @@ describe('a drifting clock', () => {
 })
 
 describe('a silent crash', () => {
-  it('tells the peers nothing until the node is back; then old connections are reset', () => {
+  it('is invisible to peers until the restart resets their connections', () => {
     const { world, server, client, there } = startPair()
     server.crash({ isSilent: true })
     there.connection!.write([Buffer.from('into the void')])
@@ -203,7 +203,7 @@ describe('a silent crash', () => {
     expect(accepted.every((end) => end.text() === '')).toBe(true)
   })
 
-  it('still delivers what was under way from the node', () => {
+  it('still delivers in-flight data from the node', () => {
     const { world, server, there, here } = startPair()
     here.connection!.write([Buffer.from('last words')])
     server.crash({ isSilent: true })
@@ -213,7 +213,7 @@ describe('a silent crash', () => {
 })
 
 describe('listeners of a world', () => {
-  it('hear after each event on which node code ran', () => {
+  it('receive the node whose code ran after each event', () => {
     const world = new SimWorld({ seed: 1 })
     const steps: (string | null)[] = []
     world.afterStep((node) => steps.push(node))

@@ -3,7 +3,7 @@ import { drawLatencyUs } from '../../../../src/sim/latency.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
 describe('simulated randomness', () => {
-  it('draws the same numbers on every machine', () => {
+  it('generates the same numbers on every machine', () => {
     const random = SimRandom.ofSeed(7)
     const drawn = [random.u32(), random.u32(), random.below(1000), random.bytes(6).toString('hex')]
     expect(drawn).toEqual(EXPECTED_OF_SEED_7)
@@ -12,12 +12,12 @@ describe('simulated randomness', () => {
   it('uses all 53 bits of a seed', () => {
     const words = [7, 7 + 2 ** 32, 7 + 2 ** 52].map((seed) => SimRandom.ofSeed(seed).u32())
     expect(new Set(words).size).toBe(3)
-    expect(() => SimRandom.ofSeed(-1)).toThrow('a seed of -1')
+    expect(() => SimRandom.ofSeed(-1)).toThrow('seed, found -1')
     expect(() => SimRandom.ofSeed(2 ** 53)).toThrow('seed')
     expect(() => SimRandom.ofSeed(0.5)).toThrow('seed')
   })
 
-  it('forks by label, whatever was drawn before', () => {
+  it('forks by label, independently of earlier output', () => {
     const fresh = SimRandom.ofSeed(1)
     const used = SimRandom.ofSeed(1)
     used.bytes(100)
@@ -26,7 +26,7 @@ describe('simulated randomness', () => {
     expect(fresh.fork('a').fork('b').u32()).not.toBe(fresh.fork('b').fork('a').u32())
   })
 
-  it('draws latencies within their bounds, tails apart', () => {
+  it('samples latencies within their bounds, except for the tail', () => {
     const random = SimRandom.ofSeed(1)
     const latency = { minUs: 10, maxUs: 20, tailPermille: 100, tailFactor: 10 }
     const drawn = Array.from({ length: 5000 }, () => drawLatencyUs(latency, random))

@@ -58,7 +58,7 @@ describe('a simulated world', () => {
     expect(one.world.trace.rowCount).toBeGreaterThan(500)
   })
 
-  it('runs no callback of a life that is over', () => {
+  it('runs no callback of a crashed incarnation', () => {
     const world = new SimWorld({ seed: 1 })
     const node = world.node('n')
     const ran: string[] = []
@@ -138,7 +138,7 @@ describe('a simulated world', () => {
     expect(world.node('one')).toBe(one)
   })
 
-  it('reports crash, restart and what a power cut took', () => {
+  it('reports crashes, restarts and power cut losses', () => {
     const world = new SimWorld({ seed: 4 })
     const node = world.node('n')
     const seen: string[] = []

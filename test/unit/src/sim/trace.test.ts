@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { encodeRow, Trace, type TraceRow } from '../../../../src/sim/trace.ts'
 
 describe('a trace', () => {
-  it('hashes all its rows, whenever it is asked and in whatever order their fields are written', () => {
+  it('hashes all rows, independently of field order and of earlier hash calls', () => {
     const [one, other] = [new Trace(), new Trace()]
     for (let index = 0; index < 3000; index += 1) {
       const value = index % 7 === 0 ? index / 3 : index

@@ -43,7 +43,7 @@ function lz4Frame(
 }
 
 describe.each(CODECS)('codec %i', (codec) => {
-  it('gives back what was compressed', () => {
+  it('round-trips data', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 2000 }), (array) => {
       const bytes = Buffer.from(array)
       expect(decompress(codec, compress(codec, bytes)).equals(bytes)).toBe(true)
@@ -51,20 +51,20 @@ describe.each(CODECS)('codec %i', (codec) => {
     fc.assert(property, { numRuns: 100 })
   })
 
-  it.each([32_767, 32_768, 65_536, 300_000, 5_000_000])('gives back %i bytes', (size) => {
+  it.each([32_767, 32_768, 65_536, 300_000, 5_000_000])('round-trips %i bytes', (size) => {
     const bytes = compressible(size)
     const compressed = compress(codec, bytes)
     expect(compressed.length).toBeLessThan(size)
     expect(decompress(codec, compressed).equals(bytes)).toBe(true)
   })
 
-  it('refuses to grow beyond its limit', () => {
+  it('rejects output beyond the limit', () => {
     const compressed = compress(codec, compressible(100_000))
     expect(decompress(codec, compressed, 100_000)).toHaveLength(100_000)
     expect(() => decompress(codec, compressed, 99_999)).toThrow(WireError)
   })
 
-  it('answers cut, changed and random bytes with bytes or a WireError', () => {
+  it('returns bytes or throws WireError for truncated, modified and random input', () => {
     const random = fc.uint8Array({ maxLength: 100 })
     const property = fc.property(random, fc.nat(), fc.nat(255), (array, at, byte) => {
       const bytes = compress(codec, Buffer.concat([array, compressible(200)]))
@@ -77,13 +77,13 @@ describe.each(CODECS)('codec %i', (codec) => {
     fc.assert(property, { numRuns: 300 })
   })
 
-  it('refuses nothing at all', () => {
+  it('rejects empty input', () => {
     expect(() => decompress(codec, Buffer.alloc(0))).toThrow(WireError)
   })
 })
 
 describe('no codec and an unknown codec', () => {
-  it('leave the bytes alone or are refused', () => {
+  it('pass the bytes through or are rejected', () => {
     const bytes = Buffer.from('abc')
     expect(compress(0, bytes)).toBe(bytes)
     expect(decompress(0, bytes)).toBe(bytes)
@@ -132,7 +132,7 @@ describe('lz4', () => {
     )
   })
 
-  it('reads block checksums and refuses wrong ones', () => {
+  it('verifies block checksums', () => {
     const frame = lz4Frame([block], { flags: 0x70, checksums: true })
     expect(decompress(LZ4, frame)).toEqual(block)
     frame[frame.length - 5]! ^= 1
@@ -154,7 +154,7 @@ describe('lz4', () => {
     expect(() => decompress(LZ4, lz4Frame([block], { flags, descriptor }))).toThrow(WireError)
   })
 
-  it('refuses a wrong header checksum and a block above the limit of its frame', () => {
+  it('rejects a wrong header checksum and an oversized block', () => {
     const frame = lz4Frame([block])
     frame[6]! ^= 1
     expect(() => decompress(LZ4, frame)).toThrow(/header/)
@@ -187,7 +187,7 @@ describe('zstd', () => {
     expect(() => decompress(ZSTD, joined, 200_007)).toThrow(WireError)
   })
 
-  it('refuses bytes after the last frame', () => {
+  it('rejects bytes after the last frame', () => {
     const joined = Buffer.concat([zstdCompressSync(Buffer.from('x')), Buffer.from('garbage')])
     expect(() => decompress(ZSTD, joined)).toThrow(WireError)
   })
