@@ -80,7 +80,7 @@ export class ConfigDef {
     if (key === undefined) return `Unknown ${this.#noun} config name: ${name}`
     const parsed = parseConfigValue(key.type, text)
     if ('problem' in parsed) return invalidValue(name, text, parsed.problem)
-    return problemOfValue(key, parsed.value)
+    return validateParsedValue(key, parsed.value)
   }
 
   unknownNames(properties: Readonly<Record<string, string>>): readonly UnknownName[] {
@@ -108,9 +108,9 @@ export class ConfigDef {
 }
 
 /** Returns Kafka's error message if a parsed value is invalid, otherwise null. */
-export function problemOfValue(key: ConfigKey, value: ConfigValue): string | null {
-  const broken = checkConfigValue(key, value)
-  if (broken !== null) return invalidValue(key.name, broken.shown, broken.problem)
+export function validateParsedValue(key: ConfigKey, value: ConfigValue): string | null {
+  const violation = checkConfigValue(key, value)
+  if (violation !== null) return invalidValue(key.name, violation.shown, violation.problem)
   return key.check?.(value) ?? null
 }
 

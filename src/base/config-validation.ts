@@ -1,4 +1,4 @@
-import { problemOfValue, type ConfigKey } from './config-def.ts'
+import { validateParsedValue, type ConfigKey } from './config-def.ts'
 import { invalidValue, parseConfigValue, type ConfigValue } from './config-value.ts'
 
 /** Unparsed values from a JSON request, which may contain explicit nulls. */
@@ -15,7 +15,7 @@ export interface CheckedSetting {
 }
 
 /** Resolves an alias to a fully qualified class name; returns null for an unknown class. */
-export type ClassOf = (name: string) => string | null
+export type ClassResolver = (name: string) => string | null
 
 /**
  * Validates every property and collects the errors, whereas `ConfigDef.parse` throws the first. The
@@ -23,10 +23,10 @@ export type ClassOf = (name: string) => string | null
  */
 export function checkSettings(
   keys: Iterable<ConfigKey>,
-  given: GivenValues,
-  classOf: ClassOf = (name) => name,
+  raw: GivenValues,
+  resolveClass: ClassResolver = (name) => name,
 ): Map<string, CheckedSetting> {
-  const read = [...keys].map((key) => ({ key, ...readValue(key, given, classOf) }))
+  const read = [...keys].map((key) => ({ key, ...readValue(key, raw, resolveClass) }))
   const values = new Map(read.map(({ key, value }) => [key.name, value]))
   return new Map(
     read.map(({ key, value, errors }) => {
@@ -40,7 +40,7 @@ export function checkSettings(
 
 /** Returns the error message if a value, which may be null, is invalid; otherwise null. */
 export function problemOfAny(key: ConfigKey, value: ConfigValue): string | null {
-  if (value !== null) return problemOfValue(key, value)
+  if (value !== null) return validateParsedValue(key, value)
   const { name, valid, defaultValue } = key
   // A validator accepts null only if the property's default is null.
   if (valid === null || defaultValue === null) return key.check?.(null) ?? null
@@ -53,13 +53,13 @@ export function problemOfAny(key: ConfigKey, value: ConfigValue): string | null 
 
 function readValue(
   key: ConfigKey,
-  given: GivenValues,
-  classOf: ClassOf,
+  raw: GivenValues,
+  resolveClass: ClassResolver,
 ): { readonly value: ConfigValue; readonly errors: string[] } {
   const { name, type, defaultValue } = key
   const errors: string[] = []
   let value: ConfigValue = null
-  const text = Object.hasOwn(given, name) ? given[name] : undefined
+  const text = Object.hasOwn(raw, name) ? raw[name] : undefined
   if (text === undefined) {
     if (defaultValue === undefined) {
       errors.push(`Missing required configuration "${name}" which has no default value.`)
@@ -69,7 +69,7 @@ function readValue(
     if ('problem' in parsed) errors.push(invalidValue(name, text, parsed.problem))
     else value = parsed.value
     if (type === 'class' && value !== null) {
-      value = classOf(String(value))
+      value = resolveClass(String(value))
       if (value === null) {
         errors.push(invalidValue(name, text, `Class ${text} could not be found.`))
       }

@@ -20,7 +20,7 @@ const RANGES: Readonly<Record<'int' | 'short', readonly [number, number]>> = {
 }
 
 /** Java's `String.trim` removes spaces and control characters, but no other Unicode whitespace. */
-const JAVA_BLANKS = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
+const JAVA_TRIM_PATTERN = /^[\0- ]+|(?<![\0- ])[\0- ]+$/g
 
 export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: string }
 
@@ -29,7 +29,7 @@ export type ParsedValue = { readonly value: ConfigValue } | { readonly problem: 
  * split at commas and trimmed. `Long.MAX_VALUE` becomes `Infinity`.
  */
 export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
-  const trimmed = text.replace(JAVA_BLANKS, '')
+  const trimmed = text.replace(JAVA_TRIM_PATTERN, '')
   switch (type) {
     case 'boolean':
       return parseBoolean(trimmed)
@@ -51,7 +51,7 @@ export function parseConfigValue(type: ConfigType, text: string): ParsedValue {
 }
 
 /** An invalid value as the error message prints it, and Kafka's description of the rule. */
-export interface BrokenRule {
+export interface RuleViolation {
   readonly shown: string
   readonly problem: string
 }
@@ -62,7 +62,7 @@ export function invalidValue(name: string, shown: string, problem: string): stri
 }
 
 /** Checks `value` against a rule such as `[1,...,100]`, `[a, b]` or `non-empty string`. */
-export function checkConfigValue(key: CheckedKey, value: ConfigValue): BrokenRule | null {
+export function checkConfigValue(key: CheckedKey, value: ConfigValue): RuleViolation | null {
   const { name, valid, type } = key
   if (valid === null || value === null) return null
   const range = /^\[(-?[\d.]+),\.\.\.(?:,(-?[\d.]+))?\]( or -1)?$/.exec(valid)
@@ -80,7 +80,7 @@ export interface CheckedKey {
   readonly valid: string | null
 }
 
-type NamedRule = (name: string, value: ConfigValue) => BrokenRule | null
+type NamedRule = (name: string, value: ConfigValue) => RuleViolation | null
 
 const THROTTLED_REPLICAS = '[partitionId]:[brokerId],[partitionId]:[brokerId],...'
 const OFFSET_RESET = '[latest, earliest, by_duration:PnDTnHnMn.nS]'
@@ -138,12 +138,12 @@ function checkRange(
   range: RegExpExecArray,
   value: ConfigValue,
   type: ConfigType,
-): BrokenRule | null {
+): RuleViolation | null {
   const low = Number(range[1])
   const high = range[2] === undefined ? Infinity : Number(range[2])
   const number = Number(value)
-  const isWhole = type === 'double' && Number.isInteger(number)
-  const shown = isWhole ? `${number}.0` : String(number)
+  const isIntegral = type === 'double' && Number.isInteger(number)
+  const shown = isIntegral ? `${number}.0` : String(number)
   if (range[3] !== undefined) {
     const isLegal = number === -1 || (number >= low && number <= high)
     const problem = `Value must be between ${low} and ${high} or equal to -1`
@@ -154,13 +154,13 @@ function checkRange(
   return null
 }
 
-function checkChoice(choices: RegExpExecArray, value: ConfigValue): BrokenRule | null {
+function checkChoice(choices: RegExpExecArray, value: ConfigValue): RuleViolation | null {
   const ignoreCase = choices[1] !== undefined
   const allowed = (choices[2] ?? '').split(',').map((choice) => choice.trim())
-  const given = Array.isArray(value) ? value.map(String) : [String(value)]
+  const items = Array.isArray(value) ? value.map(String) : [String(value)]
   const same = (a: string, b: string): boolean =>
     ignoreCase ? a.toLowerCase() === b.toLowerCase() : a === b
-  const wrong = given.find((item) => !allowed.some((choice) => same(choice, item)))
+  const wrong = items.find((item) => !allowed.some((choice) => same(choice, item)))
   if (wrong === undefined) return null
   const how = ignoreCase ? ' (case insensitive)' : ''
   return { shown: wrong, problem: `String must be one of${how}: ${allowed.join(', ')}` }

@@ -1,7 +1,7 @@
 import { assert } from './assert.ts'
 import { DiskError } from './errors.ts'
 
-const KEPT_PATHS = 1000
+const MAX_CACHED_PATHS = 1000
 
 /** A directory keeps its identity when it is renamed. */
 export interface Directory<File> {
@@ -12,7 +12,7 @@ export interface Directory<File> {
 export type Entry<File> = Directory<File> | { readonly kind: 'file'; readonly file: File }
 
 /** A directory entry that was created or replaced, or removed if `entry` is null. */
-export interface NameChange<File> {
+export interface EntryChange<File> {
   readonly directory: Directory<File>
   readonly name: string
   readonly entry: Entry<File> | null
@@ -22,14 +22,14 @@ export interface NameChange<File> {
 export class FileTree<File> {
   readonly root: Directory<File> = { kind: 'directory', entries: new Map() }
   readonly #createFile: () => File
-  readonly #onChanged: ((changes: readonly NameChange<File>[]) => void) | null
+  readonly #onChanged: ((changes: readonly EntryChange<File>[]) => void) | null
   /** Caches split paths, because the same few paths are looked up repeatedly. */
   readonly #parts = new Map<string, readonly string[]>()
 
   /** `onChanged` is called after each atomic operation, with the entries that it changed. */
   constructor(
     createFile: () => File,
-    onChanged: ((changes: readonly NameChange<File>[]) => void) | null = null,
+    onChanged: ((changes: readonly EntryChange<File>[]) => void) | null = null,
   ) {
     this.#createFile = createFile
     this.#onChanged = onChanged
@@ -115,7 +115,7 @@ export class FileTree<File> {
     yield* filesIn(this.root, '')
   }
 
-  #change(changes: readonly NameChange<File>[]): void {
+  #change(changes: readonly EntryChange<File>[]): void {
     for (const { directory, name, entry } of changes) {
       if (entry === null) directory.entries.delete(name)
       else directory.entries.set(name, entry)
@@ -148,7 +148,7 @@ export class FileTree<File> {
     const known = this.#parts.get(path)
     if (known !== undefined) return known
     const parts = pathParts(path)
-    if (this.#parts.size >= KEPT_PATHS) this.#parts.clear()
+    if (this.#parts.size >= MAX_CACHED_PATHS) this.#parts.clear()
     this.#parts.set(path, parts)
     return parts
   }

@@ -3,10 +3,10 @@
  * assignable to each other, so an offset cannot be passed as a timestamp. Values are safe integers,
  * except that `Long.MAX_VALUE` is `Infinity`.
  */
-type Meaning<Name extends string> = number & { readonly meaning?: Name }
+type Branded<Name extends string> = number & { readonly meaning?: Name }
 
-export type Offset = Meaning<'offset'>
-export type TimestampMs = Meaning<'timestampMs'>
-export type BrokerId = Meaning<'brokerId'>
-export type LeaderEpoch = Meaning<'leaderEpoch'>
-export type ProducerId = Meaning<'producerId'>
+export type Offset = Branded<'offset'>
+export type TimestampMs = Branded<'timestampMs'>
+export type BrokerId = Branded<'brokerId'>
+export type LeaderEpoch = Branded<'leaderEpoch'>
+export type ProducerId = Branded<'producerId'>

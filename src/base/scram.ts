@@ -49,10 +49,10 @@ export function isScramProof(
   mechanism: ScramMechanism,
   { storedKey }: Pick<ScramKeys, 'storedKey'>,
   proof: Buffer,
-  said: string,
+  authMessage: string,
 ): boolean {
   if (proof.length !== mechanism.keyBytes) return false
-  const signature = createHmac(mechanism.digest, storedKey).update(said).digest()
+  const signature = createHmac(mechanism.digest, storedKey).update(authMessage).digest()
   const clientKey = Buffer.from(proof.map((byte, index) => byte ^ (signature[index] ?? 0)))
   return createHash(mechanism.digest).update(clientKey).digest().equals(storedKey)
 }
@@ -61,7 +61,7 @@ export function isScramProof(
 export function serverSignatureOf(
   { digest }: ScramMechanism,
   { serverKey }: Pick<ScramKeys, 'serverKey'>,
-  said: string,
+  authMessage: string,
 ): Buffer {
-  return createHmac(digest, serverKey).update(said).digest()
+  return createHmac(digest, serverKey).update(authMessage).digest()
 }

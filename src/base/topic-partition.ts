@@ -3,8 +3,8 @@ export interface TopicPartition {
   readonly partition: number
 }
 
-const KEPT_TOPICS = 500
-const KEPT_PARTITIONS = 100
+const MAX_CACHED_TOPICS = 500
+const MAX_CACHED_PARTITIONS = 100
 
 /** Reusing key strings saves hashing and comparing a new string on every map lookup. */
 const recent = new Map<string, string[]>()
@@ -15,12 +15,12 @@ export function topicPartitionKey(topic: string, partition: number): string {
   const known = keys?.[partition]
   if (known !== undefined) return known
   const key = `${topic}-${partition}`
-  if (!(partition >= 0 && partition < KEPT_PARTITIONS)) return key
+  if (!(partition >= 0 && partition < MAX_CACHED_PARTITIONS)) return key
   if (keys !== undefined) {
     keys[partition] = key
     return key
   }
-  if (recent.size >= KEPT_TOPICS) recent.clear()
+  if (recent.size >= MAX_CACHED_TOPICS) recent.clear()
   const added: string[] = []
   added[partition] = key
   recent.set(topic, added)

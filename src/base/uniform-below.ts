@@ -9,7 +9,7 @@ export function uniformBelow(limit: number, u32: () => number): number {
     assert(false, `expected an integer limit from 1 to 2^32, found ${limit}`)
   const usable = 2 ** 32 - (2 ** 32 % limit)
   for (;;) {
-    const drawn = u32()
-    if (drawn < usable) return drawn % limit
+    const sample = u32()
+    if (sample < usable) return sample % limit
   }
 }

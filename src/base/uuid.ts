@@ -22,9 +22,10 @@ export function isUuid(text: string): boolean {
 /** Generates a UUID. As in Kafka, it is never a reserved one and never starts with `-`. */
 export function randomUuid(bytes: (count: number) => Buffer): Uuid {
   for (let attempt = 0; attempt < 100; attempt += 1) {
-    const drawn = bytes(16)
-    const isReserved = drawn.subarray(0, 15).every((byte) => byte === 0) && (drawn[15] ?? 0) < 100
-    const text = uuidFromBytes(drawn)
+    const candidate = bytes(16)
+    const isReserved =
+      candidate.subarray(0, 15).every((byte) => byte === 0) && (candidate[15] ?? 0) < 100
+    const text = uuidFromBytes(candidate)
     if (!isReserved && !text.startsWith('-')) return text
   }
   throw new Error('The random source produced 100 reserved UUIDs in a row')

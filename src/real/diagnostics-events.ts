@@ -20,10 +20,10 @@ export class DiagnosticsEvents implements EventSink {
   }
 
   emit(kind: string, fields: Readonly<Record<string, EventField>>): void {
-    const isHeard = this.#channel.hasSubscribers
-    if (!isHeard && this.#listener === null) return
+    const hasSubscribers = this.#channel.hasSubscribers
+    if (!hasSubscribers && this.#listener === null) return
     const event: NodeEvent = { atMs: this.#clock.monoMs(), node: this.#node, kind, fields }
     this.#listener?.(event)
-    if (isHeard) this.#channel.publish(event)
+    if (hasSubscribers) this.#channel.publish(event)
   }
 }

@@ -18,7 +18,7 @@ const LOOPBACK = '127.0.0.1'
 /** The first port of each block that this process has reserved. */
 const blocks: number[] = []
 /** Reserved ports that have not been allocated yet. */
-let left: number[] = []
+let availablePorts: number[] = []
 let claiming: Promise<void> | null = null
 
 /**
@@ -35,7 +35,7 @@ export async function findFreePort(host = LOOPBACK): Promise<number> {
 
 async function nextPort(): Promise<number> {
   for (;;) {
-    const port = left.pop()
+    const port = availablePorts.pop()
     if (port !== undefined) return port
     claiming ??= claimBlock().finally(() => {
       claiming = null
@@ -53,7 +53,7 @@ async function claimBlock(): Promise<void> {
     if (server === null) continue
     server.unref()
     blocks.push(first)
-    left = portsOf(first)
+    availablePorts = portsOf(first)
     return
   }
   if (blocks.length === 0) {
@@ -61,7 +61,7 @@ async function claimBlock(): Promise<void> {
     throw new KafketteError('NO_PORT', text)
   }
   // Reuse the ports allocated earlier. The caller probes each one.
-  left = blocks.flatMap(portsOf)
+  availablePorts = blocks.flatMap(portsOf)
 }
 
 function portsOf(first: number): number[] {

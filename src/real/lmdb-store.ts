@@ -4,7 +4,7 @@ import { serialize } from 'node:v8'
 import { open, type RootDatabase } from 'lmdb'
 import { assert } from '../base/assert.ts'
 import { CorruptionError, KafketteError, messageOf } from '../base/errors.ts'
-import { copyOfPlain } from '../base/plain-value.ts'
+import { clonePlainData } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
 import { checkLmdbFile } from './lmdb-file-check.ts'
 import { setImmediate } from './system-timers.ts'
@@ -85,7 +85,7 @@ export class LmdbStore implements Store {
   put(key: string, value: unknown): void {
     this.#assertOpen(key)
     assert(value !== undefined, `cannot put ${key} without a value`)
-    this.#values.set(key, copyOfPlain(value))
+    this.#values.set(key, clonePlainData(value))
     this.#scheduleCommit(key)
   }
 

@@ -115,7 +115,7 @@ export class LoopbackConnection implements Connection {
       const bytes = Buffer.concat(this.#inbox, this.#inboxBytes)
       this.#dropInbox()
       this.handler?.onData(bytes)
-      if (this.#peer !== null) this.#peer.#taken()
+      if (this.#peer !== null) this.#peer.#onPeerDrained()
     }
     const isAtEnd = this.#isEndedByPeer && this.#inboxBytes === 0 && !this.#isPaused
     if (isAtEnd && this.#state === 'open') this.#finish(null)
@@ -144,7 +144,7 @@ export class LoopbackConnection implements Connection {
   }
 
   /** Called when the peer has emptied its inbox. */
-  #taken(): void {
+  #onPeerDrained(): void {
     if (!this.#wantsDrain || this.#state !== 'open') return
     this.#wantsDrain = false
     this.handler?.onDrain?.()

@@ -1,5 +1,5 @@
 import { assert } from '../base/assert.ts'
-import { copyOfPlain } from '../base/plain-value.ts'
+import { clonePlainData } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
 import { setImmediate } from './system-timers.ts'
 
@@ -28,7 +28,7 @@ export class MemoryStore implements Store {
 
   put(key: string, value: unknown): void {
     assert(value !== undefined, `cannot put ${key} without a value`)
-    this.#values.set(key, copyOfPlain(value))
+    this.#values.set(key, clonePlainData(value))
   }
 
   delete(key: string): void {

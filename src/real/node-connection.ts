@@ -30,7 +30,7 @@ export class NodeConnection implements Connection {
     this.#highWaterBytes = Math.max(highWaterBytes, socket.writableHighWaterMark)
     this.#local = localOf(socket)
     this.#remote = remote ?? { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
-    this.#follow(remote !== null)
+    this.#attachListeners(remote !== null)
   }
 
   /** Host `''` and port 0 until an outgoing connection is open. */
@@ -77,7 +77,7 @@ export class NodeConnection implements Connection {
     if (!this.#socket.destroyed) resetSocket(this.#socket)
   }
 
-  #follow(isOutgoing: boolean): void {
+  #attachListeners(isOutgoing: boolean): void {
     const socket = this.#socket
     if (isOutgoing) {
       socket.once('connect', () => {
@@ -100,8 +100,8 @@ export class NodeConnection implements Connection {
       this.#error = error
     })
     socket.once('close', () => {
-      const isOrderly = this.#isEnding || this.#isEndedByPeer || this.#error === null
-      this.handler?.onClose(isOrderly ? null : this.#connectionError(this.#error))
+      const isClean = this.#isEnding || this.#isEndedByPeer || this.#error === null
+      this.handler?.onClose(isClean ? null : this.#connectionError(this.#error))
     })
   }
 

@@ -53,13 +53,13 @@ export class NodeDisk implements Disk {
 
   open(path: string): DiskFile {
     const full = this.#entryPath(path)
-    const place = this.#files.at(pathParts(path))
+    const node = this.#files.at(pathParts(path))
     try {
-      const file = place.file?.isHeld === true ? place.file : this.#openFile(full)
-      place.file = file
-      return new NodeDiskFile(path, file, () => this.#files.release(place))
+      const file = node.file?.isHeld === true ? node.file : this.#openFile(full)
+      node.file = file
+      return new NodeDiskFile(path, file, () => this.#files.release(node))
     } catch (error) {
-      this.#files.release(place)
+      this.#files.release(node)
       throw error
     }
   }

@@ -158,12 +158,12 @@ export class NodeFile {
       const result = this.#suspendedSync ?? {
         error: error === null ? null : diskErrorCodeOf(error),
       }
-      const answered = this.#syncing.splice(0)
+      const callbacks = this.#syncing.splice(0)
       this.#suspendedSync = null
       this.#isSyncing = false
       if (this.#waiting.length > 0) this.#sync()
       else if (!this.isHeld) this.#close()
-      answerAll(answered, result.error)
+      completeAll(callbacks, result.error)
     })
   }
 
@@ -239,7 +239,7 @@ export function diskErrorCodeOf(error: unknown): DiskErrorCode {
   }
 }
 
-function answerAll(
+function completeAll(
   waiting: readonly ((error: DiskErrorCode | null) => void)[],
   error: DiskErrorCode | null,
 ): void {

@@ -44,25 +44,25 @@ export class NodeNetwork implements Network {
       const connection = this.#adopt(socket, null)
       connection.handler = accept(connection)
     }
-    let made: TlsServer
+    let created: TlsServer
     try {
       const options = { noDelay: true, keepAlive: true }
-      made =
+      created =
         tls === undefined
-          ? { server: createServer(options, onSocket), dropStrangers: () => undefined }
+          ? { server: createServer(options, onSocket), abortHandshakes: () => undefined }
           : createTlsServer(tls, options, onSocket, address.onHandshakeFailure)
     } catch (error) {
       setImmediate(fail, error instanceof Error ? error : new Error(messageOf(error)))
       return
     }
-    const { server, dropStrangers } = made
+    const { server, abortHandshakes } = created
     if (this.#unref) server.unref()
     server.once('error', fail)
     server.once('listening', () => {
       server.off('error', fail)
       // A failed accept, for lack of file descriptors for example, must not stop the listener.
       server.on('error', () => {})
-      done(null, listenerOf(server, address, dropStrangers))
+      done(null, listenerOf(server, address, abortHandshakes))
     })
     if (isPort(port, 0)) server.listen({ host, port, backlog: BACKLOG })
     else setImmediate(fail, new Error(`ERR_SOCKET_BAD_PORT: ${port} is not a valid port`))
@@ -87,14 +87,14 @@ export class NodeNetwork implements Network {
   }
 }
 
-function listenerOf(server: Server, wanted: Address, dropStrangers: () => void): Listener {
+function listenerOf(server: Server, wanted: Address, abortHandshakes: () => void): Listener {
   const bound = server.address()
   const port = bound === null || typeof bound === 'string' ? wanted.port : bound.port
   return {
     address: { host: wanted.host, port },
     close: (done) => {
       server.close()
-      dropStrangers()
+      abortHandshakes()
       setImmediate(done)
     },
   }

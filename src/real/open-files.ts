@@ -1,10 +1,10 @@
 import type { NodeFile } from './node-file.ts'
 
 /** A node of the path tree. It follows renames and is detached when its path is removed. */
-export interface OpenPlace {
+export interface PathNode {
   file: NodeFile | null
-  readonly below: Map<string, OpenPlace>
-  above: OpenPlace | null
+  readonly children: Map<string, PathNode>
+  parent: PathNode | null
   name: string
 }
 
@@ -18,72 +18,72 @@ export interface OpenEntry {
  * open files, and frequently removes and renames files and directories.
  */
 export class OpenFiles {
-  readonly #root: OpenPlace = placeIn(null, '')
+  readonly #root: PathNode = createNode(null, '')
 
   /** Returns the node for a path, creating it if necessary. */
-  at(parts: readonly string[]): OpenPlace {
-    let place = this.#root
+  at(parts: readonly string[]): PathNode {
+    let node = this.#root
     for (const name of parts) {
-      const known = place.below.get(name)
-      const next = known ?? placeIn(place, name)
-      if (known === undefined) place.below.set(name, next)
-      place = next
+      const known = node.children.get(name)
+      const next = known ?? createNode(node, name)
+      if (known === undefined) node.children.set(name, next)
+      node = next
     }
-    return place
+    return node
   }
 
   /** The open files at and under a path, each with its path relative to that one. */
   under(parts: readonly string[]): readonly OpenEntry[] {
-    const place = this.#find(parts)
-    return place === null ? [] : entriesOf(place, [])
+    const node = this.#find(parts)
+    return node === null ? [] : entriesOf(node, [])
   }
 
   /** Detaches a path and its descendants. Open handles stay valid. */
   forget(parts: readonly string[]): void {
-    const place = this.#find(parts)
-    if (place !== null) detach(place)
+    const node = this.#find(parts)
+    if (node !== null) detach(node)
   }
 
   move(from: readonly string[], to: readonly string[]): void {
-    const place = this.#find(from)
-    if (place !== null) detach(place)
+    const node = this.#find(from)
+    if (node !== null) detach(node)
     this.forget(to)
     const name = to.at(-1)
-    if (place === null || name === undefined) return
-    const above = this.at(to.slice(0, -1))
-    place.above = above
-    place.name = name
-    above.below.set(name, place)
+    if (node === null || name === undefined) return
+    const parent = this.at(to.slice(0, -1))
+    node.parent = parent
+    node.name = name
+    parent.children.set(name, node)
   }
 
   /** Drops a node's file once it is closed. */
-  release(place: OpenPlace): void {
-    if (place.file?.isHeld === true) return
-    place.file = null
-    if (place.below.size === 0) detach(place)
+  release(node: PathNode): void {
+    if (node.file?.isHeld === true) return
+    node.file = null
+    if (node.children.size === 0) detach(node)
   }
 
-  #find(parts: readonly string[]): OpenPlace | null {
-    let place: OpenPlace | undefined = this.#root
-    for (const name of parts) place = place?.below.get(name)
-    return place ?? null
+  #find(parts: readonly string[]): PathNode | null {
+    let node: PathNode | undefined = this.#root
+    for (const name of parts) node = node?.children.get(name)
+    return node ?? null
   }
 }
 
-function entriesOf({ file, below }: OpenPlace, parts: readonly string[]): readonly OpenEntry[] {
+function entriesOf({ file, children }: PathNode, parts: readonly string[]): readonly OpenEntry[] {
   if (file?.isHeld === true) return [{ file, parts }]
-  return [...below].flatMap(([name, place]) => entriesOf(place, [...parts, name]))
+  return [...children].flatMap(([name, node]) => entriesOf(node, [...parts, name]))
 }
 
-function placeIn(above: OpenPlace | null, name: string): OpenPlace {
-  return { file: null, below: new Map(), above, name }
+function createNode(parent: PathNode | null, name: string): PathNode {
+  return { file: null, children: new Map(), parent, name }
 }
 
 /** Detaches a node, and any ancestors that become empty. */
-function detach(place: OpenPlace): void {
-  const { above } = place
-  if (above === null) return
-  place.above = null
-  above.below.delete(place.name)
-  if (above.below.size === 0 && above.file === null) detach(above)
+function detach(node: PathNode): void {
+  const { parent } = node
+  if (parent === null) return
+  node.parent = null
+  parent.children.delete(node.name)
+  if (parent.children.size === 0 && parent.file === null) detach(parent)
 }

@@ -15,11 +15,11 @@ import type {
 export class ReachableNetwork implements Network {
   readonly #inner: Network
   readonly #connections = new Set<Connection>()
-  readonly #isOpen: (port: number) => boolean
+  readonly #isReachable: (port: number) => boolean
 
-  constructor(inner: Network, isOpen: (port: number) => boolean) {
+  constructor(inner: Network, isReachable: (port: number) => boolean) {
     this.#inner = inner
-    this.#isOpen = isOpen
+    this.#isReachable = isReachable
   }
 
   listen(
@@ -34,9 +34,11 @@ export class ReachableNetwork implements Network {
     const forget = (error: Error | null): void => {
       this.#connections.delete(connection)
       const { port } = address
-      const isOpen = this.#isOpen(port)
+      const isReachable = this.#isReachable(port)
       handler.onClose(
-        isOpen ? error : new ConnectionError(`the broker on port ${port} is currently unreachable`),
+        isReachable
+          ? error
+          : new ConnectionError(`the broker on port ${port} is currently unreachable`),
       )
     }
     const connection = this.#inner.connect(address, {
@@ -46,14 +48,14 @@ export class ReachableNetwork implements Network {
       onClose: forget,
     })
     this.#connections.add(connection)
-    if (!this.#isOpen(address.port)) connection.destroy()
+    if (!this.#isReachable(address.port)) connection.destroy()
     return connection
   }
 
   /** Destroys the connections to ports that have become unresponsive. */
   review(): void {
     for (const connection of this.#connections) {
-      if (!this.#isOpen(connection.remote.port)) connection.destroy()
+      if (!this.#isReachable(connection.remote.port)) connection.destroy()
     }
   }
 }

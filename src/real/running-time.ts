@@ -1,6 +1,6 @@
 import { clearInterval, monotonicMs, setInterval } from './system-timers.ts'
 
-const LOOK_EVERY_MS = 50
+const SAMPLE_INTERVAL_MS = 50
 /** The most that one stall counts for: above the sampling interval, below any node timeout. */
 const LONGEST_STEP_MS = 100
 
@@ -9,9 +9,12 @@ const LONGEST_STEP_MS = 100
  * starvation. See `docs/decisions/0025-a-stall-is-no-failure.md`. Its timer is unref'd.
  */
 export class RunningTime {
-  #lookedMs = monotonicMs()
+  #sampledAtMs = monotonicMs()
   #stalledMs = 0
-  #looks: NodeJS.Timeout | null = setInterval(() => this.#noteLoopTurn(), LOOK_EVERY_MS).unref()
+  #sampler: NodeJS.Timeout | null = setInterval(
+    () => this.#noteLoopTurn(),
+    SAMPLE_INTERVAL_MS,
+  ).unref()
 
   /** Reading the time does not end a stall: code that reads it can still block the event loop. */
   nowMs(): number {
@@ -21,18 +24,18 @@ export class RunningTime {
 
   /** Stops excluding stalls. Safe to call twice. */
   stop(): void {
-    if (this.#looks !== null) clearInterval(this.#looks)
+    if (this.#sampler !== null) clearInterval(this.#sampler)
     this.#noteLoopTurn()
-    this.#looks = null
+    this.#sampler = null
   }
 
   #noteLoopTurn(): void {
     const machineMs = monotonicMs()
     this.#stalledMs += this.#excessMs(machineMs)
-    this.#lookedMs = machineMs
+    this.#sampledAtMs = machineMs
   }
 
   #excessMs(machineMs: number): number {
-    return this.#looks === null ? 0 : Math.max(0, machineMs - this.#lookedMs - LONGEST_STEP_MS)
+    return this.#sampler === null ? 0 : Math.max(0, machineMs - this.#sampledAtMs - LONGEST_STEP_MS)
   }
 }

@@ -31,7 +31,7 @@ export class ScopedNetwork implements Network {
       (connection) => this.#accept(connection, accept),
       (error, listener) => {
         if (listener !== null && !this.#lifetime.isAlive) listener.close(ignore)
-        else this.#lifetime.run(() => done(error, listener && this.#follow(listener)))
+        else this.#lifetime.run(() => done(error, listener && this.#trackListener(listener)))
       },
     )
   }
@@ -80,7 +80,7 @@ export class ScopedNetwork implements Network {
   #guard(handler: () => ConnectionHandler | null, connection: () => Connection): ConnectionHandler {
     return {
       onData: (bytes) => {
-        if (this.#lifetime.isPaused) this.#holdBack(connection())
+        if (this.#lifetime.isPaused) this.#applyBackpressure(connection())
         this.#lifetime.run(() => handler()?.onData(bytes))
       },
       onDrain: () => this.#lifetime.run(() => handler()?.onDrain?.()),
@@ -92,12 +92,12 @@ export class ScopedNetwork implements Network {
   }
 
   /** Applies backpressure to the sender until the paused node resumes. */
-  #holdBack(connection: Connection): void {
+  #applyBackpressure(connection: Connection): void {
     connection.pauseReading()
     this.#lifetime.run(() => connection.resumeReading())
   }
 
-  #follow(listener: Listener): Listener {
+  #trackListener(listener: Listener): Listener {
     this.#listeners.add(listener)
     return {
       address: listener.address,

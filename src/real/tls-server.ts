@@ -5,7 +5,7 @@ import { serverTls } from './tls-settings.ts'
 export interface TlsServer {
   readonly server: Server
   /** Destroys the sockets that are still in the handshake, which no connection owns yet. */
-  readonly dropStrangers: () => void
+  readonly abortHandshakes: () => void
 }
 
 /**
@@ -18,18 +18,18 @@ export function createTlsServer(
   onSocket: (socket: Socket) => void,
   onHandshakeFailure: ListenAddress['onHandshakeFailure'],
 ): TlsServer {
-  const strangers = new Map<string, Socket>()
+  const handshaking = new Map<string, Socket>()
   // Loading node:tls takes milliseconds, and few clusters use it.
   const { createServer } = process.getBuiltinModule('node:tls')
   const server = createServer({ ...options, ...serverTls(tls, '') }, (socket) => {
-    strangers.delete(nameOf(socket))
+    handshaking.delete(nameOf(socket))
     onSocket(socket)
   })
   server.on('connection', (socket) => {
     const name = nameOf(socket)
-    strangers.set(name, socket)
+    handshaking.set(name, socket)
     socket.once('close', () => {
-      if (strangers.get(name) === socket) strangers.delete(name)
+      if (handshaking.get(name) === socket) handshaking.delete(name)
     })
   })
   server.on('tlsClientError', (error: Error & { reason?: string }, socket: Socket) => {
@@ -39,10 +39,10 @@ export function createTlsServer(
     const hint = error.reason === 'wrong version number' ? ' (the client is not using TLS)' : ''
     onHandshakeFailure?.(client, `TLS handshake failed: ${error.reason}${hint}`)
   })
-  const dropStrangers = (): void => {
-    for (const socket of strangers.values()) socket.destroy()
+  const abortHandshakes = (): void => {
+    for (const socket of handshaking.values()) socket.destroy()
   }
-  return { server, dropStrangers }
+  return { server, abortHandshakes }
 }
 
 function nameOf({ remoteAddress, remotePort }: Socket): string {

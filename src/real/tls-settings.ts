@@ -61,8 +61,8 @@ function keyOptions(settings: Properties): SecureContextOptions {
 }
 
 function trustOptions(settings: Properties): SecureContextOptions {
-  const given = settings['ssl.truststore.certificates']
-  if (given !== undefined) return { ca: given }
+  const configured = settings['ssl.truststore.certificates']
+  if (configured !== undefined) return { ca: configured }
   const store = read(settings, 'ssl.truststore.location')
   if (store === null) return {}
   if (isPem(store)) return { ca: store }
@@ -73,14 +73,14 @@ function trustOptions(settings: Properties): SecureContextOptions {
 }
 
 function versionOptions(settings: Properties): SecureContextOptions {
-  const given = settings['ssl.enabled.protocols']
-  if (given === undefined) return { minVersion: 'TLSv1.2' }
-  const names = new Set(given.split(',').map((name) => name.trim()))
+  const configured = settings['ssl.enabled.protocols']
+  if (configured === undefined) return { minVersion: 'TLSv1.2' }
+  const names = new Set(configured.split(',').map((name) => name.trim()))
   const known = VERSIONS.filter((version) => names.has(version))
   const [minVersion] = known
   const maxVersion: TlsVersion | undefined = known.at(-1)
   if (minVersion === undefined) {
-    throw new ConfigError(`ssl.enabled.protocols is "${given}", expected TLSv1.2 or TLSv1.3`)
+    throw new ConfigError(`ssl.enabled.protocols is "${configured}", expected TLSv1.2 or TLSv1.3`)
   }
   return { minVersion, maxVersion }
 }

@@ -1,13 +1,13 @@
-export type DamageKind = 'flipped-bit' | 'lost-write' | 'misdirected-write'
+export type CorruptionKind = 'flipped-bit' | 'lost-write' | 'misdirected-write'
 
 /** A range of a file that reads back differently from how it was written. */
-export interface Damage {
-  readonly kind: DamageKind
+export interface Corruption {
+  readonly kind: CorruptionKind
   readonly position: number
   readonly length: number
 }
 
-interface Layer extends Damage {
+interface Layer extends Corruption {
   /** The replacement bytes, or an XOR mask for a flipped bit. */
   readonly bytes: Buffer
 }
@@ -16,14 +16,14 @@ interface Layer extends Damage {
  * The corrupt ranges of a file. They are stored apart from the original bytes so that they can be
  * reported and repaired. Truncation removes the corruption beyond the new size.
  */
-export class DamageOverlay {
+export class CorruptionOverlay {
   #layers: Layer[] = []
 
   get isEmpty(): boolean {
     return this.#layers.length === 0
   }
 
-  get damages(): readonly Damage[] {
+  get corruptions(): readonly Corruption[] {
     return this.#layers.map(({ kind, position, length }) => ({ kind, position, length }))
   }
 
@@ -31,7 +31,7 @@ export class DamageOverlay {
     this.#add('flipped-bit', position, Buffer.from([1 << bit]))
   }
 
-  replace(kind: DamageKind, position: number, bytes: Buffer): void {
+  replace(kind: CorruptionKind, position: number, bytes: Buffer): void {
     if (bytes.length > 0) this.#add(kind, position, bytes)
   }
 
@@ -48,13 +48,13 @@ export class DamageOverlay {
   }
 
   /** Applies the corruption to bytes read at `position`, copying them if any are affected. */
-  applied(position: number, pristine: Buffer): Buffer {
-    let bytes = pristine
+  apply(position: number, original: Buffer): Buffer {
+    let bytes = original
     for (const layer of this.#layers) {
       const from = Math.max(position, layer.position)
-      const to = Math.min(position + pristine.length, layer.position + layer.length)
+      const to = Math.min(position + original.length, layer.position + layer.length)
       if (from >= to) continue
-      if (bytes === pristine) bytes = Buffer.from(pristine)
+      if (bytes === original) bytes = Buffer.from(original)
       for (let at = from; at < to; at += 1) {
         const value = layer.bytes[at - layer.position] ?? 0
         const before = bytes[at - position] ?? 0
@@ -64,13 +64,13 @@ export class DamageOverlay {
     return bytes
   }
 
-  clone(): DamageOverlay {
-    const copy = new DamageOverlay()
+  clone(): CorruptionOverlay {
+    const copy = new CorruptionOverlay()
     copy.#layers = [...this.#layers]
     return copy
   }
 
-  #add(kind: DamageKind, position: number, bytes: Buffer): void {
+  #add(kind: CorruptionKind, position: number, bytes: Buffer): void {
     this.#layers.push({ kind, position, length: bytes.length, bytes })
   }
 }

@@ -49,22 +49,26 @@ export function withForbiddenGlobals<T>(fn: () => T): T {
 }
 
 function forbiddenHrtime(): () => never {
-  return Object.assign(() => refuse('process.hrtime'), {
-    bigint: () => refuse('process.hrtime.bigint'),
+  return Object.assign(() => throwForbidden('process.hrtime'), {
+    bigint: () => throwForbidden('process.hrtime.bigint'),
   })
 }
 
 /** Allows dates with an explicit time, but not the current time. */
 const TimelessDate = new Proxy(Date, {
-  apply: () => refuse('Date'),
+  apply: () => throwForbidden('Date'),
   construct: (target, args: unknown[], newTarget) =>
-    args.length === 0 ? refuse('new Date') : (Reflect.construct(target, args, newTarget) as object),
+    args.length === 0
+      ? throwForbidden('new Date')
+      : (Reflect.construct(target, args, newTarget) as object),
   get: (target, name, receiver) =>
-    name === 'now' ? () => refuse('Date.now') : (Reflect.get(target, name, receiver) as unknown),
+    name === 'now'
+      ? () => throwForbidden('Date.now')
+      : (Reflect.get(target, name, receiver) as unknown),
 })
 
 function forbid(owner: object, name: string): Restore {
-  return replace(owner, name, () => refuse(name))
+  return replace(owner, name, () => throwForbidden(name))
 }
 
 function replace(owner: object, name: string, value: unknown): Restore {
@@ -76,6 +80,6 @@ function replace(owner: object, name: string, value: unknown): Restore {
   }
 }
 
-function refuse(name: string): never {
+function throwForbidden(name: string): never {
   throw new Error(`${name} is forbidden in simulation: use the ports`)
 }

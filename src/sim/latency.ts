@@ -9,7 +9,7 @@ export interface Latency {
   readonly tailFactor: number
 }
 
-export function drawLatencyUs(latency: Latency, random: SimRandom): number {
+export function sampleLatencyUs(latency: Latency, random: SimRandom): number {
   const usual = latency.minUs + random.below(latency.maxUs - latency.minUs + 1)
   if (latency.tailPermille === 0 || !random.chance(latency.tailPermille)) return usual
   return usual * latency.tailFactor

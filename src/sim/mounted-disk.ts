@@ -4,24 +4,24 @@ import type { Lifetime } from '../base/lifetime.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
 import type { DiskOperation, SimDisk } from './sim-disk.ts'
 import type { SimFile } from './sim-file.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 
 /** A simulated disk as seen by one incarnation of its node. */
 export class MountedDisk implements Disk {
   readonly #disk: SimDisk
   readonly #lifetime: Lifetime
-  readonly #processor: SimProcessor
+  readonly #cpu: SimCpu
 
-  constructor(disk: SimDisk, lifetime: Lifetime, processor: SimProcessor) {
+  constructor(disk: SimDisk, lifetime: Lifetime, cpu: SimCpu) {
     this.#disk = disk
     this.#lifetime = lifetime
-    this.#processor = processor
+    this.#cpu = cpu
   }
 
   open(path: string): DiskFile {
     this.#begin('open', path)
-    const file = this.#disk.changeNames(() => this.#disk.tree.open(path))
-    return new OpenSimFile(this.#disk, this.#lifetime, this.#processor, path, file)
+    const file = this.#disk.changeEntries(() => this.#disk.tree.open(path))
+    return new OpenSimFile(this.#disk, this.#lifetime, this.#cpu, path, file)
   }
 
   exists(path: string): boolean {
@@ -35,23 +35,23 @@ export class MountedDisk implements Disk {
 
   makeDirectory(path: string): void {
     this.#begin('make-directory', path)
-    this.#disk.changeNames(() => this.#disk.tree.makeDirectory(path))
+    this.#disk.changeEntries(() => this.#disk.tree.makeDirectory(path))
   }
 
   rename(from: string, to: string): void {
     this.#begin('rename', from)
-    this.#disk.changeNames(() => this.#disk.tree.rename(from, to))
+    this.#disk.changeEntries(() => this.#disk.tree.rename(from, to))
   }
 
   remove(path: string): void {
     this.#begin('remove', path)
-    this.#disk.changeNames(() => this.#disk.tree.remove(path))
+    this.#disk.changeEntries(() => this.#disk.tree.remove(path))
   }
 
   syncDirectory(directory: string, done: (error: DiskErrorCode | null) => void): void {
     assertAlive(this.#lifetime, directory)
-    this.#disk.syncNames(directory, 'disk.sync-directory', (error) => {
-      this.#processor.deliver(this.#lifetime, 'completion', () => done(error))
+    this.#disk.syncEntries(directory, 'disk.sync-directory', (error) => {
+      this.#cpu.deliver(this.#lifetime, 'completion', () => done(error))
     })
   }
 
@@ -69,20 +69,14 @@ class OpenSimFile implements DiskFile {
   readonly path: string
   readonly #disk: SimDisk
   readonly #lifetime: Lifetime
-  readonly #processor: SimProcessor
+  readonly #cpu: SimCpu
   readonly #file: SimFile
   #isClosed = false
 
-  constructor(
-    disk: SimDisk,
-    lifetime: Lifetime,
-    processor: SimProcessor,
-    path: string,
-    file: SimFile,
-  ) {
+  constructor(disk: SimDisk, lifetime: Lifetime, cpu: SimCpu, path: string, file: SimFile) {
     this.#disk = disk
     this.#lifetime = lifetime
-    this.#processor = processor
+    this.#cpu = cpu
     this.path = path
     this.#file = file
   }
@@ -120,7 +114,7 @@ class OpenSimFile implements DiskFile {
     this.#disk.afterFsyncLatency('disk.fsync', () => {
       if (error !== null || !this.#disk.isLying) this.#file.settle(mark, error === null)
       this.#disk.countOperation()
-      this.#processor.deliver(this.#lifetime, 'completion', () => done(error))
+      this.#cpu.deliver(this.#lifetime, 'completion', () => done(error))
     })
   }
 

@@ -15,20 +15,20 @@ export function tear(bytes: Buffer, random: SimRandom): Buffer {
 }
 
 /** Copies an append at `position`, corrupting each of its sectors independently at random. */
-export function scatter(bytes: Buffer, position: number, random: SimRandom): Buffer {
+export function corruptSectors(bytes: Buffer, position: number, random: SimRandom): Buffer {
   const found = Buffer.from(bytes)
   let from = 0
   while (from < found.length) {
     const to = Math.min(found.length, from + SECTOR_BYTES - ((position + from) % SECTOR_BYTES))
-    spoil(found.subarray(from, to), random)
+    corruptSector(found.subarray(from, to), random)
     from = to
   }
   return found
 }
 
-function spoil(sector: Buffer, random: SimRandom): void {
-  const fate = random.below(8)
-  if (fate === 0) sector.fill(0)
-  else if (fate === 1) random.bytes(sector.length).copy(sector)
-  else if (fate === 2) sector.fill(0, random.below(sector.length))
+function corruptSector(sector: Buffer, random: SimRandom): void {
+  const outcome = random.below(8)
+  if (outcome === 0) sector.fill(0)
+  else if (outcome === 1) random.bytes(sector.length).copy(sector)
+  else if (outcome === 2) sector.fill(0, random.below(sector.length))
 }

@@ -3,10 +3,10 @@ import type { EventField } from '../ports/events.ts'
 /** The initial buffer size. The buffer is flushed when it is half full. */
 const BATCH_WORDS = 16 * 1024
 /** Longer strings rarely repeat, so they are not interned. */
-const LONGEST_KEPT_TEXT = 80
-const KEPT_TEXTS = 20_000
+const MAX_INTERNED_LENGTH = 80
+const MAX_INTERNED_STRINGS = 20_000
 /** The number of shapes cached per kind. Any others are rebuilt for each row. */
-const KEPT_SHAPES = 8
+const MAX_CACHED_SHAPES = 8
 const NO_NUMBER = -1
 
 /** Value types, encoded in three bits each. */
@@ -20,7 +20,7 @@ const TAG = {
   newText: 6,
   list: 7,
 } as const
-const TAGS_A_WORD = 10
+const TAGS_PER_WORD = 10
 /** Enough space for any value other than a string. */
 const ROOM_WORDS = 8
 
@@ -104,7 +104,7 @@ export class RowPacker {
     }
     for (let index = 0; index < known.length; index += 1) {
       const shape = known[index]
-      if (shape !== undefined && this.#takes(shape.names, fields)) return shape
+      if (shape !== undefined && this.#loadValues(shape.names, fields)) return shape
     }
     const names = Object.keys(fields)
     const sorted = names.toSorted()
@@ -118,13 +118,13 @@ export class RowPacker {
       lastTexts: names.map(() => null),
       lastNumbers: names.map(() => NO_NUMBER),
     }
-    if (known.length < KEPT_SHAPES) known.push(shape)
-    this.#takes(names, fields)
+    if (known.length < MAX_CACHED_SHAPES) known.push(shape)
+    this.#loadValues(names, fields)
     return shape
   }
 
   /** Loads the values into `#values`; returns false unless the fields have exactly these names. */
-  #takes(names: readonly string[], fields: Readonly<Record<string, EventField>>): boolean {
+  #loadValues(names: readonly string[], fields: Readonly<Record<string, EventField>>): boolean {
     const values = this.#values
     let index = 0
     for (const name in fields) {
@@ -150,10 +150,10 @@ export class RowPacker {
   }
 
   #number(value: number): void {
-    const whole = value | 0
-    if (whole === value) {
+    const int32 = value | 0
+    if (int32 === value) {
       this.#tag(TAG.int32)
-      this.#words[this.#used++] = whole
+      this.#words[this.#used++] = int32
       return
     }
     this.#tag(TAG.double)
@@ -201,7 +201,7 @@ export class RowPacker {
     this.#newText(text)
     // Interning depends only on the preceding rows, so the encoding stays deterministic.
     const number = this.#texts.size
-    if (text.length > LONGEST_KEPT_TEXT || number >= KEPT_TEXTS) return NO_NUMBER
+    if (text.length > MAX_INTERNED_LENGTH || number >= MAX_INTERNED_STRINGS) return NO_NUMBER
     this.#texts.set(text, number)
     return number
   }
@@ -223,7 +223,7 @@ export class RowPacker {
   /** Records the type of the next value and reserves space for it. */
   #tag(tag: number): void {
     this.#reserve(2 * ROOM_WORDS)
-    if (this.#tagCount === TAGS_A_WORD) {
+    if (this.#tagCount === TAGS_PER_WORD) {
       this.#words[this.#tagsAt] = this.#tags
       this.#beginTags()
     }

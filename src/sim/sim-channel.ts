@@ -23,7 +23,7 @@ export class SimChannel {
   /**
    * Whether both ends are closed, or a closed client's connection attempt is no longer in flight.
    */
-  get isOver(): boolean {
+  get isFinished(): boolean {
     if (!this.client.isClosed) return false
     return this.server === null ? this.toServer.isEmpty : this.server.isClosed
   }
@@ -38,7 +38,7 @@ export class SimChannel {
   }
 
   /** Resets both ends. With `random`, a prefix of the in-flight data may still arrive. */
-  breakOff(random: SimRandom | null): void {
-    for (const pipe of this.pipes) pipe.breakOff(random)
+  reset(random: SimRandom | null): void {
+    for (const pipe of this.pipes) pipe.reset(random)
   }
 }

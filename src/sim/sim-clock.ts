@@ -2,7 +2,7 @@ import { assert } from '../base/assert.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import type { ScheduledEvent, Scheduler } from './scheduler.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 import type { SimTime } from './sim-time.ts'
 
 /** The wall time at which every simulation starts. */
@@ -11,7 +11,7 @@ export const SIM_EPOCH_MS = 1_700_000_000_000
 export interface SimClockOptions {
   readonly scheduler: Scheduler
   readonly time: SimTime
-  readonly processor: SimProcessor
+  readonly cpu: SimCpu
   /** The node's current wall clock error. */
   readonly wallOffsetMs: () => number
   /** The incarnation that owns the clock. Its timers end with it. */
@@ -89,9 +89,9 @@ export class SimClock implements Clock {
       this.#schedule(timer, earlyMs)
       return
     }
-    const { processor, lifetime } = this.#options
+    const { cpu, lifetime } = this.#options
     // A due timer can still be cancelled while it is queued on a busy or paused node.
-    processor.deliver(lifetime, 'timer', () => {
+    cpu.deliver(lifetime, 'timer', () => {
       const { fn } = timer
       timer.fn = null
       fn?.()

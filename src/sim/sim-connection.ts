@@ -4,20 +4,20 @@ import type { Lifetime } from '../base/lifetime.ts'
 import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
 import type { Scheduler } from './scheduler.ts'
 import { type DataItem, type PipeItem, type SimPipe, sizeOf } from './sim-pipe.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 
 /** Settings shared by all connections. */
-export interface ConnectionRules {
+export interface ConnectionSettings {
   readonly scheduler: Scheduler
   readonly highWaterBytes: number
   /** The position at which to split a write into two deliveries, or 0 for no split. */
-  readonly cutAt: (length: number) => number
+  readonly splitAt: (length: number) => number
 }
 
 export interface SimConnectionOptions {
-  readonly rules: ConnectionRules
+  readonly settings: ConnectionSettings
   readonly lifetime: Lifetime
-  readonly processor: SimProcessor
+  readonly cpu: SimCpu
   readonly local: Address
   readonly remote: Address
   readonly outgoing: SimPipe
@@ -73,8 +73,8 @@ export class SimConnection implements Connection {
       if (this.#state === 'connecting') this.#keepUnsent(bytes)
       else this.#send(bytes)
     }
-    const { outgoing, rules } = this.#options
-    if (outgoing.bufferedBytes + this.#unsentBytes <= rules.highWaterBytes) return true
+    const { outgoing, settings } = this.#options
+    if (outgoing.bufferedBytes + this.#unsentBytes <= settings.highWaterBytes) return true
     this.#wantsDrain = true
     return false
   }
@@ -128,11 +128,11 @@ export class SimConnection implements Connection {
   /** Queues an item that has reached this host for the node's CPU. */
   arrived(item: PipeItem): void {
     if (this.#state === 'closed') {
-      if (item.kind === 'data') this.#taken(sizeOf(item))
+      if (item.kind === 'data') this.#markRead(sizeOf(item))
       return
     }
     this.#arrivals.push(item)
-    this.#options.processor.deliver(this.#options.lifetime, 'message', this.#handleArrival)
+    this.#options.cpu.deliver(this.#options.lifetime, 'message', this.#handleArrival)
   }
 
   /** Called when the peer has read all data. */
@@ -140,7 +140,7 @@ export class SimConnection implements Connection {
     if (!this.#wantsDrain || this.#state !== 'open') return
     if (this.#options.outgoing.bufferedBytes > 0) return
     this.#wantsDrain = false
-    this.#options.processor.deliver(this.#options.lifetime, 'message', () => {
+    this.#options.cpu.deliver(this.#options.lifetime, 'message', () => {
       if (this.#state === 'open') this.handler?.onDrain?.()
     })
   }
@@ -168,8 +168,8 @@ export class SimConnection implements Connection {
   }
 
   #later(delayUs: number, tag: string, fn: () => void): void {
-    const { rules, processor, lifetime } = this.#options
-    rules.scheduler.after(delayUs, tag, () => processor.deliver(lifetime, 'message', fn))
+    const { settings, cpu, lifetime } = this.#options
+    settings.scheduler.after(delayUs, tag, () => cpu.deliver(lifetime, 'message', fn))
   }
 
   #isEnding(): boolean {
@@ -182,14 +182,14 @@ export class SimConnection implements Connection {
   }
 
   #send(bytes: Buffer): void {
-    const { outgoing, rules } = this.#options
-    const cutAt = rules.cutAt(bytes.length)
-    if (cutAt === 0) {
+    const { outgoing, settings } = this.#options
+    const splitAt = settings.splitAt(bytes.length)
+    if (splitAt === 0) {
       outgoing.send({ kind: 'data', bytes, rest: null })
       return
     }
-    outgoing.send({ kind: 'data', bytes: bytes.subarray(0, cutAt), rest: null })
-    outgoing.sendRest(bytes.subarray(cutAt))
+    outgoing.send({ kind: 'data', bytes: bytes.subarray(0, splitAt), rest: null })
+    outgoing.sendRest(bytes.subarray(splitAt))
   }
 
   #becomeOpen(): void {
@@ -223,7 +223,7 @@ export class SimConnection implements Connection {
   }
 
   #takeData({ bytes, rest }: DataItem): void {
-    this.#taken(bytes.length)
+    this.#markRead(bytes.length)
     if (this.#state === 'open') this.handler?.onData(bytes)
     if (rest === null) return
     const item: DataItem = { kind: 'data', bytes: rest, rest: null }
@@ -231,7 +231,7 @@ export class SimConnection implements Connection {
     else this.#takeData(item)
   }
 
-  #taken(bytes: number): void {
+  #markRead(bytes: number): void {
     const { incoming, peer, afterLatency } = this.#options
     incoming.bufferedBytes -= bytes
     if (incoming.bufferedBytes > 0 || peer()?.wantsDrain !== true) return

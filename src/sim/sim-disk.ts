@@ -3,8 +3,8 @@ import { totalBytes } from '../base/chunked-bytes.ts'
 import { DiskError, type DiskErrorCode } from '../base/errors.ts'
 import type { Directory, FileTree } from '../base/file-tree.ts'
 import type { NodeEvent } from '../ports/events.ts'
-import type { Damage } from './damage-overlay.ts'
-import { drawLatencyUs, type Latency } from './latency.ts'
+import type { Corruption } from './damage-overlay.ts'
+import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { PowerCutMode } from './power-cut.ts'
 import type { Scheduler } from './scheduler.ts'
 import { SimFile } from './sim-file.ts'
@@ -27,7 +27,7 @@ export interface SimDiskOptions {
   readonly random: SimRandom
   readonly fsyncLatency: Latency
   /** Records each fault that is injected or cleared. */
-  readonly note: (kind: string, fields: NodeEvent['fields']) => void
+  readonly trace: (kind: string, fields: NodeEvent['fields']) => void
   /** The effect of a power cut on unsynced data. Default: chosen at random for each power cut. */
   readonly powerCut?: PowerCutMode
 }
@@ -45,7 +45,7 @@ export interface DiskLoss {
   readonly names: number
 }
 
-export interface DiskDamage extends Damage {
+export interface DiskCorruption extends Corruption {
   readonly path: string
 }
 
@@ -63,7 +63,7 @@ export class SimDisk {
   readonly #options: SimDiskOptions
   readonly #names = new SimNamespace(() => new SimFile())
   readonly #faults = new Map<DiskOperation, DiskErrorCode[]>()
-  readonly #appendFates: ('lost' | 'misdirected')[] = []
+  readonly #appendFaults: ('lost' | 'misdirected')[] = []
   readonly #failedFolders = new Set<string>()
   #capacityBytes = Infinity
   #isLying = false
@@ -86,7 +86,7 @@ export class SimDisk {
   }
 
   set capacityBytes(bytes: number) {
-    if (bytes !== this.#capacityBytes) this.#options.note('disk.capacity-changed', { bytes })
+    if (bytes !== this.#capacityBytes) this.#options.trace('disk.capacity-changed', { bytes })
     this.#capacityBytes = bytes
   }
 
@@ -96,7 +96,7 @@ export class SimDisk {
   }
 
   set isLying(isLying: boolean) {
-    if (isLying !== this.#isLying) this.#options.note('disk.honesty-changed', { isLying })
+    if (isLying !== this.#isLying) this.#options.trace('disk.honesty-changed', { isLying })
     this.#isLying = isLying
   }
 
@@ -106,7 +106,7 @@ export class SimDisk {
   }
 
   set extraFsyncUs(extraUs: number) {
-    if (extraUs !== this.#extraFsyncUs) this.#options.note('disk.slowness-changed', { extraUs })
+    if (extraUs !== this.#extraFsyncUs) this.#options.trace('disk.slowness-changed', { extraUs })
     this.#extraFsyncUs = extraUs
   }
 
@@ -126,7 +126,7 @@ export class SimDisk {
 
   /** The next operation of this kind fails with `code`; further calls queue up. */
   failNext(operation: DiskOperation, code: DiskErrorCode): void {
-    this.#options.note('disk.fault-planted', { operation, code })
+    this.#options.trace('disk.fault-planted', { operation, code })
     const codes = this.#faults.get(operation) ?? []
     codes.push(code)
     this.#faults.set(operation, codes)
@@ -140,12 +140,12 @@ export class SimDisk {
 
   /** Fails every operation in one log directory with EIO until it is repaired. */
   failFolder(folder: string): void {
-    this.#options.note('disk.folder-failed', { folder })
+    this.#options.trace('disk.folder-failed', { folder })
     this.#failedFolders.add(folder)
   }
 
   mendFolder(folder: string): void {
-    if (this.#failedFolders.delete(folder)) this.#options.note('disk.folder-mended', { folder })
+    if (this.#failedFolders.delete(folder)) this.#options.trace('disk.folder-mended', { folder })
   }
 
   isFailed(path: string): boolean {
@@ -159,19 +159,19 @@ export class SimDisk {
   /** Discards the one-off faults that have not fired yet. */
   clearFaults(): void {
     this.#faults.clear()
-    this.#appendFates.length = 0
+    this.#appendFaults.length = 0
   }
 
   /** The next append reports success but is not written, so its range reads as zeros. */
   loseNextAppend(): void {
-    this.#options.note('disk.fault-planted', { operation: 'append', code: 'lost' })
-    this.#appendFates.push('lost')
+    this.#options.trace('disk.fault-planted', { operation: 'append', code: 'lost' })
+    this.#appendFaults.push('lost')
   }
 
   /** The next append overwrites earlier bytes of its file, and its own range reads as zeros. */
   misdirectNextAppend(): void {
-    this.#options.note('disk.fault-planted', { operation: 'append', code: 'misdirected' })
-    this.#appendFates.push('misdirected')
+    this.#options.trace('disk.fault-planted', { operation: 'append', code: 'misdirected' })
+    this.#appendFaults.push('misdirected')
   }
 
   /** Flips bit 0 to 7 of a byte. Returns false if the byte does not exist. */
@@ -180,22 +180,22 @@ export class SimDisk {
     const file = this.tree.open(path)
     if (byte < 0 || byte >= file.size) return false
     file.flipBit(byte, bit & 7)
-    this.#options.note('disk.bit-flipped', { path, byte, bit: bit & 7 })
+    this.#options.trace('disk.bit-flipped', { path, byte, bit: bit & 7 })
     return true
   }
 
-  damages(): readonly DiskDamage[] {
+  damages(): readonly DiskCorruption[] {
     return [...this.tree.files()].flatMap(([path, file]) =>
-      file.damages.map((damage) => ({ path, ...damage })),
+      file.corruptions.map((damage) => ({ path, ...damage })),
     )
   }
 
   /** Removes all corruption. */
   repairAll(): void {
-    const damages = this.damages().length
-    if (damages === 0) return
+    const corruptions = this.damages().length
+    if (corruptions === 0) return
     for (const [, file] of this.tree.files()) file.repair()
-    this.#options.note('disk.repaired', { damages })
+    this.#options.trace('disk.repaired', { damages: corruptions })
   }
 
   /** Reads bytes as they were written, bypassing corruption and faults. A missing file is empty. */
@@ -255,14 +255,14 @@ export class SimDisk {
     if (capacityBytes !== Infinity && this.usedBytes() + totalBytes(chunks) > capacityBytes) {
       throw new DiskError('ENOSPC', `${path}: the simulated disk is full`)
     }
-    const fate = totalBytes(chunks) === 0 ? undefined : this.#appendFates.shift()
-    if (fate === undefined) return file.append(chunks)
-    if (fate === 'lost') return file.appendLost(chunks)
+    const fault = totalBytes(chunks) === 0 ? undefined : this.#appendFaults.shift()
+    if (fault === undefined) return file.append(chunks)
+    if (fault === 'lost') return file.appendLost(chunks)
     return file.appendMisdirected(chunks, this.#options.random)
   }
 
   /** Runs `change`, and counts it as an operation if it changed a directory entry. */
-  changeNames<T>(change: () => T): T {
+  changeEntries<T>(change: () => T): T {
     const before = this.#names.operationCount
     const result = change()
     if (this.#names.operationCount > before) this.countOperation()
@@ -270,10 +270,10 @@ export class SimDisk {
   }
 
   /** Makes the current entries of `directory` durable after the fsync latency. */
-  syncNames(directory: string, tag: string, done: (error: DiskErrorCode | null) => void): void {
+  syncEntries(directory: string, tag: string, done: (error: DiskErrorCode | null) => void): void {
     const found: Directory<SimFile> | null = this.tree.directory(directory)
-    const refusal = this.isFailed(directory) ? 'EIO' : this.takeFault('sync-directory')
-    const error = refusal ?? (found === null ? 'ENOENT' : null)
+    const fault = this.isFailed(directory) ? 'EIO' : this.takeFault('sync-directory')
+    const error = fault ?? (found === null ? 'ENOENT' : null)
     const mark = this.#names.operationCount
     this.afterFsyncLatency(tag, () => {
       if (error === null && found !== null && !this.isLying) this.#names.settle(found, mark)
@@ -295,7 +295,7 @@ export class SimDisk {
   afterFsyncLatency(tag: string, fn: () => void): void {
     const { scheduler, random, fsyncLatency } = this.#options
     const powerCycle = this.#powerCycle
-    scheduler.after(drawLatencyUs(fsyncLatency, random) + this.extraFsyncUs, tag, () => {
+    scheduler.after(sampleLatencyUs(fsyncLatency, random) + this.extraFsyncUs, tag, () => {
       if (powerCycle === this.#powerCycle) fn()
     })
   }

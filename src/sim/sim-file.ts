@@ -1,6 +1,6 @@
 import { ChunkedBytes, totalBytes } from '../base/chunked-bytes.ts'
-import { type Damage, DamageOverlay } from './damage-overlay.ts'
-import { type PowerCutMode, scatter, tear } from './power-cut.ts'
+import { type Corruption, CorruptionOverlay } from './damage-overlay.ts'
+import { type PowerCutMode, corruptSectors, tear } from './power-cut.ts'
 import type { SimRandom } from './sim-random.ts'
 
 type PendingOperation =
@@ -14,7 +14,7 @@ type PendingOperation =
 export class SimFile {
   #cached = new ChunkedBytes()
   #durable = new ChunkedBytes()
-  #damage = new DamageOverlay()
+  #corruption = new CorruptionOverlay()
   #pending: PendingOperation[] = []
   /** The number of operations that have left `#pending`. */
   #settledCount = 0
@@ -32,8 +32,8 @@ export class SimFile {
     return this.#settledCount + this.#pending.length
   }
 
-  get damages(): readonly Damage[] {
-    return this.#damage.damages
+  get corruptions(): readonly Corruption[] {
+    return this.#corruption.corruptions
   }
 
   append(chunks: readonly Uint8Array[]): number {
@@ -46,7 +46,7 @@ export class SimFile {
   /** An append that reports success but is not written, so its range reads as zeros. */
   appendLost(chunks: readonly Uint8Array[]): number {
     const position = this.append(chunks)
-    this.#damage.replace('lost-write', position, Buffer.alloc(totalBytes(chunks)))
+    this.#corruption.replace('lost-write', position, Buffer.alloc(totalBytes(chunks)))
     return position
   }
 
@@ -54,16 +54,16 @@ export class SimFile {
   appendMisdirected(chunks: readonly Uint8Array[], random: SimRandom): number {
     const position = this.append(chunks)
     const length = this.#cached.size - position
-    const there = position === 0 ? 0 : random.below(position)
-    const hit = this.#cached.read(position, Math.min(length, position - there))
-    this.#damage.replace('misdirected-write', there, Buffer.from(hit))
-    this.#damage.replace('lost-write', position, Buffer.alloc(length))
+    const target = position === 0 ? 0 : random.below(position)
+    const hit = this.#cached.read(position, Math.min(length, position - target))
+    this.#corruption.replace('misdirected-write', target, Buffer.from(hit))
+    this.#corruption.replace('lost-write', position, Buffer.alloc(length))
     return position
   }
 
   read(position: number, length: number): Buffer {
     const bytes = this.#cached.read(position, length)
-    return this.#damage.isEmpty ? bytes : this.#damage.applied(position, bytes)
+    return this.#corruption.isEmpty ? bytes : this.#corruption.apply(position, bytes)
   }
 
   /** Like `read`, but bypasses corruption. */
@@ -74,16 +74,16 @@ export class SimFile {
   truncate(size: number): void {
     if (size === this.#cached.size) return
     this.#cached.truncate(size)
-    this.#damage.truncate(size)
+    this.#corruption.truncate(size)
     this.#pending.push({ kind: 'truncate', size })
   }
 
   flipBit(position: number, bit: number): void {
-    this.#damage.flip(position, bit)
+    this.#corruption.flip(position, bit)
   }
 
   repair(): void {
-    this.#damage.clear()
+    this.#corruption.clear()
   }
 
   /**
@@ -113,7 +113,7 @@ export class SimFile {
       for (const operation of survivors) {
         this.#makeDurable(
           mode === 'any' && operation.kind === 'append'
-            ? { ...operation, bytes: scatter(operation.bytes, operation.position, random) }
+            ? { ...operation, bytes: corruptSectors(operation.bytes, operation.position, random) }
             : operation,
         )
       }
@@ -121,7 +121,7 @@ export class SimFile {
       this.#pending = []
     }
     this.#cached = this.#durable.clone()
-    this.#damage.truncate(this.#cached.size)
+    this.#corruption.truncate(this.#cached.size)
     return seen - this.#cached.size
   }
 
@@ -130,7 +130,7 @@ export class SimFile {
     const copy = new SimFile()
     copy.#cached = this.#cached.clone()
     copy.#durable = this.#cached.clone()
-    copy.#damage = this.#damage.clone()
+    copy.#corruption = this.#corruption.clone()
     return copy
   }
 

@@ -1,7 +1,7 @@
 export interface SimHost {
   readonly name: string
   /** A host without power does not respond at all, not even with a reset. */
-  isDark: boolean
+  isPoweredOff: boolean
   latencyFactor: number
 }
 
@@ -14,7 +14,7 @@ export interface SimLink {
 }
 
 export function isBlocked(link: SimLink): boolean {
-  return link.isCut || link.to.isDark
+  return link.isCut || link.to.isPoweredOff
 }
 
 /** The latency multiplier of a link. A host's traffic to itself is not slowed down. */

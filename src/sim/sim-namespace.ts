@@ -1,13 +1,13 @@
-import { type Directory, type Entry, FileTree, type NameChange } from '../base/file-tree.ts'
+import { type Directory, type Entry, FileTree, type EntryChange } from '../base/file-tree.ts'
 import type { SimFile } from './sim-file.ts'
 import type { SimRandom } from './sim-random.ts'
 
 type SimDirectory = Directory<SimFile>
 
 /** A directory operation that is not yet durable. A power cut keeps or undoes it atomically. */
-interface NameOperation {
+interface DirectoryOperation {
   readonly seq: number
-  readonly changes: readonly NameChange<SimFile>[]
+  readonly changes: readonly EntryChange<SimFile>[]
 }
 
 /**
@@ -20,14 +20,14 @@ export class SimNamespace {
   readonly tree: FileTree<SimFile>
   /** Durable entries of each directory; a directory that is missing here has none. */
   readonly #durable = new Map<SimDirectory, Map<string, Entry<SimFile>>>()
-  #pending: NameOperation[] = []
+  #pending: DirectoryOperation[] = []
   #operationCount = 0
   #adopted: SimFile | null = null
 
   constructor(createFile: () => SimFile) {
     this.tree = new FileTree(
       () => this.#adopted ?? createFile(),
-      (changes) => this.#note(changes),
+      (changes) => this.#record(changes),
     )
   }
 
@@ -43,10 +43,10 @@ export class SimNamespace {
   /** Makes the operations on `directory` before `mark` durable, along with their prerequisites. */
   settle(directory: SimDirectory, mark: number): void {
     const touched = new Set([directory])
-    const settled = new Set<NameOperation>()
+    const settled = new Set<DirectoryOperation>()
     for (const operation of this.#pending.toReversed()) {
       if (operation.seq >= mark) continue
-      if (!operation.changes.some((change) => isUnder(change, touched))) continue
+      if (!operation.changes.some((change) => isPrerequisite(change, touched))) continue
       settled.add(operation)
       for (const change of operation.changes) touched.add(change.directory)
     }
@@ -68,7 +68,7 @@ export class SimNamespace {
 
   /** Keeps a random prefix of each directory's pending operations. Returns the number lost. */
   cutPower(random: SimRandom): number {
-    const kept = this.#drawKept(random)
+    const kept = this.#sampleSurvivors(random)
     let lost = 0
     for (const operation of this.#pending) {
       const directories = operation.changes.map(({ directory }) => directory)
@@ -90,7 +90,7 @@ export class SimNamespace {
     this.#pending = []
   }
 
-  #drawKept(random: SimRandom): Map<SimDirectory, number> {
+  #sampleSurvivors(random: SimRandom): Map<SimDirectory, number> {
     const counts = new Map<SimDirectory, number>()
     for (const { changes } of this.#pending) {
       for (const directory of new Set(changes.map((change) => change.directory))) {
@@ -101,20 +101,20 @@ export class SimNamespace {
     return counts
   }
 
-  #note(changes: readonly NameChange<SimFile>[]): void {
+  #record(changes: readonly EntryChange<SimFile>[]): void {
     const [change] = changes
-    if (changes.length === 1 && change?.entry === null) this.#noteRemovalBelow(change)
+    if (changes.length === 1 && change?.entry === null) this.#recordChildRemovals(change)
     this.#pending.push({ seq: this.#operationCount, changes })
     this.#operationCount += 1
   }
 
   // `FileTree` removes a directory in one step, but a file system removes each entry separately.
-  #noteRemovalBelow({ directory, name }: NameChange<SimFile>): void {
+  #recordChildRemovals({ directory, name }: EntryChange<SimFile>): void {
     const removed = this.#lastKnown(directory, name)
     if (removed?.kind !== 'directory') return
     for (const below of [...removed.entries.keys()].sort()) {
       const change = { directory: removed, name: below, entry: null }
-      this.#noteRemovalBelow(change)
+      this.#recordChildRemovals(change)
       this.#pending.push({ seq: this.#operationCount, changes: [change] })
       this.#operationCount += 1
     }
@@ -131,7 +131,7 @@ export class SimNamespace {
     return this.#durable.get(directory)?.get(name)
   }
 
-  #makeDurable({ changes }: NameOperation): void {
+  #makeDurable({ changes }: DirectoryOperation): void {
     for (const { directory, name, entry } of changes) {
       let entries = this.#durable.get(directory)
       if (entries === undefined) {
@@ -155,8 +155,8 @@ export class SimNamespace {
 /**
  * An operation depends on earlier ones in its directory and on the directory's creation or move.
  */
-function isUnder(
-  { directory, entry }: NameChange<SimFile>,
+function isPrerequisite(
+  { directory, entry }: EntryChange<SimFile>,
   touched: ReadonlySet<SimDirectory>,
 ): boolean {
   return touched.has(directory) || (entry?.kind === 'directory' && touched.has(entry))

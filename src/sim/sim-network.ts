@@ -3,13 +3,13 @@ import { present } from '../base/assert.ts'
 import { ConnectionError } from '../base/errors.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import type { Address, Connection, ConnectionHandler, Listener, Network } from '../ports/network.ts'
-import { drawLatencyUs, type Latency } from './latency.ts'
+import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { Scheduler } from './scheduler.ts'
 import { SimChannel } from './sim-channel.ts'
-import { type ConnectionRules, SimConnection } from './sim-connection.ts'
+import { type ConnectionSettings, SimConnection } from './sim-connection.ts'
 import { latencyFactor, type SimHost, type SimLink } from './sim-link.ts'
 import { type PipeItem, SimPipe } from './sim-pipe.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 import type { SimRandom } from './sim-random.ts'
 import type { Trace } from './trace.ts'
 
@@ -34,7 +34,7 @@ export interface SimNetworkOptions {
 interface Mount {
   readonly host: string
   readonly lifetime: Lifetime
-  readonly processor: SimProcessor
+  readonly cpu: SimCpu
 }
 
 interface OpenListener {
@@ -49,7 +49,7 @@ interface OpenListener {
  */
 export class SimNetwork {
   readonly #options: SimNetworkOptions
-  readonly #rules: ConnectionRules
+  readonly #settings: ConnectionSettings
   readonly #hosts = new Map<string, SimHost>()
   readonly #links = new Map<string, SimLink>()
   readonly #listeners = new Map<string, OpenListener>()
@@ -63,18 +63,18 @@ export class SimNetwork {
   constructor(options: SimNetworkOptions) {
     this.#options = options
     const { scheduler, highWaterBytes, cutPermille, random } = options
-    this.#rules = {
+    this.#settings = {
       scheduler,
       highWaterBytes,
-      cutAt: (length) =>
+      splitAt: (length) =>
         length < 2 || cutPermille === 0 || !random.chance(cutPermille)
           ? 0
           : 1 + random.below(length - 1),
     }
   }
 
-  mount(host: string, lifetime: Lifetime, processor: SimProcessor): Network {
-    const mount: Mount = { host, lifetime, processor }
+  mount(host: string, lifetime: Lifetime, cpu: SimCpu): Network {
+    const mount: Mount = { host, lifetime, cpu }
     const own = (address: Address): Address =>
       OWN_HOST_NAMES.has(address.host) ? { host, port: address.port } : address
     return {
@@ -113,7 +113,7 @@ export class SimNetwork {
   reset(a: string, b: string): void {
     const channels = this.#channelsBetween(a, b).filter(({ server }) => server !== null)
     this.#trace(b, 'network.reset-all', { from: a, connections: channels.length })
-    for (const channel of channels) channel.breakOff(this.#options.random)
+    for (const channel of channels) channel.reset(this.#options.random)
   }
 
   /**
@@ -146,7 +146,7 @@ export class SimNetwork {
 
   /** Whether this host has sent data that its receiver has not read yet but still may. */
   isUnderWayFrom(host: string): boolean {
-    for (const { isOver, pipes } of this.#channels) {
+    for (const { isFinished: isOver, pipes } of this.#channels) {
       if (isOver) continue
       if (pipes.some(({ link, bufferedBytes }) => link.from.name === host && bufferedBytes > 0)) {
         return true
@@ -180,34 +180,34 @@ export class SimNetwork {
       }
     }
     if (!isSilent) return
-    this.#host(host).isDark = true
+    this.#host(host).isPoweredOff = true
     this.#vanished.set(host, vanished)
   }
 
   /** Powers the host on, and resets the connections to its previous incarnation. */
   restart(host: string): void {
-    this.#host(host).isDark = false
+    this.#host(host).isPoweredOff = false
     for (const end of this.#vanished.get(host) ?? []) end.outgoing.send({ kind: 'reset' })
     this.#vanished.delete(host)
     this.#resumeStalled()
   }
 
   #listen(mount: Mount, wanted: Address, accept: Accept, done: ListenDone): void {
-    const { host, lifetime, processor } = mount
+    const { host, lifetime, cpu } = mount
     const later = (tag: string, fn: () => void): void => {
-      this.#options.scheduler.after(0, tag, () => processor.deliver(lifetime, 'message', fn))
+      this.#options.scheduler.after(0, tag, () => cpu.deliver(lifetime, 'message', fn))
     }
     if (!lifetime.isAlive) return
     const address = wanted.port === 0 ? this.#freeAddress(wanted.host) : wanted
     const name = addressName(address)
-    const refuse = (message: string): void =>
+    const fail = (message: string): void =>
       later('network.listen', () => done(new ConnectionError(message), null))
     if (address.host !== host) {
-      refuse(`EADDRNOTAVAIL: ${name} is not an address of ${host}`)
+      fail(`EADDRNOTAVAIL: ${name} is not an address of ${host}`)
       return
     }
     if (this.#listeners.has(name)) {
-      refuse(`EADDRINUSE: ${name} is in use`)
+      fail(`EADDRINUSE: ${name} is in use`)
       return
     }
     const open: OpenListener = { address, accept, mount }
@@ -238,7 +238,7 @@ export class SimNetwork {
     })
     const toClient = this.#pipe(remote, local, opened, (item) => client.arrived(item))
     const client = new SimConnection({
-      rules: this.#rules,
+      settings: this.#settings,
       ...mount,
       local,
       remote,
@@ -271,7 +271,7 @@ export class SimNetwork {
     }
     const { mount, accept } = listener
     const server = new SimConnection({
-      rules: this.#rules,
+      settings: this.#settings,
       ...mount,
       local: client.remote,
       remote: client.local,
@@ -284,7 +284,7 @@ export class SimNetwork {
     })
     channel.server = server
     toClient.send({ kind: 'accepted' })
-    mount.processor.deliver(mount.lifetime, 'message', () => {
+    mount.cpu.deliver(mount.lifetime, 'message', () => {
       server.handler = accept(server)
     })
   }
@@ -313,13 +313,13 @@ export class SimNetwork {
         }
         onArrived(item)
       },
-      onLost: () => channel().breakOff(null),
+      onLost: () => channel().reset(null),
     })
   }
 
   readonly #latencyUs = (link: SimLink): number => {
     const { latency, random } = this.#options
-    return drawLatencyUs(latency, random) * latencyFactor(link)
+    return sampleLatencyUs(latency, random) * latencyFactor(link)
   }
 
   readonly #onStalled = (pipe: SimPipe): void => {
@@ -331,7 +331,7 @@ export class SimNetwork {
   }
 
   #forget(channel: SimChannel): void {
-    if (channel.isOver) this.#channels.delete(channel)
+    if (channel.isFinished) this.#channels.delete(channel)
   }
 
   #channelsBetween(a: string, b: string): readonly SimChannel[] {
@@ -341,7 +341,7 @@ export class SimNetwork {
   #host(name: string): SimHost {
     let host = this.#hosts.get(name)
     if (host === undefined) {
-      host = { name, isDark: false, latencyFactor: 1 }
+      host = { name, isPoweredOff: false, latencyFactor: 1 }
       this.#hosts.set(name, host)
     }
     return host

@@ -8,7 +8,7 @@ import { SimClock } from './sim-clock.ts'
 import type { DiskBackup, DiskLoss, SimDisk } from './sim-disk.ts'
 import type { PowerCutMode } from './power-cut.ts'
 import type { SimNetwork } from './sim-network.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 import type { SimRandom } from './sim-random.ts'
 import type { SimStore, StoreBackup } from './sim-store.ts'
 import { SimTime } from './sim-time.ts'
@@ -37,7 +37,7 @@ export interface SimNodeOptions {
   readonly network: SimNetwork
   readonly disk: SimDisk
   readonly store: SimStore
-  readonly processor: SimProcessor
+  readonly cpu: SimCpu
   readonly random: SimRandom
   /** Receives the node's own events and the faults injected into it. */
   readonly emit: EventSink['emit']
@@ -103,7 +103,7 @@ export class SimNode {
   }
 
   get isPaused(): boolean {
-    return this.#options.processor.isPaused
+    return this.#options.cpu.isPaused
   }
 
   /** The rate of the monotonic clock and its timers; 1000 matches the simulation's time. */
@@ -120,29 +120,29 @@ export class SimNode {
 
   /** Multiplies the CPU time of all work on the node. */
   get costFactor(): number {
-    return this.#options.processor.costFactor
+    return this.#options.cpu.costFactor
   }
 
   set costFactor(factor: number) {
     assert(factor >= 0 && factor < Infinity, `invalid cost factor ${factor}`)
     if (factor === this.costFactor) return
-    this.#options.processor.costFactor = factor
+    this.#options.cpu.costFactor = factor
     this.#options.emit('node.cost-changed', { factor })
   }
 
   /** Whether the node uses promises, which `SimWorld.runUntilAsync` must let settle. */
   get mayAwait(): boolean {
-    return this.#options.processor.mayAwait
+    return this.#options.cpu.mayAwait
   }
 
   set mayAwait(mayAwait: boolean) {
-    this.#options.processor.mayAwait = mayAwait
+    this.#options.cpu.mayAwait = mayAwait
   }
 
   crash(options: CrashOptions = {}): void {
     assert(this.isUp, `cannot crash ${this.name}, which is down`)
     this.#lifetime.end()
-    this.#options.processor.reset()
+    this.#options.cpu.reset()
     const { losesUnsynced = false, isSilent = false } = options
     this.#options.emit('node.crashed', { losesUnsynced, isSilent })
     this.#options.network.crash(this.name, isSilent)
@@ -167,14 +167,14 @@ export class SimNode {
   pause(): void {
     assert(this.isUp && !this.isPaused, `cannot pause ${this.name}, which is down or paused`)
     this.#options.emit('node.paused', {})
-    this.#options.processor.pause()
+    this.#options.cpu.pause()
   }
 
   /** Runs the queued work in arrival order. */
   resume(): void {
     assert(this.isPaused, `cannot resume ${this.name}, which is not paused`)
-    this.#options.emit('node.resumed', { backlog: this.#options.processor.backlog })
-    this.#options.processor.resume()
+    this.#options.emit('node.resumed', { backlog: this.#options.cpu.backlog })
+    this.#options.cpu.resume()
   }
 
   /** Erases the disk and store. The node must be down. */
@@ -198,10 +198,10 @@ export class SimNode {
   }
 
   #createClock(): SimClock {
-    const { scheduler, processor } = this.#options
+    const { scheduler, cpu } = this.#options
     return new SimClock({
       scheduler,
-      processor,
+      cpu,
       time: this.#time,
       wallOffsetMs: () => this.#wallOffsetMs,
       lifetime: this.#lifetime,
@@ -209,15 +209,15 @@ export class SimNode {
   }
 
   #createPorts(): NodePorts {
-    const { network, processor, random, emit } = this.#options
+    const { network, cpu, random, emit } = this.#options
     const lifetime = this.#lifetime
-    const disk = new MountedDisk(this.disk, lifetime, processor)
+    const disk = new MountedDisk(this.disk, lifetime, cpu)
     return {
       clock: this.#clock,
-      network: network.mount(this.name, lifetime, processor),
+      network: network.mount(this.name, lifetime, cpu),
       disk,
       logDisk: (path) => new FolderDisk(disk, folderOf(path)),
-      store: this.store.mount(lifetime, processor),
+      store: this.store.mount(lifetime, cpu),
       random: random.fork(`incarnation ${this.#incarnation}`),
       events: {
         emit: (kind, fields) => {

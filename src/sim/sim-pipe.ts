@@ -28,7 +28,7 @@ export interface SimPipeOptions {
   readonly onLost: () => void
 }
 
-interface UnderWay {
+interface InFlightItem {
   item: PipeItem
   atUs: number
 }
@@ -41,7 +41,7 @@ export class SimPipe {
   /** Bytes sent but not yet delivered to the receiver's handler. */
   bufferedBytes = 0
   readonly #options: SimPipeOptions
-  readonly #items: UnderWay[] = []
+  readonly #items: InFlightItem[] = []
   #lastArrivalUs = 0
   /** The arrival of the first item. Only one arrival is scheduled at a time. */
   #arrival: ScheduledEvent | null = null
@@ -106,7 +106,7 @@ export class SimPipe {
     if (this.#isStopped()) return false
     this.#isStalled = false
     this.#lastArrivalUs = 0
-    for (const underWay of this.#items) underWay.atUs = this.#nextArrivalUs()
+    for (const inFlight of this.#items) inFlight.atUs = this.#nextArrivalUs()
     this.#scheduleArrival()
     return true
   }
@@ -126,7 +126,7 @@ export class SimPipe {
    * Replaces the in-flight items with a final reset. With `random`, a prefix of the next data may
    * arrive before it.
    */
-  breakOff(random: SimRandom | null): void {
+  reset(random: SimRandom | null): void {
     if (this.#isBroken) return
     const first = this.#items[0]?.item
     for (const { item } of this.#items.splice(0)) {

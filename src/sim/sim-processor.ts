@@ -2,7 +2,7 @@ import type { Lifetime } from '../base/lifetime.ts'
 import type { Scheduler } from './scheduler.ts'
 
 /** Describes the scheduler event that has just run. */
-export interface StepNote {
+export interface StepInfo {
   /** The node whose code ran; null when none did. */
   node: string | null
   /** Whether the event may have resolved promises. */
@@ -18,12 +18,12 @@ export const WORK_PERMILLE = {
 
 export type Work = keyof typeof WORK_PERMILLE
 
-export interface SimProcessorOptions {
+export interface SimCpuOptions {
   readonly scheduler: Scheduler
   readonly name: string
   /** The virtual CPU time for handling one message. */
   readonly handlerCostUs: number
-  readonly step: StepNote
+  readonly step: StepInfo
 }
 
 interface Task {
@@ -36,19 +36,19 @@ interface Task {
  * The single CPU of a simulated node. All of the node's code runs through `deliver`: immediately if
  * the node is idle, or later in arrival order if it is busy or paused.
  */
-export class SimProcessor {
+export class SimCpu {
   /** Multiplies the cost of work. A slow node has a factor above 1. */
   costFactor = 1
   /** Whether the node uses promises, which the simulation must let settle after each event. */
   mayAwait = false
-  readonly #options: SimProcessorOptions
+  readonly #options: SimCpuOptions
   #isPaused = false
   #busyUntilUs = 0
   #queue: Task[] = []
   #queueHead = 0
   #isWakeSet = false
 
-  constructor(options: SimProcessorOptions) {
+  constructor(options: SimCpuOptions) {
     this.#options = options
   }
 
@@ -112,12 +112,12 @@ export class SimProcessor {
   readonly #next = (): void => {
     this.#isWakeSet = false
     if (this.#isPaused) return
-    const task = this.#takeLiving()
+    const task = this.#nextLiveTask()
     if (task !== null && this.#isIdle()) this.#run(task.lifetime, task.work, task.fn)
     this.#setWake()
   }
 
-  #takeLiving(): Task | null {
+  #nextLiveTask(): Task | null {
     if (!this.#isIdle()) return null
     for (;;) {
       const task = this.#queue[this.#queueHead]

@@ -2,7 +2,7 @@ import { assert } from '../base/assert.ts'
 import { uniformBelow } from '../base/uniform-below.ts'
 import type { Random } from '../ports/random.ts'
 
-const WARM_UP_DRAWS = 12
+const WARM_UP_ROUNDS = 12
 
 /** A seeded generator (sfc32). It uses only integer arithmetic, so all platforms agree. */
 export class SimRandom implements Random {
@@ -20,7 +20,7 @@ export class SimRandom implements Random {
     this.#a = this.#seedHigh
     this.#b = this.#seedLow
     this.#c = 0x9e3779b9
-    for (let draw = 0; draw < WARM_UP_DRAWS; draw += 1) this.u32()
+    for (let round = 0; round < WARM_UP_ROUNDS; round += 1) this.u32()
   }
 
   /** `seed` must be a non-negative safe integer. */

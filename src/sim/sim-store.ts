@@ -1,10 +1,10 @@
 import { assert } from '../base/assert.ts'
-import { copyOfPlain } from '../base/plain-value.ts'
+import { clonePlainData } from '../base/plain-value.ts'
 import type { Store } from '../ports/store.ts'
 import type { Lifetime } from '../base/lifetime.ts'
-import { drawLatencyUs, type Latency } from './latency.ts'
+import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { Scheduler } from './scheduler.ts'
-import type { SimProcessor } from './sim-processor.ts'
+import type { SimCpu } from './sim-processor.ts'
 import type { SimRandom } from './sim-random.ts'
 
 /** A put, or a delete if `value` is undefined. */
@@ -30,19 +30,19 @@ export class SimStore {
   #durable = new Map<string, unknown>()
   #pending: Change[] = []
   #settledCount = 0
-  #plantedError: Error | null = null
+  #injectedError: Error | null = null
 
   constructor(options: SimStoreOptions) {
     this.#options = options
   }
 
-  mount(lifetime: Lifetime, processor: SimProcessor): Store {
-    return new MountedStore(this, lifetime, processor)
+  mount(lifetime: Lifetime, cpu: SimCpu): Store {
+    return new MountedStore(this, lifetime, cpu)
   }
 
   /** The next sync fails with `error`, and its changes stay pending. */
   failNextSync(error: Error): void {
-    this.#plantedError = error
+    this.#injectedError = error
   }
 
   get values(): ReadonlyMap<string, unknown> {
@@ -62,10 +62,10 @@ export class SimStore {
   /** Calls `done` directly from the scheduler, not on the node's CPU. */
   sync(done: (error: Error | null) => void): void {
     const mark = this.#settledCount + this.#pending.length
-    const error = this.#plantedError
-    this.#plantedError = null
+    const error = this.#injectedError
+    this.#injectedError = null
     const { scheduler, random, syncLatency, disk } = this.#options
-    const delayUs = drawLatencyUs(syncLatency, random) + disk.extraFsyncUs
+    const delayUs = sampleLatencyUs(syncLatency, random) + disk.extraFsyncUs
     scheduler.after(delayUs, 'store.sync', () => {
       if (error === null && !disk.isLying) this.#settle(mark)
       done(error)
@@ -90,7 +90,7 @@ export class SimStore {
 
   /** A power cut loses a random suffix of the unsynced changes. Returns the number lost. */
   crash(losesUnsynced: boolean): number {
-    this.#plantedError = null
+    this.#injectedError = null
     if (!losesUnsynced || this.#pending.length === 0) return 0
     const kept = this.#options.random.below(this.#pending.length + 1)
     const lost = this.#pending.length - kept
@@ -111,13 +111,13 @@ export class SimStore {
 class MountedStore implements Store {
   readonly #store: SimStore
   readonly #lifetime: Lifetime
-  readonly #processor: SimProcessor
+  readonly #cpu: SimCpu
   #isClosed = false
 
-  constructor(store: SimStore, lifetime: Lifetime, processor: SimProcessor) {
+  constructor(store: SimStore, lifetime: Lifetime, cpu: SimCpu) {
     this.#store = store
     this.#lifetime = lifetime
-    this.#processor = processor
+    this.#cpu = cpu
   }
 
   get(key: string): unknown {
@@ -127,7 +127,7 @@ class MountedStore implements Store {
   put(key: string, value: unknown): void {
     this.#assertUsable(key)
     assert(value !== undefined, `cannot put ${key} without a value`)
-    this.#store.change({ key, value: copyOfPlain(value) })
+    this.#store.change({ key, value: clonePlainData(value) })
   }
 
   delete(key: string): void {
@@ -141,7 +141,7 @@ class MountedStore implements Store {
 
   sync(done: (error: Error | null) => void): void {
     this.#store.sync((error) => {
-      this.#processor.deliver(this.#lifetime, 'completion', () => done(error))
+      this.#cpu.deliver(this.#lifetime, 'completion', () => done(error))
     })
   }
 

@@ -6,7 +6,7 @@ import { Scheduler } from './scheduler.ts'
 import { SimDisk } from './sim-disk.ts'
 import { SimNetwork } from './sim-network.ts'
 import { SimNode } from './sim-node.ts'
-import { SimProcessor, type StepNote } from './sim-processor.ts'
+import { SimCpu, type StepInfo } from './sim-processor.ts'
 import { SimRandom } from './sim-random.ts'
 import { SimStore } from './sim-store.ts'
 import { Trace } from './trace.ts'
@@ -51,7 +51,7 @@ export class SimWorld {
   readonly network: SimNetwork
   readonly #random: SimRandom
   readonly #options: SimWorldOptions
-  readonly #step: StepNote = { node: null, mayAwait: false }
+  readonly #step: StepInfo = { node: null, mayAwait: false }
   readonly #stepListeners: StepListener[] = []
   readonly #nodes = new Map<string, SimNode>()
   readonly #listeners: ((event: NodeEvent) => void)[] = []
@@ -150,7 +150,7 @@ export class SimWorld {
       scheduler,
       random: random.fork('disk'),
       fsyncLatency,
-      note: (kind, fields) => this.trace.add(scheduler.nowUs, name, kind, fields),
+      trace: (kind, fields) => this.trace.add(scheduler.nowUs, name, kind, fields),
       ...(powerCut === undefined ? {} : { powerCut }),
     })
     return new SimNode({
@@ -164,7 +164,7 @@ export class SimWorld {
         syncLatency: fsyncLatency,
         disk,
       }),
-      processor: new SimProcessor({
+      cpu: new SimCpu({
         scheduler,
         name,
         handlerCostUs: handlerCostUs ?? HANDLER_COST_US,

@@ -36,11 +36,11 @@ export class Trace {
   /** `fields` is retained, so the caller must not modify it afterwards. */
   add(atUs: number, node: string, kind: string, fields: TraceRow['fields']): void {
     const seq = this.#rowCount
-    const place = seq % ROWS_KEPT
-    this.#atUs[place] = atUs
-    this.#nodes[place] = node
-    this.#kinds[place] = kind
-    this.#fields[place] = fields
+    const slot = seq % ROWS_KEPT
+    this.#atUs[slot] = atUs
+    this.#nodes[slot] = node
+    this.#kinds[slot] = kind
+    this.#fields[slot] = fields
     this.#rowCount = seq + 1
     this.#packer.add(atUs, node, kind, fields)
     if (this.#rowCount % ROWS_PER_CHECKPOINT === 0) this.#checkpoints.push(this.hash())
@@ -65,14 +65,14 @@ export class Trace {
   }
 
   #row(seq: number): TraceRow {
-    const place = seq % ROWS_KEPT
+    const slot = seq % ROWS_KEPT
     const what = `row ${seq} of a trace`
     return {
       seq,
-      atUs: present(this.#atUs[place], what),
-      node: present(this.#nodes[place], what),
-      kind: present(this.#kinds[place], what),
-      fields: present(this.#fields[place], what),
+      atUs: present(this.#atUs[slot], what),
+      node: present(this.#nodes[slot], what),
+      kind: present(this.#kinds[slot], what),
+      fields: present(this.#fields[slot], what),
     }
   }
 }

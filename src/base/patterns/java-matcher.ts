@@ -152,7 +152,7 @@ export class JavaMatcher {
           break
         case 'lookahead':
         case 'lookbehind':
-          if (this.#look(instruction, at) === instruction.isNegated) return NONE
+          if (this.#matchLookaround(instruction, at) === instruction.isNegated) return NONE
           break
       }
       if (at > before) emptyIterations = 0
@@ -183,7 +183,7 @@ export class JavaMatcher {
     return at + length
   }
 
-  #look({ kind, body, length: [min, max] }: Lookaround, at: number): boolean {
+  #matchLookaround({ kind, body, length: [min, max] }: Lookaround, at: number): boolean {
     if (kind === 'lookahead') return this.#run(body, at, NONE) !== NONE
     const visited = new Set<number>()
     for (let start = at - min; start >= Math.max(0, at - max); start -= 1) {

@@ -2,7 +2,7 @@ import type * as Lz4 from 'lz4-napi'
 import { WireError } from '../../base/errors.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
 import { xxhash32 } from '../../base/xxhash.ts'
-import { nativeError, OutputTooLargeError } from './native-error.ts'
+import { toWireError, OutputTooLargeError } from './native-error.ts'
 
 const lz4 = lazyPackage<typeof Lz4>('lz4-napi')
 const MAGIC = 0x184d_2204
@@ -40,7 +40,7 @@ export function decompressLz4(bytes: Buffer, maxBytes: number): Buffer {
   try {
     return decompressFrame(bytes, maxBytes)
   } catch (error) {
-    throw nativeError('lz4', error)
+    throw toWireError('lz4', error)
   }
 }
 

@@ -11,7 +11,7 @@ export class OutputTooLargeError extends WireError {
 }
 
 /** Converts an error from a compression library to a `WireError`. */
-export function nativeError(codec: string, error: unknown): WireError {
+export function toWireError(codec: string, error: unknown): WireError {
   if (error instanceof WireError) return error
   const isTooLarge = error instanceof RangeError && 'code' in error && error.code === TOO_LARGE
   return isTooLarge

@@ -2,7 +2,7 @@ import type * as Snappy from 'snappy'
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
-import { nativeError } from './native-error.ts'
+import { toWireError } from './native-error.ts'
 
 const snappy = lazyPackage<typeof Snappy>('snappy')
 
@@ -61,6 +61,6 @@ function decompressBlock(bytes: Buffer, maxBytes: number): Buffer {
   try {
     return snappy().uncompressSync(bytes, { asBuffer: true }) as Buffer
   } catch (error) {
-    throw nativeError('snappy', error)
+    throw toWireError('snappy', error)
   }
 }

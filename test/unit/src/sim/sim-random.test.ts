@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { drawLatencyUs } from '../../../../src/sim/latency.ts'
+import { sampleLatencyUs } from '../../../../src/sim/latency.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'
 
 describe('simulated randomness', () => {
@@ -29,7 +29,7 @@ describe('simulated randomness', () => {
   it('samples latencies within their bounds, except for the tail', () => {
     const random = SimRandom.ofSeed(1)
     const latency = { minUs: 10, maxUs: 20, tailPermille: 100, tailFactor: 10 }
-    const drawn = Array.from({ length: 5000 }, () => drawLatencyUs(latency, random))
+    const drawn = Array.from({ length: 5000 }, () => sampleLatencyUs(latency, random))
     const usual = drawn.filter((us) => us <= 20)
     const tail = drawn.filter((us) => us > 20)
     expect(Math.min(...usual)).toBe(10)
