@@ -1,7 +1,7 @@
 import { CorruptionError } from '../../src/base/errors.ts'
 import type { Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { Disk } from '../../src/ports/disk.ts'
-import type { EventKindWith, EventSink, SinkEventFields } from '../../src/ports/events.ts'
+import type { EventSink, ScopedFields, ScopedKind, SinkEvents } from '../../src/ports/events.ts'
 import { batchBaseOffset, batchLeaderEpoch, readBatchHeader } from '../../src/wire/record-batch.ts'
 import { readEndMarker } from './end-marker.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
@@ -356,11 +356,8 @@ class Recovery {
     }
   }
 
-  #emit<Kind extends EventKindWith<'topic' | 'partition'>>(
-    kind: Kind,
-    fields: Omit<SinkEventFields[Kind], 'topic' | 'partition'>,
-  ): void {
+  #emit<Kind extends ScopedKind>(kind: Kind, fields: ScopedFields<Kind>): void {
     const { topic, partition, events } = this.#options
-    events.emit(kind, { topic, partition, ...fields } as SinkEventFields[Kind])
+    events.emit(kind, { topic, partition, ...fields } as SinkEvents[Kind])
   }
 }

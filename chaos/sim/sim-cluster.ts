@@ -9,7 +9,7 @@ import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import { propertiesOf } from './cluster-defaults.ts'
 
 declare module '../../src/ports/events.ts' {
-  interface SinkEventFields {
+  interface SinkEvents {
     'node.start-refused': { reason: string }
     'node.exited': { reason: string }
   }

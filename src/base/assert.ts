@@ -3,7 +3,7 @@ export class AssertionError extends Error {
   readonly code = 'ASSERTION'
 }
 
-/** Throws `AssertionError` unless `condition` holds. For programmer errors and corrupt state only. */
+/** Throws `AssertionError` unless `condition` holds. Use it only for bugs and corrupt state. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }

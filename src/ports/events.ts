@@ -26,10 +26,16 @@ export interface EventFields
 /** The name of an event, such as `partition.leader-changed`. */
 export type EventKind = keyof EventFields
 
-/** The kinds whose fields include all of `Names`. */
-export type EventKindWith<Names extends string> = {
-  [Kind in EventKind]: [Names] extends [keyof EventFields[Kind]] ? Kind : never
+/** The kinds that have all the fields in `Scope`, for a method that adds those fields itself. */
+export type ScopedKind<Scope extends string = 'topic' | 'partition'> = {
+  [Kind in EventKind]: [Scope] extends [keyof EventFields[Kind]] ? Kind : never
 }[EventKind]
+
+/** The remaining fields of a `ScopedKind`. */
+export type ScopedFields<
+  Kind extends EventKind,
+  Scope extends string = 'topic' | 'partition',
+> = Omit<EventFields[Kind], Scope>
 
 /** The value of an event field. */
 export type EventField = string | number | boolean | null | readonly number[] | readonly string[]
@@ -58,7 +64,7 @@ export type KafketteEvent<Kind extends EventKind = EventKind> = EventData<Kind> 
 
 /**
  * An event as `k.events()` and `onEvent` deliver it: a `KafketteEvent` whose fields can also be
- * read by any name, as those of a `NodeEvent` can. It is a `NodeEvent` if `Kind` is not a known kind.
+ * read by any name, as those of a `NodeEvent` can. For an unknown `Kind`, it is a `NodeEvent`.
  */
 export type RecordedEvent<Kind extends string = EventKind> = Kind extends EventKind
   ? KafketteEvent<Kind> & NodeEvent
@@ -68,9 +74,9 @@ export type RecordedEvent<Kind extends string = EventKind> = Kind extends EventK
  * The events that a sink accepts. The simulator and the workloads add their own kinds by module
  * augmentation, which keeps those out of the public union.
  */
-export interface SinkEventFields extends EventFields {}
+export interface SinkEvents extends EventFields {}
 
 /** A node's event stream, which feeds the logs, `k.events()` and the simulation's trace. */
 export interface EventSink {
-  emit<Kind extends keyof SinkEventFields>(kind: Kind, fields: SinkEventFields[Kind]): void
+  emit<Kind extends keyof SinkEvents>(kind: Kind, fields: SinkEvents[Kind]): void
 }

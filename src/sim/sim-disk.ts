@@ -186,7 +186,7 @@ export class SimDisk {
 
   damages(): readonly DiskCorruption[] {
     return [...this.tree.files()].flatMap(([path, file]) =>
-      file.corruptions.map((damage) => ({ path, ...damage })),
+      file.corruptions.map((corruption) => ({ path, ...corruption })),
     )
   }
 

@@ -15,7 +15,7 @@ import { SimTime } from './sim-time.ts'
 import type { Scheduler } from './scheduler.ts'
 
 declare module '../ports/events.ts' {
-  interface SinkEventFields {
+  interface SinkEvents {
     'node.wall-clock-changed': { offsetMs: number }
     'node.clock-rate-changed': { permille: number }
     'node.cost-changed': { factor: number }

@@ -17,7 +17,7 @@ import {
 } from '../workload-actor.ts'
 
 declare module '../../../src/ports/events.ts' {
-  interface SinkEventFields {
+  interface SinkEvents {
     'workload.worker-left': Record<string, never>
     'workload.worker-refused': { reason: string }
   }

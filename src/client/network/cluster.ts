@@ -3,7 +3,7 @@ import type { Config } from '../../base/config-def.ts'
 import { ConnectionError } from '../../base/errors.ts'
 import type { BrokerId } from '../../base/ids.ts'
 import type { ClientEvents } from '../../ports/event-types/client.ts'
-import type { SinkEventFields } from '../../ports/events.ts'
+import type { SinkEvents } from '../../ports/events.ts'
 import type { ApiVersions } from './api-versions.ts'
 import { BrokerChannel, type Call, type CallDone } from './broker-channel.ts'
 import { parseAddresses, type ClientPorts, steadyPorts } from '../client-ports.ts'
@@ -131,9 +131,9 @@ export class Cluster {
 
   emit<Kind extends keyof ClientEvents>(
     kind: Kind,
-    fields: Omit<SinkEventFields[Kind], 'client'>,
+    fields: Omit<SinkEvents[Kind], 'client'>,
   ): void {
-    this.ports.events?.emit(kind, { client: this.clientId, ...fields } as SinkEventFields[Kind])
+    this.ports.events?.emit(kind, { client: this.clientId, ...fields } as SinkEvents[Kind])
   }
 
   /** Disconnects and fails pending requests with `ConnectionError`. Safe to call twice. */

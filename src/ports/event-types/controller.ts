@@ -18,7 +18,7 @@ export interface ControllerEvents {
   'controller.broker-fenced': Broker & { reason?: string }
   /** A broker began a controlled shutdown. */
   'controller.broker-shutting-down': Broker
-  /** A broker was fenced and given permission to shut down. */
+  /** A broker is fenced and may now shut down. */
   'controller.broker-left': Broker
   /** A broker was removed from the cluster. */
   'controller.broker-unregistered': { broker: number }
@@ -28,7 +28,7 @@ export interface ControllerEvents {
   'controller.topic-created': { topic: string }
   /** A topic was deleted. */
   'controller.topic-deleted': { topic: string }
-  /** A partition's leader changed; `leader` is -1 if it has none. */
+  /** The controller chose a partition's leader; `leader` is -1 if it has none. */
   'controller.leader-elected': Leadership & { leaderEpoch: number; isUnclean: boolean }
   /** The controller accepted an ISR change from the partition leader. */
   'controller.isr-changed': Leadership & { previousIsr: readonly number[]; partitionEpoch: number }

@@ -3,7 +3,7 @@ export interface NodeEvents {
   'node.failed': { reason: string }
   /** The shutdown was not clean, so the next start recovers the logs. */
   'node.unclean-end': { reason: string }
-  /** A broker of a fixture stopped without being asked to. */
+  /** A broker of a fixture stopped unexpectedly. */
   'broker.died': { reason: string }
   /** This broker learned that the controller has unfenced it. */
   'broker.unfenced': { broker: number }
