@@ -3,7 +3,7 @@ import { CorruptionError, DiskError } from '../../src/base/errors.ts'
 import type { Offset, TimestampMs } from '../../src/base/ids.ts'
 import type { Uuid } from '../../src/base/uuid.ts'
 import type { Disk } from '../../src/ports/disk.ts'
-import type { EventSink } from '../../src/ports/events.ts'
+import type { EventSink, ScopedFields, ScopedKind, SinkEvents } from '../../src/ports/events.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -114,7 +114,8 @@ export class LocalLog {
     return error
   }
 
-  emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
-    this.#events.emit(kind, { topic: this.topic, partition: this.partition, ...fields })
+  emit<Kind extends ScopedKind>(kind: Kind, fields: ScopedFields<Kind>): void {
+    const { topic, partition } = this
+    this.#events.emit(kind, { topic, partition, ...fields } as SinkEvents[Kind])
   }
 }

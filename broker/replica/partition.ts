@@ -17,6 +17,8 @@ import { LeaderRole, type FollowerEligibility } from './leader-role.ts'
 import type { StepRunner } from './step-runner.ts'
 import type { TopicConfig } from './topic-config.ts'
 
+type Scope = 'topic' | 'partition' | 'leaderEpoch'
+
 /** Broker-wide dependencies shared by all partitions. */
 export interface PartitionContext {
   readonly brokerId: BrokerId
@@ -325,14 +327,14 @@ export class Partition {
   }
 
   /** Emits an event with this partition's topic, index and leader epoch. */
-  emit(kind: string, fields: Parameters<EventSink['emit']>[1]): void {
+  emit<Kind extends ScopedKind<Scope>>(kind: Kind, fields: ScopedFields<Kind, Scope>): void {
     const { topic, partition } = this
     this.context.events.emit(kind, {
       topic,
       partition,
       leaderEpoch: this.#leaderEpoch,
       ...fields,
-    })
+    } as SinkEvents[Kind])
   }
 
   /**

@@ -1,4 +1,4 @@
-import { spanMs, type TimeSpan } from '../../fixture/time-span.ts'
+import { spanMs, type Duration } from '../../fixture/time-span.ts'
 import {
   chaosBeginMs,
   endedSends,
@@ -41,18 +41,18 @@ export function sometimes(probe: string): Expectation {
 }
 
 /** A JVM that is started again beside others on two cores takes its time. */
-const SLACK: Readonly<Record<Mode, TimeSpan>> = { sim: '0s', real: '2s', kafka: '25s' }
+const SLACK: Readonly<Record<Mode, Duration>> = { sim: '0s', real: '2s', kafka: '25s' }
 
 export interface WithinOptions {
   /** Counts from this time of the chaos phase; else from the first fault that applied. */
-  readonly after?: TimeSpan
+  readonly after?: Duration
   /** Over processes a machine may be slow: so much more is allowed there. Default 2 s, Apache Kafka 25 s. */
-  readonly slack?: TimeSpan
+  readonly slack?: Duration
 }
 
 /** The condition comes true soon enough after the first fault (or after `after`). */
 export function within(
-  limit: TimeSpan,
+  limit: Duration,
   condition: Condition,
   options: WithinOptions = {},
 ): Expectation {

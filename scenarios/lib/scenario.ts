@@ -34,7 +34,7 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Tally } from './checks.ts'
-import { spanMs, type TimeSpan } from '../../fixture/time-span.ts'
+import { spanMs, type Duration } from '../../fixture/time-span.ts'
 import type { Evidence, HeardEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
@@ -94,9 +94,9 @@ export interface ScenarioDefinition {
   readonly workload?: readonly (WorkloadPlan | readonly WorkloadPlan[])[]
   readonly faults?: readonly (Fault | readonly Fault[])[]
   /** Length of the phase with faults. Default 12 s. */
-  readonly chaos?: TimeSpan
+  readonly chaos?: Duration
   /** Default 30 s. */
-  readonly healLimit?: TimeSpan
+  readonly healLimit?: Duration
   readonly profile?: Profile
   readonly plan?: (seed: number) => Plan
   readonly expect: readonly Expectation[]

@@ -258,8 +258,3 @@ export class RaftLog {
 function diskError(code: DiskErrorCode): DiskError {
   return new DiskError(code, 'Failed to sync the metadata log')
 }
-
-/** The log reports only that the disk failed, so the code is always EIO. */
-function storageError(message: string | null): DiskError {
-  return new DiskError('EIO', `Metadata log I/O failed: ${message ?? 'disk error'}`)
-}
