@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { messageOf } from '../src/base/errors.ts'
-import { parsePropertiesText, propertiesTextOf } from '../src/base/properties-text.ts'
+import { parsePropertiesText, decodeConfigText } from '../src/base/properties-text.ts'
 import type { Properties } from '../src/client/index.ts'
 import type { ParsedOptions } from './options/option-parser.ts'
 import type { Connection } from './tool-admin.ts'
@@ -13,7 +13,7 @@ import { ToolError } from './tool-errors.ts'
 export function readProperties(path: string): Properties {
   let text: string
   try {
-    text = propertiesTextOf(readFileSync(path))
+    text = decodeConfigText(readFileSync(path))
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code
     if (code === 'ENOENT') throw new ToolError(path, 'java.nio.file.NoSuchFileException')
@@ -37,7 +37,7 @@ export function brokersOf(options: ParsedOptions): Connection {
 /** A file's text without its byte order mark. Throws `ToolError` with Kafka's message. */
 export function readTextFile(path: string): string {
   try {
-    return propertiesTextOf(readFileSync(path))
+    return decodeConfigText(readFileSync(path))
   } catch (error) {
     throw new ToolError(`Unable to read file ${path}`, 'java.io.IOException', { cause: error })
   }

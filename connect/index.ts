@@ -19,7 +19,7 @@ import { parseStandaloneConfig, type WorkerConfig } from './config/worker-config
 import type { TargetState } from './common/run-state.ts'
 import { MemoryConfigStore } from './store/memory-config-store.ts'
 import { MemoryStatusStore } from './store/memory-status-store.ts'
-import { voiceOf, type WorkerEvent } from './common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from './common/worker-event.ts'
 
 export type * from './api/plugin-types.ts'
 export type { Schema, SchemaType, SchemaOptions, Field } from './api/data/schema.ts'
@@ -100,7 +100,7 @@ export async function startStandalone(options: StartStandaloneOptions): Promise<
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseStandaloneConfig(resolved, voiceOf(emit, null))
+  const worker = parseStandaloneConfig(resolved, createWorkerLogger(emit, null))
   // Validate before opening anything that would keep the process alive.
   checkConverters(worker, plugins)
   const configs = new MemoryConfigStore()

@@ -20,7 +20,7 @@ import {
   type FetchPartitionResult,
 } from '../replica/fetch/fetch-result.ts'
 import type { PartitionRef, SessionPartition } from '../replica/fetch/fetch-session.ts'
-import type { FetchContext, FetchSessionAnswer } from '../replica/fetch/fetch-sessions.ts'
+import type { FetchContext, FetchSessionResponse } from '../replica/fetch/fetch-sessions.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 import { leaderEndpoints } from './shared/topic-lookup.ts'
 
@@ -61,7 +61,7 @@ export const fetchHandler: ApiHandler<FetchRequest, FetchResponse> = {
     const requested = invalid.length === 0 ? valid : [...valid, ...invalid]
     const finish = (results: readonly FetchPartitionResult[]): void => {
       const all = failures.length === 0 ? results : [...results, ...failures]
-      respond(responseOf(context, fetch.answer(requested, all), replicaId >= 0))
+      respond(responseOf(context, fetch.buildResponse(requested, all), replicaId >= 0))
     }
     if (valid.length === 0) return finish([])
     context.services.replicas.fetch(
@@ -185,7 +185,7 @@ function invalidIsolationResponse(
 
 function responseOf(
   context: RequestContext,
-  sessionResult: FetchSessionAnswer,
+  sessionResult: FetchSessionResponse,
   isFollower: boolean,
 ): Input<FetchResponse> {
   const usesTopicIds = context.apiVersion >= TOPIC_IDS_VERSION

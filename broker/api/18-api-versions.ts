@@ -76,7 +76,7 @@ function respondWithVersions(context: RequestContext, respond: Respond<ApiVersio
       ...served,
       minVersion: served.apiKey === produceApi.key ? PRODUCE_ADVERTISED_MIN : served.minVersion,
     })),
-    ...(services.tellsFeatures(listener)
+    ...(services.advertisesFeatures(listener)
       ? {
           supportedFeatures: supported,
           finalizedFeaturesEpoch: image.lastOffset,

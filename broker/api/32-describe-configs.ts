@@ -22,7 +22,7 @@ import {
   type DescribedConfig,
 } from '../config/config-description.ts'
 import { findDocumentation } from '../config/config-documentation.ts'
-import { problemWithTopicName } from '../metadata/topic-name.ts'
+import { validateTopicName } from '../metadata/topic-name.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { ApiHandler, NodeServices } from './request-context.ts'
 import { invalidRequest, type ResourceResult } from './shared/config-preparation.ts'
@@ -82,7 +82,7 @@ function describeTopicOf(
   { image, brokerConfigs }: NodeServices,
   name: string,
 ): readonly DescribedConfig[] | ResourceResult {
-  const problem = problemWithTopicName(name)
+  const problem = validateTopicName(name)
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
   }

@@ -120,11 +120,11 @@ function validateLoggerChange(
   { name, configOperation, value }: Change,
 ): ResourceResult | null {
   if (configOperation === SET) {
-    const problem = brokerLoggers.problemWith(name, value ?? '')
+    const problem = brokerLoggers.validateLevel(name, value ?? '')
     return problem === null ? null : invalidConfig(problem)
   }
   if (configOperation === DELETE) {
-    const unknown = brokerLoggers.problemWithName(name)
+    const unknown = brokerLoggers.validateName(name)
     if (unknown !== null) return invalidConfig(unknown)
     return brokerLoggers.isRoot(name)
       ? invalidRequest('Removing the log level of the root logger is not allowed')

@@ -7,7 +7,7 @@ import {
   type AlterUserScramCredentialsRequest,
   type AlterUserScramCredentialsResponse,
 } from '../../src/wire/messages/51-alter-user-scram-credentials.ts'
-import { refusedCredentials } from '../controller/scram-changes.ts'
+import { alterScramErrorResponse } from '../controller/scram-changes.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 
@@ -31,7 +31,7 @@ export const alterUserScramCredentialsHandler: ApiHandler<
       timeoutMs: context.services.config.int('request.timeout.ms'),
       respond,
       failure: (errorCode, errorMessage) =>
-        refusedCredentials(request, { errorCode, errorMessage }),
+        alterScramErrorResponse(request, { errorCode, errorMessage }),
     })
   },
 }

@@ -14,7 +14,7 @@ import {
 } from '../../src/wire/messages/58-envelope.ts'
 import { apiByKey } from '../../src/wire/messages/index.ts'
 import { decodeRequestHeader, decodeResponse } from '../../src/wire/request.ts'
-import { saysNotController } from '../../src/wire/not-controller.ts'
+import { hasNotControllerError } from '../../src/wire/not-controller.ts'
 import type { ApiHandler } from './request-context.ts'
 
 export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
@@ -48,5 +48,5 @@ export const envelopeHandler: ApiHandler<EnvelopeRequest, EnvelopeResponse> = {
 function isFromNoController(request: Buffer, response: Buffer): boolean {
   const { apiKey, apiVersion } = decodeRequestHeader(request)
   const api = apiByKey(apiKey)
-  return api !== undefined && saysNotController(decodeResponse(api, apiVersion, response).body)
+  return api !== undefined && hasNotControllerError(decodeResponse(api, apiVersion, response).body)
 }

@@ -9,7 +9,7 @@ import {
   type DescribeProducersRequest,
   type DescribeProducersResponse,
 } from '../../src/wire/messages/61-describe-producers.ts'
-import { problemWithTopicName } from '../metadata/topic-name.ts'
+import { validateTopicName } from '../metadata/topic-name.ts'
 import type { ApiHandler, RequestContext } from './request-context.ts'
 
 export const describeProducersHandler: ApiHandler<
@@ -31,7 +31,7 @@ export const describeProducersHandler: ApiHandler<
 }
 
 function describe({ services }: RequestContext, topic: string, partitionIndex: number) {
-  const illegal = problemWithTopicName(topic)
+  const illegal = validateTopicName(topic)
   if (illegal !== null) {
     const errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION
     return { partitionIndex, errorCode, errorMessage: illegal }
@@ -43,7 +43,7 @@ function describe({ services }: RequestContext, topic: string, partitionIndex: n
     return { partitionIndex, errorCode, errorMessage: errorMessage(errorCode) }
   }
   if (partition === null) {
-    return { partitionIndex, errorCode: services.replicas.absenceOf(topic, partitionIndex) }
+    return { partitionIndex, errorCode: services.replicas.notHostedError(topic, partitionIndex) }
   }
   const activeProducers = partition.log.producerEntries().map((each) => ({
     producerId: each.producerId,

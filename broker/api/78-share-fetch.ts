@@ -12,7 +12,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import type { ApiHandler, RequestContext, Respond } from './request-context.ts'
-import type { AskedPartition, ShareFetchResult } from '../share/share-fetch.ts'
+import type { RequestedPartition, ShareFetchResult } from '../share/share-fetch.ts'
 import {
   CLOSING_EPOCH,
   type SessionPartition,
@@ -144,7 +144,7 @@ function fetch(
   if (request.isRenewAck) return done([])
   const { services, clientId, listenerName } = context
   const image = services.image()
-  const known: AskedPartition[] = []
+  const known: RequestedPartition[] = []
   const rejected: PartitionResult[] = []
   for (const { topic, topicId, partition } of partitions) {
     if (topic !== null && image.topicsById.get(topicId)?.partitions.has(partition) === true) {

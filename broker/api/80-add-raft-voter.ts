@@ -9,7 +9,7 @@ import {
   type AddRaftVoterResponse,
 } from '../../src/wire/messages/80-add-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { refusedVoterChange } from '../controller/quorum/voter-changes.ts'
+import { rejectVoterChange } from '../controller/quorum/voter-changes.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 import { quorumOf } from './shared/quorum-target.ts'
@@ -27,7 +27,7 @@ export const addRaftVoterHandler: ApiHandler<AddRaftVoterRequest, AddRaftVoterRe
         clusterId,
         problem: validateRequest(request, context),
       } as const
-      respond(refusedVoterChange(change, quorumOf(context.services)))
+      respond(rejectVoterChange(change, quorumOf(context.services)))
       return
     }
     forwardToController({

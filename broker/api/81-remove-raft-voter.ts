@@ -9,7 +9,7 @@ import {
   type RemoveRaftVoterResponse,
 } from '../../src/wire/messages/81-remove-raft-voter.ts'
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { refusedVoterChange } from '../controller/quorum/voter-changes.ts'
+import { rejectVoterChange } from '../controller/quorum/voter-changes.ts'
 import type { ApiHandler } from './request-context.ts'
 import { forwardToController } from './shared/forwarding.ts'
 import { quorumOf } from './shared/quorum-target.ts'
@@ -25,7 +25,7 @@ export const removeRaftVoterHandler: ApiHandler<RemoveRaftVoterRequest, RemoveRa
       const isValid = voterId >= 0 && voterDirectoryId !== ZERO_UUID
       const problem = isValid ? null : "Remove voter request didn't include a valid voter"
       const change = { what: 'removing', clusterId, problem } as const
-      respond(refusedVoterChange(change, quorumOf(context.services)))
+      respond(rejectVoterChange(change, quorumOf(context.services)))
       return
     }
     forwardToController({

@@ -49,7 +49,7 @@ export interface NodeServices {
   /** Every API of this listener with the versions served. */
   readonly apiVersions: (listener: ListenerKind) => readonly ServedApi[]
   /** False if ApiVersions imitates a release that does not report features. */
-  readonly tellsFeatures: (listener: ListenerKind) => boolean
+  readonly advertisesFeatures: (listener: ListenerKind) => boolean
   /** Handles a request that another node forwarded (Envelope). */
   readonly handleForwarded: (
     frame: Buffer,
@@ -67,7 +67,7 @@ export interface ServedApi {
 /** The sources of a broker's configuration, and validation of dynamic changes. */
 export interface BrokerSettings extends BrokerConfigSources {
   /** Validates a full set of per-broker or cluster-wide dynamic configs. Null means valid. */
-  problemWith(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null
+  validate(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null
 }
 
 /** Sends a request to the active controller, waiting up to the timeout for one to be elected. */

@@ -61,7 +61,7 @@ export class BrokerConfigs implements BrokerConfigSources {
    * Validates a complete set of per-broker or cluster-wide dynamic configs and returns Kafka's
    * error message, or null. Unknown names are allowed, because plugins may use them.
    */
-  problemWith(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null {
+  validate(values: ReadonlyMap<string, string>, isPerBroker: boolean): string | null {
     const names = [...values.keys()]
     const listed = (found: readonly string[]): string => `[${found.join(', ')}]`
     const fixed = names.filter((name) => brokerConfigDef.keys.has(name) && !isDynamic(name))

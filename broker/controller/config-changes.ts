@@ -22,7 +22,7 @@ import {
   type ApiError,
   type ControllerResult,
 } from './outcome.ts'
-import { problemWithTopicName } from '../metadata/topic-name.ts'
+import { validateTopicName } from '../metadata/topic-name.ts'
 
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const
 const BROKER_ID = /^[0-9]{1,10}$/
@@ -188,7 +188,7 @@ function validateTopic(context: ControlContext, name: string): ApiError | null {
   if (name === '') {
     return apiError(ErrorCode.INVALID_REQUEST, 'Default topic resources are not allowed.')
   }
-  const illegal = problemWithTopicName(name)
+  const illegal = validateTopicName(name)
   if (illegal !== null) return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, illegal)
   if (context.image.topicsByName.has(name)) return null
   const message = `The topic '${name}' does not exist.`

@@ -99,7 +99,7 @@ import { createPartitions, createPartitionsErrorResponse } from './partition-cre
 import { allocateProducerIds } from './producer-ids.ts'
 import { alterClientQuotas, alterQuotasErrorResponse } from './quota-changes.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignment.ts'
-import { alterUserScramCredentials, refusedCredentials } from './scram-changes.ts'
+import { alterUserScramCredentials, alterScramErrorResponse } from './scram-changes.ts'
 import { createTopics, createTopicsErrorResponse } from './topic-creation.ts'
 import { deleteTopics, deleteTopicsErrorResponse } from './topic-deletion.ts'
 
@@ -364,7 +364,7 @@ export class Controller {
   ): void {
     this.#perform(
       ({ context }) => alterUserScramCredentials(context, request),
-      (errorCode) => refusedCredentials(request, apiError(errorCode)),
+      (errorCode) => alterScramErrorResponse(request, apiError(errorCode)),
       respond,
     )
   }

@@ -53,7 +53,7 @@ export function alterUserScramCredentials(
   }
 }
 
-export function refusedCredentials(
+export function alterScramErrorResponse(
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
   error: { readonly errorCode: number; readonly errorMessage: string | null },
 ): Input<AlterUserScramCredentialsResponse> {

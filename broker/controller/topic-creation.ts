@@ -24,7 +24,7 @@ import {
   validateAssignment,
   type NewPartition,
 } from './replica-assignment.ts'
-import { collisionKey, problemWithTopicName } from '../metadata/topic-name.ts'
+import { collisionKey, validateTopicName } from '../metadata/topic-name.ts'
 
 type TopicRequest = CreateTopicsRequest['topics'][number]
 type TopicResult = Input<CreateTopicsResponse['topics'][number]>
@@ -145,7 +145,7 @@ function validateName(
     const message = `Creation of internal topic ${METADATA_TOPIC} is prohibited.`
     return apiError(ErrorCode.INVALID_REQUEST, message)
   }
-  const illegal = problemWithTopicName(name)
+  const illegal = validateTopicName(name)
   if (illegal !== null) return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, illegal)
   const colliding = collisions.get(collisionKey(name))
   if (colliding === undefined) return null

@@ -7,7 +7,7 @@ import type { NodeView } from './node-view.ts'
 import { digestBatch, type Digested } from '../server/record-digests.ts'
 
 /** A summary of a partition's log on its leader, for the fixture's checks. */
-export interface LedLog extends LogContents {
+export interface LeaderLog extends LogContents {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
@@ -26,7 +26,7 @@ interface LogContents {
   /** Whether any offset between the start and the end has no record. */
   readonly hasGaps: boolean
   /** Why the log could not be read to its end. */
-  readonly damage: string | null
+  readonly corruption: string | null
 }
 
 export interface LoggedBatch
@@ -40,7 +40,7 @@ export interface LoggedBatch
 }
 
 /** Reads the partitions of these topics that this node leads. */
-export function ledLogs(view: NodeView, topics: readonly string[]): readonly LedLog[] {
+export function readLeaderLogs(view: NodeView, topics: readonly string[]): readonly LeaderLog[] {
   const wanted = new Set(topics)
   const led = view.partitions().filter(({ isLeader, topic }) => isLeader && wanted.has(topic))
   return led.map(({ topic, topicId, partition, leaderEpoch, log }) => ({
@@ -85,13 +85,19 @@ function readContents(log: PartitionLog): LogContents {
     }
     return true
   }
-  let damage: string | null = null
+  let corruption: string | null = null
   try {
     for (const { log: file, sizeBytes: end } of log.inspect().segments) {
-      damage ??= scanBatches(file, { from: 0, end, whole: 'all', checksCrc: true, onBatch }).problem
+      corruption ??= scanBatches(file, {
+        from: 0,
+        end,
+        load: 'all',
+        checksCrc: true,
+        onBatch,
+      }).problem
     }
   } catch (error) {
-    damage = messageOf(error)
+    corruption = messageOf(error)
   }
-  return { batches, hasGaps: missing > 0, damage }
+  return { batches, hasGaps: missing > 0, corruption }
 }

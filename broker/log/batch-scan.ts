@@ -27,7 +27,7 @@ export interface ScanOptions {
   /** The file position where the scan ends. */
   readonly end: number
   /** The batches to load completely. For the others only the header is loaded. */
-  readonly whole: 'all' | 'control' | 'none'
+  readonly load: 'all' | 'control' | 'none'
   /** Verifies CRCs, which requires loading all batches completely. */
   readonly checksCrc?: boolean
   /**
@@ -48,8 +48,8 @@ export interface ScanEnd {
  * arbitrary bytes produce a problem and never an endless loop.
  */
 export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
-  const { end, whole, onBatch } = options
-  const chunkBytes = whole === 'all' ? FULL_CHUNK_BYTES : HEADER_CHUNK_BYTES
+  const { end, load, onBatch } = options
+  const chunkBytes = load === 'all' ? FULL_CHUNK_BYTES : HEADER_CHUNK_BYTES
   let { from: position } = options
   let chunk: Buffer = Buffer.alloc(0)
   let chunkStart = position
@@ -66,7 +66,7 @@ export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
     const problem = headerProblem(chunk, at, end - position)
     if (problem !== null) return { position, problem }
     const sizeBytes = batchSizeBytes(chunk, at)
-    if (whole === 'all' || (whole === 'control' && isControl(chunk, at))) {
+    if (load === 'all' || (load === 'control' && isControl(chunk, at))) {
       if (!fill(sizeBytes)) return { position, problem: 'cut short' }
       at = position - chunkStart
     }

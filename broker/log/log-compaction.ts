@@ -271,7 +271,7 @@ export class LogCompaction {
     const { position, problem } = scanBatches(segment.log, {
       from,
       end: segment.sizeBytes,
-      whole: 'all',
+      load: 'all',
       checksCrc: true,
       onBatch: (buffer, at, where) => {
         // The CRC does not cover the base offset.

@@ -1,4 +1,4 @@
-import { diskErrorIn, type DiskErrorCode } from '../../src/base/errors.ts'
+import { catchDiskError, type DiskErrorCode } from '../../src/base/errors.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -108,7 +108,7 @@ export class LogFlusher {
     if (epochs.isDirty) this.fileReplaced(epochs.path)
     epochs.isDirty = false
     for (const path of this.#replaced) {
-      const error = diskErrorIn(() => this.#syncFile(path, flush))
+      const error = catchDiskError(() => this.#syncFile(path, flush))
       flush.error ??= error
     }
     this.#replaced.clear()

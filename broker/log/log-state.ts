@@ -87,7 +87,7 @@ class SegmentScan {
     const { position, problem } = scanBatches(log, {
       from: 0,
       end: log.size(),
-      whole: 'all',
+      load: 'all',
       checksCrc: true,
       onBatch: (buffer, at, where) => this.#onBatch(buffer, at, where),
     })

@@ -2,7 +2,7 @@ import { present } from '../../src/base/assert.ts'
 import {
   CorruptionError,
   DiskError,
-  diskErrorIn,
+  catchDiskError,
   type DiskErrorCode,
 } from '../../src/base/errors.ts'
 import type { LeaderEpoch, Offset, TimestampMs } from '../../src/base/ids.ts'
@@ -191,7 +191,7 @@ export class Segment {
     const end = scanBatches(this.log, {
       from: 0,
       end: this.log.size(),
-      whole: 'all',
+      load: 'all',
       checksCrc: true,
       onBatch: (buffer, at, position) => {
         const header = tryReadBatchHeader(buffer, at)
@@ -215,7 +215,7 @@ export class Segment {
     return scanBatches(this.log, {
       from: 0,
       end: this.sizeBytes,
-      whole: 'all',
+      load: 'all',
       checksCrc: true,
       onBatch: () => true,
     })
@@ -256,7 +256,7 @@ export class Segment {
   /** Visits the batches that reach `from`. Only control batches are loaded beyond the header. */
   forEachBatch(from: Offset, onBatch: (buffer: Buffer, at: number) => boolean): void {
     const start = this.positionOf(from)
-    const options = { from: start, end: this.sizeBytes, whole: 'control' as const, onBatch }
+    const options = { from: start, end: this.sizeBytes, load: 'control' as const, onBatch }
     const { position, problem } = scanBatches(this.log, options)
     if (problem !== null) throw this.#corrupt(position, problem)
   }
@@ -330,7 +330,7 @@ export class Segment {
     if (isActive) return 1
     const indexes = [this.offsetIndex.file, this.timeIndex.file, this.aborted.file]
     const stored = indexes.filter((file) => file.isStored)
-    const errors = stored.flatMap((file) => diskErrorIn(() => file.fsync(done)) ?? [])
+    const errors = stored.flatMap((file) => catchDiskError(() => file.fsync(done)) ?? [])
     unopened = errors[0] ?? null
     return 1 + stored.length - errors.length
   }
@@ -388,7 +388,7 @@ export class Segment {
     const end = scanBatches(this.log, {
       from,
       end: this.sizeBytes,
-      whole: 'none',
+      load: 'none',
       onBatch: (buffer, at, position) => {
         const lastOffset = batchLastOffset(buffer, at)
         if (position === entry?.position) isEntryRight = lastOffset === entry.lastOffset
@@ -435,7 +435,7 @@ export class Segment {
     const end = scanBatches(this.log, {
       from: entry?.position ?? 0,
       end: this.sizeBytes,
-      whole: 'none',
+      load: 'none',
       onBatch: (buffer, at, position) => {
         const lastOffset = batchLastOffset(buffer, at)
         if (position === entry?.position) isEntryRight = lastOffset === entry.lastOffset

@@ -69,7 +69,7 @@ function readEnd(
     const { problem } = scanBatches(file, {
       from: 0,
       end: file.size(),
-      whole: 'none',
+      load: 'none',
       onBatch: (buffer, at) => {
         endOffset = batchLastOffset(buffer, at) + 1
         return true

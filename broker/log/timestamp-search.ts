@@ -81,7 +81,7 @@ function findIn(
   scanBatches(segment.log, {
     from: start,
     end: segment.sizeBytes,
-    whole: 'none',
+    load: 'none',
     onBatch: (buffer, at, position) => {
       const isCandidate =
         exactMaxTimestamp(buffer, at) >= timestampMs && batchLastOffset(buffer, at) >= from

@@ -15,7 +15,7 @@ export const DirectoryId = {
 
 const RESERVED_IDS: ReadonlySet<Uuid> = new Set(Object.values(DirectoryId))
 
-export function isPseudoDirectory(directory: Uuid): boolean {
+export function isReservedDirectory(directory: Uuid): boolean {
   return RESERVED_IDS.has(directory)
 }
 
@@ -28,9 +28,13 @@ export function assignedDirectory(
 }
 
 /** Whether the broker must report `actual` to the controller. LOST never replaces a real id. */
-export function isNewsOfDirectory(state: PartitionState, id: BrokerId, actual: Uuid): boolean {
+export function needsDirectoryAssignment(
+  state: PartitionState,
+  id: BrokerId,
+  actual: Uuid,
+): boolean {
   const assigned = assignedDirectory(state, id)
-  return actual !== assigned && (actual !== DirectoryId.LOST || isPseudoDirectory(assigned))
+  return actual !== assigned && (actual !== DirectoryId.LOST || isReservedDirectory(assigned))
 }
 
 /** Whether the broker can serve a replica in `directory`. Unassigned counts as online. */

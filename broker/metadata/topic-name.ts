@@ -21,7 +21,7 @@ export function isLegalTopicName(name: string): boolean {
 }
 
 /** Returns Kafka's error message for an illegal topic name, or null. */
-export function problemWithTopicName(name: string): string | null {
+export function validateTopicName(name: string): string | null {
   const reason = reasonOf(name)
   return reason === null ? null : `Topic name is invalid: ${reason}`
 }

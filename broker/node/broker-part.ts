@@ -250,8 +250,8 @@ export class BrokerServer {
       },
       topics: topicsOf(image),
       shareStates: {
-        ask: (...args) => this.shares.stateClient.ask(...args),
-        endOffset: (...args) => this.shares.endOffsets.ask(...args),
+        request: (...args) => this.shares.stateClient.request(...args),
+        endOffset: (...args) => this.shares.endOffsets.fetch(...args),
       },
     })
     this.#attachCoordinator(OFFSETS_TOPIC, groups)

@@ -88,7 +88,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       events: ports.events,
     }),
     apiVersions: (listener) => served[listener],
-    tellsFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
+    advertisesFeatures: (listener) => listener === 'controller' || (cap?.hasFeatures ?? true),
     handleForwarded: (frame, origin, done) => {
       forwarded ??= new Router(API_HANDLERS, 'controller', services)
       forwarded.route(frame, origin, (outcome) => {

@@ -123,7 +123,7 @@ export class BrokerNode {
 
   /** Applies retention to every log now. Returns the number of deleted segments. */
   retain(): number {
-    return this.#broker?.replicas.retainAll() ?? 0
+    return this.#broker?.replicas.applyRetention() ?? 0
   }
 
   /**
@@ -135,7 +135,7 @@ export class BrokerNode {
     const replicas = this.#broker?.replicas
     if (replicas === undefined) return
     for (const each of replicas.partitions()) each.discardedBefore = offsets[each.key] ?? 0
-    if (Object.keys(offsets).length > 0) replicas.retainAll()
+    if (Object.keys(offsets).length > 0) replicas.applyRetention()
     replicas.removeDeletedLogs()
   }
 

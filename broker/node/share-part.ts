@@ -20,7 +20,7 @@ import { shareCoordinatorConfigFrom } from '../share-coordinator/share-coordinat
 import { ShareCoordinator } from '../share-coordinator/share-coordinator.ts'
 import { firstTimestamp } from '../share/auto-offset-reset.ts'
 import { EndOffsets } from '../share/end-offsets.ts'
-import type { AskedPartition } from '../share/share-fetch.ts'
+import type { RequestedPartition } from '../share/share-fetch.ts'
 import type { ShareGroupSettings } from '../share/share-group-settings.ts'
 import { ShareLeader } from '../share/share-leader.ts'
 import { StateClient } from '../share/state-client.ts'
@@ -138,7 +138,7 @@ export class ShareServices {
       leadership: (topic, index) => {
         const partition = replicas.partition(topic, index)
         if (partition === null) {
-          return { error: replicas.absenceOf(topic, index), leaderEpoch: -1 }
+          return { error: replicas.notHostedError(topic, index), leaderEpoch: -1 }
         }
         const error = partition.isLeader ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER
         return { error, leaderEpoch: partition.leaderEpoch }
@@ -171,7 +171,7 @@ export class ShareServices {
     }
   }
 
-  #initialOffset({ topic, partition }: AskedPartition, autoOffsetReset: string): Offset | null {
+  #initialOffset({ topic, partition }: RequestedPartition, autoOffsetReset: string): Offset | null {
     const { ports, replicas } = this.#options
     const timestamp = firstTimestamp(autoOffsetReset, ports.clock.wallMs())
     const [found] = replicas.listOffsets({

@@ -2,7 +2,7 @@ import type { LeaderEpoch } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ResourceType } from '../metadata/configs-image.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
-import { isNewsOfDirectory } from '../metadata/directory-id.ts'
+import { needsDirectoryAssignment } from '../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../metadata/image.ts'
 import type { FollowerFetchers } from './follower/follower-fetchers.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
@@ -86,7 +86,7 @@ export class PartitionLifecycle {
   /** Reports the replica's directory to the controller if the metadata has a different one. */
   reportDirectory(key: string, state: PartitionState): void {
     const actual = this.#hosted.actualDirectory(key)
-    if (actual === null || !isNewsOfDirectory(state, this.#options.brokerId, actual)) return
+    if (actual === null || !needsDirectoryAssignment(state, this.#options.brokerId, actual)) return
     this.#options.assignDirectory?.(state, actual)
   }
 

@@ -196,7 +196,7 @@ export class ReplicaManager {
   }
 
   /** Applies retention now and returns the number of deleted segments. */
-  retainAll(): number {
+  applyRetention(): number {
     return this.#steps.run(() => this.#logs.deleteOldSegments())
   }
 
@@ -279,7 +279,7 @@ export class ReplicaManager {
   }
 
   /** The error code for a partition that is not hosted here. */
-  absenceOf(topic: string, index: number): ErrorCode {
+  notHostedError(topic: string, index: number): ErrorCode {
     return this.#hosted.find(topic, index).error
   }
 

@@ -1,4 +1,4 @@
-import { isScramProof, serverSignatureOf, type ScramMechanism } from '../../src/base/scram.ts'
+import { verifyScramProof, serverSignatureOf, type ScramMechanism } from '../../src/base/scram.ts'
 import type { UserScramCredentialRecord } from '../../src/wire/records/metadata.ts'
 import { AUTHORIZATION_ID_MISMATCH, type SaslExchange, type SaslReply } from './sasl-exchange.ts'
 
@@ -38,7 +38,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
       const authMessage = `${bare},${first},${withoutProof}`
       const isProven =
         finalNonce === combinedNonce &&
-        isScramProof(mechanism, credential, Buffer.from(proof, 'base64'), authMessage)
+        verifyScramProof(mechanism, credential, Buffer.from(proof, 'base64'), authMessage)
       if (!isProven) return failure
       const signature = serverSignatureOf(mechanism, credential, authMessage).toString('base64')
       return { kind: 'authenticated', token: Buffer.from(`v=${signature}`), user }

@@ -2,7 +2,7 @@ import { WireError, messageOf } from '../../src/base/errors.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
-import { FrameCutter } from '../../src/wire/frame.ts'
+import { FrameDecoder } from '../../src/wire/frame.ts'
 import type { FrameRoute, RouteOutcome } from './frame-route.ts'
 import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
 
@@ -33,7 +33,7 @@ const MIN_IDLE_CHECK_MS = 1000
  */
 export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
-  readonly #decoder: FrameCutter
+  readonly #decoder: FrameDecoder
   readonly #queue: Buffer[] = []
   #queuedBytes = 0
   #isHeld: boolean
@@ -57,7 +57,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   constructor(options: ServerConnectionOptions) {
     this.#options = options
     this.#isHeld = options.isHeld
-    this.#decoder = new FrameCutter(options.maxFrameBytes, (frame) => {
+    this.#decoder = new FrameDecoder(options.maxFrameBytes, (frame) => {
       this.#queue.push(frame)
       this.#queuedBytes += frame.length
     })

@@ -1,9 +1,9 @@
 import { ConnectionError, TimeoutError } from '../../src/base/errors.ts'
-import { MovingConnection, type ClientConnection } from '../../src/client/network/connection.ts'
+import { SwitchableConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import type { Api, Input } from '../../src/wire/schema.ts'
-import { saysNotController } from '../../src/wire/not-controller.ts'
+import { hasNotControllerError } from '../../src/wire/not-controller.ts'
 import type { ControllerSender } from '../api/request-context.ts'
 
 export interface ControllerChannelOptions {
@@ -35,12 +35,12 @@ const MAX_WAITING = 1000
 export class ControllerChannel implements ControllerSender {
   readonly #options: ControllerChannelOptions
   readonly #waiting = new Map<Pending, Timer>()
-  readonly #connection: MovingConnection
+  readonly #connection: SwitchableConnection
   #isClosed = false
 
   constructor(options: ControllerChannelOptions) {
     this.#options = options
-    this.#connection = new MovingConnection(options)
+    this.#connection = new SwitchableConnection(options)
   }
 
   send<Req, Res>(
@@ -60,7 +60,7 @@ export class ControllerChannel implements ControllerSender {
       send: (connection, remainingMs) => {
         connection.request(api, version, body, remainingMs, (error, response) => {
           if (this.#isClosed) done(new ConnectionError('The node is shutting down'), null)
-          else if (error !== null || saysNotController(response)) this.#retryLater(pending)
+          else if (error !== null || hasNotControllerError(response)) this.#retryLater(pending)
           else done(null, response)
         })
       },

@@ -59,7 +59,7 @@ export function emitRequestOutcome(
     const message = SENSITIVE_API.test(exchange.api) ? null : findMessage(response, code)
     const reason = message ?? errorMessage(code)
     events.emit('request.rejected', { ...describeRequest(exchange, context), error, reason })
-  } else if (response === 'close' && !exchange.wantsAnswer) {
+  } else if (response === 'close' && !exchange.expectsResponse) {
     const reason = 'A produce request with acks=0 failed, so the connection was closed.'
     events.emit('request.rejected', { ...describeRequest(exchange, context), error: null, reason })
   }

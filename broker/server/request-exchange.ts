@@ -1,13 +1,13 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
-import { askedTopics } from '../../src/wire/asked-topics.ts'
-import { errorAnswer, errorCodesIn } from '../../src/wire/error-answer.ts'
+import { requestedTopics } from '../../src/wire/asked-topics.ts'
+import { errorResponse, errorCodesIn } from '../../src/wire/error-answer.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
 import { apis, type ApiTypes } from '../../src/wire/messages/index.ts'
 import { ErrorMerger, hasTopicResults, type ErrorFor } from '../../src/wire/partial-errors.ts'
 import { decodeRequestHeader } from '../../src/wire/request.ts'
 import { decodeFromBuffer, decodeMessage, encodeToBuffer, type Api } from '../../src/wire/schema.ts'
-import type { AskedTopic, Struct } from '../../src/wire/topic-layout.ts'
+import type { RequestedTopic, Struct } from '../../src/wire/topic-layout.ts'
 import { produceHandler } from '../api/00-produce.ts'
 import { remainingRequest, type ScopedError } from './request-split.ts'
 import { sentBatches, type LogPosition, type SentBatch } from './sent-batches.ts'
@@ -19,7 +19,7 @@ export type ApiName = keyof ApiTypes
 export type RequestOf<Name extends ApiName> =
   ApiTypes[Name] extends Api<infer Req, unknown> ? Req : never
 /** The response body of an API. One type covers all versions. */
-export type AnswerOf<Name extends ApiName> =
+export type ResponseOf<Name extends ApiName> =
   ApiTypes[Name] extends Api<unknown, infer Res> ? Res : never
 /** The name of a Kafka protocol error. */
 export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>
@@ -93,7 +93,7 @@ export class RequestExchange {
   }
 
   /** False only for a Produce with acks=0. */
-  get wantsAnswer(): boolean {
+  get expectsResponse(): boolean {
     return this.api !== 'Produce' || (this.request as RequestOf<'Produce'>).acks !== 0
   }
 
@@ -103,8 +103,8 @@ export class RequestExchange {
   }
 
   /** The topics in the request, with ids resolved to names. An unknown id has the name ''. */
-  topics(): readonly AskedTopic[] {
-    const topics = askedTopics(this.#handler.api.request, this.request)
+  topics(): readonly RequestedTopic[] {
+    const topics = requestedTopics(this.#handler.api.request, this.request)
     if (!topics.some(isNameless)) return topics
     const byId = this.#context.services.image().topicsById
     return topics.map((topic) =>
@@ -152,7 +152,7 @@ export class RequestExchange {
     if (!hasTopicResults(api.response)) return null
     // Resolved now, because the request may delete its topics.
     const names = new Map(this.topics().map(({ id, name }) => [id, name]))
-    const find = ({ name, id }: AskedTopic, index: number | null): ScopedError | undefined =>
+    const find = ({ name, id }: RequestedTopic, index: number | null): ScopedError | undefined =>
       errors.find(
         ({ topic, partition }) =>
           (topic === null || topic === (name || names.get(id))) && (partition ?? index) === index,
@@ -167,7 +167,8 @@ export class RequestExchange {
     return {
       rest: rest === null ? null : new RequestExchange(this.#handler, this.#context, rest),
       complete: (response) => {
-        if (!this.wantsAnswer) return errors.every(({ applied }) => applied) ? response : 'close'
+        if (!this.expectsResponse)
+          return errors.every(({ applied }) => applied) ? response : 'close'
         if (response === null || response === 'close') return response
         return merger.merge(api, request, response as Struct)
       },
@@ -179,14 +180,14 @@ export class RequestExchange {
   }
 
   /** The response that fails the entire request with this error, or `close` for acks=0. */
-  refusal(code: number): unknown {
+  errorResponse(code: number): unknown {
     const { api } = this.#handler
-    if (!this.wantsAnswer) return 'close'
-    return errorAnswer(api, this.version, this.request, { code, name: errorName(code) })
+    if (!this.expectsResponse) return 'close'
+    return errorResponse(api, this.version, this.request, { code, name: errorName(code) })
   }
 
   /** A copy of the response as the client would decode it, with every field present. */
-  readable(body: unknown): unknown {
+  asDecoded(body: unknown): unknown {
     const { response } = this.#handler.api
     return decodeFromBuffer(response, this.version, encodeToBuffer(response, this.version, body))
   }
@@ -198,6 +199,6 @@ export class RequestExchange {
   }
 }
 
-function isNameless({ name, id }: AskedTopic): boolean {
+function isNameless({ name, id }: RequestedTopic): boolean {
   return name === '' && id !== ''
 }

@@ -1,4 +1,4 @@
-import { askedTopics } from '../../src/wire/asked-topics.ts'
+import { requestedTopics } from '../../src/wire/asked-topics.ts'
 import type { ShareFetchRequest } from '../../src/wire/messages/78-share-fetch.ts'
 import { withoutFailed, type ErrorFor } from '../../src/wire/partial-errors.ts'
 import type { Api } from '../../src/wire/schema.ts'
@@ -28,7 +28,7 @@ export function remainingRequest(
   const rest = withoutFailed(api.request, request, errorFor)
   // These have work besides their topics: brokers, a session epoch, other groups or resources.
   const hasMore = /^(Metadata|ShareAcknowledge)$|Configs$/.test(api.name) || 'groups' in request
-  if (!hasMore && askedTopics(api.request, rest).length === 0) return null
+  if (!hasMore && requestedTopics(api.request, rest).length === 0) return null
   // Kafka does not delay a Fetch in which a partition has an error.
   return api.name === 'Fetch' ? { ...rest, maxWaitMs: 0 } : rest
 }

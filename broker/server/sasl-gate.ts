@@ -1,7 +1,7 @@
 import { WireError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
-import { errorAnswer } from '../../src/wire/error-answer.ts'
+import { errorResponse } from '../../src/wire/error-answer.ts'
 import { ErrorCode, errorName } from '../../src/wire/error-codes.ts'
 import { saslHandshakeApi } from '../../src/wire/messages/17-sasl-handshake.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
@@ -155,7 +155,7 @@ function illegalStateResponse(header: DecodedRequestHeader): Buffer[] {
   const api = apiOf(header)
   const code = ErrorCode.ILLEGAL_SASL_STATE
   const request = decodeMessage(api.request, apiVersion, reader)
-  const response = errorAnswer(api, apiVersion, request, { code, name: errorName(code) })
+  const response = errorResponse(api, apiVersion, request, { code, name: errorName(code) })
   return encodeResponse(api, apiVersion, correlationId, response)
 }
 

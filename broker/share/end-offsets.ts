@@ -1,5 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
-import { MovingConnection } from '../../src/client/network/connection.ts'
+import { SwitchableConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -21,18 +21,18 @@ export interface EndOffsetsOptions {
 /** Fetches end offsets from partition leaders with ListOffsets. */
 export class EndOffsets {
   readonly #options: EndOffsetsOptions
-  readonly #connections = new Map<string, MovingConnection>()
+  readonly #connections = new Map<string, SwitchableConnection>()
 
   constructor(options: EndOffsetsOptions) {
     this.#options = options
   }
 
   /** Calls `done` once. An unreachable leader is an error, and there are no retries. */
-  ask(topic: string, partition: number, done: (error: ErrorCode, offset: Offset) => void): void {
+  fetch(topic: string, partition: number, done: (error: ErrorCode, offset: Offset) => void): void {
     const address = this.#options.leaderOf(topic, partition)
     if (address === null) return done(ErrorCode.LEADER_NOT_AVAILABLE, -1)
     const name = `${address.host}:${address.port}`
-    const connection = this.#connections.get(name) ?? new MovingConnection(this.#options)
+    const connection = this.#connections.get(name) ?? new SwitchableConnection(this.#options)
     this.#connections.set(name, connection)
     const requested = { partitionIndex: partition, currentLeaderEpoch: -1, timestamp: LATEST }
     const body = { replicaId: CONSUMER, topics: [{ name: topic, partitions: [requested] }] }

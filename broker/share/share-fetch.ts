@@ -25,16 +25,16 @@ export interface ShareFetchInput {
   readonly isStrict: boolean
   readonly clientId: string | null
   readonly listenerName: string
-  readonly partitions: readonly AskedPartition[]
+  readonly partitions: readonly RequestedPartition[]
 }
 
-export interface AskedPartition {
+export interface RequestedPartition {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
 }
 
-export interface ShareFetchResult extends AskedPartition {
+export interface ShareFetchResult extends RequestedPartition {
   readonly problem: ShareProblem | null
   readonly records: Buffer
   readonly acquired: readonly AcquiredRange[]
@@ -42,7 +42,7 @@ export interface ShareFetchResult extends AskedPartition {
 
 /** A requested share partition, or the error that prevents fetching it. */
 export interface FetchedPartition {
-  readonly requested: AskedPartition
+  readonly requested: RequestedPartition
   readonly share: SharePartition | null
   problem: ShareProblem | null
 }

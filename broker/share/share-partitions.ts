@@ -9,7 +9,7 @@ import type { Acknowledgement, ShareProblem } from './acknowledgement.ts'
 import type { SharePartitionId, StatePersister } from './persister.ts'
 import {
   ShareFetch,
-  type AskedPartition,
+  type RequestedPartition,
   type FetchedPartition,
   type ShareFetchInput,
   type ShareFetchResult,
@@ -31,7 +31,7 @@ export interface SharePartitionsOptions {
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly leadership: (topic: string, partition: number) => LedPartition
   /** The start offset according to share.auto.offset.reset; null if it is not available yet. */
-  readonly initialOffset: (requested: AskedPartition, autoOffsetReset: string) => Offset | null
+  readonly initialOffset: (requested: RequestedPartition, autoOffsetReset: string) => Offset | null
   readonly read: (input: FetchInput) => readonly FetchPartitionResult[]
 }
 
@@ -132,7 +132,7 @@ export class SharePartitions {
     this.#purgatory.close()
   }
 
-  #fetched(groupId: string, requested: AskedPartition): FetchedPartition {
+  #fetched(groupId: string, requested: RequestedPartition): FetchedPartition {
     const id = { groupId, topicId: requested.topicId, partition: requested.partition }
     const entry = this.#entries.get(keyOf(id))
     if (entry !== undefined && !entry.isLoading)
@@ -147,7 +147,7 @@ export class SharePartitions {
 
   #create(
     id: SharePartitionId,
-    requested: AskedPartition,
+    requested: RequestedPartition,
     leaderEpoch: LeaderEpoch,
   ): SharePartition {
     const { clock, persister, settingsOf, initialOffset } = this.#options

@@ -1,5 +1,5 @@
 import type { Offset } from '../../src/base/ids.ts'
-import { MovingConnection, type ClientConnection } from '../../src/client/network/connection.ts'
+import { SwitchableConnection, type ClientConnection } from '../../src/client/network/connection.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
 import { ErrorCode, errorMessage } from '../../src/wire/error-codes.ts'
@@ -84,7 +84,7 @@ interface Task {
  */
 export class StateClient implements StatePersister {
   readonly #options: StateClientOptions
-  readonly #connections = new Map<string, MovingConnection>()
+  readonly #connections = new Map<string, SwitchableConnection>()
   /** One queue per share partition. Its head is in flight or waiting for a retry. */
   readonly #queues = new Map<string, Task[]>()
   #ready: Task[] = []
@@ -96,7 +96,7 @@ export class StateClient implements StatePersister {
   }
 
   read(...[id, leaderEpoch, done]: Parameters<StatePersister['read']>): void {
-    this.ask('read', id, { leaderEpoch }, (result) => {
+    this.request('read', id, { leaderEpoch }, (result) => {
       const state: PersistedState = {
         stateEpoch: result.stateEpoch ?? 0,
         startOffset: result.startOffset ?? -1,
@@ -111,11 +111,11 @@ export class StateClient implements StatePersister {
     change: PersistedChange,
     done: Parameters<StatePersister['write']>[2],
   ): void {
-    this.ask('write', id, change, (result) => done(problemIn(result)))
+    this.request('write', id, change, (result) => done(problemIn(result)))
   }
 
   /** Calls `done` once, with the coordinator's result or COORDINATOR_NOT_AVAILABLE. */
-  ask(
+  request(
     name: StateRequestName,
     id: SharePartitionId,
     fields: object,
@@ -210,7 +210,7 @@ export class StateClient implements StatePersister {
 
   #connectionTo(address: Address): ClientConnection | null {
     const name = `${address.host}:${address.port}`
-    const connection = this.#connections.get(name) ?? new MovingConnection(this.#options)
+    const connection = this.#connections.get(name) ?? new SwitchableConnection(this.#options)
     this.#connections.set(name, connection)
     return connection.to(address)
   }

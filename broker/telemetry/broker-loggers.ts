@@ -37,7 +37,7 @@ export class BrokerLoggers {
   constructor(initial: readonly string[] = [], events?: EventSink) {
     for (const entry of initial) {
       const [name = '', level = ''] = entry.split('=')
-      if (this.problemWithName(name) !== null || !isLevel(level)) {
+      if (this.validateName(name) !== null || !isLevel(level)) {
         throw new ConfigError(`Expected a broker logger and level like root=INFO, not "${entry}"`)
       }
       this.#configured.set(name, level)
@@ -56,8 +56,8 @@ export class BrokerLoggers {
   }
 
   /** Kafka's error message if a client cannot set this level, otherwise null. */
-  problemWith(name: string, level: string): string | null {
-    const unknown = this.problemWithName(name)
+  validateLevel(name: string, level: string): string | null {
+    const unknown = this.validateName(name)
     const valid: readonly string[] = LOGGER_LEVELS.filter((each) => each !== 'OFF').sort()
     if (unknown !== null || valid.includes(level)) return unknown
     return (
@@ -66,7 +66,7 @@ export class BrokerLoggers {
     )
   }
 
-  problemWithName(name: string): string | null {
+  validateName(name: string): string | null {
     return LOGGER_NAMES.some((each) => each === name) ? null : `Logger ${name} does not exist!`
   }
 

@@ -1,4 +1,4 @@
-import { MovingConnection } from '../../src/client/network/connection.ts'
+import { SwitchableConnection } from '../../src/client/network/connection.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Network } from '../../src/ports/network.ts'
@@ -37,14 +37,14 @@ export interface Marker {
 export class MarkerQueue {
   readonly #options: MarkerQueueOptions
   #waiting: Marker[] = []
-  readonly #connection: MovingConnection
+  readonly #connection: SwitchableConnection
   #inFlight: readonly Marker[] = []
   #isClosed = false
   #timer: Timer | null = null
 
   constructor(options: MarkerQueueOptions) {
     this.#options = options
-    this.#connection = new MovingConnection(options)
+    this.#connection = new SwitchableConnection(options)
   }
 
   /** Defers the send, so that markers added together share a request. */

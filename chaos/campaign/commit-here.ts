@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 
 /** A seed is only reproducible with the same code, so results record the commit. */
-export function commitHere(): string {
+export function currentCommit(): string {
   try {
     const answer = execFileSync('git', ['rev-parse', '--short=10', 'HEAD'], {
       cwd: import.meta.dirname,

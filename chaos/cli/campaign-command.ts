@@ -5,7 +5,7 @@ import { present } from '../../src/base/assert.ts'
 import { MAX_FAILURES, runCampaign, type CampaignResult } from '../campaign/campaign.ts'
 import { reportLines, reportOf } from '../campaign/campaign-report.ts'
 import { CampaignState } from '../campaign/campaign-state.ts'
-import { commitHere } from '../campaign/commit-here.ts'
+import { currentCommit } from '../campaign/commit-here.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { isFailure, type SeedOutcome } from '../campaign/seed-outcome.ts'
 import { WorkerProcess } from '../campaign/worker-process.ts'
@@ -20,7 +20,7 @@ export async function campaignCommand(options: SimOptions, signal: AbortSignal):
   const seeds = Array.from({ length: count }, (_, index) => from + index)
   const folder =
     options.out ?? join(tmpdir(), 'kafkette-sim', size === 'full' ? profile : `${profile}-${size}`)
-  const header = { ...swarm, commit: commitHere() }
+  const header = { ...swarm, commit: currentCommit() }
   const { state, done } =
     options.resume === true
       ? CampaignState.resume(folder, header)

@@ -1,7 +1,7 @@
 import { invariantName } from '../../checker/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import { commitHere } from '../campaign/commit-here.ts'
+import { currentCommit } from '../campaign/commit-here.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { readHuntRecord, withHunt, writeHuntRecord } from '../mutants/hunt-record.ts'
 import { areAllKilled, huntLine, huntSummary } from '../mutants/hunt-report.ts'
@@ -17,7 +17,7 @@ export async function mutantsCommand(options: SimOptions, signal: AbortSignal): 
   const mutants = chosen(options.only)
   const progress = createProgress(mutants.length, 'mutants')
   const keepGoing = options.keepGoing === true
-  const recorded = options.record === true ? { commit: commitHere(), keepGoing } : null
+  const recorded = options.record === true ? { commit: currentCommit(), keepGoing } : null
   let ended = 0
   const hunts = await huntMutants({
     mutants,

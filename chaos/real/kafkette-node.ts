@@ -47,7 +47,7 @@ export class KafketteNode implements StageNode {
       host: layout.addresses.host,
       port: layout.addresses.client.proxyPort,
       startTimeoutMs: options.startTimeoutMs,
-      situation: () => 'check the other nodes of the cluster',
+      describeQuorum: () => 'check the other nodes of the cluster',
       run: () =>
         new ProcessBroker({
           id: layout.id,

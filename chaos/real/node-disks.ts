@@ -1,8 +1,8 @@
-import { DiskBook, type DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
+import { DiskFaultRegistry, type DiskFaultOptions } from '../../fixture/faults/disk-fault.ts'
 import type { Undo } from './link-table.ts'
 
 /** Injects disk faults into one node, and tracks whether they justify its shutdown. */
-export class NodeDisks extends DiskBook {
+export class NodeDisks extends DiskFaultRegistry {
   readonly #once = new Set<number>()
   /** Faults on the first directory, which holds the metadata log that a node cannot run without. */
   readonly #deadly = new Set<number>()

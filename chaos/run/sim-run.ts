@@ -262,7 +262,7 @@ export class SimRun {
     // A send with acks=0 completes before it arrives, so wait before reading the log ends.
     const writers = this.#clients.filter(({ plan }) => isWriter(plan))
     const isInFlight = (): boolean =>
-      writers.some(({ actor }) => this.world.network.isUnderWayFrom(actor.name))
+      writers.some(({ actor }) => this.world.network.hasUnreadDataFrom(actor.name))
     yield* this.#wait(() => !isInFlight(), STOP_LIMIT_MS)
     const topics = new Set(this.#plan.topics.map(({ name }) => name))
     const restless = yield* this.#settled(this.#plan.healLimitMs, 0, () =>

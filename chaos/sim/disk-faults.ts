@@ -58,7 +58,7 @@ export const DISK_FAULTS: Injectors = {
     const { disk } = world.node(name)
     return holds.value(`failed ${folder} of ${name}`, 1, 0, (value) => {
       if (value === 1) disk.failFolder(folder)
-      else disk.mendFolder(folder)
+      else disk.repairFolder(folder)
     })
   },
   'corrupt-index': (context, fault, name) => corruptIndex(context, fault, name),

@@ -133,7 +133,7 @@ export class ClientLink {
       port,
       rack,
     }))
-    if (nodes.length > 0) this.cluster.metadata.learnNodes(nodes)
+    if (nodes.length > 0) this.cluster.metadata.addNodes(nodes)
     this.cluster.metadata.updateLeader(topic, partition, leader.leaderId, leader.leaderEpoch)
     this.updater.requestUpdate()
   }

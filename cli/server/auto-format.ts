@@ -32,6 +32,6 @@ export function formatIfNew(config: Config, clusterId: string | null): void {
     clusterId: clusterId ?? DEFAULT_CLUSTER_ID,
     ignoreFormatted: false,
     voters,
-    say: () => undefined,
+    print: () => undefined,
   })
 }

@@ -1,7 +1,7 @@
 import { ConfigError } from '../../src/base/errors.ts'
 import { isUuid } from '../../src/base/uuid.ts'
 import {
-  CHOSEN_BY_CLUSTER,
+  MANAGED_BROKER_CONFIGS,
   clusterOptions,
   isBrokerSetting,
 } from '../../fixture/cluster-options.ts'
@@ -43,7 +43,7 @@ export function readStartVariables(
 }
 
 function findProblem({ name, value }: VariableSetting, hasCommand: boolean): string | null {
-  if (CHOSEN_BY_CLUSTER.has(name)) {
+  if (MANAGED_BROKER_CONFIGS.has(name)) {
     return `"kafkette start" sets ${name} from its flags; "kafkette server" accepts the variable.`
   }
   if (hasCommand) return `It is passed to the command; for the brokers, use --set ${name}=VALUE.`

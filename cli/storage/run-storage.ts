@@ -69,7 +69,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
       voters,
       features: chosenFeatures(flags, voters !== null),
       credentials: (flags.addScram ?? []).map(scramCredential),
-      say: (line) => process.stdout.write(`${line}\n`),
+      print: (line) => process.stdout.write(`${line}\n`),
     })
   })
 }

@@ -1,9 +1,9 @@
-import { ConfigDef, type ConfigKey, type SettingAbout } from '../../src/base/config-def.ts'
+import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 import type { Properties } from './plugin-types.ts'
 
 /** One setting of a plugin. */
-export interface SettingOptions extends SettingAbout {
+export interface SettingOptions extends ConfigKeyMetadata {
   readonly type: ConfigType
   /** Without it a value must be given. Null: it may be left out, and is null then. */
   readonly default?: ConfigValue

@@ -1,4 +1,4 @@
-import type { ConfigKey, SettingAbout } from '../../src/base/config-def.ts'
+import type { ConfigKey, ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 
 /** The version that the built-in plugins tell: that of the Apache Kafka whose behaviour they have. */
@@ -14,7 +14,7 @@ export function setting(
   defaultValue: ConfigValue | undefined,
   importance: ConfigKey['importance'] = 'medium',
   valid: string | null = null,
-  about?: SettingAbout,
+  about?: ConfigKeyMetadata,
 ): ConfigKey {
   return { name, type, defaultValue, valid, importance, isInternal: false, about }
 }

@@ -15,20 +15,20 @@ export interface WorkerEvent {
 
 export type WorkerEventListener = (event: WorkerEvent) => void
 
-export interface Voice {
-  tell(kind: WorkerEvent['kind'], level: WorkerEvent['level'], message: string): void
+export interface WorkerLogger {
+  emit(kind: WorkerEvent['kind'], level: WorkerEvent['level'], message: string): void
 }
 
 /** Returns a logger that adds the connector, task and logger name to every event. */
-export function voiceOf(
+export function createWorkerLogger(
   emit: WorkerEventListener,
   connector: string | null,
   task: number | null = null,
   logger?: string,
-): Voice {
+): WorkerLogger {
   const who = connector === null ? '' : `${connector}${task === null ? '' : `-${task}`}: `
   return {
-    tell: (kind, level, message) => {
+    emit: (kind, level, message) => {
       const text = `${who}${message.replace(/(?<!\s)\s*\n\s*/g, ' ')}`
       emit({ kind, level, connector, task, message: text, ...(logger && { logger }) })
     },

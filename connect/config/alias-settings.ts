@@ -1,5 +1,5 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
-import { problemOfAny, type GivenValues } from '../../src/base/config-validation.ts'
+import { validateNullableValue, type RawConfigValues } from '../../src/base/config-validation.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
 import type { Plugin } from '../api/plugin-types.ts'
 import { setting } from '../api/plugin-facts.ts'
@@ -40,7 +40,7 @@ const OF_TRANSFORMS: readonly ConfigKey[] = [
 ]
 
 /** The settings of the transforms and predicates that a connector's own settings name. */
-export function aliasSettings(given: GivenValues, plugins: Plugins): readonly ConfigKey[] {
+export function aliasSettings(given: RawConfigValues, plugins: Plugins): readonly ConfigKey[] {
   return [TRANSFORMS, PREDICATES].flatMap((aliased) => {
     const list = parseConfigValue('list', given[aliased.list] ?? '')
     const aliases = 'value' in list && Array.isArray(list.value) ? list.value.map(String) : []
@@ -51,7 +51,7 @@ export function aliasSettings(given: GivenValues, plugins: Plugins): readonly Co
 function settingsOf(
   aliased: Aliased,
   alias: string,
-  given: GivenValues,
+  given: RawConfigValues,
   plugins: Plugins,
 ): readonly ConfigKey[] {
   const { list, kind, noun } = aliased
@@ -103,7 +103,7 @@ export function notOfKind(className: string, noun: string): string {
   return `Class class ${className} does not implement the ${noun} interface`
 }
 
-function lacksPredicate(prefix: string, given: GivenValues): boolean {
+function lacksPredicate(prefix: string, given: RawConfigValues): boolean {
   return Object.hasOwn(given, `${prefix}negate`) && !Object.hasOwn(given, `${prefix}predicate`)
 }
 
@@ -123,7 +123,7 @@ function embedded(
     name: `${prefix}${key.name}`,
     // The plugin's rules know nothing of the prefix, and so do their messages.
     valid: null,
-    check: (value) => problemOfAny(key, value),
+    check: (value) => validateNullableValue(key, value),
     about: {
       ...key.about,
       displayName: key.about?.displayName ?? key.name,

@@ -1,5 +1,5 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
-import type { CheckedSetting } from '../../src/base/config-validation.ts'
+import type { ValidatedConfigValue } from '../../src/base/config-validation.ts'
 import type { ConfigType } from '../../src/base/config-value.ts'
 import type { ConfigInfo } from './config-infos.ts'
 import { definitionOf, textOfValue } from './plugin-settings.ts'
@@ -14,7 +14,7 @@ export interface CheckedPart {
 /** Joins definitions and values; names that nothing defines come first, and the last value of a name counts. */
 export function gather(
   keys: readonly ConfigKey[],
-  values: readonly CheckedSetting[],
+  values: readonly ValidatedConfigValue[],
   prefix = '',
 ): CheckedPart {
   const defined = new Map(keys.map((key) => [key.name, key]))
@@ -37,7 +37,7 @@ export function gather(
 }
 
 function valueOf(
-  { name, value, recommended, errors, isVisible }: CheckedSetting,
+  { name, value, recommended, errors, isVisible }: ValidatedConfigValue,
   type: ConfigType | null,
   prefix: string,
 ): ConfigInfo['value'] {

@@ -4,7 +4,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConnectorPlugin, Properties } from '../api/plugin-types.ts'
 import type { Plugins } from '../plugins/plugins.ts'
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import { connectorSettings } from './connector-settings.ts'
 
 const FREE_PREFIXES = [
@@ -49,7 +49,7 @@ export interface ConnectorConfig {
 export function parseConnectorConfig(
   properties: Properties,
   plugins: Plugins,
-  voice: Voice,
+  voice: WorkerLogger,
 ): ConnectorConfig {
   const name = properties.name?.trim() ?? ''
   try {
@@ -60,7 +60,7 @@ export function parseConnectorConfig(
   }
 }
 
-function parse(properties: Properties, plugins: Plugins, voice: Voice): ConnectorConfig {
+function parse(properties: Properties, plugins: Plugins, voice: WorkerLogger): ConnectorConfig {
   for (const name of ['name', 'connector.class']) {
     if ((properties[name] ?? '').trim() === '') {
       throw new ConfigError(`Connector config lacks "${name}", which has no default`)
@@ -110,10 +110,14 @@ function errorSettings(config: Config): ErrorSettings {
   }
 }
 
-function warnOfNames(properties: Properties, defs: readonly ConfigDef[], voice: Voice): void {
+function warnOfNames(
+  properties: Properties,
+  defs: readonly ConfigDef[],
+  voice: WorkerLogger,
+): void {
   const known = new Set(defs.flatMap((def) => [...def.keys.keys()]))
   for (const name of Object.keys(properties)) {
     if (known.has(name) || FREE_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
-    voice.tell('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
+    voice.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
   }
 }

@@ -1,4 +1,4 @@
-import { ConfigDef, type ConfigKey, type SettingAbout } from '../../src/base/config-def.ts'
+import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { regexProblem } from '../api/regex-problem.ts'
@@ -12,10 +12,10 @@ const EXACTLY_ONCE = 'Exactly Once Support'
 function shown(
   group: string,
   order: number,
-  width: SettingAbout['width'],
+  width: ConfigKeyMetadata['width'],
   displayName: string,
   documentation: string,
-): SettingAbout {
+): ConfigKeyMetadata {
   return { group, order, width, displayName, documentation }
 }
 

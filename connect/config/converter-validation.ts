@@ -1,8 +1,8 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import {
-  checkSettings,
-  type CheckedSetting,
-  type GivenValues,
+  validateConfigs,
+  type ValidatedConfigValue,
+  type RawConfigValues,
 } from '../../src/base/config-validation.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { notOfKind } from './alias-settings.ts'
@@ -16,7 +16,7 @@ export type ConverterSettingName = 'key.converter' | 'value.converter' | 'header
 export function converterKeys(
   name: ConverterSettingName,
   common: readonly ConfigKey[],
-  given: GivenValues,
+  given: RawConfigValues,
   worker: WorkerConfig,
   plugins: Plugins,
 ): readonly ConfigKey[] {
@@ -50,8 +50,8 @@ export function converterKeys(
 
 /** The settings of the converters that the connector itself names; the worker's were checked when it started. */
 export function checkConverters(
-  checked: ReadonlyMap<string, CheckedSetting>,
-  given: GivenValues,
+  checked: ReadonlyMap<string, ValidatedConfigValue>,
+  given: RawConfigValues,
   plugins: Plugins,
 ): readonly CheckedPart[] {
   const names = ['header.converter', 'key.converter', 'value.converter'] as const
@@ -66,7 +66,7 @@ export function checkConverters(
       .filter(([each]) => each.startsWith(prefix))
       .map(([each, value]) => [each.slice(prefix.length), value] as const)
     const type = name.slice(0, name.indexOf('.'))
-    const values = checkSettings(keys, { 'converter.type': type, ...Object.fromEntries(own) })
+    const values = validateConfigs(keys, { 'converter.type': type, ...Object.fromEntries(own) })
     return [gather(keys, [...values.values()], prefix)]
   })
 }

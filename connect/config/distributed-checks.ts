@@ -1,4 +1,4 @@
-import type { CheckedSetting, GivenValues } from '../../src/base/config-validation.ts'
+import type { ValidatedConfigValue, RawConfigValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties, SourceConnector, SourceConnectorPlugin } from '../api/plugin-types.ts'
 import type { DistributedChecks } from './validation-context.ts'
@@ -7,8 +7,8 @@ const GROUP_OVERRIDE = 'consumer.override.group.id'
 
 /** A sink's consumers must not join the group of the workers. */
 export function checkSinkGroup(
-  checked: Map<string, CheckedSetting>,
-  given: GivenValues,
+  checked: Map<string, ValidatedConfigValue>,
+  given: RawConfigValues,
   { workerGroup }: DistributedChecks,
 ): void {
   const group = given[GROUP_OVERRIDE]
@@ -26,7 +26,7 @@ export function checkSinkGroup(
 
 /** Whether a source can do what `exactly.once.support` and `transaction.boundary` demand (KIP-618). */
 export function checkExactlyOnce(
-  checked: Map<string, CheckedSetting>,
+  checked: Map<string, ValidatedConfigValue>,
   properties: Properties,
   plugin: SourceConnectorPlugin,
   { isExactlyOnce }: DistributedChecks,
@@ -53,7 +53,7 @@ export function checkExactlyOnce(
 
 /** Adds an error to a setting, which is made when nothing defines it. */
 export function addError(
-  checked: Map<string, CheckedSetting>,
+  checked: Map<string, ValidatedConfigValue>,
   name: string,
   value: string | null,
   error: string,
@@ -77,7 +77,7 @@ const NO_BOUNDARIES =
   'Please reconfigure it to use a different transaction boundary definition.'
 
 function isChosen(
-  checked: ReadonlyMap<string, CheckedSetting>,
+  checked: ReadonlyMap<string, ValidatedConfigValue>,
   name: string,
   choice: string,
 ): boolean {

@@ -1,15 +1,15 @@
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import type { ConnectorConfig } from './connector-config.ts'
 
 const CONVERTER_SETTING = /^((?:key|value|header)\.converter)\./
 const ALIAS_SETTING = /^(transforms|predicates)\./
 
 /** Warns about settings for a converter, transform or predicate that is not in use. */
-export function warnAboutIgnoredSettings(connector: ConnectorConfig, voice: Voice): void {
+export function warnAboutIgnoredSettings(connector: ConnectorConfig, voice: WorkerLogger): void {
   for (const name of Object.keys(connector.properties)) {
     const reason = findReason(connector, name)
     if (reason !== null)
-      voice.tell('setting.ignored', 'warn', `${name} is ignored because ${reason}`)
+      voice.emit('setting.ignored', 'warn', `${name} is ignored because ${reason}`)
   }
 }
 

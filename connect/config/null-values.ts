@@ -1,10 +1,10 @@
 // Kafka's validation misses a null for a setting that the connector class defines. A distributed
 // worker stores the null, and the connector fails when it starts.
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
 
-export function withoutNulls(given: GivenValues): Properties {
+export function withoutNulls(given: RawConfigValues): Properties {
   return Object.fromEntries(
     Object.entries(given).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
   )
@@ -14,13 +14,13 @@ export function withoutNulls(given: GivenValues): Properties {
 export function withNulls(stored: {
   readonly properties: Properties
   readonly nullKeys?: readonly string[]
-}): GivenValues {
+}): RawConfigValues {
   const { properties, nullKeys = [] } = stored
   return { ...properties, ...Object.fromEntries(nullKeys.map((name) => [name, null])) }
 }
 
 /** Kafka's message about the first null value; null if there is none. */
-export function describeNullValue(given: GivenValues): string | null {
+export function describeNullValue(given: RawConfigValues): string | null {
   const name = Object.keys(given).find((key) => given[key] === null)
   return name === undefined
     ? null
@@ -28,7 +28,7 @@ export function describeNullValue(given: GivenValues): string | null {
 }
 
 /** Throws `ConnectError` if a value is null. */
-export function requireNonNull(given: GivenValues): Properties {
+export function requireNonNull(given: RawConfigValues): Properties {
   const problem = describeNullValue(given)
   if (problem !== null) throw new ConnectError(problem)
   return given as Properties

@@ -1,4 +1,4 @@
-import type { CheckedSetting, GivenValues } from '../../src/base/config-validation.ts'
+import type { ValidatedConfigValue, RawConfigValues } from '../../src/base/config-validation.ts'
 import { invalidValue, parseConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
@@ -15,14 +15,14 @@ type Client = 'producer' | 'consumer' | 'admin'
  */
 export function checkClientOverrides(
   plugin: ConnectorPlugin,
-  given: GivenValues,
+  given: RawConfigValues,
   { worker, distributed }: ValidationContext,
 ): readonly CheckedPart[] {
   const policy = overridePolicy(worker)
   return clientsOf(plugin, given, distributed?.isExactlyOnce ?? null).map((client) => {
     const keys = clientConfigDefs[client].keys
     const prefix = `${client}.override.`
-    const values: CheckedSetting[] = []
+    const values: ValidatedConfigValue[] = []
     for (const [name, text] of Object.entries(given)) {
       if (!name.startsWith(prefix) || name === prefix) continue
       const own = name.slice(prefix.length)
@@ -41,7 +41,7 @@ export function checkClientOverrides(
 /** `isExactlyOnce` null: a worker that is alone, where connectors have no offsets topic of their own. */
 function clientsOf(
   plugin: ConnectorPlugin,
-  given: GivenValues,
+  given: RawConfigValues,
   isExactlyOnce: boolean | null,
 ): readonly Client[] {
   const has = (name: string): boolean => (given[name] ?? '').trim() !== ''

@@ -1,10 +1,13 @@
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
-import type { CheckedSetting, GivenValues } from '../../src/base/config-validation.ts'
+import type { ValidatedConfigValue, RawConfigValues } from '../../src/base/config-validation.ts'
 import { addError } from './distributed-checks.ts'
 
 /** A sink reads a list of topics or a pattern, never its own dead letter queue (Java's SinkConnectorConfig.validate). */
-export function checkSinkTopics(checked: Map<string, CheckedSetting>, given: GivenValues): void {
+export function checkSinkTopics(
+  checked: Map<string, ValidatedConfigValue>,
+  given: RawConfigValues,
+): void {
   const list = given.topics ?? ''
   const pattern = given['topics.regex'] ?? ''
   const hasList = list.trim() !== ''

@@ -1,8 +1,8 @@
 import type { ConfigDef, ConfigKey } from '../../src/base/config-def.ts'
 import {
-  checkSettings,
-  type CheckedSetting,
-  type GivenValues,
+  validateConfigs,
+  type ValidatedConfigValue,
+  type RawConfigValues,
 } from '../../src/base/config-validation.ts'
 import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
@@ -26,7 +26,7 @@ import type { ValidationContext } from './validation-context.ts'
  * Rejects with `RequestError` when there is no such connector, `ConfigError` on a client's setting that cannot be read.
  */
 export async function validateConnector(
-  properties: GivenValues,
+  properties: RawConfigValues,
   context: ValidationContext,
 ): Promise<ConfigInfos> {
   const given = (await context.resolve?.(properties)) ?? properties
@@ -39,7 +39,7 @@ export async function validateConnector(
   if (problem !== null) return wrongVersion(className, plugin, problem, given, context)
 
   const keys = workerKeys(connectorSettings[plugin.kind], plugin, given, context)
-  const checked = checkSettings(keys, given, (name) => classNamed(context.plugins, name))
+  const checked = validateConfigs(keys, given, (name) => classNamed(context.plugins, name))
   checkKind(checked, given, plugin, context)
   refuseNulls(checked, given)
   const own = await checkOwn(plugin, given, context)
@@ -67,7 +67,7 @@ function connectorOf(className: string, plugins: Plugins): ConnectorPlugin {
 function workerKeys(
   def: ConfigDef,
   plugin: ConnectorPlugin,
-  given: GivenValues,
+  given: RawConfigValues,
   { worker, plugins }: ValidationContext,
 ): readonly ConfigKey[] {
   const special = new Map<string, ConfigKey>()
@@ -90,8 +90,8 @@ function versionKey(key: ConfigKey, { version }: ConnectorPlugin): ConfigKey {
 }
 
 function checkKind(
-  checked: Map<string, CheckedSetting>,
-  given: GivenValues,
+  checked: Map<string, ValidatedConfigValue>,
+  given: RawConfigValues,
   plugin: ConnectorPlugin,
   { distributed }: ValidationContext,
 ): void {
@@ -103,7 +103,7 @@ function checkKind(
   }
 }
 
-function refuseNulls(checked: Map<string, CheckedSetting>, given: GivenValues): void {
+function refuseNulls(checked: Map<string, ValidatedConfigValue>, given: RawConfigValues): void {
   for (const [name, value] of Object.entries(given)) {
     if (value !== null) continue
     addError(checked, name, null, 'Null value can not be supplied as the configuration value.')
@@ -113,10 +113,10 @@ function refuseNulls(checked: Map<string, CheckedSetting>, given: GivenValues): 
 /** The settings of the connector's class, and what it says of them itself. */
 async function checkOwn(
   plugin: ConnectorPlugin,
-  given: GivenValues,
+  given: RawConfigValues,
   { plugins, create }: ValidationContext,
-): Promise<readonly CheckedSetting[]> {
-  const checked = checkSettings(plugin.config.keys.values(), given, (name) =>
+): Promise<readonly ValidatedConfigValue[]> {
+  const checked = validateConfigs(plugin.config.keys.values(), given, (name) =>
     classNamed(plugins, name),
   )
   const properties = withoutNulls(given)
@@ -140,7 +140,7 @@ function wrongVersion(
   className: string,
   plugin: ConnectorPlugin,
   problem: string,
-  given: GivenValues,
+  given: RawConfigValues,
   context: ValidationContext,
 ): ConfigInfos {
   const keys = [...connectorSettings.common.keys.values()].map((key) => {
@@ -150,7 +150,7 @@ function wrongVersion(
       ? { ...key, about: { ...key.about, recommender } }
       : key
   })
-  const checked = checkSettings(keys, given, (name) => classNamed(context.plugins, name))
+  const checked = validateConfigs(keys, given, (name) => classNamed(context.plugins, name))
   for (const name of ['connector.class', 'connector.plugin.version']) {
     addError(checked, name, null, problem)
   }
@@ -160,7 +160,7 @@ function wrongVersion(
 }
 
 /** `{a=1, b=null}`: how Java writes a map. */
-function javaMap(values: GivenValues): string {
+function javaMap(values: RawConfigValues): string {
   return `{${Object.entries(values)
     .map(([name, value]) => `${name}=${value}`)
     .join(', ')}}`

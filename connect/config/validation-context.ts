@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { ConnectorPlugin, Properties, SourceConnector } from '../api/plugin-types.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import type { WorkerConfig } from './worker-config.ts'
@@ -9,7 +9,7 @@ export interface ValidationContext {
   /** Null: the worker is alone. */
   readonly distributed: DistributedChecks | null
   /** Puts the values of config providers in. */
-  readonly resolve?: (properties: GivenValues) => GivenValues | Promise<GivenValues>
+  readonly resolve?: (properties: RawConfigValues) => RawConfigValues | Promise<RawConfigValues>
   /** Default: `plugin.create()`. */
   readonly create?: (
     plugin: ConnectorPlugin,

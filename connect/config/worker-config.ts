@@ -4,7 +4,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { Properties } from '../api/plugin-types.ts'
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
 
@@ -36,7 +36,7 @@ export interface WorkerConfig {
 }
 
 /** Checks the settings of a standalone worker; warns about names that are none. Throws `ConfigError`. */
-export function parseStandaloneConfig(properties: Properties, voice: Voice): WorkerConfig {
+export function parseStandaloneConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
   const worker = parse(STANDALONE_CONFIG, properties)
   warnOfNames(properties, STANDALONE_CONFIG, voice, (name) =>
     DISTRIBUTED_ONLY.has(name) || startsWithAny(name, [...TOPIC_PREFIXES, 'inter.worker.'])
@@ -47,7 +47,7 @@ export function parseStandaloneConfig(properties: Properties, voice: Voice): Wor
 }
 
 /** As `parseStandaloneConfig`, for a worker in a group. */
-export function parseDistributedConfig(properties: Properties, voice: Voice): WorkerConfig {
+export function parseDistributedConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
   const worker = parse(DISTRIBUTED_CONFIG, properties)
   const { config } = worker
   const algorithm = config.string('inter.worker.signature.algorithm')
@@ -80,7 +80,7 @@ function parse(def: ConfigDef, properties: Properties): WorkerConfig {
 function warnOfNames(
   properties: Properties,
   def: ConfigDef,
-  voice: Voice,
+  voice: WorkerLogger,
   explain: (name: string) => string | null,
 ): void {
   const known = new Set([...def.keys.keys(), ...clientConfigDefs.admin.keys.keys()])
@@ -88,15 +88,15 @@ function warnOfNames(
     if (known.has(name) || startsWithAny(name, FREE_PREFIXES)) continue
     if (startsWithAny(name, REMOVED_PREFIXES)) {
       const text = `${name} has no effect: internal data is always JSON without schemas`
-      voice.tell('setting.ignored', 'warn', text)
+      voice.emit('setting.ignored', 'warn', text)
       continue
     }
     const why = explain(name)
     if (why === '') continue
     const near = didYouMean(name, known)
     if (why !== null && (near === '' || DISTRIBUTED_ONLY.has(name))) {
-      voice.tell('setting.ignored', 'warn', `${name} ${why}`)
-    } else voice.tell('setting.unknown', 'warn', `unknown worker setting "${name}"${near}`)
+      voice.emit('setting.ignored', 'warn', `${name} ${why}`)
+    } else voice.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${near}`)
   }
 }
 

@@ -1,4 +1,4 @@
-import { ConfigDef, type ConfigKey, type SettingAbout } from '../../src/base/config-def.ts'
+import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigType, type ConfigValue } from '../../src/base/config-value.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import { setting } from '../api/plugin-facts.ts'
@@ -441,7 +441,7 @@ export const DISTRIBUTED_ONLY: ReadonlySet<string> = new Set(
 )
 
 function keyOf([name, type, defaultValue, importance, documentation, rule]: Row): ConfigKey {
-  const about: SettingAbout = { documentation }
+  const about: ConfigKeyMetadata = { documentation }
   const valid = typeof rule === 'string' ? rule : null
   const key = setting(name, type, defaultValue, importance, valid, about)
   return typeof rule === 'function' ? { ...key, check: rule } : key

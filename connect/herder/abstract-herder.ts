@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
 import { withNulls, withoutNulls } from '../config/null-values.ts'
@@ -93,7 +93,7 @@ export abstract class AbstractHerder {
     return pluginDefinitions(this.options.plugins, plugin, version)
   }
 
-  validate(properties: GivenValues): Promise<ConfigInfos> {
+  validate(properties: RawConfigValues): Promise<ConfigInfos> {
     const { worker, plugins } = this.options
     return validateConnector(properties, {
       worker,
@@ -149,12 +149,12 @@ export abstract class AbstractHerder {
     }))
   }
 
-  protected typeOf(properties: GivenValues | undefined): ConnectorType {
+  protected typeOf(properties: RawConfigValues | undefined): ConnectorType {
     return this.pluginOf(properties)?.kind ?? 'unknown'
   }
 
   /** Returns null if the connector class is not installed on this worker. */
-  protected pluginOf(properties: GivenValues | undefined): ConnectorPlugin | null {
+  protected pluginOf(properties: RawConfigValues | undefined): ConnectorPlugin | null {
     const className = properties?.['connector.class']?.trim() ?? ''
     return this.options.plugins.lookUp(['source', 'sink'], className)
   }

@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { ConfigInfos, PluginInfo, SettingDefinition } from '../config/config-infos.ts'
 import type { LoggerLevel } from '../common/loggers.ts'
@@ -13,7 +13,7 @@ export type ConnectorType = 'source' | 'sink' | 'unknown'
 
 export interface ConnectorInfo {
   readonly name: string
-  readonly properties: GivenValues
+  readonly properties: RawConfigValues
   readonly tasks: readonly TaskId[]
   readonly type: ConnectorType
 }
@@ -80,16 +80,16 @@ export interface Herder {
   /** `version` is a Maven version range, or null for any version. Throws `RequestError`. */
   pluginConfig(plugin: string, version: string | null): readonly SettingDefinition[]
   /** Validation errors are part of the result; they do not reject the promise. */
-  validate(properties: GivenValues): Promise<ConfigInfos>
+  validate(properties: RawConfigValues): Promise<ConfigInfos>
 
   /** Validates and stores a config. Rejects with 409 if it exists and `replaces` is false. */
   put(
     name: string,
-    properties: GivenValues,
+    properties: RawConfigValues,
     options: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }>
   /** A null value removes the setting (KIP-477). */
-  patch(name: string, changes: GivenValues): Promise<ConnectorInfo>
+  patch(name: string, changes: RawConfigValues): Promise<ConnectorInfo>
   remove(name: string): Promise<void>
   setTarget(name: string, target: TargetState): Promise<void>
 

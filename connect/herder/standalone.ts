@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { workerAdminSettings } from '../config/client-settings.ts'
@@ -10,7 +10,7 @@ import type { RunState, TargetState } from '../common/run-state.ts'
 import { checkConverters } from '../runtime/connector-parts.ts'
 import { settlesWithin } from '../runtime/waiting.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
-import { voiceOf } from '../common/worker-event.ts'
+import { createWorkerLogger } from '../common/worker-event.ts'
 import { AbstractHerder, requireValidConfig, type HerderOptions } from './abstract-herder.ts'
 import type { ConfigListener, RestartRequest } from '../store/config-store.ts'
 import type { ConnectorInfo, ConnectorReport, Health, Herder, TaskConfig } from './herder.ts'
@@ -75,7 +75,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   /** Adds a connector from a file. Unlike `put`, reports one error, with spelling suggestions. */
   async add(properties: Properties, target: TargetState | null): Promise<void> {
     const resolved = await this.worker.resolve(properties)
-    const quiet = voiceOf(() => undefined, null)
+    const quiet = createWorkerLogger(() => undefined, null)
     const { name } = parseConnectorConfig(resolved, this.options.plugins, quiet)
     await this.put(name, properties, { replaces: false, target })
   }
@@ -109,7 +109,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
 
   async put(
     name: string,
-    submitted: GivenValues,
+    submitted: RawConfigValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
     requireValidConfig(await this.validate(submitted))
@@ -127,7 +127,7 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
     return { isCreated: written.isCreated, info: this.infoOf(name) }
   }
 
-  async patch(name: string, changes: GivenValues): Promise<ConnectorInfo> {
+  async patch(name: string, changes: RawConfigValues): Promise<ConnectorInfo> {
     const properties = withoutNulls({ ...this.stateOf(name).properties, ...changes })
     return (await this.put(name, properties, { replaces: true, target: null })).info
   }
@@ -300,7 +300,11 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
       await this.configs.putTaskConfigs(name, configs)
       this.#startTasks(name, [...configs.keys()])
       if (configs.length > 0) return
-      voiceOf(this.options.emit, name).tell('warning', 'warn', 'The connector generated no tasks')
+      createWorkerLogger(this.options.emit, name).emit(
+        'warning',
+        'warn',
+        'The connector generated no tasks',
+      )
     })
   }
 
@@ -335,6 +339,6 @@ export class StandaloneHerder extends AbstractHerder implements Herder {
   }
 
   #logFailure(name: string, error: unknown): void {
-    voiceOf(this.options.emit, name).tell('warning', 'error', messageOf(error))
+    createWorkerLogger(this.options.emit, name).emit('warning', 'error', messageOf(error))
   }
 }

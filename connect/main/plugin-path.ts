@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
 import type { Plugin, Properties } from '../api/plugin-types.ts'
 import { pluginsOfModule } from '../plugins/plugin-check.ts'
-import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 
 const MODULES = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
 const NOT_LOADED = /\.(test|spec|config|d)\.[cm]?[jt]s$/
@@ -27,32 +27,32 @@ export async function loadPlugins(
   worker: Properties,
   emit: WorkerEventListener,
 ): Promise<LoadedPlugins> {
-  const log = voiceOf(emit, null)
+  const log = createWorkerLogger(emit, null)
   const plugins: Plugin[] = []
   const modules: string[] = []
   const entries = (worker['plugin.path'] ?? '').split(',').map((entry) => entry.trim())
   for (const entry of entries.filter((each) => each !== '')) {
     const { files, problem } = filesOf(entry)
-    if (problem !== null) log.tell('warning', 'warn', `plugin.path: ${problem}`)
+    if (problem !== null) log.emit('warning', 'warn', `plugin.path: ${problem}`)
     let found = 0
     for (const file of files) {
       const url = pathToFileURL(file).href
       try {
         const loaded = pluginsOfModule((await import(url)) as Readonly<Record<string, unknown>>)
         for (const each of loaded.problems) {
-          log.tell('warning', 'error', `plugin.path: ${file}: ${each}`)
+          log.emit('warning', 'error', `plugin.path: ${file}: ${each}`)
         }
         found += loaded.plugins.length + loaded.problems.length
         if (loaded.plugins.length > 0) modules.push(url)
         plugins.push(...loaded.plugins)
       } catch (error) {
         found += 1
-        log.tell('warning', 'error', `plugin.path: cannot load ${file}: ${messageOf(error)}`)
+        log.emit('warning', 'error', `plugin.path: cannot load ${file}: ${messageOf(error)}`)
       }
     }
     if (files.length > 0 && found === 0) {
       const text = `plugin.path: ${entry} exports no plugin; expected an object with kind and className`
-      log.tell('warning', 'warn', text)
+      log.emit('warning', 'warn', text)
     }
   }
   return { plugins, modules }

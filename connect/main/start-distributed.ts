@@ -14,7 +14,7 @@ import { causesOf, type TraceOf } from '../runtime/errors/failure-trace.ts'
 import { kafkaClients } from '../runtime/kafka-clients.ts'
 import { createGroupStores } from '../store/group-stores.ts'
 import { PluginThreads } from './plugin-threads.ts'
-import { voiceOf, type WorkerEvent } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
 
 /** The startup phase: `worker` covers local setup, and `group` the internal topics and joining. */
 export type DistributedPhase = 'worker' | 'group'
@@ -62,10 +62,10 @@ export async function startDistributed(
   const loaded = await loadPlugins(workerProperties, emit)
   const plugins = new Plugins([...builtinPlugins, ...loaded.plugins, ...(options.plugins ?? [])])
   const resolved = await resolveWorkerProperties(workerProperties, plugins)
-  const worker = parseDistributedConfig(resolved, voiceOf(emit, null))
+  const worker = parseDistributedConfig(resolved, createWorkerLogger(emit, null))
   checkConverters(worker, plugins)
   const { advertisedUrl, workerId } = await rest.listen(worker, emit)
-  const stores = createGroupStores(worker, ports, voiceOf(emit, null))
+  const stores = createGroupStores(worker, ports, createWorkerLogger(emit, null))
   const herder = new DistributedHerder({
     worker,
     plugins,

@@ -15,7 +15,7 @@ import { createTask } from '../runtime/task-factory.ts'
 import { TaskLifecycle } from '../runtime/task-life.ts'
 import type { SourceOffset } from '../store/offset-records.ts'
 import { groupOffsets } from '../store/group-stores.ts'
-import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 import {
   deserializeError,
   serializeError,
@@ -83,7 +83,7 @@ try {
 
 async function create(): Promise<CreatedTask> {
   const { id, connectorProperties, taskProperties, workerProperties, hasChecks } = data
-  const quiet = voiceOf(() => undefined, null)
+  const quiet = createWorkerLogger(() => undefined, null)
   const className = connectorProperties['connector.class']?.trim() ?? ''
   const plugins = new Plugins([
     ...builtinPlugins,
@@ -93,7 +93,7 @@ async function create(): Promise<CreatedTask> {
   const worker = parse(workerProperties, quiet)
   const emit: WorkerEventListener = (event) => post({ kind: 'event', event })
   const warn = (message: string): void =>
-    voiceOf(emit, id.connector).tell('warning', 'warn', message)
+    createWorkerLogger(emit, id.connector).emit('warning', 'warn', message)
   const options = {
     worker,
     plugins,

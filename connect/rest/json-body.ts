@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 import type { SourceMap } from '../api/plugin-types.ts'
@@ -28,7 +28,7 @@ type Json =
 
 export interface CreateRequest {
   readonly name: string | null
-  readonly config: GivenValues | null
+  readonly config: RawConfigValues | null
   readonly initialState: string | null
 }
 
@@ -44,7 +44,7 @@ export class JsonBody {
     this.#text = text.replace(/^\uFEFF/, '')
   }
 
-  stringMap(): GivenValues | null {
+  stringMap(): RawConfigValues | null {
     const json = this.#parse()
     return json === null ? null : stringMapOf(json, '')
   }
@@ -145,7 +145,7 @@ function plain(json: Json): unknown {
   return isInteger && !Number.isSafeInteger(number) ? BigInt(json.source) : number
 }
 
-function stringMapOf(json: Json, at: string): GivenValues {
+function stringMapOf(json: Json, at: string): RawConfigValues {
   const entries = Object.entries(objectOf(json, 'java.util.LinkedHashMap', STRING_MAP, at))
   const prefix = at === '' ? '' : `${at}->`
   return Object.fromEntries(

@@ -4,7 +4,11 @@ import type { WorkerConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../api/errors.ts'
 import type { Herder } from '../herder/herder.ts'
 import type { RestAddress, RestApi } from '../herder/rest-api.ts'
-import { voiceOf, type WorkerEventListener, type Voice } from '../common/worker-event.ts'
+import {
+  createWorkerLogger,
+  type WorkerEventListener,
+  type WorkerLogger,
+} from '../common/worker-event.ts'
 import { advertisedAddress } from './advertised-address.ts'
 import { BasicAuth } from './basic-auth.ts'
 import { createRestApp, type RestApp, type RestAppOptions } from './rest-app.ts'
@@ -40,14 +44,14 @@ export class RestServer implements RestApi {
   readonly #options: RestServerOptions
   readonly #apps: RestApp[] = []
   #herder: Herder | null = null
-  #log: Voice | null = null
+  #log: WorkerLogger | null = null
 
   constructor(options: RestServerOptions = {}) {
     this.#options = options
   }
 
   async listen(worker: WorkerConfig, emit?: WorkerEventListener): Promise<RestAddress> {
-    if (emit !== undefined) this.#log = voiceOf(emit, null, null, LOGGER)
+    if (emit !== undefined) this.#log = createWorkerLogger(emit, null, null, LOGGER)
     const { config } = worker
     const hasAdmin = config.value('admin.listeners') !== null
     const main = [...mainRoutes(worker), ...(hasAdmin ? [] : loggerRoutes)]
@@ -131,8 +135,8 @@ export class RestServer implements RestApi {
       allowedOrigins: isMain ? config.string('access.control.allow.origin') : '',
       allowedMethods: config.string('access.control.allow.methods'),
       headerRules: isMain ? config.string('response.http.headers.config') : '',
-      onResponse: (line) => this.#log?.tell('rest.answered', 'info', line),
-      onRejected: (message) => this.#log?.tell('rest.rejected', 'warn', message),
+      onResponse: (line) => this.#log?.emit('rest.answered', 'info', line),
+      onRejected: (message) => this.#log?.emit('rest.rejected', 'warn', message),
     }
   }
 }

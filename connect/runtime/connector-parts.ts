@@ -18,7 +18,7 @@ import type { WorkerConfig } from '../config/worker-config.ts'
 type ConverterSetting = 'key.converter' | 'value.converter' | 'header.converter'
 
 /** The converters and transforms of a task. Tasks do not share instances. */
-export interface ConnectorParts {
+export interface TaskPlugins {
   readonly keyConverter: NamedPlugin<Converter>
   readonly valueConverter: NamedPlugin<Converter>
   readonly headerConverter: NamedPlugin<HeaderConverter>
@@ -26,11 +26,11 @@ export interface ConnectorParts {
 }
 
 /** Creates a task's converters and transforms. Throws `ConfigError`. */
-export function parts(
+export function createTaskPlugins(
   worker: WorkerConfig,
   connector: ConnectorConfig,
   plugins: Plugins,
-): ConnectorParts {
+): TaskPlugins {
   const { properties } = connector
   return {
     keyConverter: converterOf(worker, properties, plugins, 'key.converter'),
@@ -61,7 +61,7 @@ function converterOf(
   const use = name === 'key.converter' ? 'key' : 'value'
   return {
     className: plugin.className,
-    it: withErrorPrefix(name, () => plugin.create(settings, use)),
+    instance: withErrorPrefix(name, () => plugin.create(settings, use)),
   }
 }
 
@@ -75,7 +75,7 @@ function headerConverterOf(
   const plugin = plugins.find(['header-converter', 'converter'], className, name)
   checkVersion(plugin, settings, name)
   const instance = withErrorPrefix(name, () => plugin.create(settings, 'header'))
-  return { className: plugin.className, it: instance }
+  return { className: plugin.className, instance }
 }
 
 function checkVersion(plugin: Plugin, settings: Properties, name: ConverterSetting): void {
@@ -118,12 +118,15 @@ function transformOf(
   const plugin = plugins.find(['transform'], type.trim(), `${prefix}type`)
   const transform = withErrorPrefix(alias, () => plugin.create(settings))
   if (predicate === undefined) {
-    if (negate === undefined) return { className: plugin.className, it: transform }
+    if (negate === undefined) return { className: plugin.className, instance: transform }
     throw new ConfigError(`${prefix}negate is set, but ${prefix}predicate is not`)
   }
   const wanted = !isTrue(negate, `${prefix}negate`)
   const condition = predicateOf(predicate.trim(), `${prefix}predicate`, connector, plugins)
-  return { className: plugin.className, it: new PredicatedTransform(transform, condition, wanted) }
+  return {
+    className: plugin.className,
+    instance: new PredicatedTransform(transform, condition, wanted),
+  }
 }
 
 function predicateOf(

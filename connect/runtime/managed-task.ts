@@ -1,7 +1,7 @@
 import type { Clock } from '../../src/ports/clock.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import type { TaskId } from '../common/task-id.ts'
-import { voiceOf, type WorkerEventListener } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { Metric } from './metrics/metric.ts'
 import { TaskLifecycle } from './task-life.ts'
@@ -68,22 +68,22 @@ export class ManagedTask {
     if (await settlesWithin(clock, timeoutMs, this.#finished)) return
     this.lifecycle.cancel()
     const text = `The task did not stop within ${timeoutMs} ms and was cancelled`
-    voiceOf(emit, this.id.connector, this.id.task).tell('task.abandoned', 'error', text)
+    createWorkerLogger(emit, this.id.connector, this.id.task).emit('task.abandoned', 'error', text)
   }
 
   async #run(): Promise<void> {
     const { create, traceOf } = this.#options
-    const log = voiceOf(this.emit, this.id.connector, this.id.task)
+    const log = createWorkerLogger(this.emit, this.id.connector, this.id.task)
     try {
       this.#created = await create(this)
       await this.#created.running.run()
     } catch (error) {
       const text = describeFailure(error)
       if (!this.#isStopRequested) {
-        log.tell('task.failed', 'error', `Task failed: ${text}`)
+        log.emit('task.failed', 'error', `Task failed: ${text}`)
         return this.enter('FAILED', traceOf(error))
       }
-      log.tell('warning', 'warn', `Task failed during shutdown: ${text}`)
+      log.emit('warning', 'warn', `Task failed during shutdown: ${text}`)
     }
     this.enter('UNASSIGNED')
   }

@@ -4,7 +4,7 @@ import type { Properties } from '../api/plugin-types.ts'
 import type { ConnectorConfig } from '../config/connector-config.ts'
 import { ConnectError, TooManyTasksError } from '../api/errors.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { RunnableConnector } from './plugin-isolation.ts'
 import { withTimeout, settlesWithin } from './waiting.ts'
@@ -23,7 +23,7 @@ export interface RunningConnectorOptions {
   /** Throws `ConfigError`. */
   readonly create: (config: ConnectorConfig) => RunnableConnector
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly traceOf: TraceOf
   readonly onState: (state: RunState, trace: string | null) => void
   readonly onReconfiguration: () => void
@@ -90,7 +90,7 @@ export class RunningConnector {
     const text = tooManyTasks(name, configs.length, maxTasks)
     if (text === null) return configs
     if (config.boolean('tasks.max.enforce')) throw new TooManyTasksError(text)
-    log.tell('warning', 'warn', text)
+    log.emit('warning', 'warn', text)
     return configs
   }
 
@@ -101,7 +101,7 @@ export class RunningConnector {
     if (!(await settlesWithin(clock, STOP_TIMEOUT_MS, stopping))) {
       this.#isAbandoned = true
       this.#connector?.end?.()
-      log.tell(
+      log.emit(
         'connector.abandoned',
         'error',
         `The connector did not stop within ${STOP_TIMEOUT_MS} ms`,
@@ -146,7 +146,7 @@ export class RunningConnector {
         connector: name,
         requestTaskReconfiguration: onReconfiguration,
         raiseError: (error) => this.#fail(error),
-        warn: (message) => log.tell('warning', 'warn', message),
+        warn: (message) => log.emit('warning', 'warn', message),
       })
     } catch (error) {
       this.#fail(error)
@@ -164,7 +164,7 @@ export class RunningConnector {
       await this.#connector?.stop?.()
     } catch (error) {
       const text = `Failed to stop the connector: ${messageOf(error)}`
-      this.#options.log.tell('warning', 'warn', text)
+      this.#options.log.emit('warning', 'warn', text)
     }
   }
 
@@ -172,7 +172,7 @@ export class RunningConnector {
     if (this.#isAbandoned) return
     const { log, traceOf, onState } = this.#options
     this.#state = 'FAILED'
-    log.tell('connector.failed', 'error', `Connector failed: ${describeFailure(error)}`)
+    log.emit('connector.failed', 'error', `Connector failed: ${describeFailure(error)}`)
     onState('FAILED', traceOf(error))
   }
 

@@ -1,5 +1,5 @@
-import { voiceOf } from '../common/worker-event.ts'
-import { parts } from './connector-parts.ts'
+import { createWorkerLogger } from '../common/worker-event.ts'
+import { createTaskPlugins } from './connector-parts.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
 import { createSourceTask } from './source/source-factory.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
@@ -15,13 +15,13 @@ export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedT
     id,
     className: plugin.className,
     properties,
-    ...parts(worker, config, plugins),
+    ...createTaskPlugins(worker, config, plugins),
     errors: config.errors,
     commitIntervalMs: worker.config.long('offset.flush.interval.ms'),
     commitTimeoutMs: worker.config.long('offset.flush.timeout.ms'),
     clock,
     random,
-    log: voiceOf(emit, id.connector, id.task, logger),
+    log: createWorkerLogger(emit, id.connector, id.task, logger),
     lifecycle,
     onState,
     onTopicUsed,

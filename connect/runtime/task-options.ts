@@ -2,7 +2,7 @@ import type { Clock } from '../../src/ports/clock.ts'
 import type { Random } from '../../src/ports/random.ts'
 import type { Converter, HeaderConverter, Properties, Transform } from '../api/plugin-types.ts'
 import type { TaskId } from '../common/task-id.ts'
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
 import type { TaskLifecycle } from './task-life.ts'
 import type { ErrorSettings } from '../config/connector-config.ts'
@@ -17,7 +17,7 @@ export interface CreatedTask {
 /** A plugin instance with its Java class name, for error reports. */
 export interface NamedPlugin<T> {
   readonly className: string
-  readonly it: T
+  readonly instance: T
 }
 
 export interface TaskOptions {
@@ -38,7 +38,7 @@ export interface TaskOptions {
   readonly commitTimeoutMs: number
   readonly clock: Clock
   readonly random: Random
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly lifecycle: TaskLifecycle
   /** Called when the task starts, pauses or resumes. */
   readonly onState: (state: 'RUNNING' | 'PAUSED') => void

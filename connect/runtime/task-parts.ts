@@ -5,7 +5,7 @@ import type { ConnectorConfig } from '../config/connector-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
-import type { WorkerEventListener, Voice } from '../common/worker-event.ts'
+import type { WorkerEventListener, WorkerLogger } from '../common/worker-event.ts'
 import { ErrorOperator } from './errors/error-operator.ts'
 import { ErrorLog, type ErrorReporter } from './errors/error-reporter.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
@@ -71,12 +71,12 @@ export function createErrorOperator(
 }
 
 export function warnAboutUnknownSettings(
-  log: Voice,
+  log: WorkerLogger,
   kind: string,
   names: readonly { readonly name: string; readonly nearest: string | null }[],
 ): void {
   for (const { name, nearest } of names) {
     const near = nearest === null ? '' : ` (did you mean "${nearest}"?)`
-    log.tell('setting.unknown', 'warn', `unknown ${kind} setting "${name}"${near}`)
+    log.emit('setting.unknown', 'warn', `unknown ${kind} setting "${name}"${near}`)
   }
 }

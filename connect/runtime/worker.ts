@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { checkOverrides } from '../config/client-settings.ts'
 import { warnAboutIgnoredSettings } from '../config/ignored-settings.ts'
@@ -10,7 +10,7 @@ import { storedTaskConfigs } from '../store/task-configs.ts'
 import { ConfigResolver } from '../plugins/config-resolver.ts'
 import type { RunState, TargetState } from '../common/run-state.ts'
 import { taskName, type TaskId } from '../common/task-id.ts'
-import { voiceOf } from '../common/worker-event.ts'
+import { createWorkerLogger } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import { ConfigExpiries } from './expiries.ts'
 import { ManagedTask } from './managed-task.ts'
@@ -98,10 +98,19 @@ export class Worker {
   }
 
   /** If the start fails, marks the connector FAILED and rejects. */
-  async startConnector(name: string, submitted: GivenValues, target: TargetState): Promise<void> {
+  async startConnector(
+    name: string,
+    submitted: RawConfigValues,
+    target: TargetState,
+  ): Promise<void> {
     if (this.#connectors.has(name)) throw new ConnectError(`Connector "${name}" is already running`)
     const { emit, clock, traceOf, worker } = this.#options
-    const log = voiceOf(emit, name, null, 'org.apache.kafka.connect.runtime.WorkerConnector')
+    const log = createWorkerLogger(
+      emit,
+      name,
+      null,
+      'org.apache.kafka.connect.runtime.WorkerConnector',
+    )
     let isCounted = false
     const running = new RunningConnector({
       name,
@@ -260,7 +269,7 @@ export class Worker {
 
   async #quietConfigOf(name: string, submitted: Properties): Promise<ConnectorConfig> {
     const { plugins, worker } = this.#options
-    const quiet = voiceOf(() => undefined, name)
+    const quiet = createWorkerLogger(() => undefined, name)
     const config = parseConnectorConfig(await this.resolve(submitted), plugins, quiet)
     checkOverrides(worker, config)
     return config
@@ -277,8 +286,8 @@ export class Worker {
     // The worker that accepted the config may have a plugin that this one lacks.
     const missing = missingConnector(properties['connector.class'] ?? '', plugins)
     if (missing !== null) throw new ConnectError(missing)
-    const config = parseConnectorConfig(properties, plugins, voiceOf(emit, name))
-    warnAboutIgnoredSettings(config, voiceOf(emit, name))
+    const config = parseConnectorConfig(properties, plugins, createWorkerLogger(emit, name))
+    warnAboutIgnoredSettings(config, createWorkerLogger(emit, name))
     checkOverrides(worker, config)
     const isReloaded = config.config.string('config.action.reload') === 'restart'
     if (ttlMs !== null && isReloaded) this.#expiries.set(name, ttlMs)

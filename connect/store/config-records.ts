@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { jsonText, type Json } from '../converters/json-text.ts'
 import type { RestartRequest, SessionKey } from './config-store.ts'
@@ -24,7 +24,7 @@ export interface ConfigRecord {
 
 /** Builds config topic records in Kafka's format, so that Java workers can read them. */
 export const configRecords = {
-  connector: (name: string, properties: GivenValues | null): ConfigRecord =>
+  connector: (name: string, properties: RawConfigValues | null): ConfigRecord =>
     record(ConfigPrefix.CONNECTOR + name, properties === null ? null : { properties }),
 
   /** Takes effect only with the connector's next commit record. */

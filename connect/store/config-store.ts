@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type { TargetState } from '../common/run-state.ts'
 
@@ -67,7 +67,7 @@ export interface ConfigStore {
   /** Reads to the end of the topic. Rejects after `timeoutMs`. */
   refresh(timeoutMs: number): Promise<void>
   /** A null `target` keeps the current state, or means STARTED for a new connector. */
-  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void>
+  putConnector(name: string, properties: RawConfigValues, target: TargetState | null): Promise<void>
   /** Also removes the connector's target state and tasks. */
   removeConnector(name: string): Promise<void>
   putTaskConfigs(name: string, configs: readonly Properties[]): Promise<void>

@@ -1,7 +1,7 @@
 import { Admin, type ClientPorts } from '../../src/client/index.ts'
 import { storageTopicConfigs, type StorageTopic } from '../config/storage-topics.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
-import type { Voice } from '../common/worker-event.ts'
+import type { WorkerLogger } from '../common/worker-event.ts'
 import { FencingWriter } from './config-writer.ts'
 import {
   internalClientSettings,
@@ -39,14 +39,14 @@ const PURPOSES: Readonly<
 export function createGroupStores(
   worker: WorkerConfig,
   ports: ClientPorts,
-  log: Voice,
+  log: WorkerLogger,
 ): GroupStores {
   const { config, properties } = worker
   const { clock } = ports
   const admin = new Admin(internalClientSettings('admin', properties, 'shared-admin'), ports)
   const support = config.string('exactly.once.source.support').toLowerCase()
   const isExactlyOnce = support === 'enabled'
-  const onProblem = (message: string): void => log.tell('warning', 'warn', message)
+  const onProblem = (message: string): void => log.emit('warning', 'warn', message)
   // With exactly-once support, workers must ignore uncommitted and aborted records.
   const isolation = isExactlyOnce ? 'read_committed' : 'read_uncommitted'
   const logOf = (storage: StorageTopic): OpenTopicLog => {

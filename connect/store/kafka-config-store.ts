@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import type { Clock } from '../../src/ports/clock.ts'
 import type { Properties } from '../api/plugin-types.ts'
@@ -84,7 +84,11 @@ export class KafkaConfigStore implements ConfigStore {
     await this.#options.leaderWriter?.claim()
   }
 
-  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
+  putConnector(
+    name: string,
+    properties: RawConfigValues,
+    target: TargetState | null,
+  ): Promise<void> {
     const first = target === null ? [] : [configRecords.target(name, target)]
     return this.#writeAsLeader('Error writing connector configuration to Kafka', [
       ...first,

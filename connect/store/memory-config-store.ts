@@ -1,5 +1,5 @@
 import { present } from '../../src/base/assert.ts'
-import type { GivenValues } from '../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import type {
   ConfigListener,
@@ -41,7 +41,11 @@ export class MemoryConfigStore implements ConfigStore {
     return Promise.resolve()
   }
 
-  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
+  putConnector(
+    name: string,
+    properties: RawConfigValues,
+    target: TargetState | null,
+  ): Promise<void> {
     const first = target === null ? [] : [configRecords.target(name, target)]
     return this.#write(...first, configRecords.connector(name, properties))
   }

@@ -11,11 +11,11 @@ import { StandaloneHerder } from '../herder/standalone.ts'
 import { Loggers } from '../common/loggers.ts'
 import { builtinPlugins } from '../main/builtin-plugins.ts'
 import { Plugins } from '../plugins/plugins.ts'
-import { parts, type ConnectorParts } from '../runtime/connector-parts.ts'
+import { createTaskPlugins, type TaskPlugins } from '../runtime/connector-parts.ts'
 import { causesOf } from '../runtime/errors/failure-trace.ts'
 import { MemoryConfigStore } from '../store/memory-config-store.ts'
 import { MemoryStatusStore } from '../store/memory-status-store.ts'
-import { voiceOf, type WorkerEvent } from '../common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
 import { MemoryKafka } from './memory-kafka.ts'
 import { MemoryOffsets } from './memory-offsets.ts'
 import { partitionKey } from './partition-key.ts'
@@ -94,7 +94,7 @@ export class TestConnector implements AsyncDisposable {
   readonly #properties: Properties
   readonly #worker: WorkerConfig
   readonly #plugins: Plugins
-  readonly #parts: ConnectorParts
+  readonly #parts: TaskPlugins
   readonly #time: VirtualTime
   readonly #kafka: MemoryKafka
   readonly #offsets = new MemoryOffsets()
@@ -108,14 +108,14 @@ export class TestConnector implements AsyncDisposable {
     this.#properties = { name: 'test', ...propertiesOf(options.config) }
     this.#name = this.#properties.name ?? 'test'
     this.#plugins = new Plugins([...builtinPlugins, ...(options.plugins ?? [])])
-    const voice = voiceOf((event) => this.events.push(event), null)
+    const voice = createWorkerLogger((event) => this.events.push(event), null)
     this.#worker = parseStandaloneConfig(
       { ...WORKER, ...propertiesOf(options.worker ?? {}) },
       voice,
     )
-    const quiet = voiceOf(() => undefined, null)
+    const quiet = createWorkerLogger(() => undefined, null)
     const config = parseConnectorConfig(this.#properties, this.#plugins, quiet)
-    this.#parts = parts(this.#worker, config, this.#plugins)
+    this.#parts = createTaskPlugins(this.#worker, config, this.#plugins)
     this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0))
     this.#kafka = new MemoryKafka(this.#time.clock())
   }
@@ -201,7 +201,7 @@ export class TestConnector implements AsyncDisposable {
       ): Buffer | null =>
         Buffer.isBuffer(value)
           ? value
-          : converter.it.fromConnectData(topic, schema ?? null, valueOf(value))
+          : converter.instance.fromConnectData(topic, schema ?? null, valueOf(value))
       const sent = this.#kafka.append(topic, null, {
         partition,
         key: bytesOf(keyConverter, record.keySchema, record.key ?? null),
@@ -332,7 +332,7 @@ export class TestConnector implements AsyncDisposable {
     const { keyConverter, valueConverter } = this.#parts
     const read = (converter: typeof keyConverter, bytes: Buffer | null): Plain => {
       try {
-        return plainOf(converter.it.toConnectData(topic, bytes).value)
+        return plainOf(converter.instance.toConnectData(topic, bytes).value)
       } catch {
         return bytes
       }

@@ -1,4 +1,4 @@
-import { spanMs, type Duration } from '../../fixture/time-span.ts'
+import { parseDurationMs, type Duration } from '../../fixture/time-span.ts'
 import {
   chaosBeginMs,
   endedSends,
@@ -56,19 +56,19 @@ export function within(
   condition: Condition,
   options: WithinOptions = {},
 ): Expectation {
-  const limitMs = spanMs(limit)
+  const limitMs = parseDurationMs(limit)
   return {
     name: `within ${limit}: ${condition.says}`,
     judge: (evidence) => {
       const fromMs =
         options.after === undefined
           ? firstFaultMs(evidence)
-          : chaosBeginMs(evidence) + spanMs(options.after)
+          : chaosBeginMs(evidence) + parseDurationMs(options.after)
       if (fromMs === null) return { isMet: false, detail: 'no fault applied' }
       const foundMs = condition.firstMs(evidence, fromMs)
       if (foundMs === null) return { isMet: false, detail: 'never' }
       const tookMs = Math.round(foundMs - fromMs)
-      const slackMs = spanMs(options.slack ?? SLACK[evidence.mode])
+      const slackMs = parseDurationMs(options.slack ?? SLACK[evidence.mode])
       const allowedMs = limitMs + (evidence.mode === 'sim' ? 0 : slackMs)
       return { isMet: tookMs <= allowedMs, detail: `after ${tookMs} ms` }
     },

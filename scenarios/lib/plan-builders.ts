@@ -14,7 +14,7 @@ import type {
   ReaderPlan,
   WorkloadPlan,
 } from '../../checker/plan/workload-plan.ts'
-import { spanMs, type Duration } from '../../fixture/time-span.ts'
+import { parseDurationMs, type Duration } from '../../fixture/time-span.ts'
 
 const PARTITIONS = 3
 
@@ -171,10 +171,10 @@ export function at<Name extends FaultName>(
   shape: FaultShape<Name> = {},
 ): Fault {
   return {
-    atMs: spanMs(when),
+    atMs: parseDurationMs(when),
     kind: kindOfName(name),
     target,
-    ...(shape.until === undefined ? {} : { untilMs: spanMs(shape.until) }),
+    ...(shape.until === undefined ? {} : { untilMs: parseDurationMs(shape.until) }),
     ...(shape.params === undefined ? {} : { params: shape.params }),
     ...(shape.atProbe === undefined ? {} : { atProbe: shape.atProbe }),
   } as Fault

@@ -34,7 +34,7 @@ import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Tally } from './checks.ts'
-import { spanMs, type Duration } from '../../fixture/time-span.ts'
+import { parseDurationMs, type Duration } from '../../fixture/time-span.ts'
 import type { Evidence, HeardEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
@@ -200,7 +200,7 @@ function planOf(name: string, definition: ScenarioDefinition): (seed: number) =>
     topics,
     workload: flat(workload),
     faults,
-    chaosMs: spanMs(definition.chaos ?? CHAOS),
-    healLimitMs: spanMs(definition.healLimit ?? HEAL_LIMIT),
+    chaosMs: parseDurationMs(definition.chaos ?? CHAOS),
+    healLimitMs: parseDurationMs(definition.healLimit ?? HEAL_LIMIT),
   })
 }

@@ -21,11 +21,11 @@ export interface ConfigKey {
   readonly isInternal: boolean
   /** A validator for rules that `valid` cannot express. Returns the error message, or null. */
   readonly check?: ((value: ConfigValue) => string | null) | undefined
-  readonly about?: SettingAbout | undefined
+  readonly about?: ConfigKeyMetadata | undefined
 }
 
 /** Presentation metadata of a configuration property, as shown by the Connect REST API. */
-export interface SettingAbout {
+export interface ConfigKeyMetadata {
   /** One or two sentences for users. */
   readonly documentation?: string
   /** The form section. A property without a group is not shown in forms. */

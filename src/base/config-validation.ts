@@ -2,10 +2,10 @@ import { validateParsedValue, type ConfigKey } from './config-def.ts'
 import { invalidValue, parseConfigValue, type ConfigValue } from './config-value.ts'
 
 /** Unparsed values from a JSON request, which may contain explicit nulls. */
-export type GivenValues = Readonly<Record<string, string | null>>
+export type RawConfigValues = Readonly<Record<string, string | null>>
 
 /** The validation result for one property (Kafka's `ConfigValue`). */
-export interface CheckedSetting {
+export interface ValidatedConfigValue {
   readonly name: string
   /** Null if the property is unset or could not be parsed. */
   readonly value: ConfigValue
@@ -21,11 +21,11 @@ export type ClassResolver = (name: string) => string | null
  * Validates every property and collects the errors, whereas `ConfigDef.parse` throws the first. The
  * messages match those of Kafka's `ConfigDef.validate`. Unknown properties are ignored.
  */
-export function checkSettings(
+export function validateConfigs(
   keys: Iterable<ConfigKey>,
-  raw: GivenValues,
+  raw: RawConfigValues,
   resolveClass: ClassResolver = (name) => name,
-): Map<string, CheckedSetting> {
+): Map<string, ValidatedConfigValue> {
   const read = [...keys].map((key) => ({ key, ...readValue(key, raw, resolveClass) }))
   const values = new Map(read.map(({ key, value }) => [key.name, value]))
   return new Map(
@@ -39,7 +39,7 @@ export function checkSettings(
 }
 
 /** Returns the error message if a value, which may be null, is invalid; otherwise null. */
-export function problemOfAny(key: ConfigKey, value: ConfigValue): string | null {
+export function validateNullableValue(key: ConfigKey, value: ConfigValue): string | null {
   if (value !== null) return validateParsedValue(key, value)
   const { name, valid, defaultValue } = key
   // A validator accepts null only if the property's default is null.
@@ -53,7 +53,7 @@ export function problemOfAny(key: ConfigKey, value: ConfigValue): string | null 
 
 function readValue(
   key: ConfigKey,
-  raw: GivenValues,
+  raw: RawConfigValues,
   resolveClass: ClassResolver,
 ): { readonly value: ConfigValue; readonly errors: string[] } {
   const { name, type, defaultValue } = key
@@ -75,7 +75,7 @@ function readValue(
       }
     }
   }
-  const problem = problemOfAny(key, value)
+  const problem = validateNullableValue(key, value)
   if (problem !== null) errors.push(problem)
   return { value, errors }
 }

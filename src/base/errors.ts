@@ -84,7 +84,7 @@ export function messageOf(error: unknown): string {
 }
 
 /** Runs `action` and returns the code of the `DiskError` that it throws, or null on success. */
-export function diskErrorIn(action: () => void): DiskErrorCode | null {
+export function catchDiskError(action: () => void): DiskErrorCode | null {
   try {
     action()
     return null

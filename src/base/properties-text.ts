@@ -13,7 +13,7 @@ export function parsePropertiesText(text: string): Readonly<Record<string, strin
  * Decodes UTF-8, or UTF-16 with a byte order mark (Windows PowerShell writes that), and drops the
  * mark. Anything else is read as ISO 8859-1, as in Java.
  */
-export function propertiesTextOf(bytes: Buffer): string {
+export function decodeConfigText(bytes: Buffer): string {
   const mark = bytes.toString('hex', 0, 2)
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8'
   try {

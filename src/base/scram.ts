@@ -45,7 +45,7 @@ export function scramKeysOf({ digest }: ScramMechanism, saltedPassword: Buffer):
 }
 
 /** Verifies the client's proof that it knows the password. */
-export function isScramProof(
+export function verifyScramProof(
   mechanism: ScramMechanism,
   { storedKey }: Pick<ScramKeys, 'storedKey'>,
   proof: Buffer,

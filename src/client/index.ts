@@ -43,7 +43,11 @@ export type {
   ScramDescription,
   ScramUpsertion,
 } from './admin/admin-quotas.ts'
-export type { ElectionType, Reassignment, WantedReplicas } from './admin/admin-reassignments.ts'
+export type {
+  ElectionType,
+  Reassignment,
+  NewPartitionReassignment,
+} from './admin/admin-reassignments.ts'
 export type { OffsetFound, RecordsToDelete } from './admin/admin-records.ts'
 export type {
   ShareGroupDescription,
@@ -76,11 +80,11 @@ export type { ConsumerRecord } from './consumer/consumer-record.ts'
 export { Coordinator, CoordinatorType } from './network/coordinator.ts'
 export {
   GroupMember,
-  type AssignmentRound,
+  type AssignmentInput,
   type GroupMemberHandler,
   type GroupMemberOptions,
   type GroupProtocol,
-  type JoinedRound,
+  type JoinResult,
 } from './consumer/group-member.ts'
 export type { ConsumerGroupMetadata, OffsetAndMetadata } from './consumer/group-offsets.ts'
 export { isRetriableError, KafkaError, UnsupportedVersionError } from './kafka-error.ts'

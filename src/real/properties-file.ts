@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { ConfigError, messageOf } from '../base/errors.ts'
-import { parsePropertiesText, propertiesTextOf } from '../base/properties-text.ts'
+import { parsePropertiesText, decodeConfigText } from '../base/properties-text.ts'
 
 /** Reads a Java properties file. Throws `ConfigError` if the file cannot be read. */
 export function readPropertiesFile(path: string): Readonly<Record<string, string>> {
@@ -10,7 +10,7 @@ export function readPropertiesFile(path: string): Readonly<Record<string, string
 /** Reads and decodes a configuration file. Throws `ConfigError` if the file cannot be read. */
 export function readConfigText(path: string): string {
   try {
-    return propertiesTextOf(readFileSync(path))
+    return decodeConfigText(readFileSync(path))
   } catch (error) {
     throw new ConfigError(`cannot read ${path}: ${messageOf(error)}`)
   }

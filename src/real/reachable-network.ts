@@ -53,7 +53,7 @@ export class ReachableNetwork implements Network {
   }
 
   /** Destroys the connections to ports that have become unresponsive. */
-  review(): void {
+  dropUnreachable(): void {
     for (const connection of this.#connections) {
       if (!this.#isReachable(connection.remote.port)) connection.destroy()
     }

@@ -144,7 +144,7 @@ export class SimDisk {
     this.#failedFolders.add(folder)
   }
 
-  mendFolder(folder: string): void {
+  repairFolder(folder: string): void {
     if (this.#failedFolders.delete(folder)) this.#options.trace('disk.folder-mended', { folder })
   }
 

@@ -145,7 +145,7 @@ export class SimNetwork {
   }
 
   /** Whether this host has sent data that its receiver has not read yet but still may. */
-  isUnderWayFrom(host: string): boolean {
+  hasUnreadDataFrom(host: string): boolean {
     for (const { isFinished: isOver, pipes } of this.#channels) {
       if (isOver) continue
       if (pipes.some(({ link, bufferedBytes }) => link.from.name === host && bufferedBytes > 0)) {

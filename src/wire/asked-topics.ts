@@ -4,24 +4,24 @@ import {
   layoutOf,
   listOf,
   readTopic,
-  type AskedTopic,
+  type RequestedTopic,
   type Struct,
 } from './topic-layout.ts'
 
-type Collect = (value: Struct, into: AskedTopic[]) => void
+type Collect = (value: Struct, into: RequestedTopic[]) => void
 
 const NOTHING: Collect = () => undefined
 
 const compiled = new WeakMap<object, Collect>()
 
 /** Returns the topics named by a decoded request or by a struct within it. */
-export function askedTopics(schema: Pick<Field, 'fields'>, request: unknown): AskedTopic[] {
+export function requestedTopics(schema: Pick<Field, 'fields'>, request: unknown): RequestedTopic[] {
   let collect = compiled.get(schema)
   if (collect === undefined) {
     collect = collector(schema.fields)
     compiled.set(schema, collect)
   }
-  const topics: AskedTopic[] = []
+  const topics: RequestedTopic[] = []
   collect(request as Struct, topics)
   return topics
 }

@@ -19,7 +19,7 @@ const SESSION_ERRORS = /SESSION/
  * field is set, for each group, topic and partition in the request. Other fields keep their
  * defaults.
  */
-export function errorAnswer<Req, Res>(
+export function errorResponse<Req, Res>(
   api: Api<Req, Res>,
   version: number,
   request: Req,

@@ -14,7 +14,7 @@ const HTTP_METHOD = /^(GET |HEAD|POST|PUT |DELE|CONN|OPTI|TRAC|PATC|PRI )$/
  * the prefix. A frame within one chunk shares that chunk's memory. A frame that spans chunks is
  * copied into a buffer that grows by doubling.
  */
-export class FrameCutter {
+export class FrameDecoder {
   private readonly maxFrameBytes: number
   private readonly onFrame: (frame: Buffer) => void
   /** The bytes received so far of an incomplete frame, including the size prefix. */

@@ -1,6 +1,6 @@
 // Fails selected topics or partitions of a request, for any API whose response has an error code
 // per topic or partition. The message schemas determine where the codes go.
-import { askedTopics } from './asked-topics.ts'
+import { requestedTopics } from './asked-topics.ts'
 import { ERROR_CODE, hasErrorCode } from './error-answer.ts'
 import { isArray, isInVersions, type Field } from './field-default.ts'
 import {
@@ -10,12 +10,12 @@ import {
   readPartition,
   readTopic,
   TOPIC_RESOURCE,
-  type AskedTopic,
+  type RequestedTopic,
   type Struct,
 } from './topic-layout.ts'
 
 /** Returns the error code for a partition (null: the entire topic), or undefined for no error. */
-export type ErrorFor = (topic: AskedTopic, partition: number | null) => number | undefined
+export type ErrorFor = (topic: RequestedTopic, partition: number | null) => number | undefined
 
 type Schema = Pick<Field, 'fields'>
 
@@ -77,7 +77,7 @@ export class ErrorMerger {
     for (const field of this.#fieldsOf(schema.response).filter(isArray)) {
       const results = listOf(response, field)
       if (isTopicResults(field)) {
-        merged[field.name] = this.#topics(field, askedTopics(schema.request, request), results)
+        merged[field.name] = this.#topics(field, requestedTopics(schema.request, request), results)
       } else if (hasTopicResults(field)) {
         const key = field.fields?.find(({ name }) => OWNER_KEYS.has(name))?.name ?? ''
         const owners = schema.request.fields?.find((each) =>
@@ -92,7 +92,11 @@ export class ErrorMerger {
     return merged
   }
 
-  #topics(field: Field, requested: readonly AskedTopic[], results: readonly Struct[]): Struct[] {
+  #topics(
+    field: Field,
+    requested: readonly RequestedTopic[],
+    results: readonly Struct[],
+  ): Struct[] {
     const layout = layoutOf(field)
     const others = new Set(results)
     const byTopic = Map.groupBy(requested, ({ name, id }) => name || id)
@@ -111,7 +115,7 @@ export class ErrorMerger {
   }
 
   /** Returns null if neither the topic nor any of its partitions fails. */
-  #topic(field: Field, topic: AskedTopic, results: readonly Struct[]): Struct | null {
+  #topic(field: Field, topic: RequestedTopic, results: readonly Struct[]): Struct | null {
     const layout = layoutOf(field)
     const { partitions, partitionIndex } = layout
     const identity = {

@@ -13,7 +13,7 @@ export interface TopicLayout {
 }
 
 /** A topic that a message names, with the partitions that it lists. */
-export interface AskedTopic {
+export interface RequestedTopic {
   /** Empty if only the ID is given. */
   readonly name: string
   /** Empty if only the name is given. */
@@ -45,7 +45,7 @@ export function isRequestedTopics(field: Field): boolean {
 }
 
 /** Reads a topic entry. Returns null for a config resource that is not a topic. */
-export function readTopic(layout: TopicLayout, element: unknown): AskedTopic | null {
+export function readTopic(layout: TopicLayout, element: unknown): RequestedTopic | null {
   if (typeof element === 'string') return { name: element, id: '', partitions: [] }
   const topic = element as Struct
   if ((topic['resourceType'] ?? TOPIC_RESOURCE) !== TOPIC_RESOURCE) return null

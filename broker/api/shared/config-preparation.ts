@@ -111,7 +111,7 @@ export function validateBrokerConfigs(
     `Unexpected broker id, expected ${services.nodeId}, but received ${id}`
   const wrongBroker = isPerBroker ? validateBrokerName(services, name, unexpected) : null
   if (wrongBroker !== null) return wrongBroker
-  const problem = services.brokerConfigs.problemWith(values, isPerBroker)
+  const problem = services.brokerConfigs.validate(values, isPerBroker)
   return problem === null ? null : invalidRequest(problem)
 }
 

@@ -23,7 +23,7 @@ export interface VoterChangeError {
  * The error for AddRaftVoter and RemoveRaftVoter. The voter set is static (kraft.version 0), so
  * both always fail (KIP-853). The checks run in Kafka's order.
  */
-export function refusedVoterChange(
+export function rejectVoterChange(
   change: VoterChange,
   target: VoterChangeTarget,
 ): VoterChangeError {

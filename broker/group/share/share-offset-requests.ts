@@ -227,7 +227,7 @@ export class ShareOffsetRequests {
   ): void {
     const { states } = this.#options
     const { partition } = id
-    states.ask('summarize', id, { leaderEpoch: UNKNOWN }, (result) => {
+    states.request('summarize', id, { leaderEpoch: UNKNOWN }, (result) => {
       const { startOffset = UNKNOWN, leaderEpoch = 0, deliveryCompleteCount = UNKNOWN } = result
       if (result.errorCode !== ErrorCode.NONE) return done(unknownOffset(partition))
       const described = { partitionIndex: partition, startOffset, leaderEpoch, lag: UNKNOWN }

@@ -16,7 +16,7 @@ export interface ShareStateResult {
 /** The group coordinator's requests to other brokers for share groups. Callbacks run once. */
 export interface ShareStates {
   /** Sends a request to the share coordinator that owns a share partition. */
-  ask(
+  request(
     name: 'initialize' | 'delete' | 'summarize',
     id: { readonly groupId: string; readonly topicId: Uuid; readonly partition: number },
     fields: object,
@@ -47,6 +47,6 @@ export function requestAll(
 ): void {
   const put = gather<ShareStateResult>(states.length, done)
   for (const [index, { topicId, partition, fields }] of states.entries()) {
-    port.ask(name, { groupId, topicId, partition }, fields, (result) => put(index, result))
+    port.request(name, { groupId, topicId, partition }, fields, (result) => put(index, result))
   }
 }

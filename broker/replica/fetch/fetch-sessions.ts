@@ -28,7 +28,7 @@ export interface FetchSessionRequest {
   readonly forgotten: readonly PartitionRef[]
 }
 
-export interface FetchSessionAnswer {
+export interface FetchSessionResponse {
   readonly error: ErrorCode
   readonly sessionId: number
   readonly results: readonly FetchPartitionResult[]
@@ -38,10 +38,10 @@ export interface FetchSessionAnswer {
 export interface FetchContext {
   readonly partitions: readonly SessionPartition[]
   /** Call once. `results` is parallel to the first argument: `partitions` in any order. */
-  answer(
+  buildResponse(
     requested: readonly SessionPartition[],
     results: readonly FetchPartitionResult[],
-  ): FetchSessionAnswer
+  ): FetchSessionResponse
 }
 
 export interface FetchSessionsOptions {
@@ -95,7 +95,7 @@ export class FetchSessions {
     session.epoch = epoch
     return {
       partitions: session.partitions,
-      answer: (requested, results) =>
+      buildResponse: (requested, results) =>
         // If a newer request has arrived, this response must not change the cached offsets.
         session.epoch === epoch
           ? {
@@ -114,7 +114,7 @@ export class FetchSessions {
   #fullContext({ wanted, isFollower, usesTopicIds }: FetchSessionRequest): FetchContext {
     return {
       partitions: partitionsOf(wanted),
-      answer: (requested, results) => {
+      buildResponse: (requested, results) => {
         const sessionId = this.#create(requested, isFollower, usesTopicIds)
         if (sessionId !== NO_SESSION) {
           results.forEach((result, index) => {
@@ -181,7 +181,7 @@ function compareEvictionKeys(a: EvictionKey, b: EvictionKey): number {
 function sessionlessContext(wanted: readonly FetchEntry[]): FetchContext {
   return {
     partitions: partitionsOf(wanted),
-    answer: (_, results) => ({ error: ErrorCode.NONE, sessionId: NO_SESSION, results }),
+    buildResponse: (_, results) => ({ error: ErrorCode.NONE, sessionId: NO_SESSION, results }),
   }
 }
 

@@ -187,7 +187,7 @@ export class FollowerFetcher {
   ): void {
     if (error !== null || response === null) return this.#onLost()
     const isIncremental = !this.#session.isFull
-    if (!this.#session.onAnswer(response)) {
+    if (!this.#session.onResponse(response)) {
       // After a session error, start a new session immediately. Other errors need a backoff.
       return isSessionError(response.errorCode) && isIncremental ? this.pump() : this.#onLost()
     }

@@ -5,7 +5,7 @@ import { ZERO_UUID, type Uuid } from '../../../src/base/uuid.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
 import { parseSegmentFileName } from '../../log/log-file-names.ts'
 import { readPartitionMetadata } from '../../log/partition-metadata.ts'
-import { assignedDirectory, isPseudoDirectory } from '../../metadata/directory-id.ts'
+import { assignedDirectory, isReservedDirectory } from '../../metadata/directory-id.ts'
 import type { PartitionState } from '../../metadata/image.ts'
 import type { Checkpoints } from './checkpoints.ts'
 import type { LogDirectories, LogDirectory } from './log-directories.ts'
@@ -58,7 +58,7 @@ export class LogPlacement {
     if (moved !== undefined) return moved === null ? null : { directory: moved, exists: true }
     const found = directories.online.filter(({ disk }) => disk.exists(key))
     if (found.length > 0) return this.#amongFound(key, found, assigned)
-    const isUnknown = isPseudoDirectory(assigned)
+    const isUnknown = isReservedDirectory(assigned)
     const isElsewhere = !isUnknown && directories.byId(assigned) === null
     if (directories.hasOffline && (isElsewhere || (mayBeHere && isUnknown))) return null
     const adopted = this.#adopt(key, state.topicId)
@@ -139,7 +139,7 @@ export class LogPlacement {
         `Duplicate log directories for ${key} are found in both ${only?.path} and ${another.path}`,
       )
     }
-    const isElsewhere = !isPseudoDirectory(assigned) && directories.byId(assigned) === null
+    const isElsewhere = !isReservedDirectory(assigned) && directories.byId(assigned) === null
     if (only === undefined || (directories.hasOffline && isElsewhere)) return null
     return { directory: only, exists: true }
   }

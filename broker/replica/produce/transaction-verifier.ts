@@ -1,7 +1,7 @@
 import type { BrokerId, ProducerId } from '../../../src/base/ids.ts'
 import { coordinatorPartition } from '../../../src/base/java-hash.ts'
 import { topicPartitionKey, type TopicPartition } from '../../../src/base/topic-partition.ts'
-import { MovingConnection } from '../../../src/client/network/connection.ts'
+import { SwitchableConnection } from '../../../src/client/network/connection.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Address, Network } from '../../../src/ports/network.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
@@ -54,7 +54,7 @@ interface PendingVerification {
 
 /** A coordinator broker. One request is in flight, and later verifications are batched. */
 interface Peer {
-  readonly connection: MovingConnection
+  readonly connection: SwitchableConnection
   /** Keyed by transactional ID. */
   waiting: Map<string, PendingVerification>
   isBusy: boolean
@@ -134,7 +134,7 @@ export class TransactionVerifier {
     if (known !== undefined) return known
     const { brokerId, network, clock } = this.#options
     const clientId = `broker-${brokerId}-txn-verifier`
-    const connection = new MovingConnection({ network, clock, clientId })
+    const connection = new SwitchableConnection({ network, clock, clientId })
     const peer: Peer = { connection, waiting: new Map(), isBusy: false }
     this.#peers.set(id, peer)
     return peer

@@ -12,7 +12,7 @@ import {
 import { messageOf } from '../../../src/base/errors.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Connection, ConnectionHandler, Listener } from '../../../src/ports/network.ts'
-import { FrameCutter } from '../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 
 const TIMEOUT_MS = 3000
 const MAX_FRAME_BYTES = 1_048_576
@@ -107,7 +107,7 @@ export class ConnectWire implements RestApi, InterWorkerClient {
         clock.cancel(timer)
         connection.destroy()
       }
-      const cutter = new FrameCutter(MAX_FRAME_BYTES, (frame) => {
+      const cutter = new FrameDecoder(MAX_FRAME_BYTES, (frame) => {
         end()
         resolve(JSON.parse(frame.toString()) as Answer)
       })
@@ -130,7 +130,7 @@ export class ConnectWire implements RestApi, InterWorkerClient {
   }
 
   #serveOne(connection: Connection): ConnectionHandler {
-    const cutter = new FrameCutter(MAX_FRAME_BYTES, (frame) => {
+    const cutter = new FrameDecoder(MAX_FRAME_BYTES, (frame) => {
       const request = JSON.parse(frame.toString()) as Request
       void this.#answer(request).then((answer) => {
         connection.write([frameOf(answer)])

@@ -8,8 +8,8 @@ import {
 import type { Coordinator } from '../../../src/client/network/coordinator.ts'
 import {
   GroupMember,
-  type AssignmentRound,
-  type JoinedRound,
+  type AssignmentInput,
+  type JoinResult,
 } from '../../../src/client/consumer/group-member.ts'
 import type { CommitIdentity } from '../../../src/client/consumer/group-offsets.ts'
 import { hasMemberEpochs } from '../../../checker/plan/group-members.ts'
@@ -130,7 +130,7 @@ export class ClassicMembership implements Membership {
   }
 
   #assign(
-    round: AssignmentRound,
+    round: AssignmentInput,
     done: (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void,
   ): void {
     const { topic } = this.#plan
@@ -146,7 +146,7 @@ export class ClassicMembership implements Membership {
     })
   }
 
-  #share(round: AssignmentRound, count: number): ReadonlyMap<string, readonly number[]> {
+  #share(round: AssignmentInput, count: number): ReadonlyMap<string, readonly number[]> {
     const { topic, assignor } = this.#plan
     const members = round.members.map(({ memberId, groupInstanceId, metadata }) => ({
       memberId,
@@ -192,7 +192,7 @@ export class ClassicMembership implements Membership {
     })
   }
 
-  #onJoined(round: JoinedRound): void {
+  #onJoined(round: JoinResult): void {
     const partitions = this.#partitions
     const assigned = decodeAssignment(round.assignment)
       .map(({ partition }) => partition)

@@ -4,7 +4,7 @@ import type { ExactlyOnceChecks } from '../../runtime/source/exactly-once.ts'
 import { describeFailure } from '../../runtime/errors/failure-trace.ts'
 import type { Worker } from '../../runtime/worker.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConfigState } from '../../store/config-store.ts'
 import { commonWork, mergeWork, NO_WORK, withoutWork, type Work } from './work.ts'
 
@@ -15,7 +15,7 @@ export interface AssignedWorkOptions {
   readonly checksOf: (id: TaskId) => ExactlyOnceChecks | null
   /** Called after every start of a connector, because its task configs may have changed. */
   readonly onConnectorStarted: (name: string) => void
-  readonly log: Voice
+  readonly log: WorkerLogger
 }
 
 /** Starts, stops and tracks the connectors and tasks that are assigned to this worker. */
@@ -115,7 +115,7 @@ export class AssignedWork {
         ...(checks !== null && { checks }),
       })
     } catch (error) {
-      log.tell(
+      log.emit(
         'warning',
         'error',
         `Failed to start task ${taskName(id)}: ${describeFailure(error)}`,

@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../../src/base/config-validation.ts'
 import { messageOf } from '../../../src/base/errors.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { withNulls } from '../../config/null-values.ts'
@@ -135,7 +135,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
 
   async put(
     name: string,
-    properties: GivenValues,
+    properties: RawConfigValues,
     { replaces, target }: { readonly replaces: boolean; readonly target: TargetState | null },
   ): Promise<{ readonly isCreated: boolean; readonly info: ConnectorInfo }> {
     requireValidConfig(await this.validate(properties))
@@ -152,7 +152,7 @@ export class DistributedHerder extends AbstractHerder implements Herder {
     })
   }
 
-  async patch(name: string, changes: GivenValues): Promise<ConnectorInfo> {
+  async patch(name: string, changes: RawConfigValues): Promise<ConnectorInfo> {
     const properties = await this.#components.loop.queue.add(() => {
       this.#components.writes.requireLeader('Only the leader can set connector configs.')
       return withNulls(this.stateOf(name))

@@ -1,5 +1,5 @@
 import { present } from '../../../src/base/assert.ts'
-import { KafkaError, type AssignmentRound } from '../../../src/client/index.ts'
+import { KafkaError, type AssignmentInput } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
@@ -58,7 +58,7 @@ export class GroupLeader {
    * topic than `config`, all get CONFIG_MISMATCH. Throws `WireError` for malformed metadata.
    */
   assign(
-    round: AssignmentRound,
+    round: AssignmentInput,
     config: ConfigState,
     lastGeneration: number,
   ): ReadonlyMap<string, Buffer> {

@@ -5,7 +5,7 @@ import { ConnectError } from '../../api/errors.ts'
 import { RebalanceMetrics } from '../../runtime/metrics/rebalance-metrics.ts'
 import type { Sampling } from '../../runtime/metrics/sampled-stat.ts'
 import { settlesWithin } from '../../runtime/waiting.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConfigState, ConfigStore, RestartRequest } from '../../store/config-store.ts'
 import { stageText } from '../stage.ts'
 import type { AssignedWork } from './assigned-work.ts'
@@ -28,7 +28,7 @@ const FLUSH_MS = 5000
 export interface HerderLoopOptions {
   readonly clock: Clock
   readonly stages: StageTracker
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly configs: ConfigStore
   readonly inbox: ConfigInbox
   readonly membership: GroupMembership
@@ -153,7 +153,7 @@ export class HerderLoop {
       )
     } catch (error) {
       const text = `Didn't reach end of config log quickly enough: ${messageOf(error)}`
-      log.tell('warning', 'warn', text)
+      log.emit('warning', 'warn', text)
       this.#canReadConfigs = false
       return false
     }
@@ -175,7 +175,7 @@ export class HerderLoop {
           const text = `Failed to join the Connect group: ${messageOf(error)}`
           return this.queue.close(new ConnectError(text, { cause: error }))
         }
-        this.#options.log.tell(
+        this.#options.log.emit(
           'warning',
           'error',
           `Herder tick failed and will be retried: ${messageOf(error)}`,
@@ -247,7 +247,7 @@ export class HerderLoop {
     const { membership, log, stages, rebalanceTimeoutMs } = this.#options
     if (!membership.isJoined) return
     const text = `This worker is leaving the group because its herder was blocked for longer than rebalance.timeout.ms=${rebalanceTimeoutMs}.`
-    log.tell('warning', 'warn', `${text} ${stageText(stages.current)}`)
+    log.emit('warning', 'warn', `${text} ${stageText(stages.current)}`)
     void membership.leave('worker poll timeout has expired.')
     this.revokeAllWork()
   }

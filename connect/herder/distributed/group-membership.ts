@@ -4,10 +4,10 @@ import {
   CoordinatorType,
   GroupMember,
   parseClientConfig,
-  type AssignmentRound,
+  type AssignmentInput,
   type ClientPorts,
   type GroupProtocol,
-  type JoinedRound,
+  type JoinResult,
   type Properties,
 } from '../../../src/client/index.ts'
 import type { Timer } from '../../../src/ports/clock.ts'
@@ -116,7 +116,7 @@ export class GroupMembership {
   /** Completes one rebalance. Rejects on a fatal error, or after `leave` or `close`. */
   async join(): Promise<RebalanceResult> {
     this.#leader.clearOwners()
-    const round = await new Promise<JoinedRound>((resolve, reject) => {
+    const round = await new Promise<JoinResult>((resolve, reject) => {
       this.#member.join((error, joined) => {
         if (joined !== null) resolve(joined)
         else reject(error ?? new Error('The rebalance ended without an assignment'))
@@ -152,7 +152,7 @@ export class GroupMembership {
   }
 
   #assign(
-    round: AssignmentRound,
+    round: AssignmentInput,
     done: (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void,
   ): void {
     let assignments: ReadonlyMap<string, Buffer>
@@ -165,7 +165,7 @@ export class GroupMembership {
     done(null, assignments)
   }
 
-  #onJoined(round: JoinedRound): RebalanceResult {
+  #onJoined(round: JoinResult): RebalanceResult {
     const { generation, memberId, isLeader, protocol } = round
     const version = ConnectProtocol[protocol as ProtocolName]
     const received = decodeAssignment(round.assignment)

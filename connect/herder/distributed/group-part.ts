@@ -8,7 +8,7 @@ import type { Worker } from '../../runtime/worker.ts'
 import { internalClientSettings } from '../../store/internal-clients.ts'
 import type { KafkaStatusStore } from '../../store/kafka-status-store.ts'
 import type { TaskId } from '../../common/task-id.ts'
-import { voiceOf, type Voice } from '../../common/worker-event.ts'
+import { createWorkerLogger, type WorkerLogger } from '../../common/worker-event.ts'
 import type { HerderOptions } from '../abstract-herder.ts'
 import type { ConnectorState, RestartRequest } from '../../store/config-store.ts'
 import type { ConnectorReport } from '../herder.ts'
@@ -59,7 +59,7 @@ export class HerderComponents {
   readonly stages: StageTracker
   readonly #options: DistributedHerderOptions
   readonly #hooks: HerderHooks
-  readonly #log: Voice
+  readonly #log: WorkerLogger
 
   /** Throws `ConfigError` if the worker config is invalid. */
   constructor(options: DistributedHerderOptions, hooks: HerderHooks) {
@@ -67,7 +67,7 @@ export class HerderComponents {
     this.#hooks = hooks
     const { worker: settings, clock, random, emit, configs, client } = options
     const { worker, isSource } = hooks
-    this.#log = voiceOf(emit, null)
+    this.#log = createWorkerLogger(emit, null)
     this.stages = new StageTracker(clock)
     this.keys = new SessionKeys(settings, clock, random)
     this.inbox = new ConfigInbox({
@@ -96,7 +96,7 @@ export class HerderComponents {
       isDue: (name) => this.#needsTasks(name),
       onTooManyTasks: (name, error) => {
         const text = `Connector failed: ${error.message}`
-        voiceOf(emit, name).tell('connector.failed', 'error', text)
+        createWorkerLogger(emit, name).emit('connector.failed', 'error', text)
         hooks.onStatus({ connector: name, task: null }, 'FAILED', options.traceOf(error))
       },
     })
@@ -209,7 +209,7 @@ export class HerderComponents {
         () => (this.#needsTasks(name) ? this.publisher.request(name) : undefined),
         (error: unknown) => {
           const text = `Failed to transition connector ${name} to target state: ${messageOf(error)}`
-          this.#log.tell('warning', 'error', text)
+          this.#log.emit('warning', 'error', text)
         },
       )
     }

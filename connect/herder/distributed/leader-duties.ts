@@ -1,5 +1,5 @@
 import { messageOf } from '../../../src/base/errors.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConfigState, ConfigStore } from '../../store/config-store.ts'
 import type { StatusStore } from '../../store/status-store.ts'
 import type { RebalanceResult } from './group-membership.ts'
@@ -24,10 +24,15 @@ export class LeaderDuties {
   readonly #configs: GroupConfigStore
   readonly #statuses: StatusStore
   readonly #keys: SessionKeys
-  readonly #log: Voice
+  readonly #log: WorkerLogger
   #cleanupsLeft = 0
 
-  constructor(configs: GroupConfigStore, statuses: StatusStore, keys: SessionKeys, log: Voice) {
+  constructor(
+    configs: GroupConfigStore,
+    statuses: StatusStore,
+    keys: SessionKeys,
+    log: WorkerLogger,
+  ) {
     this.#configs = configs
     this.#statuses = statuses
     this.#keys = keys
@@ -54,7 +59,7 @@ export class LeaderDuties {
         await this.#configs.claimWrites()
       } catch (error) {
         const text = `Unable to claim write privileges for config topic, retrying: ${messageOf(error)}`
-        this.#log.tell('warning', 'warn', text)
+        this.#log.emit('warning', 'warn', text)
         return CLAIM_RETRY_MS
       }
     }
@@ -65,7 +70,7 @@ export class LeaderDuties {
       await this.#configs.putSessionKey(this.#keys.create())
     } catch (error) {
       const text = `Failed to write new session key to config topic: ${messageOf(error)}`
-      this.#log.tell('warning', 'warn', text)
+      this.#log.emit('warning', 'warn', text)
       return CLAIM_RETRY_MS
     }
     return this.#keys.dueInMs(this.#configs.state().sessionKey)

@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../../src/base/config-validation.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError, ForwardError, RequestError } from '../../api/errors.ts'
 import type { TargetState } from '../../common/run-state.ts'
@@ -33,7 +33,11 @@ export class LeaderWrites {
     if (!this.isLeader) throw new ForwardError(message, this.leaderUrl)
   }
 
-  putConnector(name: string, properties: GivenValues, target: TargetState | null): Promise<void> {
+  putConnector(
+    name: string,
+    properties: RawConfigValues,
+    target: TargetState | null,
+  ): Promise<void> {
     return this.#write(`writing a config for connector ${name} to the config topic`, () =>
       this.#configs.putConnector(name, properties, target),
     )

@@ -2,7 +2,7 @@ import { messageOf } from '../../../src/base/errors.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { RequestError, TooManyTasksError } from '../../api/errors.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 60_000
@@ -12,7 +12,7 @@ const FORBIDDEN = 403
 
 export interface TaskPublisherOptions {
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly taskConfigs: (name: string) => Promise<readonly Properties[]>
   /** Writes the task configs through the leader, if they have changed. */
   readonly publish: (name: string, configs: readonly Properties[]) => Promise<void>
@@ -67,7 +67,7 @@ export class TaskPublisher {
           error.status === FORBIDDEN &&
           clock.monoMs() - startMs < KEY_ROTATION_GRACE_MS
         const text = `Failed to reconfigure the tasks of connector ${name}, retrying: ${messageOf(error)}`
-        if (!isKeyOld) log.tell('warning', 'error', text)
+        if (!isKeyOld) log.emit('warning', 'error', text)
       }
       await new Promise<void>((resolve) => {
         clock.after(delayMs, 'connect.tasks.retry', resolve)

@@ -1,4 +1,4 @@
-import type { GivenValues } from '../../../src/base/config-validation.ts'
+import type { RawConfigValues } from '../../../src/base/config-validation.ts'
 import { RequestError } from '../../api/errors.ts'
 import type { Herder } from '../../herder/herder.ts'
 import type { TargetState } from '../../common/run-state.ts'
@@ -62,7 +62,7 @@ export const connectorRoutes: readonly RestRoute[] = [
 ]
 
 /** Adds the connector name to a config. Throws `RequestError` if it has a different name. */
-export function withName(name: string, config: GivenValues | null): GivenValues {
+export function withName(name: string, config: RawConfigValues | null): RawConfigValues {
   if (config === null) throw missingBody('java.util.Map.get(Object)', 'connectorConfig')
   const included = config.name ?? null
   if (included === null) return { ...config, name }

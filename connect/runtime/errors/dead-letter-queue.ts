@@ -2,7 +2,7 @@ import { hasErrorCode, messageOf } from '../../../src/base/errors.ts'
 import { type ProducerHeader } from '../../../src/client/index.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { TaskId } from '../../common/task-id.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ErrorReporter, RecordFailure } from './error-reporter.ts'
 import { javaClassOf, type TraceOf } from './failure-trace.ts'
 import type { ConnectAdmin, ConnectProducer } from '../kafka-clients.ts'
@@ -25,7 +25,7 @@ export interface DeadLetterQueueOptions {
   /** Creates a short-lived admin client for checking and creating the topic. */
   readonly admin: () => ConnectAdmin
   readonly traceOf: TraceOf
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly metrics: TaskMetrics
 }
 
@@ -79,7 +79,7 @@ export class DeadLetterQueue implements ErrorReporter {
           if (error === null) return resolve()
           metrics.count('deadletterqueue-produce-failures')
           const text = `Could not produce message to dead letter queue. topic=${settings.topic}`
-          log.tell('warning', 'error', `${text}: ${messageOf(error)}`)
+          log.emit('warning', 'error', `${text}: ${messageOf(error)}`)
           reject(error)
         },
       )

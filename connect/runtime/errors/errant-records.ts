@@ -68,11 +68,16 @@ export class ErrantRecords implements ErrantRecordReporter {
       timestampMs: record.timestampMs ?? -1,
       timestampType: record.timestampType,
       leaderEpoch: -1,
-      key: keyConverter.it.fromConnectData(topic, keySchema, key),
-      value: valueConverter.it.fromConnectData(topic, valueSchema, value),
+      key: keyConverter.instance.fromConnectData(topic, keySchema, key),
+      value: valueConverter.instance.fromConnectData(topic, valueSchema, value),
       headers: record.headers.map((header) => ({
         key: header.key,
-        value: headerConverter.it.fromConnectHeader(topic, header.key, header.schema, header.value),
+        value: headerConverter.instance.fromConnectHeader(
+          topic,
+          header.key,
+          header.schema,
+          header.value,
+        ),
       })),
     }
   }

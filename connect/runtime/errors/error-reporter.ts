@@ -1,5 +1,5 @@
 import type { ConsumerRecord } from '../../../src/client/index.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { TaskMetrics } from '../metrics/task-metrics.ts'
 import type { StageName } from '../stages.ts'
 
@@ -21,13 +21,13 @@ export interface ErrorReporter {
 
 /** Logs failed records in Kafka Connect's wording (`errors.log.enable`). */
 export class ErrorLog implements ErrorReporter {
-  readonly #log: Voice
+  readonly #log: WorkerLogger
   readonly #metrics: TaskMetrics
   readonly #task: string
   readonly #showsRecords: boolean
 
   constructor(options: {
-    readonly log: Voice
+    readonly log: WorkerLogger
     readonly metrics: TaskMetrics
     /** The task name, such as `connector-0`. */
     readonly task: string
@@ -42,7 +42,7 @@ export class ErrorLog implements ErrorReporter {
   report({ stage, className, error, describe }: RecordFailure): null {
     const record = this.#showsRecords ? `, where ${describe()}` : ''
     const text = `Error encountered in task ${this.#task}. Executing stage '${stage}' with class '${className}'${record}. ${error.message}`
-    this.#log.tell('record.failed', 'error', text)
+    this.#log.emit('record.failed', 'error', text)
     this.#metrics.count('total-errors-logged')
     return null
   }

@@ -6,7 +6,7 @@ import {
   type OffsetRecord,
   type SourceOffset,
 } from '../../store/offset-records.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 
 export interface ConnectorOffsetsOptions {
@@ -14,7 +14,7 @@ export interface ConnectorOffsetsOptions {
   readonly own: OffsetStore | null
   /** The worker's global store. */
   readonly shared: OffsetStore
-  readonly log: Voice
+  readonly log: WorkerLogger
 }
 
 /** Prefers a connector's own store to the worker's copy (Java's ConnectorOffsetBackingStore). */
@@ -61,7 +61,7 @@ export class ConnectorOffsets implements OffsetStore {
     if (updates.length === 0) return
     shared.write(updates).catch((error: unknown) => {
       const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
-      log.tell('warning', 'warn', text)
+      log.emit('warning', 'warn', text)
     })
   }
 

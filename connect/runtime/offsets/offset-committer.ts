@@ -5,11 +5,11 @@ import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SubmittedOffsets } from '../source/submitted-offsets.ts'
 import { settlesWithin } from '../waiting.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 
 export interface OffsetCommitterOptions {
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly store: OffsetStore
   readonly submitted: SubmittedOffsets
   readonly timeoutMs: number
@@ -42,7 +42,7 @@ export class OffsetCommitter {
     try {
       await afterCommit()
     } catch (error) {
-      log.tell('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
+      log.emit('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
     }
   }
 
@@ -59,7 +59,7 @@ export class OffsetCommitter {
     }
     metrics.commit(problem === null, sinceMs)
     if (problem !== null) {
-      log.tell(
+      log.emit(
         'warning',
         'error',
         `Failed to commit source offsets, retrying at the next commit: ${problem}`,

@@ -5,7 +5,7 @@ import {
 } from '../../config/client-settings.ts'
 import type { ConnectorConfig } from '../../config/connector-config.ts'
 import type { WorkerConfig } from '../../config/worker-config.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import { ConnectorOffsets } from './connector-offsets.ts'
 import type { GroupOffsets, OffsetStore } from '../../store/offset-store.ts'
 
@@ -29,7 +29,7 @@ export function selectOffsetStorage(
     readonly shared: OffsetStore
   },
   config: ConnectorConfig,
-  log: Voice,
+  log: WorkerLogger,
   isWritten: boolean,
 ): OffsetStorage {
   const { worker, group, shared } = context

@@ -12,7 +12,7 @@ import {
 import type { ConnectorConfig } from '../../config/connector-config.ts'
 import { ConnectError, DataError } from '../../api/errors.ts'
 import type { ConnectorOffset, SourceOffset } from '../../store/offset-records.ts'
-import { voiceOf } from '../../common/worker-event.ts'
+import { createWorkerLogger } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
 import { unstartedConnector } from '../plugin-isolation.ts'
 import { CONNECTOR_CALL_TIMEOUT_MS } from '../running-connector.ts'
@@ -155,7 +155,7 @@ export class OffsetRequests {
     const group = this.#groupOf(config)
     const description = `Failed to modify offsets for sink connector ${name}`
     if (requested?.some(({ offset }) => offset !== null && offset < 0)) {
-      voiceOf(this.#options.emit, name).tell(
+      createWorkerLogger(this.#options.emit, name).emit(
         'warning',
         'error',
         `${description}: Invalid negative offset`,
@@ -217,7 +217,7 @@ export class OffsetRequests {
     const storage = selectOffsetStorage(
       { worker, group, shared },
       config,
-      voiceOf(emit, name),
+      createWorkerLogger(emit, name),
       isWritten,
     )
     const description = `the offsets of source connector ${name}`

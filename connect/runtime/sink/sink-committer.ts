@@ -8,7 +8,7 @@ import type { ConnectConsumer } from '../kafka-clients.ts'
 import type { SinkTaskMetrics } from '../metrics/task-metrics.ts'
 import type { SinkOffsets } from './sink-offsets.ts'
 import { settlesWithin } from '../waiting.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 
 export interface SinkCommitterOptions {
   readonly task: SinkTask
@@ -19,7 +19,7 @@ export interface SinkCommitterOptions {
   readonly errant: Pick<ErrantRecords, 'failure'> | null
   readonly metrics: SinkTaskMetrics
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   /** `offset.flush.timeout.ms` */
   readonly timeoutMs: number
 }
@@ -44,7 +44,7 @@ export class SinkCommitter {
   abandonIfTimedOut(): void {
     const { clock, timeoutMs, log, metrics } = this.#options
     if (this.#sinceMs === null || clock.monoMs() < this.#sinceMs + timeoutMs) return
-    log.tell('warning', 'warn', `Offset commit timed out after ${timeoutMs} ms`)
+    log.emit('warning', 'warn', `Offset commit timed out after ${timeoutMs} ms`)
     metrics.commit(false, this.#sinceMs)
     this.#sequence += 1
     this.#sinceMs = null
@@ -62,7 +62,7 @@ export class SinkCommitter {
     try {
       wanted = await preCommit(task, offsets.currentOf(offsets.partitions))
     } catch (error) {
-      log.tell(
+      log.emit(
         'warning',
         'error',
         `Offset commit failed, rewinding to the last committed offsets: ${messageOf(error)}`,
@@ -85,7 +85,7 @@ export class SinkCommitter {
       this.#sinceMs = null
       if (error === null) offsets.markCommitted(changed)
       else
-        log.tell(
+        log.emit(
           'warning',
           'warn',
           `Offset commit failed, retrying at the next commit: ${error.message}`,
@@ -114,7 +114,7 @@ export class SinkCommitter {
       problem = messageOf(error)
     }
     if (problem !== null) {
-      log.tell('warning', 'warn', `Final offset commit failed: ${problem}`)
+      log.emit('warning', 'warn', `Final offset commit failed: ${problem}`)
     }
   }
 
@@ -123,7 +123,7 @@ export class SinkCommitter {
     const { operator, errant, clock, timeoutMs, log } = this.#options
     if (!(await settlesWithin(clock, timeoutMs, operator.awaitReports()))) {
       const text = `Skipping the offset commit: writes to the dead letter queue did not complete within ${timeoutMs} ms`
-      log.tell('warning', 'warn', text)
+      log.emit('warning', 'warn', text)
       return false
     }
     if (errant?.failure) throw errant.failure

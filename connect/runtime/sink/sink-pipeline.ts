@@ -46,7 +46,7 @@ export function sinkStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
 ): readonly Stage<SinkWork>[] {
   const { keyConverter, valueConverter, headerConverter } = options
-  const transforms = options.transforms.map(({ className, it }): Stage<SinkWork> => ({
+  const transforms = options.transforms.map(({ className, instance: it }): Stage<SinkWork> => ({
     name: 'TRANSFORMATION',
     className,
     apply: (work) => {
@@ -61,7 +61,7 @@ export function sinkStages(
       name: 'KEY_CONVERTER',
       className: keyConverter.className,
       apply: (work) => {
-        work.key = keyConverter.it.toConnectData(work.raw.topic, work.raw.key)
+        work.key = keyConverter.instance.toConnectData(work.raw.topic, work.raw.key)
         return true
       },
     },
@@ -69,7 +69,7 @@ export function sinkStages(
       name: 'VALUE_CONVERTER',
       className: valueConverter.className,
       apply: (work) => {
-        work.value = valueConverter.it.toConnectData(work.raw.topic, work.raw.value)
+        work.value = valueConverter.instance.toConnectData(work.raw.topic, work.raw.value)
         return true
       },
     },
@@ -81,7 +81,7 @@ export function sinkStages(
         if (headers.length > 0) {
           work.headers = headers.map(({ key, value }) => ({
             key,
-            ...headerConverter.it.toConnectHeader(topic, key, value),
+            ...headerConverter.instance.toConnectHeader(topic, key, value),
           }))
         }
         work.record = assemble(work)

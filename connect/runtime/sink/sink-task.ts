@@ -174,7 +174,7 @@ export class RunningSinkTask implements RunningTask {
       await task.put([...this.#batch])
     } catch (error) {
       if (!(error instanceof RetriableConnectError)) throw error
-      log.tell('warning', 'warn', `put() failed, retrying the batch: ${error.message}`)
+      log.emit('warning', 'warn', `put() failed, retrying the batch: ${error.message}`)
       this.#isRedelivering = true
       consumer.pause(this.#offsets.partitions)
       return
@@ -220,7 +220,7 @@ export class RunningSinkTask implements RunningTask {
     try {
       await task.close?.(owned)
     } catch (error) {
-      log.tell('warning', 'warn', `Failed to close partitions: ${messageOf(error)}`)
+      log.emit('warning', 'warn', `Failed to close partitions: ${messageOf(error)}`)
     }
     for (const each of owned) {
       this.#offsets.drop(each)
@@ -240,9 +240,9 @@ export class RunningSinkTask implements RunningTask {
     try {
       if (this.#isStarted) await task.stop()
     } catch (error) {
-      log.tell('warning', 'warn', `Failed to stop the task: ${messageOf(error)}`)
+      log.emit('warning', 'warn', `Failed to stop the task: ${messageOf(error)}`)
     }
-    for (const { it } of transforms) it.close?.()
+    for (const { instance: it } of transforms) it.close?.()
     await consumer.close({ timeoutMs: closeTimeoutMs })
     await deadLetters?.close(lifecycle.isCancelled)
   }
@@ -267,7 +267,7 @@ export class RunningSinkTask implements RunningTask {
       signal,
       nowMs: () => clock.wallMs(),
       sleep: (ms) => sleep(clock, ms, signal),
-      warn: (message) => log.tell('warning', 'warn', message),
+      warn: (message) => log.emit('warning', 'warn', message),
       assignment: () => this.#offsets.partitions,
       rewind: (offsets) => {
         this.#rewinds = [...this.#rewinds, ...offsets]

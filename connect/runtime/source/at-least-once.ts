@@ -2,7 +2,7 @@ import { messageOf } from '../../../src/base/errors.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { SourceRecord, SourceTask, StoredAt } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ErrorOperator } from '../errors/error-operator.ts'
 import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import { OffsetCommitter } from '../offsets/offset-committer.ts'
@@ -22,7 +22,7 @@ export interface AtLeastOnceOptions {
   readonly operator: ErrorOperator
   readonly metrics: SourceTaskMetrics
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   /** `offset.flush.interval.ms` */
   readonly commitIntervalMs: number
   /** `offset.flush.timeout.ms` */
@@ -130,7 +130,7 @@ export class AtLeastOnce implements SourceDelivery {
     try {
       task.commitRecord?.(record, stored)
     } catch (error) {
-      log.tell('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
+      log.emit('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
     }
   }
 

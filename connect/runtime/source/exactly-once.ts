@@ -10,7 +10,7 @@ import type {
 import { ConnectError } from '../../api/errors.ts'
 import { sourceKey, type OffsetRecord, type SourceOffset } from '../../store/offset-records.ts'
 import { taskName, type TaskId } from '../../common/task-id.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConnectProducer } from '../kafka-clients.ts'
 import type { SourceTaskMetrics } from '../metrics/task-metrics.ts'
 import type { OffsetStore } from '../../store/offset-store.ts'
@@ -45,7 +45,7 @@ export interface ExactlyOnceOptions {
   readonly lifecycle: TaskLifecycle
   readonly metrics: SourceTaskMetrics
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   /** How long shutdown waits for an open transaction to abort. */
   readonly abortTimeoutMs: number
 }
@@ -161,7 +161,7 @@ export class ExactlyOnce implements SourceDelivery {
   /** Aborted records are not polled again: their offsets are committed in a new transaction. */
   async #abort(): Promise<void> {
     const { log } = this.#options
-    log.tell('transaction.aborted', 'info', 'Aborting the transaction, as the connector requested')
+    log.emit('transaction.aborted', 'info', 'Aborting the transaction, as the connector requested')
     if (this.#isOpen) await this.#abortOpen()
     if (this.#offsets.size > 0) await this.#commit()
   }
@@ -209,7 +209,7 @@ export class ExactlyOnce implements SourceDelivery {
     const { copy, log } = this.#options
     copy?.write(offsets).catch((error: unknown) => {
       const text = `Failed to write offsets to secondary backing store: ${messageOf(error)}`
-      log.tell('warning', 'warn', text)
+      log.emit('warning', 'warn', text)
     })
   }
 
@@ -220,13 +220,13 @@ export class ExactlyOnce implements SourceDelivery {
       try {
         task.commitRecord?.(record, stored)
       } catch (error) {
-        log.tell('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
+        log.emit('warning', 'warn', `commitRecord() failed: ${messageOf(error)}`)
       }
     }
     try {
       await task.commit?.()
     } catch (error) {
-      log.tell('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
+      log.emit('warning', 'warn', `The task's commit() failed: ${messageOf(error)}`)
     }
   }
 

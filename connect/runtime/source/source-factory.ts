@@ -58,7 +58,7 @@ export function createSourceTask(
   const transactionalId = isExactlyOnce ? transactionalIdOf(group, config.name, id.task) : null
   const settings = sourceProducerSettings(worker, config, id.task, transactionalId)
   const producer = clients.producer(settings, (message) =>
-    options.log.tell('warning', 'warn', message),
+    options.log.emit('warning', 'warn', message),
   )
   warnAboutUnknownSettings(options.log, 'producer', producer.unknownProperties)
   const metrics = new SourceTaskMetrics({ id, clock, sampling: samplingOf(worker) })

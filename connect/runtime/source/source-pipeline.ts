@@ -31,7 +31,7 @@ export function sourceStages(
   options: Pick<TaskOptions, 'transforms' | 'keyConverter' | 'valueConverter' | 'headerConverter'>,
 ): readonly Stage<SourceWork>[] {
   const { keyConverter, valueConverter, headerConverter } = options
-  const transforms = options.transforms.map(({ className, it }): Stage<SourceWork> => ({
+  const transforms = options.transforms.map(({ className, instance: it }): Stage<SourceWork> => ({
     name: 'TRANSFORMATION',
     className,
     apply: (work) => {
@@ -52,7 +52,7 @@ export function sourceStages(
         if (headers.length === 0) return true
         work.headers = headers.map(({ key, schema, value }) => ({
           key,
-          value: headerConverter.it.fromConnectHeader(topic, key, schema, value),
+          value: headerConverter.instance.fromConnectHeader(topic, key, schema, value),
         }))
         return true
       },
@@ -62,7 +62,7 @@ export function sourceStages(
       className: keyConverter.className,
       apply: (work) => {
         const { topic, keySchema, key } = work.record
-        work.key = keyConverter.it.fromConnectData(topic, keySchema, key)
+        work.key = keyConverter.instance.fromConnectData(topic, keySchema, key)
         return true
       },
     },
@@ -71,7 +71,7 @@ export function sourceStages(
       className: valueConverter.className,
       apply: (work) => {
         const { topic, valueSchema, value } = work.record
-        work.value = valueConverter.it.fromConnectData(topic, valueSchema, value)
+        work.value = valueConverter.instance.fromConnectData(topic, valueSchema, value)
         return true
       },
     },

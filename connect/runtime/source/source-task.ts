@@ -137,7 +137,7 @@ export class RunningSourceTask implements RunningTask {
       } catch (error) {
         this.#warn(`Failed to stop the task: ${messageOf(error)}`)
       }
-      for (const { it } of transforms) it.close?.()
+      for (const { instance: it } of transforms) it.close?.()
       await output.close(0)
       await topics?.close()
       await offsets.close()
@@ -163,6 +163,6 @@ export class RunningSourceTask implements RunningTask {
   }
 
   #warn(message: string): void {
-    this.#options.log.tell('warning', 'warn', message)
+    this.#options.log.emit('warning', 'warn', message)
   }
 }

@@ -6,7 +6,7 @@ import { isRetriableError, KafkaError, type NewTopic } from '../../../src/client
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
-import type { Voice } from '../../common/worker-event.ts'
+import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
 import type { TaskLifecycle } from '../task-life.ts'
 import { sleep } from '../waiting.ts'
@@ -80,7 +80,7 @@ export interface TopicCreatorOptions {
   readonly groups: readonly CreationGroup[]
   readonly admin: ConnectAdmin
   readonly clock: Clock
-  readonly log: Voice
+  readonly log: WorkerLogger
   readonly lifecycle: TaskLifecycle
 }
 
@@ -114,7 +114,7 @@ export class TopicCreator {
         return true
       } catch (error) {
         if (!(error instanceof Error) || !isRetriableError(error)) throw error
-        log.tell(
+        log.emit(
           'warning',
           'warn',
           `Failed to find or create topic "${topic}", retrying: ${error.message}`,

@@ -131,7 +131,7 @@ export class AdminChannel {
       port,
       rack,
     }))
-    this.cluster.metadata.learnNodes(nodes)
+    this.cluster.metadata.addNodes(nodes)
     return nodes.map(({ id }) => id).filter(this.#includeBroker)
   }
 

@@ -43,7 +43,7 @@ export class AdminCluster {
   async useControllers(): Promise<void> {
     const { controllerId, endpoints } = await this.controllers()
     const { metadata } = this.#channel.cluster
-    metadata.learnNodes(endpoints)
+    metadata.addNodes(endpoints)
     metadata.controllerId = controllerId
   }
 

@@ -19,7 +19,7 @@ export interface Reassignment extends TopicPartition {
   readonly removing: readonly BrokerId[]
 }
 
-export interface WantedReplicas extends TopicPartition {
+export interface NewPartitionReassignment extends TopicPartition {
   /** The target replicas. Null cancels a reassignment in progress. */
   readonly replicas: readonly BrokerId[] | null
 }
@@ -70,7 +70,7 @@ export class AdminReassignments {
    * `allowReplicationFactorChange` defaults to true.
    */
   async alter(
-    reassignments: readonly WantedReplicas[],
+    reassignments: readonly NewPartitionReassignment[],
     options: { readonly allowReplicationFactorChange?: boolean } = {},
   ): Promise<ReadonlyMap<string, KafkaError | null>> {
     const keepsFactor = options.allowReplicationFactorChange === false

@@ -13,9 +13,9 @@ import { Coordinator, CoordinatorType } from '../network/coordinator.ts'
 import { GroupCommits } from './group-commits.ts'
 import {
   GroupMember,
-  type AssignmentRound,
+  type AssignmentInput,
   type GroupProtocol,
-  type JoinedRound,
+  type JoinResult,
 } from './group-member.ts'
 import type { GroupOffsets, OffsetAndMetadata } from './group-offsets.ts'
 import { KafkaError } from '../kafka-error.ts'
@@ -42,7 +42,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   #lostBy: Error | null = null
   /** Set if another process took this `group.instance.id`. Polls fail until it resubscribes. */
   #fencedBy: Error | null = null
-  #joined: JoinedRound | null = null
+  #joined: JoinResult | null = null
   #isLeader = false
   /** The partition counts that this member, as leader, used for the current assignment. */
   #assignedPartitionCounts: ReadonlyMap<string, number> = new Map()
@@ -215,7 +215,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     return false
   }
 
-  #applyAssignment(round: JoinedRound): boolean {
+  #applyAssignment(round: JoinResult): boolean {
     this.#joined = null
     this.#isLeader = round.isLeader
     const partitions = decodeAssignment(round.assignment)
@@ -232,7 +232,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
     return this.#options.assignors.map(({ name }) => ({ name, metadata }))
   }
 
-  #assign(round: AssignmentRound, done: AssignDone): void {
+  #assign(round: AssignmentInput, done: AssignDone): void {
     const { updater, assignors, cluster } = this.#options
     const assignor = assignors.find(({ name }) => name === round.protocol)
     const members = membersOf(round)
@@ -263,7 +263,7 @@ export class ClassicConsumerGroup implements ConsumerGroup {
   }
 }
 
-function membersOf(round: AssignmentRound): readonly AssignorMember[] | WireError {
+function membersOf(round: AssignmentInput): readonly AssignorMember[] | WireError {
   try {
     return round.members.map(({ memberId, groupInstanceId, metadata }) => ({
       memberId,

@@ -67,7 +67,7 @@ export class FetchSessionClient {
    * response must be ignored. The next request then closes the session, unless the broker has
    * already lost it, and opens a new one.
    */
-  onAnswer(response: { readonly errorCode: number; readonly sessionId: number }): boolean {
+  onResponse(response: { readonly errorCode: number; readonly sessionId: number }): boolean {
     if (response.errorCode !== ErrorCode.NONE) {
       if (response.errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION
       this.restart()

@@ -221,7 +221,7 @@ export class Fetcher {
       this.#throttledUntilMs.set(leader, this.#nowMs() + response.throttleTimeMs)
     }
     const isIncremental = !session.isFull
-    if (!session.onAnswer(response)) {
+    if (!session.onResponse(response)) {
       // A lost session, for example after a broker restart, only requires a full fetch.
       if (isIncremental && isSessionError(response.errorCode)) return
       return this.#onRequestFailed(positions, new KafkaError(response.errorCode))

@@ -45,7 +45,7 @@ export interface GroupProtocol {
 }
 
 /** The input from which the group leader computes the assignment. */
-export interface AssignmentRound {
+export interface AssignmentInput {
   readonly generation: number
   readonly protocol: string
   readonly leaderId: string
@@ -53,7 +53,7 @@ export interface AssignmentRound {
 }
 
 /** The result of a successful JoinGroup and SyncGroup. */
-export interface JoinedRound {
+export interface JoinResult {
   readonly generation: number
   readonly memberId: string
   readonly protocol: string
@@ -67,7 +67,7 @@ export interface GroupMemberHandler {
   protocols(): readonly GroupProtocol[]
   /** Called on the group leader to compute the serialized assignment for each member ID. */
   assign(
-    rebalance: AssignmentRound,
+    rebalance: AssignmentInput,
     done: (error: Error | null, assignments: ReadonlyMap<string, Buffer> | null) => void,
   ): void
   /** A rebalance has started or the membership was lost. Call `join` when ready. */
@@ -93,7 +93,7 @@ export interface GroupMemberOptions {
   readonly handler: GroupMemberHandler
 }
 
-type JoinDone = (error: Error | null, rebalance: JoinedRound | null) => void
+type JoinDone = (error: Error | null, rebalance: JoinResult | null) => void
 type State = 'unjoined' | 'joining' | 'stable' | 'closed'
 
 /**

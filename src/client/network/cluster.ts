@@ -108,7 +108,7 @@ export class Cluster {
 
   /** Adds a broker named by a FindCoordinator, Produce or Fetch response. */
   addNode(node: ClusterNode): void {
-    if (!this.metadata.nodes.has(node.id)) this.metadata.learnNodes([node])
+    if (!this.metadata.nodes.has(node.id)) this.metadata.addNodes([node])
   }
 
   rebootstrap(why: string): void {

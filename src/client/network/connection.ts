@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.ts'
 import { ConnectionError, messageOf, TimeoutError, WireError } from '../../base/errors.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { Address, Connection, Network } from '../../ports/network.ts'
-import { FrameCutter } from '../../wire/frame.ts'
+import { FrameDecoder } from '../../wire/frame.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../wire/request.ts'
 import type { Api, Input } from '../../wire/schema.ts'
 
@@ -60,7 +60,7 @@ export class ClientConnection {
   readonly address: Address
   readonly #options: ClientConnectionOptions
   readonly #clock: Clock
-  readonly #decoder: FrameCutter
+  readonly #decoder: FrameDecoder
   readonly #maxInFlight: number
   readonly #maxQueued: number
   #state: ConnectionState = 'idle'
@@ -82,7 +82,7 @@ export class ClientConnection {
     this.#maxQueued = options.maxQueued ?? DEFAULT_MAX_QUEUED
     assert(this.#maxInFlight >= 1, 'maxInFlight must be at least 1')
     assert(this.#maxQueued >= 1, 'maxQueued must be at least 1')
-    this.#decoder = new FrameCutter(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
+    this.#decoder = new FrameDecoder(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
       this.#onFrame(frame),
     )
   }
@@ -364,7 +364,7 @@ export interface SwitchableConnectionOptions {
 }
 
 /** Keeps one lazily opened connection to a target that can move, such as the active controller. */
-export class MovingConnection {
+export class SwitchableConnection {
   readonly #options: SwitchableConnectionOptions
   #current: ClientConnection | null = null
 

@@ -131,7 +131,7 @@ export class Metadata {
   }
 
   /** Adds brokers without applying a full Metadata response. */
-  learnNodes(nodes: readonly ClusterNode[]): void {
+  addNodes(nodes: readonly ClusterNode[]): void {
     this.#nodes = new Map([...this.#nodes, ...nodes.map((node) => [node.id, node] as const)])
   }
 

@@ -1,5 +1,5 @@
 import type { Connection, ConnectionHandler, Network } from '../../../src/ports/network.ts'
-import { FrameCutter } from '../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 import {
   fetchApi,
   type FetchRequest,
@@ -50,7 +50,7 @@ function serve(connection: Connection, options: FetchServerOptions): ConnectionH
       next()
     })
   }
-  const cutter = new FrameCutter(10_000_000, (frame) => {
+  const cutter = new FrameDecoder(10_000_000, (frame) => {
     waiting.push(frame)
     next()
   })

@@ -115,7 +115,7 @@ export class GroupWorld {
     done(ErrorCode.NONE, null)
   /** Stands for the share coordinator and the leaders: has done what it is asked for, and knows of no offsets. */
   shareStates: GroupCoordinatorOptions['shareStates'] = {
-    ask: (_name, { partition }, _asked, done) =>
+    request: (_name, { partition }, _asked, done) =>
       done({ partition, errorCode: ErrorCode.NONE, errorMessage: null }),
     endOffset: (_topic, _partition, done) => done(ErrorCode.NONE, 0),
   }
@@ -161,7 +161,7 @@ export class GroupWorld {
       verifyTransaction: (partition, producer, done) =>
         this.verifyTransaction(partition, producer, done),
       shareStates: {
-        ask: (...question) => this.shareStates.ask(...question),
+        request: (...question) => this.shareStates.request(...question),
         endOffset: (...question) => this.shareStates.endOffset(...question),
       },
       partitionCount: () => this.#options.partitionCount ?? 1,

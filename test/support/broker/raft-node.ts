@@ -14,7 +14,7 @@ import { uuidFromBytes } from '../../../src/base/uuid.ts'
 import type { Connection, ConnectionHandler } from '../../../src/ports/network.ts'
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import type { SimNode } from '../../../src/sim/sim-node.ts'
-import { FrameCutter } from '../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 import { fetchApi } from '../../../src/wire/messages/01-fetch.ts'
 import { voteApi } from '../../../src/wire/messages/52-vote.ts'
 import { beginQuorumEpochApi } from '../../../src/wire/messages/53-begin-quorum-epoch.ts'
@@ -154,7 +154,7 @@ export class RaftNode {
         })
       }
     }
-    const cutter = new FrameCutter(10_000_000, (frame) => queue.push(frame))
+    const cutter = new FrameDecoder(10_000_000, (frame) => queue.push(frame))
     return {
       onData: (bytes) => {
         cutter.push(bytes)

@@ -11,7 +11,7 @@ import { Router, type AnyHandler } from '../../../broker/server/router.ts'
 import type { NodeEvent } from '../../../src/ports/events.ts'
 import type { Connection } from '../../../src/ports/network.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
-import { FrameCutter } from '../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 import type {
   HeartbeatRequest,
   HeartbeatResponse,
@@ -119,7 +119,7 @@ export class RawSimClient {
   readonly frames: Buffer[] = []
   closes: (Error | null)[] = []
   readonly connection: Connection
-  readonly #cutter = new FrameCutter(1_000_000_000, (frame) => this.frames.push(frame))
+  readonly #cutter = new FrameDecoder(1_000_000_000, (frame) => this.frames.push(frame))
 
   constructor(world: SimWorld) {
     this.connection = world.node('client').ports.network.connect(SERVER_ADDRESS, {

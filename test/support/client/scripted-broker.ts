@@ -7,7 +7,7 @@ import type {
 import type { NodePorts } from '../../../src/ports/ports.ts'
 import { present } from '../../../src/base/assert.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { FrameCutter } from '../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../src/wire/frame.ts'
 import { apis } from '../../../src/wire/messages/index.ts'
 import {
   apiVersionsApi,
@@ -143,7 +143,7 @@ export class ScriptedBroker {
       isBusy: false,
     }
     this.#open.add(state)
-    const cutter = new FrameCutter(100_000_000, (frame) => state.frames.push(frame))
+    const cutter = new FrameDecoder(100_000_000, (frame) => state.frames.push(frame))
     return {
       onData: (bytes) => {
         cutter.push(bytes)

@@ -6,7 +6,7 @@ import type { RunState, TargetState } from '../../../connect/common/run-state.ts
 import { causesOf } from '../../../connect/runtime/errors/failure-trace.ts'
 import { Worker, type TaskStart, type WorkerOptions } from '../../../connect/runtime/worker.ts'
 import { taskName } from '../../../connect/common/task-id.ts'
-import { voiceOf, type WorkerEvent } from '../../../connect/common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../connect/testing/memory-kafka.ts'
 import { MemoryOffsets } from '../../../connect/testing/memory-offsets.ts'
@@ -48,7 +48,7 @@ export class WorkerFixture {
       {
         worker: parseStandaloneConfig(
           properties,
-          voiceOf(() => undefined, null),
+          createWorkerLogger(() => undefined, null),
         ),
         plugins: new Plugins([...builtinPlugins, ...plugins]),
         clients: this.kafka,

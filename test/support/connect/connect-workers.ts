@@ -21,7 +21,7 @@ import { kafkaClients } from '../../../connect/runtime/kafka-clients.ts'
 import { within } from '../../../connect/store/deadline.ts'
 import { createGroupStores, type GroupStores } from '../../../connect/store/group-stores.ts'
 import { taskName } from '../../../connect/common/task-id.ts'
-import { voiceOf, type WorkerEvent } from '../../../connect/common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../../../connect/common/worker-event.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
@@ -65,8 +65,8 @@ export class ConnectWorkers {
     const events: WorkerEvent[] = []
     const emit = (event: WorkerEvent): void => void events.push(event)
     const properties = { ...workerProperties(), ...this.#settings, ...own }
-    const worker = parseDistributedConfig(properties, voiceOf(emit, null))
-    const stores = createGroupStores(worker, ports, voiceOf(emit, null))
+    const worker = parseDistributedConfig(properties, createWorkerLogger(emit, null))
+    const stores = createGroupStores(worker, ports, createWorkerLogger(emit, null))
     const { configs, statuses, offsets, group } = stores
     const herder: DistributedHerder = new DistributedHerder({
       worker,

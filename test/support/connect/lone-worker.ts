@@ -9,7 +9,7 @@ import type { PluginIsolation } from '../../../connect/runtime/plugin-isolation.
 import { Worker } from '../../../connect/runtime/worker.ts'
 import { groupOffsets } from '../../../connect/store/group-stores.ts'
 import { taskName } from '../../../connect/common/task-id.ts'
-import { voiceOf } from '../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../connect/common/worker-event.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
@@ -46,7 +46,7 @@ export class LoneWorker {
     }
     const worker = parseDistributedConfig(
       properties,
-      voiceOf(() => undefined, null),
+      createWorkerLogger(() => undefined, null),
     )
     const group = groupOffsets(worker, ports, () => undefined)
     this.#offsets = group.openOffsets({

@@ -4,7 +4,7 @@ import { VersionRange } from '../../../connect/config/version-range.ts'
 import { stacksOf } from '../../../connect/runtime/errors/failure-trace.ts'
 import { castPlugins } from '../../../connect/transforms/cast.ts'
 import { replaceFieldPlugins } from '../../../connect/transforms/replace-field.ts'
-import { voiceOf, type WorkerEvent } from '../../../connect/common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../../../connect/common/worker-event.ts'
 import { parseConfigValue } from '../../../src/base/config-value.ts'
 
 const longRun = (character: string): string => `a${character.repeat(500_000)}b`
@@ -24,7 +24,11 @@ it('rejects a field mapping with a long run of colons', () => {
 
 it('reports an error that quotes a long run of white space', () => {
   const events: WorkerEvent[] = []
-  voiceOf((event) => events.push(event), 'c').tell('warning', 'warn', `${longRun(' ')} \n c`)
+  createWorkerLogger((event) => events.push(event), 'c').emit(
+    'warning',
+    'warn',
+    `${longRun(' ')} \n c`,
+  )
   expect(events[0]?.message).toContain(`${longRun(' ')} c`)
   expect(stacksOf(new Error(longRun('\n')))).toContain(`${longRun('\n')}\n\tat `)
 })

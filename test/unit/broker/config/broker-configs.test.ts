@@ -160,7 +160,7 @@ describe('a change of broker configs', () => {
     ],
   ])('of "%s" is rejected: %j', (name, values, problem) => {
     const { configs } = new Bench()
-    expect(configs.problemWith(new Map(Object.entries(values)), name !== '')).toBe(problem)
+    expect(configs.validate(new Map(Object.entries(values)), name !== '')).toBe(problem)
   })
 
   it.each([
@@ -169,7 +169,7 @@ describe('a change of broker configs', () => {
     ['', { 'foo.bar': 'x', 'log.cleanup.policy': 'compact' }],
   ])('of "%s" is accepted: %j', (name, values) => {
     const { configs } = new Bench()
-    expect(configs.problemWith(new Map(Object.entries(values)), name !== '')).toBeNull()
+    expect(configs.validate(new Map(Object.entries(values)), name !== '')).toBeNull()
   })
 
   it('is allowed for exactly the dynamic configs', () => {
@@ -181,7 +181,7 @@ describe('a change of broker configs', () => {
 
 describe('cordoned log directories', () => {
   const problemWith = (value: string) =>
-    new BrokerConfigs({ ...NODE, 'log.dirs': '/a,/b' }).problemWith(
+    new BrokerConfigs({ ...NODE, 'log.dirs': '/a,/b' }).validate(
       new Map([['cordoned.log.dirs', value]]),
       true,
     )

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'
 import { readPartitionMetadata } from '../../../../broker/log/partition-metadata.ts'
-import { CorruptionError, DiskError, diskErrorIn } from '../../../../src/base/errors.ts'
+import { CorruptionError, DiskError, catchDiskError } from '../../../../src/base/errors.ts'
 import type { NodeEvent } from '../../../../src/ports/events.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
@@ -459,7 +459,7 @@ describe('a full disk', () => {
       disk.capacityBytes = disk.usedBytes() + room
       let accepted = 0
       for (let index = 0; index < 30; index += 1) {
-        const code = diskErrorIn(() => {
+        const code = catchDiskError(() => {
           appendOk(log, batch({ text: `${accepted}-` }), { leaderEpoch: index >> 2 })
         })
         if (code === null) accepted += 1

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { collisionKey, problemWithTopicName } from '../../../../broker/metadata/topic-name.ts'
+import { collisionKey, validateTopicName } from '../../../../broker/metadata/topic-name.ts'
 
 describe('names of topics', () => {
   it('may have letters, digits, dots, underscores and hyphens, up to 249', () => {
     for (const name of ['a', 'A.b_c-9', '...', 'x'.repeat(249)]) {
-      expect(problemWithTopicName(name)).toBeNull()
+      expect(validateTopicName(name)).toBeNull()
     }
   })
 
@@ -19,8 +19,8 @@ describe('names of topics', () => {
       ['x'.repeat(250)]: 'is longer than the max allowed length 249',
     }
     for (const [name, reason] of Object.entries(reasons)) {
-      expect(problemWithTopicName(name)).toContain(`Topic name is invalid: `)
-      expect(problemWithTopicName(name)).toContain(reason)
+      expect(validateTopicName(name)).toContain(`Topic name is invalid: `)
+      expect(validateTopicName(name)).toContain(reason)
     }
   })
 

@@ -1,7 +1,7 @@
 // Goal: logger levels filter events, and are inherited as in Kafka Connect.
 import { describe, expect, it } from 'vitest'
 import { Loggers } from '../../../../connect/common/loggers.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 
 const SINK = 'org.apache.kafka.connect.runtime.WorkerSinkTask'
@@ -12,17 +12,17 @@ describe('loggers', () => {
     const loggers = new Loggers(clock)
     const told: string[] = []
     const emit = loggers.filter(({ message }) => told.push(message))
-    const sink = voiceOf(emit, null, null, SINK)
-    const worker = voiceOf(emit, null)
-    sink.tell('warning', 'debug', 'no')
+    const sink = createWorkerLogger(emit, null, null, SINK)
+    const worker = createWorkerLogger(emit, null)
+    sink.emit('warning', 'debug', 'no')
     expect(loggers.setLevel('org.apache.kafka.connect', 'ERROR')).toEqual([
       'org.apache.kafka.connect',
     ])
-    sink.tell('warning', 'warn', 'no')
-    worker.tell('warning', 'error', 'yes')
+    sink.emit('warning', 'warn', 'no')
+    worker.emit('warning', 'error', 'yes')
     loggers.setLevel(SINK, 'DEBUG')
-    sink.tell('warning', 'debug', 'yes too')
-    worker.tell('warning', 'warn', 'no')
+    sink.emit('warning', 'debug', 'yes too')
+    worker.emit('warning', 'warn', 'no')
     expect(told).toEqual(['yes', 'yes too'])
   })
 

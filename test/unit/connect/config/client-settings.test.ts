@@ -17,7 +17,7 @@ import {
 } from '../../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 const WORKER = {
@@ -29,7 +29,7 @@ const WORKER = {
 const SOURCE = { name: 's', 'connector.class': 'FileStreamSource', file: 'f', topic: 't' }
 const SINK = { name: 'k', 'connector.class': 'FileStreamSink', file: 'f', topics: 't,u' }
 const plugins = new Plugins(builtinPlugins)
-const quiet = voiceOf(() => undefined, null)
+const quiet = createWorkerLogger(() => undefined, null)
 
 function worker(more: Properties = {}): WorkerConfig {
   return parseStandaloneConfig({ ...WORKER, ...more }, quiet)

@@ -5,13 +5,13 @@ import {
   parseConnectorConfig,
   type ConnectorConfig,
 } from '../../../../connect/config/connector-config.ts'
-import { checkConverters, parts } from '../../../../connect/runtime/connector-parts.ts'
+import { checkConverters, createTaskPlugins } from '../../../../connect/runtime/connector-parts.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import {
   parseStandaloneConfig,
   type WorkerConfig,
 } from '../../../../connect/config/worker-config.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 import { ConfigError } from '../../../../src/base/errors.ts'
 
@@ -30,16 +30,16 @@ const SOURCE = { name: 's', 'connector.class': 'FileStreamSource', file: 'f', to
 const SINK = { name: 'k', 'connector.class': 'FileStreamSink', file: 'f', topics: 't,u' }
 const plugins = new Plugins(builtinPlugins)
 
-function told(run: (voice: ReturnType<typeof voiceOf>) => void): readonly string[] {
+function told(run: (voice: ReturnType<typeof createWorkerLogger>) => void): readonly string[] {
   const messages: string[] = []
-  run(voiceOf((event) => messages.push(event.message), null))
+  run(createWorkerLogger((event) => messages.push(event.message), null))
   return messages
 }
 
 function worker(more: Properties = {}): WorkerConfig {
   return parseStandaloneConfig(
     { ...KAFKAS_WORKER, ...more },
-    voiceOf(() => undefined, null),
+    createWorkerLogger(() => undefined, null),
   )
 }
 
@@ -47,7 +47,7 @@ function connector(properties: Properties): ConnectorConfig {
   return parseConnectorConfig(
     properties,
     plugins,
-    voiceOf(() => undefined, null),
+    createWorkerLogger(() => undefined, null),
   )
 }
 
@@ -106,7 +106,7 @@ describe('the settings of a worker', () => {
     expect(() =>
       parseStandaloneConfig(
         rest,
-        voiceOf(() => undefined, null),
+        createWorkerLogger(() => undefined, null),
       ),
     ).toThrow('Missing required configuration "value.converter"')
   })
@@ -189,15 +189,17 @@ describe('the settings of a connector', () => {
 describe('the parts of a connector', () => {
   it('are the worker’s converters, or its own with only its own settings', () => {
     const own = { ...SOURCE, 'value.converter': 'StringConverter' }
-    expect(parts(worker(), connector(SOURCE), plugins).valueConverter.className).toBe(
+    expect(createTaskPlugins(worker(), connector(SOURCE), plugins).valueConverter.className).toBe(
       JSON_CONVERTER,
     )
-    expect(parts(worker(), connector(own), plugins).valueConverter.className).toContain('String')
+    expect(createTaskPlugins(worker(), connector(own), plugins).valueConverter.className).toContain(
+      'String',
+    )
     const json = { ...SOURCE, 'value.converter': 'JsonConverter' }
     const off = worker({ 'value.converter.schemas.enable': 'false' })
     const write = (properties: Properties): string =>
-      parts(off, connector(properties), plugins)
-        .valueConverter.it.fromConnectData('t', null, 'x')!
+      createTaskPlugins(off, connector(properties), plugins)
+        .valueConverter.instance.fromConnectData('t', null, 'x')!
         .toString()
     expect(write(SOURCE)).toBe('"x"')
     expect(write(json)).toBe('{"schema":null,"payload":"x"}')
@@ -205,7 +207,7 @@ describe('the parts of a connector', () => {
 
   it('refuse transforms that are unknown, twice there or without a type', () => {
     const make = (more: Properties, known = plugins): unknown =>
-      parts(worker(), connector({ ...SOURCE, ...more }), known)
+      createTaskPlugins(worker(), connector({ ...SOURCE, ...more }), known)
     const type = 'InsertFeld$Value'
     expect(() => make({ transforms: 'a', 'transforms.a.type': type })).toThrow(
       'there is no such transform (did you mean "InsertField$Value"?)',

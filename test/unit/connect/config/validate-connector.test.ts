@@ -11,7 +11,7 @@ import { VersionRange } from '../../../../connect/config/version-range.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 
 const SINK = { name: 'k', 'connector.class': 'FileStreamSink', topics: 't' }
@@ -45,7 +45,7 @@ async function errorsOf(
       'offset.storage.file.filename': 'f',
       'connector.client.config.override.policy': policy,
     },
-    voiceOf(() => undefined, null),
+    createWorkerLogger(() => undefined, null),
   )
   const plugins = new Plugins([...builtinPlugins, sourcePlugin(source)])
   const infos = await validateConnector(properties, { worker, plugins, distributed })

@@ -12,7 +12,7 @@ import { MemoryConfigStore } from '../../../../connect/store/memory-config-store
 import { MemoryStatusStore } from '../../../../connect/store/memory-status-store.ts'
 import { MemoryKafka } from '../../../../connect/testing/memory-kafka.ts'
 import { MemoryOffsets } from '../../../../connect/testing/memory-offsets.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { scriptedSource } from '../../../support/connect/connect-scripts.ts'
 import { settle, settleFor } from '../../../support/sim/sim-promise.ts'
@@ -49,7 +49,7 @@ function createHerder(): StandaloneHerder {
   return new StandaloneHerder({
     worker: parseStandaloneConfig(
       properties,
-      voiceOf(() => undefined, null),
+      createWorkerLogger(() => undefined, null),
     ),
     plugins: new Plugins([...builtinPlugins, { ...idle, create }]),
     clients: new MemoryKafka(clock),

@@ -4,9 +4,9 @@ import { parseConnectorConfig } from '../../../../connect/config/connector-confi
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { parts } from '../../../../connect/runtime/connector-parts.ts'
+import { createTaskPlugins } from '../../../../connect/runtime/connector-parts.ts'
 
-const voice = { tell: () => undefined }
+const voice = { emit: () => undefined }
 const worker = parseStandaloneConfig(
   {
     'bootstrap.servers': 'x:1',
@@ -30,13 +30,17 @@ const CHAIN = {
 
 /** Which of a tombstone and a living record come out. */
 function left(properties: Properties): readonly string[] {
-  const { transforms } = parts(worker, parseConnectorConfig(properties, plugins, voice), plugins)
+  const { transforms } = createTaskPlugins(
+    worker,
+    parseConnectorConfig(properties, plugins, voice),
+    plugins,
+  )
   const records = ['living', null].map((value) => ({
     ...{ topic: 't', kafkaPartition: null, keySchema: null, key: null, headers: [] },
     ...{ valueSchema: null, value, timestampMs: null },
   }))
   return records
-    .filter((record) => transforms.every(({ it }) => it.apply(record) !== null))
+    .filter((record) => transforms.every(({ instance: it }) => it.apply(record) !== null))
     .map(({ value }) => value ?? 'tombstone')
 }
 

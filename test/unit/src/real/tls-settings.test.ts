@@ -8,7 +8,7 @@ import type { Properties } from '../../../../connect/api/plugin-types.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { RestServer } from '../../../../connect/rest/index.ts'
 import { serverTls } from '../../../../src/real/tls-settings.ts'
-import { voiceOf } from '../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'
 import { scriptedHerder } from '../../../support/connect/scripted-herder.ts'
 import { TEST_CERTIFICATE, TEST_KEY, TEST_STORE } from '../../../support/ports/test-certificate.ts'
 
@@ -33,7 +33,7 @@ async function askedOver(properties: Properties): Promise<string> {
       listeners: 'https://127.0.0.1:0',
       ...properties,
     },
-    voiceOf(() => undefined, null),
+    createWorkerLogger(() => undefined, null),
   )
   const { advertisedUrl } = await server.listen(worker)
   server.serve(scriptedHerder({ connectors: () => ['c'] }))

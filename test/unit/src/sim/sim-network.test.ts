@@ -66,20 +66,20 @@ describe('a simulated network', () => {
   it('tracks unread data by sender, including data for a paused reader', () => {
     const { world, there, here } = startPair()
     const { network } = world
-    expect(network.isUnderWayFrom('client')).toBe(false)
+    expect(network.hasUnreadDataFrom('client')).toBe(false)
     network.cut('client', 'server')
     there.connection!.write([Buffer.from('late')])
     world.runFor(5000)
-    expect([network.isUnderWayFrom('client'), network.isUnderWayFrom('server')]).toEqual([
+    expect([network.hasUnreadDataFrom('client'), network.hasUnreadDataFrom('server')]).toEqual([
       true,
       false,
     ])
     here.connection!.pauseReading()
     network.healAll()
     world.runFor(5000)
-    expect([here.text(), network.isUnderWayFrom('client')]).toEqual(['', true])
+    expect([here.text(), network.hasUnreadDataFrom('client')]).toEqual(['', true])
     here.connection!.resumeReading()
-    expect(world.runUntil(() => !network.isUnderWayFrom('client'), LIMIT_MS)).toBe(true)
+    expect(world.runUntil(() => !network.hasUnreadDataFrom('client'), LIMIT_MS)).toBe(true)
     expect(here.text()).toBe('late')
   })
 

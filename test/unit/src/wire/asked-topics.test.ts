@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
-import { askedTopics } from '../../../../src/wire/asked-topics.ts'
+import { requestedTopics } from '../../../../src/wire/asked-topics.ts'
 import { defaultStruct } from '../../../../src/wire/field-default.ts'
 import { apis } from '../../../../src/wire/messages/index.ts'
 
@@ -8,7 +8,7 @@ const ID = 'AAAAAAAAAAAAAAAAAAAABw'
 
 function topicsOf(name: string, request: object): unknown {
   const api = apis.find((each) => each.name === name)!
-  return askedTopics(api.request, { ...defaultStruct(api.request.fields), ...request })
+  return requestedTopics(api.request, { ...defaultStruct(api.request.fields), ...request })
 }
 
 describe('requestedTopics', () => {

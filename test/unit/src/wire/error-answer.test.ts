@@ -2,7 +2,7 @@
 // requests of every version; then some APIs whose answers differ in shape, spelled out.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { errorAnswer, errorCodesIn } from '../../../../src/wire/error-answer.ts'
+import { errorResponse, errorCodesIn } from '../../../../src/wire/error-answer.ts'
 import { ErrorCode, errorName } from '../../../../src/wire/error-codes.ts'
 import { produceApi } from '../../../../src/wire/messages/00-produce.ts'
 import { fetchApi } from '../../../../src/wire/messages/01-fetch.ts'
@@ -31,7 +31,7 @@ function refused<Req, Res>(
     version,
     encodeToBuffer<Req>(api.request, version, request),
   )
-  const answer = errorAnswer(api, version, decoded, { code, name: errorName(code) })
+  const answer = errorResponse(api, version, decoded, { code, name: errorName(code) })
   return decodeFromBuffer(api.response, version, encodeToBuffer<Res>(api.response, version, answer))
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../src/base/errors.ts'
-import { FrameCutter } from '../../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../../src/wire/frame.ts'
 
 function framed(bodies: readonly Uint8Array[]): Buffer {
   return Buffer.concat(
@@ -16,7 +16,7 @@ function framed(bodies: readonly Uint8Array[]): Buffer {
 /** Pushes `stream` cut at `cuts` and returns copies of the frames, made after the last push. */
 function cutAll(stream: Buffer, cuts: readonly number[], maxFrameBytes = 1000): string[] {
   const frames: Buffer[] = []
-  const cutter = new FrameCutter(maxFrameBytes, (frame) => frames.push(frame))
+  const cutter = new FrameDecoder(maxFrameBytes, (frame) => frames.push(frame))
   const places = cuts.map((cut) => cut % (stream.length + 1)).toSorted((a, b) => a - b)
   const bounds = [0, ...places, stream.length]
   for (let index = 1; index < bounds.length; index += 1) {
@@ -45,7 +45,7 @@ describe('a frame decoder', () => {
     const body = Buffer.alloc(5_000_000, 7)
     const stream = framed([body, Buffer.from('next')])
     const frames: Buffer[] = []
-    const cutter = new FrameCutter(10_000_000, (frame) => frames.push(frame))
+    const cutter = new FrameDecoder(10_000_000, (frame) => frames.push(frame))
     for (let at = 0; at < stream.length; at += 65_536) cutter.push(stream.subarray(at, at + 65_536))
     expect(frames.map((frame) => frame.length)).toEqual([5_000_000, 4])
     expect(frames[0]!.equals(body)).toBe(true)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { saysNotController } from '../../../../src/wire/not-controller.ts'
+import { hasNotControllerError } from '../../../../src/wire/not-controller.ts'
 
 describe('hasNotControllerError', () => {
   it.each([
@@ -9,6 +9,6 @@ describe('hasNotControllerError', () => {
     [null, false],
     ['41', false],
   ])('of %j is %s', (response, says) => {
-    expect(saysNotController(response)).toBe(says)
+    expect(hasNotControllerError(response)).toBe(says)
   })
 })

@@ -18,7 +18,7 @@ class ShareWorld extends GroupWorld {
   constructor() {
     super({ properties: PROPERTIES })
     this.shareStates = {
-      ask: (name, { partition }, _asked, done) => {
+      request: (name, { partition }, _asked, done) => {
         this.asked.push(`${name} ${partition}`)
         const startOffset = this.starts.get(partition) ?? -1
         const count = startOffset === -1 ? -1 : 2

@@ -9,7 +9,7 @@ import {
   FetchSessions,
   SESSION_EVICTION_MS,
   type FetchContext,
-  type FetchSessionAnswer,
+  type FetchSessionResponse,
   type FetchSessionRequest,
 } from '../../../../../broker/replica/fetch/fetch-sessions.ts'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
@@ -45,10 +45,10 @@ class Bench {
   ask(
     request: Partial<FetchSessionRequest>,
     told: Readonly<Record<string, Told>> = {},
-  ): FetchSessionAnswer {
+  ): FetchSessionResponse {
     const context = this.open(request)
     if (typeof context === 'number') return { error: context, sessionId: 0, results: [] }
-    return context.answer(
+    return context.buildResponse(
       context.partitions,
       context.partitions.map(({ entry }) => resultOf(entry, told[entry.topic])),
     )
@@ -74,7 +74,7 @@ function resultOf(entry: FetchEntry, told: Told = {}): FetchPartitionResult {
   return { ...empty, ...told }
 }
 
-function topicsOf({ results }: FetchSessionAnswer): readonly string[] {
+function topicsOf({ results }: FetchSessionResponse): readonly string[] {
   return results.map(({ topic }) => topic)
 }
 
@@ -165,7 +165,7 @@ describe('FetchSessions', () => {
     const slow = bench.open({ sessionId, sessionEpoch: 1 })
     bench.ask({ sessionId, sessionEpoch: 2 })
     if (typeof slow === 'number') throw new Error(`refused with ${slow}`)
-    expect(slow.answer(slow.partitions, [])).toEqual({
+    expect(slow.buildResponse(slow.partitions, [])).toEqual({
       error: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
       sessionId,
       results: [],

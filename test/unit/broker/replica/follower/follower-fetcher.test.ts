@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { FollowerFetcher } from '../../../../../broker/replica/follower/follower-fetcher.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import type { Connection } from '../../../../../src/ports/network.ts'
-import { FrameCutter } from '../../../../../src/wire/frame.ts'
+import { FrameDecoder } from '../../../../../src/wire/frame.ts'
 import {
   fetchApi,
   type FetchRequest,
@@ -29,7 +29,7 @@ class ScriptedLeader {
     const { network } = bench.world.node('leader').ports
     const accept = (connection: Connection) => {
       this.connections += 1
-      const cutter = new FrameCutter(1_000_000, (frame) => {
+      const cutter = new FrameDecoder(1_000_000, (frame) => {
         const { apiVersion, correlationId, reader } = decodeRequestHeader(frame)
         this.requests.push(decodeMessage(fetchApi.request, apiVersion, reader))
         this.#open.push({ connection, correlationId })

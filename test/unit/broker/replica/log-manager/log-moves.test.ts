@@ -132,7 +132,7 @@ describe('a replica that is moved to another log directory', () => {
     bench.node.disk.failFolder('b')
     bench.world.runFor(1000)
     expect([bench.failed, bench.whereIs(), bench.values()]).toEqual([['b'], 'a', values])
-    bench.node.disk.mendFolder('b')
+    bench.node.disk.repairFolder('b')
     bench.restart()
     bench.world.runFor(5000)
     expect([bench.whereIs(), bench.values()]).toEqual(['b', values])

@@ -4,7 +4,7 @@ import { parseDistributedConfig } from '../../../../../connect/config/worker-con
 import type { RequestError } from '../../../../../connect/api/errors.ts'
 import { signatureOf } from '../../../../../connect/herder/distributed/request-signing.ts'
 import { SessionKeys } from '../../../../../connect/herder/distributed/session-keys.ts'
-import { voiceOf } from '../../../../../connect/common/worker-event.ts'
+import { createWorkerLogger } from '../../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 
 function fixture(more: Record<string, string> = {}) {
@@ -24,7 +24,7 @@ function fixture(more: Record<string, string> = {}) {
   }
   const worker = parseDistributedConfig(
     properties,
-    voiceOf(() => undefined, null),
+    createWorkerLogger(() => undefined, null),
   )
   return { world, keys: new SessionKeys(worker, clock, random) }
 }

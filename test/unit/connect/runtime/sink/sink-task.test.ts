@@ -16,7 +16,7 @@ import { RunningSinkTask } from '../../../../../connect/runtime/sink/sink-task.t
 import { TaskLifecycle } from '../../../../../connect/runtime/task-life.ts'
 import { createErrorOperator } from '../../../../../connect/runtime/task-parts.ts'
 import type { RunState } from '../../../../../connect/common/run-state.ts'
-import { voiceOf, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
 import { ConnectionError } from '../../../../../src/base/errors.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../../../connect/testing/memory-kafka.ts'
@@ -86,10 +86,10 @@ class Fixture {
       commitIntervalMs?: number
     } = {},
   ) {
-    const strings = { className: 'StringConverter', it: new StringConverter('utf8') }
+    const strings = { className: 'StringConverter', instance: new StringConverter('utf8') }
     const json = {
       className: 'JsonConverter',
-      it: jsonConverterPlugin.create({ 'schemas.enable': 'false' }, 'value'),
+      instance: jsonConverterPlugin.create({ 'schemas.enable': 'false' }, 'value'),
     }
     const { clock, random } = this.ports
     const id = { connector: 'c', task: 0 }
@@ -100,10 +100,13 @@ class Fixture {
       properties: {},
       keyConverter: strings,
       valueConverter: more.isJson === true ? json : strings,
-      headerConverter: { className: 'SimpleHeaderConverter', it: new SimpleHeaderConverter() },
+      headerConverter: {
+        className: 'SimpleHeaderConverter',
+        instance: new SimpleHeaderConverter(),
+      },
       transforms: (more.transforms ?? []).map((instance) => ({
         className: 'Scripted',
-        it: instance,
+        instance,
       })),
       errors: { ...ERRORS, ...more.errors },
       deadLetters: null,
@@ -111,7 +114,7 @@ class Fixture {
       commitTimeoutMs: 5000,
       clock,
       random,
-      log: voiceOf((event) => this.events.push(event), 'c', 0),
+      log: createWorkerLogger((event) => this.events.push(event), 'c', 0),
       lifecycle: this.lifecycle,
       onState: (state: RunState) => this.states.push(state),
       onTopicUsed: () => undefined,

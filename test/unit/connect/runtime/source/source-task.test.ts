@@ -19,7 +19,7 @@ import { TaskLifecycle } from '../../../../../connect/runtime/task-life.ts'
 import { createErrorOperator } from '../../../../../connect/runtime/task-parts.ts'
 import type { RunState } from '../../../../../connect/common/run-state.ts'
 import type { SourceOffset } from '../../../../../connect/store/offset-records.ts'
-import { voiceOf, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
+import { createWorkerLogger, type WorkerEvent } from '../../../../../connect/common/worker-event.ts'
 import { SimWorld } from '../../../../../src/sim/sim-world.ts'
 import { MemoryKafka } from '../../../../../connect/testing/memory-kafka.ts'
 import { settle, settleFor } from '../../../../support/sim/sim-promise.ts'
@@ -126,11 +126,11 @@ class Fixture {
     } = {},
   ) {
     this.script = script
-    const strings = { className: 'StringConverter', it: new StringConverter('utf8') }
+    const strings = { className: 'StringConverter', instance: new StringConverter('utf8') }
     const { clock, random } = this.ports
     const { lifecycle, kafka, offsets } = this
     const id = { connector: 'c', task: 0 }
-    const log = voiceOf((event) => this.events.push(event), 'c', 0)
+    const log = createWorkerLogger((event) => this.events.push(event), 'c', 0)
     const metrics = new SourceTaskMetrics({ id, clock, sampling: { windowMs: 30_000, samples: 2 } })
     const output = new SourceOutput({
       producer: kafka.producer(),
@@ -147,8 +147,11 @@ class Fixture {
       properties: {},
       keyConverter: strings,
       valueConverter: strings,
-      headerConverter: { className: 'SimpleHeaderConverter', it: new SimpleHeaderConverter() },
-      transforms: (more.transforms ?? []).map((instance) => ({ className, it: instance })),
+      headerConverter: {
+        className: 'SimpleHeaderConverter',
+        instance: new SimpleHeaderConverter(),
+      },
+      transforms: (more.transforms ?? []).map((instance) => ({ className, instance })),
       errors,
       deadLetters: null,
       ...commits,

@@ -38,9 +38,9 @@ describe('FetchSessionClient', () => {
   it('sends all partitions first, then only changed, added and removed ones', () => {
     const session = new FetchSessionClient()
     expect(ask(session, target(0), target(1))).toEqual({ at: [0, 0], told: [0, 1], forgotten: [] })
-    expect(session.onAnswer(GOOD)).toBe(true)
+    expect(session.onResponse(GOOD)).toBe(true)
     expect(ask(session, target(0), target(1))).toEqual({ at: [7, 1], told: [], forgotten: [] })
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     const moved = target(1, { fetchOffset: 5 })
     expect(ask(session, moved, target(2))).toEqual({
       at: [7, 2],
@@ -57,14 +57,14 @@ describe('FetchSessionClient', () => {
   ])('resends a partition after the change %o', (change) => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     expect(ask(session, target(0, change)).told).toEqual([0])
   })
 
   it('forgets the old topic when its name gets a new topic ID', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     const { told, forgotten } = ask(session, target(0, { topicId: OTHER_ID }))
     expect([told, forgotten]).toEqual([[0], [[ID, 0]]])
   })
@@ -72,14 +72,14 @@ describe('FetchSessionClient', () => {
   it('keeps sending full fetches if the broker creates no session', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer({ errorCode: ErrorCode.NONE, sessionId: 0 })
+    session.onResponse({ errorCode: ErrorCode.NONE, sessionId: 0 })
     expect(ask(session, target(0))).toEqual({ at: [0, 0], told: [0], forgotten: [] })
   })
 
   it('replaces the session after a lost response', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     ask(session, target(0))
     session.onLost()
     expect(ask(session, target(0))).toEqual({ at: [7, 0], told: [0], forgotten: [] })
@@ -88,19 +88,19 @@ describe('FetchSessionClient', () => {
   it('restarts after an error and drops a session ID that the broker does not know', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     ask(session, target(0))
     const errorCode = ErrorCode.INVALID_FETCH_SESSION_EPOCH
-    expect(session.onAnswer({ errorCode, sessionId: 0 })).toBe(false)
+    expect(session.onResponse({ errorCode, sessionId: 0 })).toBe(false)
     expect(ask(session, target(0)).at).toEqual([7, 0])
-    session.onAnswer({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0 })
+    session.onResponse({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0 })
     expect(ask(session, target(0)).at).toEqual([0, 0])
   })
 
   it('restarts when topic IDs are no longer available', () => {
     const session = new FetchSessionClient()
     ask(session, target(0))
-    session.onAnswer(GOOD)
+    session.onResponse(GOOD)
     const nameless = target(0, { topicId: ZERO_UUID })
     expect(ask(session, nameless)).toEqual({ at: [7, 0], told: [0], forgotten: [] })
   })

@@ -4,8 +4,8 @@ import { Cluster } from '../../../../../src/client/network/cluster.ts'
 import { Coordinator, CoordinatorType } from '../../../../../src/client/network/coordinator.ts'
 import {
   GroupMember,
-  type AssignmentRound,
-  type JoinedRound,
+  type AssignmentInput,
+  type JoinResult,
 } from '../../../../../src/client/consumer/group-member.ts'
 import { joinGroupApi } from '../../../../../src/wire/messages/11-join-group.ts'
 import { heartbeatApi } from '../../../../../src/wire/messages/12-heartbeat.ts'
@@ -38,7 +38,7 @@ function setUp() {
       heartbeatIntervalMs: 100,
       handler: {
         protocols: () => [{ name: 'sessioned', metadata: Buffer.from(name) }],
-        assign: (round: AssignmentRound, done) => {
+        assign: (round: AssignmentInput, done) => {
           const count = round.members.length
           const entries = round.members.map(
             ({ memberId, metadata }) =>
@@ -51,7 +51,7 @@ function setUp() {
       },
     })
     const join = (): void =>
-      member.join((error, round: JoinedRound | null) =>
+      member.join((error, round: JoinResult | null) =>
         log.push(
           error === null
             ? `${name} got ${round!.assignment.toString()}`
