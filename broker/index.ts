@@ -24,7 +24,7 @@ export type {
 } from './inspect/node-view.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
-export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/led-logs.ts'
+export { readLeaderLogs, type LeaderLog, type LoggedBatch } from './inspect/leader-logs.ts'
 export { listenerPlan, type ListenerPlan } from './config/listener-config.ts'
 export { writeBootstrapCheckpoint, type ScramCredential } from './storage/bootstrap-checkpoint.ts'
 export {

@@ -1,5 +1,5 @@
-import { listArguments } from '../fixture/control/control.ts'
-import { ROUTES } from '../fixture/control/list.ts'
+import { listArguments } from '../fixture/control/route.ts'
+import { ROUTES } from '../fixture/control/routes.ts'
 
 /** The text of `docs/reference/control-api.md`: every route of the control API with its arguments. */
 export function controlApi(): string {

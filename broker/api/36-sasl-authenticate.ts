@@ -1,5 +1,5 @@
 // Versions: 0-2.
-// Behaviour: `server/sasl-gate.ts` handles this request during authentication. After
+// Behaviour: `server/sasl-authenticator.ts` handles this request during authentication. After
 //   authentication, or on a listener without SASL, this handler returns ILLEGAL_SASL_STATE
 //   (KIP-152).
 // Added: v1 session lifetime (KIP-368); v2 flexible.

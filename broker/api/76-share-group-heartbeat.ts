@@ -11,7 +11,7 @@ import {
 } from '../../src/wire/messages/76-share-group-heartbeat.ts'
 import type { ApiHandler } from './request-context.ts'
 import { isMemberId } from './shared/share-acknowledgements.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
 export const shareGroupHeartbeatHandler: ApiHandler<
   ShareGroupHeartbeatRequest,

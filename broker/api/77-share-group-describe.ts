@@ -9,7 +9,7 @@ import {
 } from '../../src/wire/messages/77-share-group-describe.ts'
 import type { ApiHandler } from './request-context.ts'
 import { withGroupOperations } from './shared/authorized-operations.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
 export const shareGroupDescribeHandler: ApiHandler<
   ShareGroupDescribeRequest,

@@ -23,7 +23,7 @@ import {
   isMemberId,
   type AcknowledgedPartition,
 } from './shared/share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, leaderHints } from './shared/share-answers.ts'
+import { areSharesEnabled, byTopic, leaderHints } from './shared/share-responses.ts'
 
 /** Acquire modes: batch-optimized, and record limit (KIP-1206). */
 const BATCH_MODE = 0

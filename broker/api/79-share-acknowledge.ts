@@ -12,7 +12,7 @@ import {
 import type { ApiHandler } from './request-context.ts'
 import { CLOSING_EPOCH } from '../share/share-sessions.ts'
 import { acknowledgeAll, isMemberId } from './shared/share-acknowledgements.ts'
-import { areSharesEnabled, byTopic, leaderHints } from './shared/share-answers.ts'
+import { areSharesEnabled, byTopic, leaderHints } from './shared/share-responses.ts'
 
 export const shareAcknowledgeHandler: ApiHandler<
   ShareAcknowledgeRequest,

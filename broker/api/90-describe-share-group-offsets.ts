@@ -13,7 +13,7 @@ import {
 import type { Input } from '../../src/wire/schema.ts'
 import { gather } from '../coordinator/gather.ts'
 import type { ApiHandler } from './request-context.ts'
-import { areSharesEnabled } from './shared/share-answers.ts'
+import { areSharesEnabled } from './shared/share-responses.ts'
 
 export const describeShareGroupOffsetsHandler: ApiHandler<
   DescribeShareGroupOffsetsRequest,

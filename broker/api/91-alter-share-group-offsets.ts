@@ -8,7 +8,7 @@ import {
   type AlterShareGroupOffsetsResponse,
 } from '../../src/wire/messages/91-alter-share-group-offsets.ts'
 import type { ApiHandler } from './request-context.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
 export const alterShareGroupOffsetsHandler: ApiHandler<
   AlterShareGroupOffsetsRequest,

@@ -8,7 +8,7 @@ import {
   type DeleteShareGroupOffsetsResponse,
 } from '../../src/wire/messages/92-delete-share-group-offsets.ts'
 import type { ApiHandler } from './request-context.ts'
-import { areSharesEnabled, SHARES_DISABLED } from './shared/share-answers.ts'
+import { areSharesEnabled, SHARES_DISABLED } from './shared/share-responses.ts'
 
 export const deleteShareGroupOffsetsHandler: ApiHandler<
   DeleteShareGroupOffsetsRequest,

@@ -6,7 +6,7 @@ import type { ScramImage } from '../metadata/scram-image.ts'
 import { listenerSettings } from '../security/listener-settings.ts'
 import { SaslMechanisms } from '../security/sasl-mechanisms.ts'
 import type { FrameRoute } from '../server/frame-route.ts'
-import { SaslAuthenticator } from '../server/sasl-gate.ts'
+import { SaslAuthenticator } from '../server/sasl-authenticator.ts'
 
 export interface ListenerSecurityOptions {
   readonly listener: NamedListener

@@ -16,7 +16,7 @@ import {
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
 import { elrMinIsr } from './eligible-replicas.ts'
-import type { ControllerResult, PendingEvent } from './outcome.ts'
+import type { ControllerResult, PendingEvent } from './controller-result.ts'
 import { partitionChange } from './partition-election.ts'
 import { acceptableLeaders, activeBrokers, partitionChangeRecord } from './replica-changes.ts'
 

@@ -9,7 +9,7 @@ import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import { isActiveBroker, type BrokerRegistration } from '../metadata/cluster-image.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
-import type { ControllerResult, PendingEvent } from './outcome.ts'
+import type { ControllerResult, PendingEvent } from './controller-result.ts'
 import {
   controlledShutdownRecords,
   fenceRecords,

@@ -15,7 +15,7 @@ import type { BrokerRegistration } from '../metadata/cluster-image.ts'
 import { METADATA_VERSION, OLDEST_METADATA_VERSION_LEVEL } from '../metadata/features.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ControlContext } from './control-context.ts'
-import { apiError, type ApiError, type ControllerResult } from './outcome.ts'
+import { apiError, type ApiError, type ControllerResult } from './controller-result.ts'
 import { replacementRecords, unregisterRecords } from './replica-changes.ts'
 
 /** The record version that Kafka 4.3 writes. */

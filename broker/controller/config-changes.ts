@@ -21,7 +21,7 @@ import {
   NO_ERROR,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 import { validateTopicName } from '../metadata/topic-name.ts'
 
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const

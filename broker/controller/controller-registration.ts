@@ -4,7 +4,7 @@ import type {
   ControllerRegistrationResponse,
 } from '../../src/wire/messages/70-controller-registration.ts'
 import { metadataRecord } from '../../src/wire/metadata-record.ts'
-import type { ControllerResult } from './outcome.ts'
+import type { ControllerResult } from './controller-result.ts'
 
 /**
  * Handles ControllerRegistration (KIP-919). The latest registration wins. UpdateFeatures checks new

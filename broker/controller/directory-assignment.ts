@@ -12,7 +12,7 @@ import type { PartitionState } from '../metadata/partition-state.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import { isUncleanElectionEnabled, type ControlContext } from './control-context.ts'
 import { elrMinIsr } from './eligible-replicas.ts'
-import type { ControllerResult } from './outcome.ts'
+import type { ControllerResult } from './controller-result.ts'
 import { partitionChange } from './partition-election.ts'
 import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
 

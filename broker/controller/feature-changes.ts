@@ -13,7 +13,7 @@ import {
 } from '../metadata/features.ts'
 import type { ControlContext } from './control-context.ts'
 import { elrSafetyRecords } from './eligible-replicas.ts'
-import { apiError, type ControllerResult } from './outcome.ts'
+import { apiError, type ControllerResult } from './controller-result.ts'
 
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const
 /** Last version whose response has a result for each feature. */

@@ -16,7 +16,7 @@ import {
   NO_ERROR,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 import { partitionChange, type ElectionKind } from './partition-election.ts'
 import { acceptableLeaders, partitionChangeRecord } from './replica-changes.ts'
 

@@ -14,7 +14,7 @@ import {
   NO_ERROR,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 import {
   initialIsr,
   partitionRecord,

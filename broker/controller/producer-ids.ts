@@ -6,7 +6,7 @@ import type {
 } from '../../src/wire/messages/67-allocate-producer-ids.ts'
 import { isCurrentBroker } from './broker-heartbeat.ts'
 import type { ControlContext } from './control-context.ts'
-import type { ControllerResult } from './outcome.ts'
+import type { ControllerResult } from './controller-result.ts'
 
 export const PRODUCER_ID_BLOCK_SIZE = 1000
 

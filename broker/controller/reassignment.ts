@@ -21,7 +21,7 @@ import {
   NO_ERROR,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 import {
   partitionChange,
   type ElectionRequest,

@@ -7,7 +7,7 @@ import { isCordoned } from '../metadata/cluster-image.ts'
 import { DirectoryId } from '../metadata/directory-id.ts'
 import { PARTITION_RECORD_VERSION } from '../metadata/partition-state.ts'
 import type { ControlContext } from './control-context.ts'
-import { apiError, type ApiError } from './outcome.ts'
+import { apiError, type ApiError } from './controller-result.ts'
 import { activeBrokers } from './replica-changes.ts'
 import { placeReplicas, type Placement } from './replica-placer.ts'
 

@@ -14,7 +14,7 @@ import { metadataRecord } from '../../src/wire/metadata-record.ts'
 import type { MetadataRecord } from '../../src/wire/records/metadata.ts'
 import type { Input } from '../../src/wire/schema.ts'
 import type { ControlContext } from './control-context.ts'
-import { apiError, NO_ERROR, type ApiError, type ControllerResult } from './outcome.ts'
+import { apiError, NO_ERROR, type ApiError, type ControllerResult } from './controller-result.ts'
 
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]

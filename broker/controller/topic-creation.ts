@@ -16,7 +16,7 @@ import {
   MAX_RECORDS_PER_BATCH,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 import {
   initialIsr,
   partitionRecord,

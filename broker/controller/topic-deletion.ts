@@ -16,7 +16,7 @@ import {
   NO_ERROR,
   type ApiError,
   type ControllerResult,
-} from './outcome.ts'
+} from './controller-result.ts'
 
 /** First version that supports the TOPIC_DELETION_DISABLED error. */
 const DELETION_DISABLED_SINCE = 3

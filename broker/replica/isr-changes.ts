@@ -2,7 +2,7 @@
 import { assert } from '../../src/base/assert.ts'
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
-import type { AlterPartitionResult, IsrProposal } from './in-sync-set.ts'
+import type { AlterPartitionResult, IsrProposal } from './isr-state.ts'
 import type { ProposalBase } from './leader-role.ts'
 import type { Partition } from './partition.ts'
 

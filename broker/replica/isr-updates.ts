@@ -7,7 +7,7 @@ import type {
   AlterPartitionResponse,
 } from '../../src/wire/messages/56-alter-partition.ts'
 import type { Input } from '../../src/wire/schema.ts'
-import type { IsrProposal, AlterPartitionResult } from './in-sync-set.ts'
+import type { IsrProposal, AlterPartitionResult } from './isr-state.ts'
 import { onAlterPartitionResult } from './isr-changes.ts'
 import type { Partition } from './partition.ts'
 import type { StepRunner } from './step-runner.ts'

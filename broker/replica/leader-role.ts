@@ -1,7 +1,7 @@
 import type { BrokerId, LeaderEpoch, Offset } from '../../src/base/ids.ts'
 import type { PartitionState } from '../metadata/image.ts'
 import { FollowerState } from './follower-state.ts'
-import { IsrState, type IsrProposal } from './in-sync-set.ts'
+import { IsrState, type IsrProposal } from './isr-state.ts'
 
 export interface FollowerEligibility {
   /** The broker is unfenced, not shutting down, and fetches with its current epoch (KIP-903). */

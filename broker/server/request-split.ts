@@ -1,4 +1,4 @@
-import { requestedTopics } from '../../src/wire/asked-topics.ts'
+import { requestedTopics } from '../../src/wire/requested-topics.ts'
 import type { ShareFetchRequest } from '../../src/wire/messages/78-share-fetch.ts'
 import { withoutFailed, type ErrorFor } from '../../src/wire/partial-errors.ts'
 import type { Api } from '../../src/wire/schema.ts'

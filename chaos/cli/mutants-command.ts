@@ -1,7 +1,7 @@
 import { invariantName } from '../../checker/invariants.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { didYouMean } from '../../src/base/nearest-name.ts'
-import { currentCommit } from '../campaign/commit-here.ts'
+import { currentCommit } from '../campaign/current-commit.ts'
 import { createProgress } from '../campaign/progress.ts'
 import { readHuntRecord, withHunt, writeHuntRecord } from '../mutants/hunt-record.ts'
 import { areAllKilled, huntLine, huntSummary } from '../mutants/hunt-report.ts'

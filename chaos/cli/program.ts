@@ -60,7 +60,7 @@ async function dispatch(
   const modes = selectedModes(options)
   if (modes.length > 1) throw new ConfigError(`${modes.join(' and ')} cannot be used together`)
   if (options.mutant !== undefined && process.env[PLANT_VARIABLE] !== options.mutant) {
-    const { runWithMutant } = await import('./planted-command.ts')
+    const { runWithMutant } = await import('./run-with-mutant.ts')
     return await runWithMutant(options.mutant, process.argv)
   }
   // Modes are imported lazily so that help and usage errors are fast.

@@ -6,7 +6,7 @@ import { parseSchedule, type Schedule } from '../../checker/plan/plan-file.ts'
 import type { RunResult } from '../run/run-result.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
-import { runWithReport, verdictOf } from './tell-run.ts'
+import { runWithReport, verdictOf } from './run-report.ts'
 
 /** Runs a schedule file and compares the verdict with the expected one. Returns true on a pass. */
 export async function replayCommand(options: SimOptions, file: string): Promise<boolean> {

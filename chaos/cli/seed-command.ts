@@ -3,7 +3,7 @@ import { isFailure } from '../campaign/seed-outcome.ts'
 import { planOfSeed } from '../swarm/plan-of-seed.ts'
 import type { SimOptions } from './options.ts'
 import { shrinkCommand } from './shrink-command.ts'
-import { runWithReport } from './tell-run.ts'
+import { runWithReport } from './run-report.ts'
 
 /** Runs one seed and prints its timeline, or shrinks it. Returns true on a pass. */
 export async function seedCommand(options: SimOptions, seed: number): Promise<boolean> {

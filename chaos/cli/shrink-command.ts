@@ -9,7 +9,7 @@ import { printSchedule } from '../../checker/plan/plan-file.ts'
 import type { RunResult } from '../run/run-result.ts'
 import { failureOf, shrinkPlan, type Shrunk } from '../shrink/shrink-plan.ts'
 import type { SimOptions } from './options.ts'
-import { runWithReport } from './tell-run.ts'
+import { runWithReport } from './run-report.ts'
 
 const MAX_RUNS = 300
 

@@ -4,7 +4,7 @@ import type { Random } from '../../src/ports/random.ts'
 import { FAULT_DEFAULTS } from '../../checker/plan/fault-table.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Undo } from './link-table.ts'
-import type { NodeSupervisor } from './node-lives.ts'
+import type { NodeSupervisor } from './node-supervisor.ts'
 import { corruptIndexes, flipBit, loseTails, takeAway, wipe } from './process-files.ts'
 import type { StageNode } from './stage-node.ts'
 

@@ -6,7 +6,7 @@ import type { History } from '../../checker/history/history.ts'
 import type { Fault, FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
 import type { Actor } from '../run/stage.ts'
-import type { CorruptionTracker } from './damage-atlas.ts'
+import type { CorruptionTracker } from './corruption-tracker.ts'
 import type { Holds } from './holds.ts'
 import type { SimCluster } from './sim-cluster.ts'
 

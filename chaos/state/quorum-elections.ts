@@ -1,4 +1,4 @@
-import { fromStored } from '../../broker/controller/quorum/election.ts'
+import { fromStored } from '../../broker/controller/quorum/election-state.ts'
 import { QUORUM_STATE_KEY } from '../../broker/controller/quorum/quorum-state.ts'
 import type { NodeView } from '../../broker/index.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'

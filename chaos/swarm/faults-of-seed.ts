@@ -1,7 +1,7 @@
 import { FAULT_KINDS, FAULTS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { ClusterPlan } from '../../checker/plan/plan.ts'
 import type { Draw } from './draw.ts'
-import { FAULT_COMBINATIONS, type FaultCombination } from './evil-pairs.ts'
+import { FAULT_COMBINATIONS, type FaultCombination } from './fault-combinations.ts'
 import { FAULT_GENERATORS } from './fault-kinds.ts'
 import { aBroker, type FaultScope } from './fault-target.ts'
 

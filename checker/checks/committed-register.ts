@@ -6,8 +6,8 @@ import {
   type CommittedOperation,
 } from '../history/operation.ts'
 import { commitsOf, type Commit } from './commits.ts'
-import type { CheckRecorder } from './finding.ts'
-import { RunningMax } from './greatest.ts'
+import type { CheckRecorder } from './check-recorder.ts'
+import { RunningMax } from './running-max.ts'
 import type { HistoryIndex } from './history-index.ts'
 import { NEVER } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'

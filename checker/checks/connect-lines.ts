@@ -1,6 +1,6 @@
 import type { LineOperation, TaskFailureOperation } from '../history/operation.ts'
 import { PLANNED_FAILURE } from '../plan/planned-failure.ts'
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 

@@ -1,5 +1,5 @@
 import type { GroupPlan } from '../plan/workload-plan.ts'
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Poll } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'

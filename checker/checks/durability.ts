@@ -1,4 +1,4 @@
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'

@@ -1,5 +1,5 @@
 import type { CopierPlan } from '../plan/workload-plan.ts'
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { PartitionHistory } from './partition-history.ts'

@@ -22,7 +22,7 @@ import type {
 import type { HistoryEvidence } from './history-check.ts'
 import { NEVER, type EntryOf, type Poll, type Send } from './indexed-operations.ts'
 import { PartitionHistory } from './partition-history.ts'
-import { PlanInfo } from './plan-facts.ts'
+import { PlanInfo } from './plan-info.ts'
 import { TransactionIndex } from './transaction-index.ts'
 import { withoutGarbledRecords } from './unchecked-reads.ts'
 

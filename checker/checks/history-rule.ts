@@ -1,5 +1,5 @@
 import type { InvariantId } from '../invariants.ts'
-import { CheckRecorder } from './finding.ts'
+import { CheckRecorder } from './check-recorder.ts'
 import type { CheckOutcome, HistoryCheck } from './history-check.ts'
 import { HistoryIndex } from './history-index.ts'
 

@@ -1,5 +1,5 @@
 import type { SendOperation } from '../history/operation.ts'
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { Send } from './indexed-operations.ts'
 import type { HistoryRule } from './history-rule.ts'

@@ -4,7 +4,7 @@ import { actorOf } from '../history/process-name.ts'
 import { plannedMember } from '../plan/group-members.ts'
 import type { GroupPlan } from '../plan/workload-plan.ts'
 import { commitsOf } from './commits.ts'
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryIndex } from './history-index.ts'
 import type { HistoryRule } from './history-rule.ts'
 

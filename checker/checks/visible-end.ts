@@ -1,7 +1,7 @@
-import type { CheckRecorder } from './finding.ts'
+import type { CheckRecorder } from './check-recorder.ts'
 import type { HistoryRule } from './history-rule.ts'
 import type { HistoryIndex } from './history-index.ts'
-import { RunningMax } from './greatest.ts'
+import { RunningMax } from './running-max.ts'
 
 /**
  * The latest offset returned by ListOffsets never decreases in real time, and a reader that only

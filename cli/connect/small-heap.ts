@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module'
 import { saveCodeCache } from '../../src/real/code-cache.ts'
 
-/** What they save and cost: `docs/reference/measured.md`. Sizes of the heap cannot be set once Node runs; these can. */
+/** What they save and cost: `docs/reference/benchmarks.md`. Sizes of the heap cannot be set once Node runs; these can. */
 const FLAGS = [
   // The young generation stays small; it would grow to 128 MiB.
   '--optimize-for-size',

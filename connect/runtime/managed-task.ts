@@ -4,7 +4,7 @@ import type { TaskId } from '../common/task-id.ts'
 import { createWorkerLogger, type WorkerEventListener } from '../common/worker-event.ts'
 import { describeFailure, type TraceOf } from './errors/failure-trace.ts'
 import type { Metric } from './metrics/metric.ts'
-import { TaskLifecycle } from './task-life.ts'
+import { TaskLifecycle } from './task-lifecycle.ts'
 import { settlesWithin } from './waiting.ts'
 import type { CreatedTask } from './task-options.ts'
 

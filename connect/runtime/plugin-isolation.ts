@@ -13,7 +13,7 @@ import type { TaskId } from '../common/task-id.ts'
 import type { WorkerEventListener } from '../common/worker-event.ts'
 import type { ExactlyOnceChecks } from './source/exactly-once.ts'
 import type { GroupOffsets, OffsetStore } from '../store/offset-store.ts'
-import type { TaskLifecycle } from './task-life.ts'
+import type { TaskLifecycle } from './task-lifecycle.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
 
 const SETTING = 'task.isolation'

@@ -1,9 +1,9 @@
 import { createWorkerLogger } from '../common/worker-event.ts'
-import { createTaskPlugins } from './connector-parts.ts'
+import { createTaskPlugins } from './task-plugins.ts'
 import { createSinkTask } from './sink/sink-factory.ts'
 import { createSourceTask } from './source/source-factory.ts'
 import type { CreatedTask, TaskOptions } from './task-options.ts'
-import type { TaskSpec, TaskFactoryOptions } from './task-parts.ts'
+import type { TaskSpec, TaskFactoryOptions } from './task-setup.ts'
 
 /** Creates a task with its converters, transforms and clients. Throws `ConfigError`. */
 export function createTask(shared: TaskFactoryOptions, spec: TaskSpec): CreatedTask {

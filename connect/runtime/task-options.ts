@@ -4,7 +4,7 @@ import type { Converter, HeaderConverter, Properties, Transform } from '../api/p
 import type { TaskId } from '../common/task-id.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import type { DeadLetterQueue } from './errors/dead-letter-queue.ts'
-import type { TaskLifecycle } from './task-life.ts'
+import type { TaskLifecycle } from './task-lifecycle.ts'
 import type { ErrorSettings } from '../config/connector-config.ts'
 import type { RunState } from '../common/run-state.ts'
 import type { Metric } from './metrics/metric.ts'

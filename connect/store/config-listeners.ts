@@ -1,6 +1,6 @@
 import { unreachable } from '../../src/base/assert.ts'
 import type { ConfigListener } from './config-store.ts'
-import type { ConfigChange } from './config-fold.ts'
+import type { ConfigChange } from './config-replay.ts'
 
 export function notifyListener(
   listener: ConfigListener,

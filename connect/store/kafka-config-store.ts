@@ -16,7 +16,7 @@ import {
   replayConfigRecord,
   INITIAL_STATE,
   type ReplayState,
-} from './config-fold.ts'
+} from './config-replay.ts'
 import { notifyListener } from './config-listeners.ts'
 import { configRecords, type ConfigRecord } from './config-records.ts'
 import { LostClaimError, type LeaderWriter } from './config-writer.ts'

@@ -1,4 +1,4 @@
-import { parseDurationMs, type Duration } from '../../fixture/time-span.ts'
+import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import {
   chaosBeginMs,
   endedSends,

@@ -14,7 +14,7 @@ import type {
   ReaderPlan,
   WorkloadPlan,
 } from '../../checker/plan/workload-plan.ts'
-import { parseDurationMs, type Duration } from '../../fixture/time-span.ts'
+import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 
 const PARTITIONS = 3
 

@@ -6,7 +6,7 @@ const LONGEST_STEP_MS = 100
 
 /**
  * Monotonic time that excludes stalls of this process, such as a breakpoint, `execSync` or CPU
- * starvation. See `docs/decisions/0025-a-stall-is-no-failure.md`. Its timer is unref'd.
+ * starvation. See `docs/decisions/0025-event-loop-stalls.md`. Its timer is unref'd.
  */
 export class RunningTime {
   #sampledAtMs = monotonicMs()

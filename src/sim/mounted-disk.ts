@@ -4,7 +4,7 @@ import type { Lifetime } from '../base/lifetime.ts'
 import type { Disk, DiskFile } from '../ports/disk.ts'
 import type { DiskOperation, SimDisk } from './sim-disk.ts'
 import type { SimFile } from './sim-file.ts'
-import type { SimCpu } from './sim-processor.ts'
+import type { SimCpu } from './sim-cpu.ts'
 
 /** A simulated disk as seen by one incarnation of its node. */
 export class MountedDisk implements Disk {

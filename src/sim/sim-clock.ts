@@ -2,7 +2,7 @@ import { assert } from '../base/assert.ts'
 import type { Clock, Timer } from '../ports/clock.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import type { ScheduledEvent, Scheduler } from './scheduler.ts'
-import type { SimCpu } from './sim-processor.ts'
+import type { SimCpu } from './sim-cpu.ts'
 import type { SimTime } from './sim-time.ts'
 
 /** The wall time at which every simulation starts. */

@@ -4,7 +4,7 @@ import type { Lifetime } from '../base/lifetime.ts'
 import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
 import type { Scheduler } from './scheduler.ts'
 import { type DataItem, type PipeItem, type SimPipe, sizeOf } from './sim-pipe.ts'
-import type { SimCpu } from './sim-processor.ts'
+import type { SimCpu } from './sim-cpu.ts'
 
 /** Settings shared by all connections. */
 export interface ConnectionSettings {

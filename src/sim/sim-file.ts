@@ -1,5 +1,5 @@
 import { ChunkedBytes, totalBytes } from '../base/chunked-bytes.ts'
-import { type Corruption, CorruptionOverlay } from './damage-overlay.ts'
+import { type Corruption, CorruptionOverlay } from './corruption-overlay.ts'
 import { type PowerCutMode, corruptSectors, tear } from './power-cut.ts'
 import type { SimRandom } from './sim-random.ts'
 

@@ -9,7 +9,7 @@ import { SimChannel } from './sim-channel.ts'
 import { type ConnectionSettings, SimConnection } from './sim-connection.ts'
 import { latencyFactor, type SimHost, type SimLink } from './sim-link.ts'
 import { type PipeItem, SimPipe } from './sim-pipe.ts'
-import type { SimCpu } from './sim-processor.ts'
+import type { SimCpu } from './sim-cpu.ts'
 import type { SimRandom } from './sim-random.ts'
 import type { Trace } from './trace.ts'
 

@@ -4,7 +4,7 @@ import type { Store } from '../ports/store.ts'
 import type { Lifetime } from '../base/lifetime.ts'
 import { sampleLatencyUs, type Latency } from './latency.ts'
 import type { Scheduler } from './scheduler.ts'
-import type { SimCpu } from './sim-processor.ts'
+import type { SimCpu } from './sim-cpu.ts'
 import type { SimRandom } from './sim-random.ts'
 
 /** A put, or a delete if `value` is undefined. */

@@ -1,8 +1,8 @@
 // Fails selected topics or partitions of a request, for any API whose response has an error code
 // per topic or partition. The message schemas determine where the codes go.
-import { requestedTopics } from './asked-topics.ts'
-import { ERROR_CODE, hasErrorCode } from './error-answer.ts'
-import { isArray, isInVersions, type Field } from './field-default.ts'
+import { requestedTopics } from './requested-topics.ts'
+import { ERROR_CODE, hasErrorCode } from './error-response.ts'
+import { isArray, isInVersions, type Field } from './field.ts'
 import {
   isRequestedTopics,
   layoutOf,

@@ -10,7 +10,7 @@ import {
   isInVersions,
   scalarDefault,
   type Field,
-} from './field-default.ts'
+} from './field.ts'
 
 /** The encoder and decoder for one version of a message. */
 export interface Codec {

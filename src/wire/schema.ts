@@ -1,5 +1,5 @@
 import { WireError } from '../base/errors.ts'
-import type { Field } from './field-default.ts'
+import type { Field } from './field.ts'
 import { Reader } from './reader.ts'
 import { compileCodec, type Codec } from './schema-compiler.ts'
 import { Writer } from './writer.ts'

@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../base/uuid.ts'
-import { isArray, type Field } from './field-default.ts'
+import { isArray, type Field } from './field.ts'
 
 export type Struct = Readonly<Record<string, unknown>>
 

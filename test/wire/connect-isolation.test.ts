@@ -12,7 +12,7 @@ import { ThreadConnector } from '../../connect/main/thread-connector.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { createClient } from '../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
-import { VirtualClock } from '../../fixture/faults/travel-clock.ts'
+import { VirtualClock } from '../../fixture/faults/virtual-clock.ts'
 import { rudeSinkPlugin } from '../support/connect/isolated-plugins.ts'
 import {
   committed,

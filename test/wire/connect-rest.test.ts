@@ -11,7 +11,7 @@ import { findFreePort } from '../../src/real/free-port.ts'
 import { callsFor, CASES } from '../comparison/connect/calls.ts'
 import { exceptionFor, textOf, type WorkerKind } from '../comparison/connect/exceptions.ts'
 import { play, type Place } from '../comparison/connect/play.ts'
-import { brief, tidy, type NormalizedResponse } from '../comparison/connect/same-answer.ts'
+import { brief, tidy, type NormalizedResponse } from '../comparison/connect/normalize-response.ts'
 import { startOurWorker } from '../comparison/connect/transcript.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-connect-rest-'))

@@ -13,7 +13,7 @@ import { encodeRequest } from '../../src/wire/request.ts'
 import { until } from '../../scenarios/lib/until.ts'
 import { neverRead, openIdle, sendAndClose } from '../../tools/conformance/fuzz/bad-clients.ts'
 import { bombs } from '../../tools/conformance/fuzz/bombs.ts'
-import { corruptFrames, validFrames } from '../../tools/conformance/fuzz/broken-frames.ts'
+import { corruptFrames, validFrames } from '../../tools/conformance/fuzz/corrupt-frames.ts'
 import { ask } from '../support/client/raw-client.ts'
 
 const SEED = 5

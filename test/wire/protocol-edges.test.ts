@@ -1,5 +1,5 @@
 // The expected responses are those of Apache Kafka 4.3.1, except where a test says otherwise.
-// tools/conformance/cases/edge-scenes.ts compares the same behaviour with a running Kafka.
+// tools/conformance/cases/edge-cases.ts compares the same behaviour with a running Kafka.
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'

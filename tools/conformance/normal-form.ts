@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { isInVersions } from '../../src/wire/field-default.ts'
+import { isInVersions } from '../../src/wire/field.ts'
 import { errorName } from '../../src/wire/error-codes.ts'
 import type { Api, Field } from '../../src/wire/schema.ts'
 import type { Outcome, Target } from './target.ts'

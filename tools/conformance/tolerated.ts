@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { KafketteError } from '../../src/base/errors.ts'
-import { isInVersions } from '../../src/wire/field-default.ts'
+import { isInVersions } from '../../src/wire/field.ts'
 import type { Difference } from './differences.ts'
 
 const FILE = new URL('tolerated.json', import.meta.url)

@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '../../src/base/uuid.ts'
-import { isArray, isBytes, isInVersions } from '../../src/wire/field-default.ts'
+import { isArray, isBytes, isInVersions } from '../../src/wire/field.ts'
 import type { Field } from '../../src/wire/schema.ts'
 import type { Body, BodyValue, TestCase } from './case.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '../../../src/wire/messages/52-vote.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 import type { Candidate } from './candidate.ts'
-import { NO_NODE } from './election.ts'
+import { NO_NODE } from './election-state.ts'
 import { leaderChangeBatch } from './leader-change.ts'
 import { handleCommonResponse } from './leader-discovery.ts'
 import { PeerRequests } from './peer-requests.ts'

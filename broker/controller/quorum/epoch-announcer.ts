@@ -11,7 +11,7 @@ import {
   type EndQuorumEpochResponse,
 } from '../../../src/wire/messages/54-end-quorum-epoch.ts'
 import type { Input } from '../../../src/wire/schema.ts'
-import { NO_NODE } from './election.ts'
+import { NO_NODE } from './election-state.ts'
 import { maybeTransition, isConsistentLeader, handleCommonResponse } from './leader-discovery.ts'
 import type { Leader } from './leader.ts'
 import { PeerRequests } from './peer-requests.ts'

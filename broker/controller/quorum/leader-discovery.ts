@@ -1,6 +1,6 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
-import { NO_NODE } from './election.ts'
+import { NO_NODE } from './election-state.ts'
 import type { RaftContext } from './raft-context.ts'
 
 /**

@@ -13,7 +13,7 @@ import {
   toStored,
   votedKeyOf,
   type ElectionState,
-} from './election.ts'
+} from './election-state.ts'
 import { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
 import { Prospective, type ProspectiveFields } from './prospective.ts'

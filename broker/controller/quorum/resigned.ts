@@ -1,5 +1,5 @@
 import type { BrokerId, LeaderEpoch } from '../../../src/base/ids.ts'
-import { electionOf, NO_NODE, type ElectionState } from './election.ts'
+import { electionOf, NO_NODE, type ElectionState } from './election-state.ts'
 import type { ReplicaKey } from './replica-key.ts'
 
 export interface ResignedFields {

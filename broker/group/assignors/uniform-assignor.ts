@@ -1,7 +1,7 @@
 import type { Uuid } from '../../../src/base/uuid.ts'
 import type { Assignment } from '../modern/assignment.ts'
 import type { Assignor, AssignorMember, GroupSpec } from '../modern/assignor.ts'
-import { assignHeterogeneous } from './mixed-subscriptions.ts'
+import { assignHeterogeneous } from './heterogeneous-assignment.ts'
 
 /**
  * The `uniform` assignor. It balances partition counts and moves as few partitions as possible,

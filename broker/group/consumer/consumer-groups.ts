@@ -25,12 +25,12 @@ import { currentRecord } from './consumer-records.ts'
 import { consumerReplays } from './consumer-replay.ts'
 import { ClassicMembers } from './classic-members.ts'
 import { ConsumerTimers, type MemberDeadline } from './consumer-timers.ts'
-import { MemberRemover } from './departure.ts'
+import { MemberRemover } from './member-remover.ts'
 import { validateUpgrade, toConsumerGroup, fullGroupRecords } from './migration.ts'
 import { senderOf, staticMemberOf, unknownMember } from './member-lookup.ts'
 import { MemberUpdater } from './member-update.ts'
-import { GroupError } from './refusal.ts'
-import { RegexResolver } from './regexes.ts'
+import { GroupError } from './group-error.ts'
+import { RegexResolver } from './regex-resolver.ts'
 
 export interface ConsumerHeartbeat {
   readonly clientId: string

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../../src/wire/messages/68-consumer-group-heartbeat.ts'
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
-import { GroupError } from './refusal.ts'
+import { GroupError } from './group-error.ts'
 
 /** First version in which clients generate their member ID (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1

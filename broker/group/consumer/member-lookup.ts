@@ -15,7 +15,7 @@ import {
   memberTombstones,
   targetMemberRecord,
 } from './consumer-records.ts'
-import { GroupError } from './refusal.ts'
+import { GroupError } from './group-error.ts'
 
 export interface Sender {
   readonly memberId: string

@@ -25,8 +25,8 @@ import {
 } from './consumer-records.ts'
 import type { ConsumerTimers } from './consumer-timers.ts'
 import { reconcile } from './reconcile.ts'
-import { GroupError } from './refusal.ts'
-import type { RegexResolver } from './regexes.ts'
+import { GroupError } from './group-error.ts'
+import type { RegexResolver } from './regex-resolver.ts'
 
 const ASSIGNORS: readonly Assignor[] = [uniformAssignor, rangeAssignor]
 

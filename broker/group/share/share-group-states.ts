@@ -13,7 +13,7 @@ import {
   type TrackedPartitions,
   type TrackedTopic,
   type StatePartitionMetadata,
-} from './begun-topics.ts'
+} from './state-partition-metadata.ts'
 import { ShareGroup } from './share-group.ts'
 import { withInitializing, partitionsOf, type ShareGroupError } from './share-heartbeat.ts'
 import { STATE_PARTITIONS } from './share-records.ts'

@@ -7,7 +7,7 @@ import {
   statePartitionsValue,
   NO_STATE_PARTITIONS,
   type StatePartitionMetadata,
-} from './begun-topics.ts'
+} from './state-partition-metadata.ts'
 import {
   STATE_PARTITIONS,
   CURRENT,

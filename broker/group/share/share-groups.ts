@@ -4,7 +4,7 @@ import type { GroupKind } from '../group.ts'
 import type { ShardContext } from '../shard-context.ts'
 import { assignmentOf } from '../modern/assignment.ts'
 import { replayOf } from '../records.ts'
-import { statePartitionsOf, NO_STATE_PARTITIONS } from './begun-topics.ts'
+import { statePartitionsOf, NO_STATE_PARTITIONS } from './state-partition-metadata.ts'
 import { newMember, ShareGroup, type ShareMember } from './share-group.ts'
 import {
   handleHeartbeat,

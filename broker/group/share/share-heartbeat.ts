@@ -17,7 +17,7 @@ import {
   union,
   type TrackedPartitions,
   type StatePartitionMetadata,
-} from './begun-topics.ts'
+} from './state-partition-metadata.ts'
 import { newMember, type ShareGroup, type ShareMember } from './share-group.ts'
 import {
   STATE_PARTITIONS,

@@ -21,7 +21,7 @@ import type {
 } from '../herder.ts'
 import { restartPlan } from '../restart-plan.ts'
 import type { Stage } from '../stage.ts'
-import { HerderComponents, type DistributedHerderOptions } from './group-part.ts'
+import { HerderComponents, type DistributedHerderOptions } from './herder-components.ts'
 import type { ConnectorOffset } from '../../store/offset-records.ts'
 
 const HEALTH_TIMEOUT_MS = 10_000

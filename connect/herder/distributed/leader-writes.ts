@@ -5,7 +5,7 @@ import type { TargetState } from '../../common/run-state.ts'
 import { LostClaimError } from '../../store/config-writer.ts'
 import type { ConfigStore, RestartRequest } from '../../store/config-store.ts'
 import type { RebalanceResult } from './group-membership.ts'
-import type { StageTracker } from './stages.ts'
+import type { StageTracker } from './stage-tracker.ts'
 
 /** Config topic writes that only the leader may make. Call these from the request queue. */
 export class LeaderWrites {

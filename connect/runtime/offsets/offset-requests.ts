@@ -16,11 +16,11 @@ import { createWorkerLogger } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
 import { unstartedConnector } from '../plugin-isolation.ts'
 import { CONNECTOR_CALL_TIMEOUT_MS } from '../running-connector.ts'
-import { parseSinkOffsets, sinkOffset, type RequestedOffset } from '../sink/sink-offset-form.ts'
+import { parseSinkOffsets, sinkOffset, type RequestedOffset } from '../sink/sink-offset-format.ts'
 import { transactionalIdOf } from '../source/source-factory.ts'
-import type { TaskFactoryOptions } from '../task-parts.ts'
+import type { TaskFactoryOptions } from '../task-setup.ts'
 import { withTimeout, settlesWithin } from '../waiting.ts'
-import { selectOffsetStorage, type OffsetStorage } from './offset-place.ts'
+import { selectOffsetStorage, type OffsetStorage } from './offset-storage.ts'
 
 const CLOSE_MS = 5000
 

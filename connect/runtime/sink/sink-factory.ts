@@ -13,7 +13,7 @@ import {
   warnAboutUnknownSettings,
   type TaskSpec,
   type TaskFactoryOptions,
-} from '../task-parts.ts'
+} from '../task-setup.ts'
 import type { CreatedTask, TaskOptions } from '../task-options.ts'
 
 /** Kafka's worker also omits the task ID from this client ID. */

@@ -17,7 +17,7 @@ import type { OffsetStore } from '../../store/offset-store.ts'
 import type { SourceDelivery } from './source-delivery.ts'
 import type { SourceOutput } from './source-output.ts'
 import type { SourceWork } from './source-pipeline.ts'
-import type { TaskLifecycle } from '../task-life.ts'
+import type { TaskLifecycle } from '../task-lifecycle.ts'
 import type { TransactionBoundary, TransactionAction } from './transaction-boundary.ts'
 import { aborted, settlesWithin } from '../waiting.ts'
 

@@ -17,7 +17,7 @@ import {
   warnAboutUnknownSettings,
   type TaskSpec,
   type TaskFactoryOptions,
-} from '../task-parts.ts'
+} from '../task-setup.ts'
 import type { CreatedTask, TaskOptions } from '../task-options.ts'
 import { creationGroups, TopicCreator } from './topic-creation.ts'
 import {
@@ -26,7 +26,7 @@ import {
   pollBoundary,
   type TransactionBoundary,
 } from './transaction-boundary.ts'
-import { selectOffsetStorage, type OffsetStorage } from '../offsets/offset-place.ts'
+import { selectOffsetStorage, type OffsetStorage } from '../offsets/offset-storage.ts'
 import type { GroupOffsets } from '../../store/offset-store.ts'
 
 const DEFAULT_BUFFER_BYTES = 33_554_432

@@ -8,7 +8,7 @@ import type { Properties } from '../../api/plugin-types.ts'
 import { ConnectError } from '../../api/errors.ts'
 import type { WorkerLogger } from '../../common/worker-event.ts'
 import type { ConnectAdmin } from '../kafka-clients.ts'
-import type { TaskLifecycle } from '../task-life.ts'
+import type { TaskLifecycle } from '../task-lifecycle.ts'
 import { sleep } from '../waiting.ts'
 
 const PREFIX = 'topic.creation.'

@@ -6,7 +6,7 @@ import type { AdminChannel } from './admin-channel.ts'
 import { byTopic } from '../by-topic.ts'
 import { requestFromLeaders } from './leader-calls.ts'
 import type { OffsetQuery } from '../consumer/offset-lookup.ts'
-import { countRecords, type OffsetRange, type RecordCount } from '../consumer/record-count.ts'
+import { countRecords, type OffsetRange, type RecordCount } from './record-count.ts'
 
 const CONSUMER_REPLICA_ID = -1
 

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { toWireError } from './native-error.ts'
+import { toWireError } from './compression-errors.ts'
 
 export function gzip(bytes: Buffer, level?: number): Buffer {
   return level === undefined ? gzipSync(bytes) : gzipSync(bytes, { level })

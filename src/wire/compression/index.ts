@@ -5,7 +5,7 @@ import { compressLz4, decompressLz4 } from './lz4.ts'
 import { compressSnappy, decompressSnappy } from './snappy.ts'
 import { compressZstd, decompressZstd } from './zstd.ts'
 
-export { OutputTooLargeError } from './native-error.ts'
+export { OutputTooLargeError } from './compression-errors.ts'
 
 /** The default limit for the decompressed size of one batch. */
 export const DECOMPRESSED_BYTES_MAX = 100 * 1024 * 1024

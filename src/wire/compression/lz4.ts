@@ -2,7 +2,7 @@ import type * as Lz4 from 'lz4-napi'
 import { WireError } from '../../base/errors.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
 import { xxhash32 } from '../../base/xxhash.ts'
-import { toWireError, OutputTooLargeError } from './native-error.ts'
+import { toWireError, OutputTooLargeError } from './compression-errors.ts'
 
 const lz4 = lazyPackage<typeof Lz4>('lz4-napi')
 const MAGIC = 0x184d_2204

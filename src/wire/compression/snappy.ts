@@ -2,7 +2,7 @@ import type * as Snappy from 'snappy'
 import { WireError } from '../../base/errors.ts'
 import { Reader } from '../reader.ts'
 import { lazyPackage } from '../../base/lazy-package.ts'
-import { toWireError } from './native-error.ts'
+import { toWireError } from './compression-errors.ts'
 
 const snappy = lazyPackage<typeof Snappy>('snappy')
 

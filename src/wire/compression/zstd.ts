@@ -1,6 +1,6 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { WireError } from '../../base/errors.ts'
-import { toWireError, OutputTooLargeError } from './native-error.ts'
+import { toWireError, OutputTooLargeError } from './compression-errors.ts'
 
 const FRAME_MAGIC = 0xfd2f_b528
 /** The low four bits of a skippable frame's magic number may have any value. */

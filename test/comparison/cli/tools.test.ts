@@ -32,7 +32,7 @@ import { CASES, FILES } from './cases.ts'
 import { findKafka } from '../find-kafka.ts'
 import { isWanted, KafkaTools, type ToolName } from './kafka-tools.ts'
 import { LiveGroups } from './live-groups.ts'
-import { normalizeOutput } from './same-words.ts'
+import { normalizeOutput } from './normalize-output.ts'
 
 const OURS: Readonly<Record<ToolName, (line: string) => Promise<ToolOutcome>>> = {
   topics: (line) => runLine(topicsTool, line),

@@ -13,7 +13,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { findKafka } from '../find-kafka.ts'
 import { callsFor, CASES } from './calls.ts'
 import { EXCEPTIONS, exceptionFor, textOf, type WorkerKind } from './exceptions.ts'
-import { brief, type NormalizedResponse } from './same-answer.ts'
+import { brief, type NormalizedResponse } from './normalize-response.ts'
 import { javaWorkerStarter, playCases, startOurWorker, type Transcript } from './transcript.ts'
 
 const JAVA_RUNS = 4

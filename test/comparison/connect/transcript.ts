@@ -14,7 +14,7 @@ import type { ApacheKafka } from '../../../chaos/apache-kafka/apache-kafka.ts'
 import { callsFor } from './calls.ts'
 import type { WorkerKind } from './exceptions.ts'
 import { play, type Place } from './play.ts'
-import { tidy, type NormalizedResponse } from './same-answer.ts'
+import { tidy, type NormalizedResponse } from './normalize-response.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 const GROUP_PROPERTIES = {

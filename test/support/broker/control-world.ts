@@ -1,5 +1,5 @@
 import { Controller, type ControllerOptions } from '../../../broker/controller/controller.ts'
-import { MAX_RECORDS_PER_BATCH } from '../../../broker/controller/outcome.ts'
+import { MAX_RECORDS_PER_BATCH } from '../../../broker/controller/controller-result.ts'
 import type { ConfigRules } from '../../../broker/controller/control-context.ts'
 import { parseBrokerConfig, topicConfigDef } from '../../../broker/config/config.ts'
 import { ResourceType } from '../../../broker/metadata/configs-image.ts'

@@ -12,7 +12,7 @@ import { metadataApi } from '../../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../../src/wire/messages/19-create-topics.ts'
 import { encodeRequest } from '../../../src/wire/request.ts'
 import type { Api, Input } from '../../../src/wire/schema.ts'
-import { batch } from '../cases/data-scenes.ts'
+import { batch } from '../cases/data-cases.ts'
 import { addressesOf, Target } from '../target.ts'
 import {
   leaveUnfinished,
@@ -22,7 +22,7 @@ import {
   type BrokerAddress,
 } from './bad-clients.ts'
 import { bombs } from './bombs.ts'
-import { corruptFrames, validFrames } from './broken-frames.ts'
+import { corruptFrames, validFrames } from './corrupt-frames.ts'
 
 /** The request timeout of the well-behaved client. */
 const SERVED_WITHIN_MS = 4000

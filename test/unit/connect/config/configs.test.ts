@@ -5,7 +5,7 @@ import {
   parseConnectorConfig,
   type ConnectorConfig,
 } from '../../../../connect/config/connector-config.ts'
-import { checkConverters, createTaskPlugins } from '../../../../connect/runtime/connector-parts.ts'
+import { checkConverters, createTaskPlugins } from '../../../../connect/runtime/task-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
 import {
   parseStandaloneConfig,

@@ -4,7 +4,7 @@ import { parseConnectorConfig } from '../../../../connect/config/connector-confi
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
 import { Plugins } from '../../../../connect/plugins/plugins.ts'
-import { createTaskPlugins } from '../../../../connect/runtime/connector-parts.ts'
+import { createTaskPlugins } from '../../../../connect/runtime/task-plugins.ts'
 
 const voice = { emit: () => undefined }
 const worker = parseStandaloneConfig(

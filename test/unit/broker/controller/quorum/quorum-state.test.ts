@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { electionOf, toStored } from '../../../../../broker/controller/quorum/election.ts'
+import { electionOf, toStored } from '../../../../../broker/controller/quorum/election-state.ts'
 import {
   QUORUM_STATE_KEY,
   QuorumState,

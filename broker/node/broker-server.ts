@@ -1,0 +1,326 @@
+import type { Config } from '../../src/base/config-def.ts'
+import { present } from '../../src/base/assert.ts'
+import type { DiskError } from '../../src/base/errors.ts'
+import { randomUuid } from '../../src/base/uuid.ts'
+import type { NodePorts } from '../../src/ports/ports.ts'
+import { alterPartitionApi } from '../../src/wire/messages/56-alter-partition.ts'
+import { groupConfigFrom } from '../group/group-config.ts'
+import { GroupCoordinator } from '../group/group-coordinator.ts'
+import { groupSettings } from '../group/group-settings.ts'
+import type { TopicChanges } from '../group/group-shard.ts'
+import { topicsOf } from '../group/topic-directory.ts'
+import { advertisedEndpoints, type ListenerPlan } from '../config/listener-config.ts'
+import { ResourceType } from '../metadata/configs-image.ts'
+import type { MetadataDelta } from '../metadata/delta.ts'
+import { SUPPORTED_FEATURES, TRANSACTION_VERSION } from '../metadata/features.ts'
+import {
+  OFFSETS_TOPIC,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from '../metadata/topic-name.ts'
+import { logPathsOf, type NodeDirectories } from '../storage/node-directories.ts'
+import { takeResumedEpoch } from '../inspect/node-copies.ts'
+import type { RaftManager } from './raft-manager.ts'
+import { partitionLogAccess } from '../replica/partition-log-access.ts'
+import { FetchSessions } from '../replica/fetch/fetch-sessions.ts'
+import { LogDirectories, type LogDirectory } from '../replica/log-manager/log-directories.ts'
+import { ReplicaManager } from '../replica/replica-manager.ts'
+import { BrokerLifecycle } from '../server/broker-lifecycle.ts'
+import { ControllerChannel } from '../server/controller-channel.ts'
+import { DirectoryAssignments } from '../server/directory-assignments.ts'
+import { ProducerIds } from '../server/producer-ids.ts'
+import { AutoTopicCreation } from '../server/topic-creation.ts'
+import { ShareServices } from './share-services.ts'
+import { MarkerSender } from '../transaction/marker-sender.ts'
+import { transactionConfigFrom } from '../transaction/transaction-config.ts'
+import { TransactionCoordinator } from '../transaction/transaction-coordinator.ts'
+
+export interface BrokerServerOptions {
+  readonly nodeId: number
+  readonly clusterId: string
+  readonly directories: NodeDirectories
+  readonly config: Config
+  readonly plan: ListenerPlan
+  readonly ports: NodePorts
+  readonly quorum: RaftManager
+  /** Called once, when the broker has caught up with the metadata and can serve clients. */
+  readonly onServing: () => void
+  /** Called each time the controller unfences the broker. */
+  readonly onUnfenced: () => void
+  readonly onFatal: (error: Error) => void
+}
+
+const ALTER_PARTITION_VERSION = 3
+const CHANNEL_RETRY_MS = 20
+
+/**
+ * The components of the broker role: the lifecycle manager, the replica manager, the coordinators
+ * and the channel to the active controller.
+ */
+export class BrokerServer {
+  readonly channel: ControllerChannel
+  readonly lifecycle: BrokerLifecycle
+  readonly directories: LogDirectories
+  readonly replicas: ReplicaManager
+  readonly fetchSessions: FetchSessions
+  readonly groups: GroupCoordinator
+  readonly producerIds: ProducerIds
+  readonly transactions: TransactionCoordinator
+  readonly shares: ShareServices
+  readonly topicCreation: AutoTopicCreation
+  readonly #options: BrokerServerOptions
+  readonly #assignments: DirectoryAssignments
+  #isServing = false
+  #onShutdownAllowed: () => void = () => undefined
+
+  constructor(options: BrokerServerOptions) {
+    this.#options = options
+    const { config, ports, quorum } = options
+    this.channel = this.#createChannel()
+    this.directories = new LogDirectories(options.directories.logs, ports.events)
+    this.directories.cordon(config.list('cordoned.log.dirs'))
+    this.lifecycle = this.#createLifecycle()
+    this.#assignments = new DirectoryAssignments({
+      brokerId: options.nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      channel: this.channel,
+      clock: ports.clock.steady,
+      timeoutMs: config.int('request.timeout.ms'),
+    })
+    this.replicas = this.#createReplicas()
+    this.fetchSessions = new FetchSessions({
+      clock: ports.clock.steady,
+      random: ports.random.fork('fetch-sessions'),
+      maxSessions: () => config.int('max.incremental.fetch.session.cache.slots'),
+    })
+    this.groups = this.#createGroups()
+    this.producerIds = new ProducerIds({
+      brokerId: options.nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      channel: this.channel,
+      timeoutMs: config.int('request.timeout.ms'),
+    })
+    this.transactions = this.#createTransactions()
+    this.topicCreation = new AutoTopicCreation({
+      config,
+      channel: this.channel,
+      events: ports.events,
+      liveBrokers: () =>
+        [...quorum.publisher.image.brokers.values()].filter(({ isFenced }) => !isFenced).length,
+    })
+    const { replicas, topicCreation } = this
+    this.shares = new ShareServices({ ...options, replicas, topicCreation })
+    this.#attachCoordinator(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
+  }
+
+  start(): void {
+    this.lifecycle.start()
+  }
+
+  onLeaderChange(): void {
+    this.channel.leaderChanged()
+  }
+
+  onPublished(): void {
+    this.#serveWhenCaughtUp()
+  }
+
+  /** Applies changed broker configs, which also provide the defaults for topic configs. */
+  onConfigsChanged(): void {
+    const isCordoned = this.directories.cordon(this.#options.config.list('cordoned.log.dirs'))
+    if (isCordoned) this.lifecycle.directoriesCordoned()
+    this.replicas.onConfigsChanged()
+  }
+
+  /** Asks the controller to move all leaderships. Calls `done` if and when shutdown is allowed. */
+  beginControlledShutdown(done: () => void): void {
+    this.#onShutdownAllowed = done
+    this.lifecycle.beginControlledShutdown()
+  }
+
+  /** Takes a directory of `log.dirs` offline because it failed to sync at startup. */
+  failDirectory(path: string, error: DiskError): void {
+    const directory = this.directories.byPath(path)
+    if (directory !== null) this.replicas.failDirectory(directory, error)
+  }
+
+  /** Stops all components. Unless `done` receives an error, the logs are flushed and closed. */
+  close(done: (error: Error | null) => void): void {
+    this.channel.close()
+    this.#assignments.close()
+    this.groups.close()
+    this.transactions.close()
+    this.shares.close()
+    this.replicas.close(done)
+  }
+
+  #createChannel(): ControllerChannel {
+    const { nodeId, ports, quorum } = this.#options
+    return new ControllerChannel({
+      network: ports.network,
+      clock: ports.clock.steady,
+      clientId: `broker-${nodeId}-to-controller`,
+      controllerAddress: () => quorum.leaderAddress(),
+      retryBackoffMs: CHANNEL_RETRY_MS,
+    })
+  }
+
+  #createLifecycle(): BrokerLifecycle {
+    const { nodeId, clusterId, directories, config, plan, ports, quorum } = this.#options
+    const { clock, events, random, store } = ports
+    return new BrokerLifecycle({
+      brokerId: nodeId,
+      incarnationId: randomUuid((count) => random.bytes(count)),
+      resumedEpoch: takeResumedEpoch(store),
+      channel: this.channel,
+      clock: clock.steady,
+      events,
+      registration: {
+        clusterId,
+        previousBrokerEpoch: directories.previousBrokerEpoch ?? -1,
+        rack: config.nullableString('broker.rack'),
+        logDirs: this.directories.online.flatMap(({ id }) => id ?? []),
+        features: [...SUPPORTED_FEATURES],
+        listeners: advertisedEndpoints(plan),
+      },
+      heartbeatIntervalMs: config.int('broker.heartbeat.interval.ms'),
+      sessionTimeoutMs: config.int('broker.session.timeout.ms'),
+      directoryTimeoutMs: config.long('log.dir.failure.timeout.ms'),
+      metadataOffset: () => quorum.publisher.image.lastOffset,
+      cordonedDirectories: () =>
+        this.directories.all.flatMap(({ id, isCordoned }) => (isCordoned ? (id ?? []) : [])),
+      onRegistered: () => this.#serveWhenCaughtUp(),
+      onUnfenced: () => {
+        events.emit('broker.unfenced', { broker: nodeId })
+        this.#options.onUnfenced()
+      },
+      onShutdownAllowed: () => this.#onShutdownAllowed(),
+      onFatal: this.#options.onFatal,
+    })
+  }
+
+  #createReplicas(): ReplicaManager {
+    const { nodeId, config, plan, ports, quorum } = this.#options
+    const { clock, network, store, events, random } = ports
+    const timeoutMs = config.int('request.timeout.ms')
+    return new ReplicaManager({
+      brokerId: nodeId,
+      brokerEpoch: () => this.lifecycle.brokerEpoch,
+      config,
+      clock,
+      network,
+      directories: this.directories,
+      store,
+      events,
+      random: random.fork('replicas'),
+      image: () => quorum.publisher.image,
+      alterPartition: (request, done) => {
+        this.channel.send(alterPartitionApi, ALTER_PARTITION_VERSION, request, timeoutMs, done)
+      },
+      interBrokerListenerName: present(plan.interBrokerName, 'the inter-broker listener'),
+      onDirectoryFailure: (directory, error) => this.#onDirectoryFailure(directory, error),
+      assignDirectory: ({ topicId, partition }, directoryId) => {
+        this.#assignments.assign(topicId, partition, directoryId)
+      },
+    })
+  }
+
+  /** Like Kafka, halts if the last log directory or the metadata log directory fails. */
+  #onDirectoryFailure({ path, id }: LogDirectory, error: Error): void {
+    const { config, onFatal } = this.#options
+    const isLast = this.directories.online.length === 0
+    if (isLast || path === logPathsOf(config).metadata || id === null) onFatal(error)
+    else this.lifecycle.directoryFailed(id)
+  }
+
+  #createGroups(): GroupCoordinator {
+    const { config, ports, quorum } = this.#options
+    const { clock, random, events } = ports
+    const { image } = quorum.publisher
+    const groups = new GroupCoordinator({
+      log: partitionLogAccess(this.replicas, OFFSETS_TOPIC, config.int('message.max.bytes')),
+      clock,
+      random: random.fork('groups'),
+      events,
+      config: groupConfigFrom(config),
+      settingOf: groupSettings(config, (groupId) => image.configs.of(ResourceType.GROUP, groupId)),
+      partitionCount: () => image.topicsByName.get(OFFSETS_TOPIC)?.partitions.size ?? 0,
+      verifyTransaction: (partition, producer, done) => {
+        this.replicas.verifyTransaction(OFFSETS_TOPIC, partition, producer, done)
+      },
+      topics: topicsOf(image),
+      shareStates: {
+        request: (...args) => this.shares.stateClient.request(...args),
+        endOffset: (...args) => this.shares.endOffsets.fetch(...args),
+      },
+    })
+    this.#attachCoordinator(OFFSETS_TOPIC, groups)
+    return groups
+  }
+
+  #createTransactions(): TransactionCoordinator {
+    const { nodeId, config, plan, ports, quorum } = this.#options
+    const { clock, network, random, events } = ports
+    const { image } = quorum.publisher
+    const topic = TRANSACTION_STATE_TOPIC
+    const transactions = new TransactionCoordinator({
+      log: partitionLogAccess(this.replicas, topic, config.int('message.max.bytes')),
+      clock,
+      random: random.fork('transactions'),
+      events,
+      config: transactionConfigFrom(config),
+      markers: new MarkerSender({
+        network,
+        clock: clock.steady,
+        events,
+        clientId: `broker-${nodeId}-txn-marker-sender`,
+        requestTimeoutMs: config.int('request.timeout.ms'),
+        interBrokerListenerName: present(plan.interBrokerName, 'the inter-broker listener'),
+        image: () => quorum.publisher.image,
+      }),
+      producerIds: this.producerIds,
+      level: () => image.features.get(TRANSACTION_VERSION) ?? 0,
+      partitionCount: () => image.topicsByName.get(topic)?.partitions.size ?? 0,
+    })
+    this.#attachCoordinator(topic, transactions)
+    return transactions
+  }
+
+  /** Loads and unloads a coordinator's shards as the leadership of its topic changes. */
+  #attachCoordinator(
+    topic: string,
+    coordinator: Pick<GroupCoordinator, 'onElected' | 'onResigned'>,
+  ): void {
+    this.replicas.onLeadership((partition, kind, leaderEpoch) => {
+      if (partition.topic !== topic) return
+      if (kind === 'leader') coordinator.onElected(partition.partition, leaderEpoch)
+      else coordinator.onResigned(partition.partition)
+    })
+  }
+
+  /** Starts serving once the image has this incarnation's registration. Older state is stale. */
+  #serveWhenCaughtUp(): void {
+    const epoch = this.lifecycle.brokerEpoch
+    if (this.#isServing || epoch === -1) return
+    const { nodeId, quorum } = this.#options
+    const { publisher } = quorum
+    if (publisher.image.brokers.get(nodeId)?.epoch !== epoch) return
+    this.#isServing = true
+    publisher.subscribe((delta, image) => {
+      this.replicas.applyDelta(delta, image)
+      this.groups.onTopicsChanged(topicChanges(delta))
+      this.transactions.onMetadataChanged()
+      this.shares.onMetadataChanged(delta)
+    })
+    this.replicas.start(publisher.image)
+    this.#options.onServing()
+    this.lifecycle.ready()
+  }
+}
+
+function topicChanges(delta: MetadataDelta): TopicChanges {
+  const { changedPartitions, addedTopics, removedTopics } = delta
+  const names = new Set(changedPartitions.map(({ topic }) => topic))
+  for (const { name } of removedTopics) names.add(name)
+  return { names, hasNew: addedTopics.size > 0, deleted: removedTopics }
+}
