@@ -1,4 +1,5 @@
 import { ConfigError, type DiskErrorCode } from '../../src/base/errors.ts'
+import { decodeConfigText, parsePropertiesText } from '../../src/base/properties-text.ts'
 import { isUuid, randomUuid, type Uuid } from '../../src/base/uuid.ts'
 import type { Disk } from '../../src/ports/disk.ts'
 import type { Random } from '../../src/ports/random.ts'
@@ -106,13 +107,9 @@ export function readMeta(disk: Disk): ReadonlyMap<string, string> | null {
 
 function readProperties(disk: Disk, path: string): Map<string, string> {
   const file = disk.open(path)
-  const text = file.read(0, Math.min(file.size(), MAX_META_BYTES)).toString('utf8')
+  const text = decodeConfigText(file.read(0, Math.min(file.size(), MAX_META_BYTES)))
   file.close()
-  const properties = new Map<string, string>()
-  for (const line of text.split('\n')) {
-    const at = line.indexOf('=')
-    if (at > 0 && !line.startsWith('#'))
-      properties.set(line.slice(0, at).trim(), line.slice(at + 1).trim())
-  }
-  return properties
+  const entries = Object.entries(parsePropertiesText(text))
+  // A block that a power loss filled with zeros parses as a key without a value.
+  return new Map(entries.flatMap(([key, value]) => (value === '' ? [] : [[key, value.trim()]])))
 }

@@ -1,6 +1,5 @@
 // Goal: workers started from Kafka's properties files share connectors and take over from a dead
 // worker. Method: CLI processes, controlled through the REST API of any worker.
-import { spawn, type ChildProcess } from 'node:child_process'
 import {
   appendFileSync,
   existsSync,
@@ -11,7 +10,6 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { until } from '../../scenarios/lib/until.ts'
 import { ConfigResourceType, createClient } from '../../src/client/index.ts'
@@ -19,8 +17,8 @@ import { startCluster } from '../../fixture/index.ts'
 import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
+import { kafkette } from '../support/process/cli-process.ts'
 
-const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 const root = mkdtempSync(join(tmpdir(), 'kafkette-group-'))
 afterAll(() => rmSync(root, { recursive: true }))
@@ -47,35 +45,6 @@ function propertiesFile(name: string, bootstrapServers: string, more: string[] =
   return path
 }
 
-class Command {
-  readonly child: ChildProcess
-  readonly ended: Promise<number | null>
-  out = ''
-  err = ''
-
-  constructor(files: readonly string[]) {
-    this.child = spawn(process.execPath, [MAIN, 'connect-distributed', ...files], {
-      env: { ...process.env, NO_COLOR: '1' },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    this.child.stdout!.on('data', (text: Buffer) => (this.out += text.toString()))
-    this.child.stderr!.on('data', (text: Buffer) => (this.err += text.toString()))
-    this.ended = new Promise((resolve) => this.child.once('close', resolve))
-  }
-
-  /** Of its REST API, once it is ready. */
-  async url(): Promise<string> {
-    const state = (): string => `it said: ${this.out}${this.err}`
-    await until({ what: 'ready', timeoutMs: 30_000, state }, () => this.out.includes('ready'))
-    return /REST API at (\S+)\//.exec(this.out)![1]!
-  }
-
-  stop(signal: NodeJS.Signals): Promise<number | null> {
-    this.child.kill(signal)
-    return this.ended
-  }
-}
-
 describe('kafkette connect-distributed', () => {
   it('takes over the work of a killed worker', async () => {
     await using cluster = await startCluster({
@@ -85,8 +54,13 @@ describe('kafkette connect-distributed', () => {
     await client.admin().createTopics([{ name: 'lines', partitions: 1 }])
     await client.close()
     const files = ['a', 'b'].map((name) => [propertiesFile(name, cluster.bootstrapServers)])
-    const workers = files.map((each) => new Command(each))
-    const urls = await Promise.all(workers.map((worker) => worker.url()))
+    const workers = files.map((each) => kafkette('connect-distributed', ...each))
+    const urls = await Promise.all(
+      workers.map(async (worker) => {
+        await worker.text(/ready/)
+        return (await worker.text(/REST API at (\S+)\//))[1]
+      }),
+    )
     const [input, output] = [join(root, 'lines.txt'), join(root, 'lines.sink.txt')]
     const connectors = {
       source: { 'connector.class': 'FileStreamSource', file: input, topic: 'lines' },
@@ -107,7 +81,7 @@ describe('kafkette connect-distributed', () => {
       })
       expect([response.status, await response.text()]).toEqual([201, expect.any(String)])
     }
-    const state = (): string => workers.map(({ out, err }) => out + err).join('; ')
+    const state = (): string => workers.map(({ output }) => output).join('; ')
     const copied = async (text: string): Promise<void> => {
       const read = (): string => (existsSync(output) ? readFileSync(output, 'utf8') : '')
       await until({ what: text, timeoutMs: 40_000, state }, () => read().endsWith(text))
@@ -126,8 +100,9 @@ describe('kafkette connect-distributed', () => {
     await workers[0]!.stop('SIGKILL')
     appendFileSync(input, 'two\n')
     await copied('two\n')
-    expect(await workers[1]!.stop('SIGTERM')).toBe(0)
-    expect(workers[1]!.out).toContain('stopped')
+    await workers[1]!.stop('SIGTERM')
+    expect((await workers[1]!.exited).code).toBe(0)
+    expect(workers[1]!.stdout).toContain('stopped')
   })
 
   it('exits with the same codes as Kafka and a one-line reason', async () => {
@@ -156,8 +131,8 @@ describe('kafkette connect-distributed', () => {
     ]
     const results = await Promise.all(
       cases.map(async ([files, code, text]) => {
-        const command = new Command(files)
-        return { code, text, ended: await command.ended, err: command.err }
+        const command = kafkette('connect-distributed', ...files)
+        return { code, text, ended: (await command.end()).code, err: command.stderr }
       }),
     )
     for (const { code, text, ended, err } of results) {

@@ -1,6 +1,5 @@
 // Goal: the Connect worker moves files through a real cluster and loses no line. Method: inline brokers over real
 // TCP, real files; the command itself runs as a process of its own.
-import { spawn, type ChildProcess } from 'node:child_process'
 import {
   appendFileSync,
   existsSync,
@@ -11,7 +10,6 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, it } from 'vitest'
 import { startStandalone, type StandaloneWorker, type WorkerEvent } from '../../connect/index.ts'
 import { createClient, type Client } from '../../src/client/index.ts'
@@ -20,8 +18,8 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { until } from '../../scenarios/lib/until.ts'
+import { kafkette } from '../support/process/cli-process.ts'
 
-const MAIN = fileURLToPath(new URL('../../cli/main.ts', import.meta.url))
 const TOPIC = 'connect-test'
 const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() }
 
@@ -104,34 +102,6 @@ class Pipeline {
       writeFileSync(path, lines.join(''))
       return path
     })
-  }
-}
-
-/** The command as a process. */
-class Command {
-  readonly child: ChildProcess
-  readonly ended: Promise<number | null>
-  out = ''
-  err = ''
-
-  constructor(files: readonly string[]) {
-    this.child = spawn(process.execPath, [MAIN, 'connect-standalone', ...files], {
-      env: { ...process.env, NO_COLOR: '1' },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    this.child.stdout!.on('data', (text: Buffer) => (this.out += text.toString()))
-    this.child.stderr!.on('data', (text: Buffer) => (this.err += text.toString()))
-    this.ended = new Promise((resolve) => this.child.once('close', resolve))
-  }
-
-  says(text: string): Promise<boolean> {
-    const state = (): string => `it said: ${this.out}${this.err}`
-    return until({ what: text, timeoutMs: 30_000, state }, () => this.out.includes(text))
-  }
-
-  stop(signal: NodeJS.Signals): Promise<number | null> {
-    this.child.kill(signal)
-    return this.ended
   }
 }
 
@@ -228,25 +198,26 @@ describe('kafkette connect-standalone', () => {
       'consumer.session.timeout.ms': '6000',
       'ofset.flush.interval.ms': '1',
     })
-    const first = new Command(files)
-    await first.says('connector file-sink: 1 task running')
+    const first = kafkette('connect-standalone', ...files)
+    await first.text(/connector file-sink: 1 task running/)
     await pipeline.copied()
     await until({ what: 'stored offsets', timeoutMs: 5000 }, () =>
       existsSync(pipeline.workerProperties['offset.storage.file.filename']!),
     )
     await first.stop('SIGKILL')
-    expect(first.err).toContain(
+    expect(first.stderr).toContain(
       'unknown worker setting "ofset.flush.interval.ms" (did you mean "offset.flush.interval.ms"?)',
     )
     pipeline.append(500)
-    const second = new Command(files)
-    await second.says('connector file-source: 1 task running')
+    const second = kafkette('connect-standalone', ...files)
+    await second.text(/connector file-source: 1 task running/)
     const lines = (await pipeline.copied()).split('\n')
     const source = readFileSync(pipeline.source, 'utf8').split('\n')
     // At least once: what was copied after the last commit may be there twice, but nothing is missing.
     expect([...new Set(lines)]).toEqual([...new Set(source)])
-    expect(await second.stop('SIGTERM')).toBe(0)
-    expect(second.out).toContain('stopped')
+    await second.stop('SIGTERM')
+    expect((await second.exited).code).toBe(0)
+    expect(second.stdout).toContain('stopped')
     await client.close()
   })
 
@@ -275,8 +246,8 @@ describe('kafkette connect-standalone', () => {
     ]
     const results = await Promise.all(
       cases.map(async ([files, code, text]) => {
-        const command = new Command(files)
-        return { code, text, ended: await command.ended, err: command.err }
+        const command = kafkette('connect-standalone', ...files)
+        return { code, text, ended: (await command.end()).code, err: command.stderr }
       }),
     )
     for (const { code, text, ended, err } of results) {
