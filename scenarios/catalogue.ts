@@ -69,7 +69,7 @@ import { staleHw } from './replication/stale-hw.ts'
 import { uncleanElection } from './replication/unclean-election.ts'
 import { zombieLeader } from './replication/zombie-leader.ts'
 
-/** Every scenario that there is; a new one needs a line here. */
+/** All scenarios. Register new ones here. */
 export const SCENARIOS: readonly Scenario[] = [
   failover,
   minIsrBlock,

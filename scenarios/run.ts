@@ -52,7 +52,7 @@ try {
     error instanceof CommanderError ||
     error instanceof ConfigError ||
     error instanceof MissingRequirementError
-  // The parser has said it already.
+  // Commander prints its own errors.
   if (!(error instanceof CommanderError)) process.stderr.write(`${messageOf(error)}\n`)
   process.exitCode = isHelp ? 0 : isUsage ? USAGE_EXIT_CODE : FAILURE_EXIT_CODE
 }
@@ -76,7 +76,7 @@ function scenarioNamed(name: string): Scenario {
   throw new ConfigError(`unknown scenario "${name}"${near}\n${listText(SCENARIOS)}`)
 }
 
-/** A name that was not typed to its end; itself when there is none. */
+/** Completes a prefix to a scenario name, or returns it unchanged. */
 function startingWith(text: string, names: readonly string[]): string {
   return names.find((name) => name.startsWith(text)) ?? text
 }
@@ -108,7 +108,7 @@ async function runOnce(scenario: Scenario, options: RunOptions): Promise<boolean
   return report.verdict === 'pass'
 }
 
-/** One line a seed that fails, and the counts. */
+/** Prints one line per failed seed, followed by the totals. */
 async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean> {
   const { first, last } = options.seeds
   const failed: PlanReport[] = []
@@ -209,7 +209,7 @@ function choiceOf(options: RunOptions): RunChoice {
   }
 }
 
-/** Of several seeds the last one that failed stays. */
+/** With several seeds, each failure overwrites the files of the previous one. */
 function writeOut(report: PlanReport, { outDirectory }: RunOptions): void {
   if (outDirectory === null) return
   mkdirSync(outDirectory, { recursive: true })

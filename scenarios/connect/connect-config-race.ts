@@ -3,7 +3,7 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 61 of the catalogue. */
+/** Connectors are reconfigured while workers are killed. No task may run a partial update. */
 export const connectConfigRace = scenario('connect-config-race', {
   section: 'F',
   number: 61,

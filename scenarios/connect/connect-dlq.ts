@@ -3,7 +3,9 @@ import { shows } from '../lib/expectation.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 59 of the catalogue. */
+/**
+ * A sink rejects every seventh record. Each record must reach the sink or the dead letter queue.
+ */
 export const connectDlq = scenario('connect-dlq', {
   section: 'F',
   number: 59,

@@ -3,7 +3,7 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 62 of the catalogue: whoever leads is among those that die. */
+/** Two workers, including the leader, are killed. The new leader must keep applying changes. */
 export const connectLeaderLoss = scenario('connect-leader-loss', {
   section: 'F',
   number: 62,

@@ -11,7 +11,7 @@ import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 const WORKERS = 4
-/** One worker after the other, the leader too; the next goes before the last is back. */
+/** Restarts every worker in turn. Each stops before the previous one is back. */
 const RESTARTS = Array.from({ length: 12 }, (_, index) => ({
   worker: (index % WORKERS) + 1,
   afterMs: 3000 + index * 600,
@@ -19,8 +19,8 @@ const RESTARTS = Array.from({ length: 12 }, (_, index) => ({
 }))
 
 /**
- * Scenario 44 of the catalogue, for Connect: workers come and go all the time, one is killed, and settings change
- * meanwhile. No delay holds tasks back for a worker that is gone, so each of these moves some.
+ * Workers constantly leave and join, one is killed, and connectors are reconfigured. There is no
+ * rebalance delay, so tasks move each time. Every line must be copied exactly once.
  */
 export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   section: 'F',
@@ -62,7 +62,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
         const count = sunkLines({ ...evidence, history })
         return { isMet: count > 0, detail: `${count}` }
       },
-      // On a busy machine a task may have to move on before it has committed anything.
+      // On a busy machine, a task may move again before it commits anything.
       { modes: ['sim'] },
     ),
     copiesLines(100),

@@ -3,14 +3,14 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** After the kills, a round in order: without a pause, and with short ones. */
+/** A round of clean restarts after the kills, with little or no downtime. */
 const RESTARTS = [0, 200, 400].map((downMs, index) => ({
   worker: index + 1,
   afterMs: 14_000 + index * 1000,
   downMs,
 }))
 
-/** Scenario 54 of the catalogue. */
+/** Each worker is killed in turn, and then restarted cleanly. Every line must reach the sink. */
 export const connectRollingBounce = scenario('connect-rolling-bounce', {
   section: 'F',
   number: 54,

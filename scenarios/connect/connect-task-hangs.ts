@@ -3,7 +3,10 @@ import { shows } from '../lib/expectation.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 58 of the catalogue. */
+/**
+ * A source task hangs in `poll`. Other tasks must keep running, and a reconfiguration must replace
+ * the hung task.
+ */
 export const connectTaskHangs = scenario('connect-task-hangs', {
   section: 'F',
   number: 58,

@@ -2,7 +2,7 @@ import { copiesLines, failuresOf } from '../lib/connect-evidence.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 57 of the catalogue. */
+/** A source task throws. It must be reported as FAILED without affecting the other tasks. */
 export const connectTaskThrows = scenario('connect-task-throws', {
   section: 'F',
   number: 57,

@@ -4,7 +4,10 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 53 of the catalogue: scheduled.rebalance.max.delay.ms is 2 s here, 5 minutes by default. */
+/**
+ * A worker is killed. Its tasks must move only after `scheduled.rebalance.max.delay.ms` (2 s here,
+ * 5 minutes by default), and the other tasks must keep running.
+ */
 export const connectWorkerLoss = scenario('connect-worker-loss', {
   section: 'F',
   number: 53,

@@ -3,7 +3,7 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 56 of the catalogue. */
+/** A worker is paused until its tasks move. Its later writes and status updates must be ignored. */
 export const connectZombieWorker = scenario('connect-zombie-worker', {
   section: 'F',
   number: 56,

@@ -2,7 +2,7 @@ import { copiesLines, copiesTwice, linesTwice } from '../lib/connect-evidence.ts
 import { at, c3, connectWorkers, leaderOf, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 55 of the catalogue: KIP-618. */
+/** Workers and a broker are killed. An exactly-once source (KIP-618) must write each line once. */
 export const eosSource = scenario('eos-source', {
   section: 'F',
   number: 55,

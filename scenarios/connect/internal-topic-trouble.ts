@@ -7,8 +7,9 @@ const POLICY = { topic: 'worker-offset', name: 'cleanup.policy' } as const
 const REFUSAL = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=delete'/
 
 /**
- * Scenario 64 of the catalogue. After the leaders, the topic of the offsets loses its cleanup policy for a while: a worker
- * that starts then refuses it, and joins when it is mended.
+ * The leaders of the offset and config topics are killed, and the offset topic then temporarily
+ * gets `cleanup.policy=delete`. A worker must not start until the policy is fixed, and no line may
+ * be lost.
  */
 export const internalTopicTrouble = scenario('internal-topic-trouble', {
   section: 'F',

@@ -3,7 +3,10 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 63 of the catalogue: KIP-875. */
+/**
+ * A source is paused, stopped, reset and resumed while a worker is killed. The offset reset must
+ * succeed only while the connector is stopped (KIP-875).
+ */
 export const pauseStopResume = scenario('pause-stop-resume', {
   section: 'F',
   number: 63,

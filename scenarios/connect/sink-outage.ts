@@ -3,7 +3,7 @@ import { shows } from '../lib/expectation.ts'
 import { c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 60 of the catalogue. */
+/** A sink's target system is down for six seconds. The sink must retry and skip no record. */
 export const sinkOutage = scenario('sink-outage', {
   section: 'F',
   number: 60,

@@ -5,10 +5,13 @@ import { listOf } from '../lib/outcome.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, type Figure } from '../lib/scenario.ts'
 
-/** Both take their time with every fetch, so that a crash finds them at it. */
+/** Slow processing makes it likely that a kill interrupts a batch. */
 const SLOW = { members: 2, processMs: 80, sessionTimeoutMs: 1500, commitEveryMs: 400 } as const
 
-/** Scenario 51 of the catalogue: the same crashes for two groups, one of which commits before it processes. */
+/**
+ * Consumers in two groups are killed. The group that commits after processing must see duplicates
+ * but no loss, and the group that commits first must see loss but no duplicates.
+ */
 export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   section: 'E',
   number: 51,

@@ -4,12 +4,12 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** What a member that sleeps for five seconds leaves unread, at the least. */
+/** The minimum lag after a five-second pause. */
 const PILE = 50
 
 /**
- * Scenario 48 of the catalogue: one member of a group sleeps while producers go on, then it catches up. A client asks for
- * the lag all the while, as `kafkette consumer-groups --describe` does.
+ * One group member is paused while producers continue. A client polls the lag, as `kafkette
+ * consumer-groups --describe` does. The lag must be exact, grow and return to zero.
  */
 export const consumerLag = scenario('consumer-lag', {
   section: 'E',
@@ -21,7 +21,7 @@ export const consumerLag = scenario('consumer-lag', {
   topics: [topic('t')],
   workload: [
     producers(2),
-    // Asleep for less than its session: nobody takes over its partition.
+    // The session outlasts the pause, so the member keeps its partitions.
     group({ sessionTimeoutMs: 12_000, commitEveryMs: 200 }),
     {
       kind: 'lag-watcher',
@@ -65,7 +65,7 @@ export const consumerLag = scenario('consumer-lag', {
 
 type Lag = CommittedOperation & { readonly lag: number }
 
-/** Answers that told a lag, in their order. */
+/** The responses that reported a lag, in order. */
 function lags({ history }: Evidence): readonly Lag[] {
   const found: Lag[] = []
   for (const { kind, operation } of history) {

@@ -5,10 +5,13 @@ import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, STUCK } from '../lib/scenario.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7]
-/** Over processes the first member has everything for a moment. */
+/** On real processes, the first member briefly owns every partition while the group forms. */
 const FORMED_MS = 2000
 
-/** Scenario 45 of the catalogue: as `rebalance-basic`, with members that keep what stays with them. */
+/**
+ * Members join and are killed in a group with the cooperative-sticky assignor. Only the partitions
+ * that move may be revoked, and every record must be processed.
+ */
 export const cooperative = scenario('cooperative', {
   section: 'E',
   number: 45,

@@ -5,7 +5,10 @@ import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, STUCK } from '../lib/scenario.ts'
 
-/** Scenario 49 of the catalogue: the coordinator dies while members join, and again while they commit. */
+/**
+ * The group coordinator is killed during a rebalance, and again between commits. Generations must
+ * keep increasing, and committed offsets must survive.
+ */
 export const coordinatorFailover = scenario('coordinator-failover', {
   section: 'E',
   number: 49,
@@ -63,7 +66,7 @@ export const coordinatorFailover = scenario('coordinator-failover', {
   ],
 })
 
-/** The group had an offset committed after this time, by whoever is in charge then. */
+/** Whether the group committed an offset after `fromMs`. */
 function hasCommitAfter({ history }: Evidence, fromMs: number): boolean {
   return history.some(
     ({ atMs, kind, operation }) =>

@@ -5,12 +5,12 @@ import { shows } from '../lib/expectation.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Records carry the time at which they were handed to the producer, which is a little before they are sent. */
+/** A record's timestamp is taken slightly before the record is sent. */
 const SLACK_MS: Readonly<Record<Mode, number>> = { sim: 100, real: 500, kafka: 500 }
 
 /**
- * Scenario 52 of the catalogue: offsets of a group without members are reset to the start, a time, an offset and the end,
- * again and again, also while its coordinator changes; those of a group with members are not to be touched.
+ * The offsets of an empty group are repeatedly reset to the earliest offset, a time, an offset and
+ * the latest offset, including during a coordinator change. Resets of an active group must fail.
  */
 export const offsetReset = scenario('offset-reset', {
   section: 'E',
@@ -66,7 +66,7 @@ function resets({ history }: Evidence): readonly Reset[] {
   )
 }
 
-/** Records that are on the wrong side of an offset that was found by a time. */
+/** Records on the wrong side of an offset that was looked up by timestamp. */
 function wrongTimes(evidence: Evidence): readonly string[] {
   const slackMs = SLACK_MS[evidence.mode]
   const invokedMs = new Map<string, number>()

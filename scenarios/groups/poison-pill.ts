@@ -6,7 +6,10 @@ import { listOf } from '../lib/outcome.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 50 of the catalogue: every hundredth record cannot be read, and three groups deal with that in three ways. */
+/**
+ * About one record in a hundred cannot be processed. The group that retries must block, and the
+ * groups that skip it or write it to a dead letter topic must process everything else.
+ */
 export const poisonPill = scenario('poison-pill', {
   section: 'E',
   number: 50,

@@ -11,7 +11,7 @@ const KAFKAJS = {
   everyMs: 80,
 }
 
-/** Scenario 43 of the catalogue: members come, leave and crash; in each generation every partition has one owner. */
+/** Members join, leave and are killed. Each partition must have one owner in each generation. */
 export const rebalanceBasic = scenario('rebalance-basic', {
   section: 'E',
   number: 43,

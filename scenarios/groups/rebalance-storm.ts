@@ -7,7 +7,7 @@ import { chaosSpan } from '../lib/span.ts'
 
 const KINDS = ['eager', 'cooperative', 'kip848'] as const
 const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
-/** Seven members each, one of which goes or comes every 300 ms. */
+/** Each group has seven members, and one of them joins or leaves every 300 ms. */
 const STORM = {
   members: 7,
   churnEveryMs: 2100,
@@ -17,8 +17,8 @@ const STORM = {
 } as const
 
 /**
- * Scenario 44 of the catalogue: some twenty members come and go all the time, with applications that are slow. Three groups
- * read the same topic, each by another protocol, so that the figures stand side by side.
+ * Slow consumers constantly join and leave three groups that use different rebalance protocols.
+ * Every group must make progress and process every record. The metrics compare the protocols.
  */
 export const rebalanceStorm = scenario('rebalance-storm', {
   section: 'E',

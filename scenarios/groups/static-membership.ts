@@ -9,8 +9,9 @@ const SOON_MS = 2500
 const LATE_MS = 7000
 
 /**
- * Scenario 46 of the catalogue: a static member is back within its session, then another stays away for longer; and in a
- * second group somebody comes under a name that is taken.
+ * One static member restarts within its session timeout, which must not cause a rebalance, and
+ * another restarts too late. In a second group, a new member reuses an instance ID and must fence
+ * the old one.
  */
 export const staticMembership = scenario('static-membership', {
   section: 'E',
@@ -78,7 +79,7 @@ export const staticMembership = scenario('static-membership', {
   ],
 })
 
-/** Generations of the first group that began between these times of the chaos phase. */
+/** Counts the first group's generations that started in this part of the chaos phase. */
 function generationsBetween(evidence: Evidence, fromMs: number, untilMs: number): number {
   const beganMs = chaosBeginMs(evidence)
   const before = new Set(

@@ -11,10 +11,13 @@ import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { togetherOn } from '../lib/span.ts'
 
-/** Two programs in one group, so that one can sleep. */
+/** The kafkajs members run as separate clients, so that one can be paused. */
 const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300 } as const
 
-/** Scenario 47 of the catalogue: a member sleeps through its session, and wakes up with work that it has not committed. */
+/**
+ * Consumers with uncommitted work are paused past their session timeout. Their partitions must be
+ * reassigned, and their late commits must be rejected.
+ */
 export const zombieConsumer = scenario('zombie-consumer', {
   section: 'E',
   number: 47,
@@ -79,7 +82,7 @@ function losses(evidence: Evidence, groupId: string, member: string): number {
   ).length
 }
 
-/** While the sleeper of kafkajs sleeps. */
+/** Counts the partitions that `member` reads while the other kafkajs consumer is paused. */
 function partitionsReadBy(evidence: Evidence, member: string): number {
   const sleep = togetherOn(evidence, ({ row }) => row.target === 'kjs-a')
   const partitions = new Set<number>()
@@ -90,7 +93,7 @@ function partitionsReadBy(evidence: Evidence, member: string): number {
   return partitions.size
 }
 
-/** How commits ended that came from a membership that was over. */
+/** The outcomes of commits from expired members. */
 function staleCommits({ history }: Evidence): readonly string[] {
   return history.flatMap(({ kind, operation }) => {
     const isStale = operation.op === 'commit' && operation.expects === 'refused'

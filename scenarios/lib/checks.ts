@@ -1,14 +1,14 @@
 import type { Round } from './round.ts'
 import { recordOf, valueOf, type History } from './history.ts'
 
-/** The outcome of one check; `detail` says what was seen. */
+/** The result of one check. `detail` holds the observed values. */
 export interface Check {
   readonly name: string
   readonly passed: boolean
   readonly detail: string
 }
 
-/** Counts over one run: what was promised against what is in the log. */
+/** Record counts of one run. */
 export interface Tally {
   readonly acked: number
   readonly readBack: number
@@ -21,7 +21,7 @@ export interface Tally {
 
 const SHOWN = 5
 
-/** `log` holds the values of every partition in offset order, one array a partition. */
+/** `log` has one array per partition, with the values in offset order. */
 export function tallyOf(history: History, log: readonly (readonly string[])[]): Tally {
   const counts = countsOf(log.flat())
   const acked = new Set(history.acks.map(valueOf))
@@ -36,7 +36,7 @@ export function tallyOf(history: History, log: readonly (readonly string[])[]): 
   }
 }
 
-/** No acknowledged record is missing from the log (invariant D1). */
+/** No acknowledged record is missing from the log. */
 export function noAckedLoss(history: History, log: readonly (readonly string[])[]): Check {
   const present = new Set(log.flat())
   const lost = [...new Set(history.acks.map(valueOf))].filter((value) => !present.has(value))
@@ -47,13 +47,13 @@ export function noAckedLoss(history: History, log: readonly (readonly string[])[
   )
 }
 
-/** No value stands twice in the log: the producers are idempotent (invariant P1). */
+/** No value is in the log twice, because the producers are idempotent. */
 export function noDuplicates(log: readonly (readonly string[])[]): Check {
   const twice = [...countsOf(log.flat())].filter(([, count]) => count > 1).map(([value]) => value)
   return verdict('nothing was written twice', twice, 'every value is in the log once')
 }
 
-/** Within a key, each partition has the order in which the producer sent. */
+/** The records of each key are in the log in send order. */
 export function orderPerKey(log: readonly (readonly string[])[]): Check {
   const wrong: string[] = []
   const keys = new Set<string>()
@@ -70,7 +70,7 @@ export function orderPerKey(log: readonly (readonly string[])[]): Check {
   return verdict('order per key held', wrong, `${keys.size} keys in order`)
 }
 
-/** Each dead leader came back with records that nobody had acked, and gave them up (invariant R14). */
+/** Each killed leader restarted with unacknowledged records and truncated them. */
 export function tailsWereTruncated(rounds: readonly Round[]): Check {
   const counts = rounds.map(
     ({ killed, truncatedRecords }) => `broker ${killed}: ${truncatedRecords}`,
@@ -82,7 +82,7 @@ export function tailsWereTruncated(rounds: readonly Round[]): Check {
   }
 }
 
-/** The consumer group has processed every acknowledged record at least once (invariant G6). */
+/** The consumer group processed every acknowledged record at least once. */
 export function groupSawAll(history: History): Check {
   const missing = [...new Set(history.acks.map(valueOf))].filter(
     (value) => !history.consumed.has(value),

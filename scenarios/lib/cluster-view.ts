@@ -1,7 +1,7 @@
 import type { Admin, PartitionMetadata } from 'kafkajs'
 import { until } from './until.ts'
 
-/** What a client sees of a running cluster. */
+/** Queries cluster metadata through an admin client. */
 export class ClusterView {
   readonly #admin: Admin
 
@@ -9,7 +9,7 @@ export class ClusterView {
     this.#admin = admin
   }
 
-  /** The partitions of a topic, by index; empty when no broker answers just now. */
+  /** The partitions of a topic by index, or none if no broker responds. */
   async partitions(topic: string): Promise<readonly PartitionMetadata[]> {
     try {
       const { topics } = await this.#admin.fetchTopicMetadata({ topics: [topic] })
@@ -19,7 +19,7 @@ export class ClusterView {
     }
   }
 
-  /** A partition of the topic whose leader is wanted, once there is one. */
+  /** Waits for a partition whose leader matches the predicate. */
   async partitionLedBy(
     topic: string,
     isWanted: (leader: number) => boolean,

@@ -6,7 +6,7 @@ import type {
 import { finalValues, type Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 
-/** A task of a Connect group began or ended on a worker. */
+/** A Connect task started or stopped on a worker. */
 export interface TaskRun {
   readonly atMs: number
   readonly process: string
@@ -27,7 +27,7 @@ export function changesOf({ history }: Evidence): readonly ConnectorChangeOperat
   )
 }
 
-/** How many lines came to the sink, repeats not counted. */
+/** The number of distinct lines that reached the sink. */
 export function sunkLines({ history }: Evidence, op = 'line-sunk'): number {
   const lines = new Set<string>()
   for (const { operation } of history) {
@@ -38,7 +38,7 @@ export function sunkLines({ history }: Evidence, op = 'line-sunk'): number {
   return lines.size
 }
 
-/** A scenario of Connect in which nothing is copied shows nothing. */
+/** Guards against a Connect scenario that passes because nothing was copied. */
 export function copiesLines(least: number): Expectation {
   return shows(`at least ${least} lines come to the sink`, (evidence) => {
     const count = sunkLines(evidence)
@@ -46,7 +46,7 @@ export function copiesLines(least: number): Expectation {
   })
 }
 
-/** When workers had ended in order, for a restart of the plan. */
+/** The times at which workers shut down cleanly for a planned restart. */
 export function leavingsOf({ events }: Evidence): readonly number[] {
   return events.flatMap(({ atMs, event }) => (event.kind === 'workload.worker-left' ? [atMs] : []))
 }
@@ -58,7 +58,7 @@ export function leavesInOrder(least: number): Expectation {
   })
 }
 
-/** Tasks that began on another worker than before. */
+/** Tasks that started on a different worker than before. */
 export function movesOf(
   evidence: Evidence,
 ): readonly { readonly task: string; readonly atMs: number }[] {
@@ -73,7 +73,7 @@ export function movesOf(
   return moves
 }
 
-/** What the operator of the plan asked for. */
+/** The operator requests in the history. */
 export function stepsOf({ history }: Evidence): readonly ConnectorStepOperation[] {
   return history.flatMap(({ operation }) => (operation.op === 'connector-asked' ? [operation] : []))
 }
@@ -93,7 +93,7 @@ export function failuresOf(least: number): Expectation {
   })
 }
 
-/** Lines that somebody who reads everything, aborted transactions too, finds more than once. */
+/** Counts duplicate lines as a read_uncommitted consumer sees them. */
 export const linesTwice = {
   name: 'lines in the log more than once, aborted ones included',
   value: (evidence: Evidence): number => countTwice(evidence),

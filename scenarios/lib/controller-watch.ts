@@ -1,11 +1,11 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
 
-/** Follows the brokers' events to know who leads the controller quorum. */
+/** Tracks the leader of the controller quorum from broker events. */
 export class ControllerWatch {
   #leaderId = -1
   #epoch = -1
 
-  /** The active controller; the last known one while an election is under way, -1 before the first. */
+  /** The last known active controller, or -1 before the first election. */
   get controllerId(): number {
     return this.#leaderId
   }

@@ -6,24 +6,24 @@ import { Trace } from '../../src/sim/trace.ts'
 import type { HeardEvent } from './evidence.ts'
 import { tornPrefix } from './legal-prefix.ts'
 
-/** How the node ends; each is tried after every operation. */
+/** The kinds of crash. Each is tried after every disk operation. */
 const ENDINGS: readonly Pick<Fault<'crash' | 'power-cut'>, 'kind' | 'params'>[] = [
   { kind: 'crash', params: {} },
   { kind: 'power-cut', params: { tear: 'ordered' } },
   { kind: 'power-cut', params: { tear: 'any' } },
 ]
-/** More operations than any script has: an end for a sweep that never comes to one. */
+/** An upper bound that guarantees that the sweep terminates. */
 const MAX_OPERATIONS = 1000
 
 export interface CrashSweepOptions {
   readonly node: string
-  /** Operations of the node's disk count from the begin of the chaos phase up to then; the node is down until then. */
+  /** Disk operations count until this time in the chaos phase, when the node restarts. */
   readonly untilMs: number
-  /** Whose log must be a prefix of what was acknowledged. */
+  /** The topic whose log must be a prefix of the acknowledged records. */
   readonly topic: string
 }
 
-/** What the runs of a sweep come to, one after the other on one line of time. */
+/** Combines the runs of a sweep on a single timeline. */
 class Sum {
   readonly trace = new Trace()
   readonly fired: FiredFault[] = []
@@ -59,9 +59,9 @@ class Sum {
 }
 
 /**
- * Runs the plan once for each operation of the node's disk and each way to end: the node ends right after that
- * operation, comes back, and must show a legal past. Stops at the first run that fails. The history is that of the
- * last run.
+ * Runs the plan once for each disk operation and kind of crash. The node crashes right after that
+ * operation and must recover a valid prefix of its log. The sweep stops at the first failure and
+ * returns the history of its last run.
  */
 export function crashSweep(
   plan: Plan,
@@ -104,7 +104,7 @@ function crashing(
   return { ...plan, name: `${plan.name}-${operation}`, faults: [fault, ...plan.faults] }
 }
 
-/** A run that passed and brought back something else than a prefix fails by D9. */
+/** Fails an otherwise passing run if the recovered log is not a valid prefix. */
 function withPrefix(
   result: RunResult,
   events: readonly HeardEvent[],
@@ -127,7 +127,7 @@ function withPrefix(
   }
 }
 
-/** What an honest fsync has answered for is there after any crash. */
+/** Data covered by a successful fsync must survive any crash. */
 function lostDurable(events: readonly HeardEvent[]): string | null {
   const found = events.find(({ event }) => event.kind === 'log.behind-recovery-point')
   if (found === undefined) return null

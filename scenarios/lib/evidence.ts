@@ -8,13 +8,13 @@ export const MODES = ['sim', 'real', 'kafka'] as const
 /** In simulation, with real processes, sockets and files, or against Apache Kafka. */
 export type Mode = (typeof MODES)[number]
 
-/** An event of a node with the time of the run at which it was heard, on the history's clock. */
+/** A node event with the time at which it was received, on the history's clock. */
 export interface HeardEvent {
   readonly atMs: number
   readonly event: NodeEvent
 }
 
-/** All that one run left behind: what expectations, figures and the story look at. */
+/** The record of one run, from which expectations, metrics and the timeline are computed. */
 export interface Evidence {
   readonly mode: Mode
   readonly plan: Plan
@@ -31,18 +31,18 @@ export interface EndedSend {
   readonly operation: SendOperation
 }
 
-/** Milliseconds of the run at which the chaos phase began: faults count from there. */
+/** The start of the chaos phase, in milliseconds since the start of the run. */
 export function chaosBeginMs({ fired }: Evidence): number {
   const timed = fired.find(({ row }) => row.atProbe === undefined)
   return timed === undefined ? 0 : timed.atMs - timed.row.atMs
 }
 
-/** When the first fault that applied was injected; null when none was. */
+/** The time of the first fault that applied, or null. */
 export function firstFaultMs({ fired }: Evidence): number | null {
   return fired.find(({ isIdle }) => !isIdle)?.atMs ?? null
 }
 
-/** Every send that has an end, in the order of the ends. */
+/** All completed sends, in completion order. */
 export function endedSends({ history }: Evidence): readonly EndedSend[] {
   const ended: EndedSend[] = []
   for (const { atMs, process, kind, operation } of history) {
@@ -51,7 +51,7 @@ export function endedSends({ history }: Evidence): readonly EndedSend[] {
   return ended
 }
 
-/** Values that the final read found in the topic; each as often as it is there. */
+/** The values that the final read found in the topic, including duplicates. */
 export function finalValues({ history }: Evidence, topic?: string): readonly string[] {
   const values: string[] = []
   for (const { kind, operation } of history) {

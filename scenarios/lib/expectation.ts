@@ -9,26 +9,26 @@ import {
 } from './evidence.ts'
 
 export interface Judgement {
-  /** Null: cannot be seen in this mode, so it is not asked for. */
+  /** Null if the expectation cannot be checked in this mode. */
   readonly isMet: boolean | null
-  /** What was seen. */
+  /** The observed value. */
   readonly detail: string
 }
 
-/** Something that a run of the scenario has to show; a run that shows nothing tests nothing. */
+/** An outcome that a run must produce, which proves that its faults had the intended effect. */
 export interface Expectation {
-  /** Short and stable: a twin says by it what must fail. */
+  /** A stable identifier, used by `mustFail`, `verdict:` lines and JSON. See display-names.ts. */
   readonly name: string
   judge(evidence: Evidence): Judgement
 }
 
-/** When something was the case for the first time at or after `fromMs`; null when never. */
+/** `firstMs` returns the first time at or after `fromMs` when the condition held, or null. */
 export interface Condition {
   readonly says: string
   firstMs(evidence: Evidence, fromMs: number): number | null
 }
 
-/** The probe (chaos/probes) is hit at least once. Apache Kafka tells no events: there it is not asked for. */
+/** Expects a probe from chaos/probes to be hit. Apache Kafka emits no events, so it is exempt. */
 export function sometimes(probe: string): Expectation {
   return {
     name: `sometimes ${probe}`,
@@ -40,17 +40,17 @@ export function sometimes(probe: string): Expectation {
   }
 }
 
-/** A JVM that is started again beside others on two cores takes its time. */
+/** Extra time per mode. A JVM restarts slowly on a busy machine. */
 const SLACK: Readonly<Record<Mode, Duration>> = { sim: '0s', real: '2s', kafka: '25s' }
 
 export interface WithinOptions {
-  /** Counts from this time of the chaos phase; else from the first fault that applied. */
+  /** Measure from this time in the chaos phase. Default: from the first fault that applied. */
   readonly after?: Duration
-  /** Over processes a machine may be slow: so much more is allowed there. Default 2 s, Apache Kafka 25 s. */
+  /** Extra time allowed outside the simulator. Default: 2 s, or 25 s for Apache Kafka. */
   readonly slack?: Duration
 }
 
-/** The condition comes true soon enough after the first fault (or after `after`). */
+/** Expects the condition to hold within `limit` of the first fault, or of `options.after`. */
 export function within(
   limit: Duration,
   condition: Condition,
@@ -75,7 +75,7 @@ export function within(
   }
 }
 
-/** Anything that the evidence can show; also for `mustShow` of a twin. */
+/** A custom expectation about the evidence of a run. */
 export function shows(
   name: string,
   judge: (evidence: Evidence) => { readonly isMet: boolean; readonly detail: string },
@@ -90,7 +90,7 @@ export function shows(
   }
 }
 
-/** At least one send that fits ended. */
+/** Expects at least one completed send that matches. */
 export function showsSend(name: string, fits: (send: EndedSend) => boolean): Expectation {
   return shows(name, (evidence) => {
     const count = endedSends(evidence).filter(fits).length
@@ -98,7 +98,7 @@ export function showsSend(name: string, fits: (send: EndedSend) => boolean): Exp
   })
 }
 
-/** The partition has another leader in a higher epoch. */
+/** The partition has a leader in a higher epoch. */
 export function leaderChange(topic: string, partition: number): Condition {
   return {
     says: `${topic}-${partition} has a new leader`,
@@ -113,7 +113,6 @@ export function leaderChange(topic: string, partition: number): Condition {
   }
 }
 
-/** The in-sync set of the partition has this size. */
 export function isrSize(topic: string, partition: number, size: number): Condition {
   return {
     says: `the ISR of ${topic}-${partition} has ${size}`,

@@ -1,7 +1,7 @@
 import { endedSends, finalValues, firstFaultMs, lostValues, type Evidence } from './evidence.ts'
 import type { Figure } from './scenario.ts'
 
-/** What every run is summed up by. */
+/** The metrics that every report includes. */
 export const STANDARD_FIGURES: readonly Figure[] = [
   { name: 'acked', value: (evidence) => countOf(evidence, 'ok') },
   { name: 'refused', value: (evidence) => countOf(evidence, 'fail') },
@@ -21,7 +21,7 @@ function duplicates(evidence: Evidence): number {
   return values.length - new Set(values).size
 }
 
-/** Between two acks=all acknowledgements of one partition, from the first fault on. */
+/** The longest interval between two acks=all responses from a partition, after the first fault. */
 function longestGap(evidence: Evidence): string {
   const fromMs = firstFaultMs(evidence) ?? 0
   const lastMs = new Map<string, number>()

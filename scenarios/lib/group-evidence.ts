@@ -4,17 +4,17 @@ import { shows, type Expectation } from './expectation.ts'
 import { listOf } from './outcome.ts'
 import { chaosSpan } from './span.ts'
 
-/** The topic that groups of scenarios read. */
+/** The topic that the consumer groups read. */
 const TOPIC = 't'
 
-/** A member was given partitions, or gave them up. */
+/** An assignment or revocation of partitions. */
 export interface Ownership {
   readonly atMs: number
   readonly process: string
   readonly operation: OwnershipOperation
 }
 
-/** What the members of a group noted about their partitions, in order. */
+/** The assignments and revocations that a group's members recorded, in order. */
 export function ownershipsOf({ history }: Evidence, groupId: string): readonly Ownership[] {
   return history.flatMap(({ atMs, process, operation }) => {
     const isOwnership = 'partitions' in operation && operation.group === groupId
@@ -22,7 +22,7 @@ export function ownershipsOf({ history }: Evidence, groupId: string): readonly O
   })
 }
 
-/** Generations (or member epochs) in which somebody was given partitions, from then on. */
+/** The generations or member epochs in which partitions were assigned since `fromMs`. */
 export function generationsOf(evidence: Evidence, groupId: string, fromMs = 0): readonly number[] {
   const generations = new Set<number>()
   for (const { atMs, operation } of ownershipsOf(evidence, groupId)) {
@@ -31,14 +31,14 @@ export function generationsOf(evidence: Evidence, groupId: string, fromMs = 0): 
   return [...generations]
 }
 
-/** How often a member had to give up partitions that it would rather have kept. */
+/** Counts revocations from members that stayed in the group. */
 export function revocationsOf(evidence: Evidence, groupId: string): number {
   return ownershipsOf(evidence, groupId)
     .filter(({ operation }) => operation.op === 'revoked' && operation.isLeaving !== true)
     .reduce((sum, { operation }) => sum + operation.partitions.length, 0)
 }
 
-/** How often each value was given to members whose names begin with `name`. */
+/** How often each value was delivered to members whose names start with `name`. */
 export function processedBy({ history }: Evidence, name: string): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   for (const { kind, process, operation } of history) {
@@ -51,12 +51,12 @@ export function processedBy({ history }: Evidence, name: string): ReadonlyMap<st
   return counts
 }
 
-/** Values that were given to members more than once. */
+/** Values that were delivered more than once. */
 export function processedTwice(evidence: Evidence, name: string): readonly string[] {
   return [...processedBy(evidence, name)].filter(([, count]) => count > 1).map(([value]) => value)
 }
 
-/** Values of the plan's producers in the topic that no member was ever given. */
+/** Values from the plan's producers that were never delivered to a member. */
 export function neverProcessed(evidence: Evidence, name: string): readonly string[] {
   const processed = processedBy(evidence, name)
   const senders = new Set(evidence.plan.workload.map((part) => part.name))
@@ -66,7 +66,6 @@ export function neverProcessed(evidence: Evidence, name: string): readonly strin
   })
 }
 
-/** The group gets every record, whatever else happened. */
 export function processesAll(name: string): Expectation {
   return shows(`${name} processes every record`, (evidence) => {
     const missing = neverProcessed(evidence, name)
@@ -74,10 +73,10 @@ export function processesAll(name: string): Expectation {
   })
 }
 
-/** What was acknowledged so late may be on its way when kafkajs ends: its consumers stop with its producer. */
+/** kafkajs consumers stop with their producer, so they may miss records acknowledged this late. */
 const ON_THE_WAY_MS = 2000
 
-/** A group of kafkajs gets what was acknowledged. */
+/** Expects a kafkajs group to consume the acknowledged records. */
 export function getsWhatWasAcked(name: string): Expectation {
   return shows(`${name} gets what was acknowledged`, (evidence) => {
     const processed = processedBy(evidence, name)

@@ -2,13 +2,13 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 
 export interface GrowingFileOptions {
   readonly path: string
-  /** Lines written at once, before anything reads the file. */
+  /** Lines written before anything reads the file. */
   readonly initialLines: number
   readonly linesPerStep: number
   readonly stepMs: number
 }
 
-/** A text file that somebody keeps appending to, as a log file would be. */
+/** A text file that grows continuously, like an application log. */
 export class GrowingFile {
   readonly path: string
   readonly #options: GrowingFileOptions

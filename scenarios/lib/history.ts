@@ -1,20 +1,19 @@
-/** One record that a producer sent: the key it belongs to and its number within that key, from 0. */
+/** `sequence` counts the records of one key, starting at 0. */
 export interface SentRecord {
   readonly key: string
   readonly sequence: number
 }
 
-/** An acknowledged send, with when it was acknowledged and where it went. */
 export interface Ack extends SentRecord {
   readonly partition: number
   readonly sentMs: number
   readonly ackedMs: number
 }
 
-/** What the clients saw: the evidence that a scenario's verdict rests on. */
+/** The sends and reads that the clients observed. */
 export class History {
   readonly acks: Ack[] = []
-  /** Sends whose outcome is unknown: the client gave up. They may or may not be in the log. */
+  /** Sends that the client gave up on. They may or may not be in the log. */
   readonly unknown: SentRecord[] = []
   readonly consumed = new Map<string, number>()
 
@@ -30,19 +29,19 @@ export class History {
     this.consumed.set(value, (this.consumed.get(value) ?? 0) + 1)
   }
 
-  /** How long no record sent to `partition` was acknowledged around `fromMs`; null while that lasts. */
+  /** The time from `fromMs` to the next acknowledgement from `partition`, or null if none yet. */
   unavailableMs(partition: number, fromMs: number): number | null {
     const first = this.acks.find((ack) => ack.partition === partition && ack.ackedMs > fromMs + 1)
     return first === undefined ? null : first.ackedMs - fromMs
   }
 }
 
-/** The text of a record: unique in a run. */
+/** The record's value, which is unique within a run. */
 export function valueOf({ key, sequence }: SentRecord): string {
   return `${key}:${sequence}`
 }
 
-/** The record of a text made by `valueOf`. */
+/** The inverse of `valueOf`. */
 export function recordOf(value: string): SentRecord {
   const at = value.lastIndexOf(':')
   return { key: value.slice(0, at), sequence: Number(value.slice(at + 1)) }

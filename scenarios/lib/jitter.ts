@@ -4,7 +4,7 @@ import { SimRandom } from '../../src/sim/sim-random.ts'
 
 const LARGEST_MS = 600
 
-/** The same plan with each fault up to 600 ms sooner or later, and as long as before. Depends on the seed alone. */
+/** Shifts each fault by up to 600 ms, depending only on the seed. Durations are unchanged. */
 export function jittered(plan: Plan): Plan {
   const random = SimRandom.ofSeed(plan.seed).fork('jitter')
   const faults = plan.faults.map((fault): Fault => {

@@ -4,7 +4,7 @@ import type { Plan } from '../../checker/plan/plan.ts'
 import type { KafkajsPlan } from '../../checker/plan/workload-plan.ts'
 import type { RunOptions } from '../../chaos/run/run-plan.ts'
 
-/** What a run of the plan needs for its kafkajs clients; nothing when it has none, and kafkajs is not loaded then. */
+/** The run options for a plan's kafkajs clients. kafkajs is loaded only if the plan has any. */
 export function kafkajsClients(plan: Plan): Pick<RunOptions, 'createKafkajs'> {
   if (!plan.workload.some(usesKafkajs)) return {}
   const create: KafkajsFactory = createKafkajsFactory()

@@ -23,14 +23,14 @@ const SESSION_TIMEOUT_MS = 6000
 const HEARTBEAT_MS = 500
 
 /**
- * Unmodified kafkajs: one idempotent producer a key, each sending its numbers one after the other with
- * acks=all, and a group of consumers that reads them.
+ * A workload of unmodified kafkajs clients: one idempotent producer per key, which sends
+ * consecutive numbers with acks=all, and a consumer group that reads them.
  */
 export class KafkajsWorkload {
   readonly #options: WorkloadOptions
   readonly #kafka: Kafka
   readonly #producers: Producer[] = []
-  /** Producers that know the cluster and wait for `sendTo`. */
+  /** Idle producers, with metadata already loaded, for `sendTo`. */
   readonly #spares: Producer[] = []
   readonly #consumers: Consumer[] = []
   readonly #loops: Promise<void>[] = []
@@ -68,7 +68,7 @@ export class KafkajsWorkload {
     ])
   }
 
-  /** Has every spare producer send one record to `partition`; their outcomes come into the history later. */
+  /** Sends one record to `partition` from each spare producer, without awaiting the results. */
   sendTo(partition: number): number {
     for (const [index, producer] of this.#spares.entries()) {
       this.#loops.push(this.#sendOne(producer, `spare-${index}`, partition))
@@ -76,7 +76,7 @@ export class KafkajsWorkload {
     return this.#spares.length
   }
 
-  /** Stops producing; resolves when every send has its outcome. */
+  /** Stops producing and waits for all pending sends. */
   async stopProducing(): Promise<void> {
     this.#isProducing = false
     await Promise.all(this.#loops)
@@ -128,7 +128,7 @@ export class KafkajsWorkload {
     }
   }
 
-  /** Without `partition` the key decides, as for every Kafka client. */
+  /** Without `partition`, the default partitioner chooses by key. */
   async #sendOne(producer: Producer, key: string, partition?: number): Promise<void> {
     const { topic, history, nowMs } = this.#options
     const sequence = this.#sequences.get(key) ?? 0

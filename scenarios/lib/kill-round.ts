@@ -9,12 +9,12 @@ import type { Round } from './round.ts'
 import type { Story } from './story.ts'
 import { until } from './until.ts'
 
-/** Time for the leader to answer the fetches that were under way when the followers were held. */
+/** Time for the leader to respond to fetches that were in flight when the followers were paused. */
 const SETTLE_MS = 100
-/** Less than any session time-out. */
+/** Shorter than any session timeout. */
 const HELD_MS = 700
 
-/** A replica that threw away its end because the new leader does not have it. */
+/** A replica's removal of records that the new leader does not have. */
 export interface Truncation {
   readonly brokerId: number
   readonly from: number
@@ -29,7 +29,7 @@ export interface KillRound {
   readonly watch: ControllerWatch
   readonly history: History
   readonly workload: KafkajsWorkload
-  /** Grows as the brokers tell of truncations. */
+  /** Grows as the brokers report truncations. */
   readonly truncations: readonly Truncation[]
   readonly topics: readonly string[]
   /** The partition whose leader is killed, and that leader. */
@@ -38,7 +38,7 @@ export interface KillRound {
   readonly leader: number
 }
 
-/** SIGKILL a leader, see another take over, bring the dead one back, see it in the ISR again. */
+/** Kills a leader, waits for the election, restarts the broker and waits for full ISRs. */
 export async function killRound(round: KillRound): Promise<Round> {
   const { story, cluster, view, history, topic, partition, leader } = round
   const name = `${topic}-${partition}`
@@ -79,8 +79,8 @@ export async function killRound(round: KillRound): Promise<Round> {
 }
 
 /**
- * Holds the followers still (SIGSTOP) while producers go on: the leader appends records that nobody else gets
- * and nobody sees acked. They are the tail that it has to truncate when it comes back.
+ * Pauses the followers with SIGSTOP while the producers continue. The leader then appends records
+ * that are neither replicated nor acknowledged, and must truncate them after its restart.
  */
 async function leaveUnreplicatedTail(round: KillRound): Promise<void> {
   const { story, cluster, leader, topic, partition, workload } = round
@@ -90,7 +90,7 @@ async function leaveUnreplicatedTail(round: KillRound): Promise<void> {
   const broker = cluster.broker(leader)
   const before = (await logEndOffset(broker, topic, partition)) ?? 0
   const wanted = before + workload.sendTo(partition)
-  // What is appended from here on was appended after the last fetch of the held followers was answered.
+  // Records appended from now on cannot be in any fetch response to the paused followers.
   await until(
     { what: `records on broker ${leader} alone`, timeoutMs: HELD_MS, everyMs: 10 },
     async () => {

@@ -2,7 +2,7 @@ import type { HistoryEntry } from '../../checker/history/history.ts'
 
 export interface Crash {
   readonly crashMs: number
-  /** The power went: a tail may be lost, but nothing from the middle. */
+  /** After a power cut, the tail may be lost, but never records in the middle. */
   readonly mayLoseTail: boolean
 }
 
@@ -12,8 +12,9 @@ interface Place {
 }
 
 /**
- * Null when what was acknowledged before the crash is in the final log up to some offset of each partition, and nothing
- * of it is there behind that offset; else the first place where it is not so. Offsets that retention took are left out.
+ * Checks that the acknowledged records in each partition's final log form a prefix of those
+ * acknowledged before the crash, ignoring offsets deleted by retention. Returns a description of
+ * the first violation, or null.
  */
 export function tornPrefix(
   history: readonly HistoryEntry[],

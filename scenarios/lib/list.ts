@@ -1,6 +1,6 @@
 import { SECTIONS, type Scenario, type Section } from './scenario.ts'
 
-/** All scenarios by section, a line each with their modes. */
+/** Lists the scenarios by section, one per line. */
 export function listText(scenarios: readonly Scenario[]): string {
   const width = Math.max(...scenarios.map(({ name }) => name.length))
   const lines: string[] = []
@@ -13,7 +13,7 @@ export function listText(scenarios: readonly Scenario[]): string {
   return lines.join('\n')
 }
 
-/** The same as data, on one line. */
+/** The same list as one line of JSON. */
 export function listJson(scenarios: readonly Scenario[]): string {
   const rows = sectionsOf(scenarios).flatMap((section) => ofSection(scenarios, section))
   return JSON.stringify(

@@ -4,13 +4,13 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
 
-/** Replica id of a debugging tool: the broker answers with its log end and not with the high watermark. */
+/** With the debugging replica ID, the broker returns its log end instead of the high watermark. */
 const DEBUGGING_REPLICA_ID = -2
 const LATEST = -1
 const VERSION = 7
 const TIMEOUT_MS = 2000
 
-/** The log end offset of a partition as its leader has it, replicated or not; null when it does not say. */
+/** Returns the leader's log end offset, or null if the request fails. */
 export function logEndOffset(
   leader: Address,
   topic: string,

@@ -4,7 +4,7 @@ import { chaosSpan } from './span.ts'
 
 const SHOWN = 3
 
-/** Acknowledged records are gone, as this scenario is about: by name, and no check of a promise that was not made. */
+/** Expects data loss, for scenarios that demonstrate an unsafe configuration. */
 export function losesAcked(acks?: -1 | 0 | 1): Expectation {
   return shows('acked records are lost, and listed', (evidence) => {
     const lost = lostValues(evidence, acks)
@@ -17,7 +17,7 @@ export const LOSES_NOTHING: Expectation = shows('no acked record is lost', (evid
   return { isMet: lost.length === 0, detail: listOf(lost) }
 })
 
-/** Every send ends well: whatever went wrong on the way was made good by a retry. */
+/** Every send is acknowledged, possibly after retries. */
 export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
   const failed = endedSends(evidence).filter(({ kind }) => kind !== 'ok')
   const [first] = failed
@@ -25,7 +25,9 @@ export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
   return { isMet: failed.length === 0, detail: `${failed.length} without an ack${why}` }
 })
 
-/** No acknowledgement takes longer than that, from the first fault to the end of the chaos. */
+/**
+ * Limits the latency of sends that start between the first fault and the end of the chaos phase.
+ */
 export function acksWithin(limitMs: number): Expectation {
   return shows(
     `every ack within ${limitMs} ms`,
@@ -33,7 +35,7 @@ export function acksWithin(limitMs: number): Expectation {
       const waitedMs = longestWaitMs(evidence)
       return { isMet: waitedMs <= limitMs, detail: `the longest wait was ${waitedMs} ms` }
     },
-    // A machine that starts processes beside may stand still for as long.
+    // A busy real machine can stall for longer than the limit.
     { modes: ['sim'] },
   )
 }
@@ -56,7 +58,6 @@ export function listOf(values: readonly string[]): string {
   return `${values.length}: ${values.slice(0, SHOWN).join(', ')}${more}`
 }
 
-/** Of sends that were begun during the chaos, after the first fault. */
 function longestWaitMs(evidence: Evidence): number {
   const { untilMs } = chaosSpan(evidence)
   const fromMs = firstFaultMs(evidence) ?? 0

@@ -1,7 +1,7 @@
 import type { Evidence } from './evidence.ts'
 import type { Span } from './span.ts'
 
-/** What an event tells of a partition at a time of the run. */
+/** The state of a partition as reported by one event. */
 export interface PartitionMoment {
   readonly atMs: number
   readonly name: string
@@ -17,7 +17,7 @@ const KINDS: ReadonlySet<string> = new Set([
   'watch.partition',
 ])
 
-/** Leaders and in-sync sets of a topic as nodes learned of them; `leader` is -1 also where an event names none. */
+/** A topic's leaders and ISRs as the nodes reported them. `leader` is -1 if an event has none. */
 export function momentsOf({ events }: Evidence, topic: string): readonly PartitionMoment[] {
   const moments: PartitionMoment[] = []
   for (const { atMs, event } of events) {
@@ -34,7 +34,7 @@ export function momentsOf({ events }: Evidence, topic: string): readonly Partiti
   return moments
 }
 
-/** The smallest in-sync set that any partition of the topic had within the span; Infinity when nothing was told. */
+/** The smallest ISR of any partition within the span, or Infinity if none was reported. */
 export function smallestIsr(evidence: Evidence, topic: string, { fromMs, untilMs }: Span): number {
   const sizes = momentsOf(evidence, topic)
     .filter(({ atMs, isr }) => atMs >= fromMs && atMs < untilMs && isr.length > 0)

@@ -5,13 +5,13 @@ import { colors } from '../../src/real/colors.ts'
 import type { PlanReport } from './plan-run.ts'
 import type { TimelineRow } from './timeline.ts'
 
-/** The table library would colour borders even in a file. */
+/** Without this, the table library colours its borders even when writing to a file. */
 const PLAIN = { head: [], border: [] }
-/** Rows of the story that fit on a screen beside the rest. */
+/** Timeline rows shown without `--verbose`, so that the report fits on one screen. */
 const SCREEN_ROWS = 18
 const TEXT_WIDTH = 76
 
-/** The story, what was seen and what was checked, for a person. Ends with the verdict. */
+/** Formats the timeline, metrics, expectations and invariants. The last line is the verdict. */
 export function planReportText(report: PlanReport, isVerbose: boolean): string {
   const parts = [
     `${report.scenario}, mode ${report.mode}, seed ${report.seed}`,
@@ -37,7 +37,7 @@ export function verdictLine({ verdict, broken }: Pick<PlanReport, 'verdict' | 'b
     : `verdict: ${colors.red('fail')} (${broken ?? 'unknown'})`
 }
 
-/** The same as data, on one line; the history is a file of its own. */
+/** The report as one line of JSON. The history is written to a separate file. */
 export function planReportJson(report: PlanReport): string {
   const { history, outcomes, ...rest } = report
   const checks = outcomes.map(({ invariant, verdict, evaluated }) => ({
@@ -48,7 +48,7 @@ export function planReportJson(report: PlanReport): string {
   return JSON.stringify({ ...rest, historyEntries: history.length, checks })
 }
 
-/** The whole story as a Markdown table. */
+/** The complete timeline as a Markdown table. */
 export function storyMarkdown(report: PlanReport): string {
   const rows = report.timeline.map(
     ({ atMs, text, state }) =>
@@ -93,7 +93,7 @@ function story(rows: readonly TimelineRow[], isVerbose: boolean): string {
   return left === 0 ? table.toString() : `${table.toString()}\n... and ${left} more (--verbose)`
 }
 
-/** The weightiest rows, in the order of time. */
+/** The most important rows, in time order. */
 function selected(rows: readonly TimelineRow[]): readonly TimelineRow[] {
   const kept = new Set(rows.toSorted((a, b) => a.weight - b.weight).slice(0, SCREEN_ROWS))
   return rows.filter((row) => kept.has(row))

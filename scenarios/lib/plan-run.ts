@@ -22,36 +22,35 @@ import { timelineOf, type TimelineRow } from './timeline.ts'
 export interface RunChoice {
   readonly mode: Mode
   readonly seed: number
-  /** Of a cluster that somebody else runs; mode `kafka` only. */
+  /** The address of an existing cluster, in `kafka` mode only. */
   readonly bootstrapServers: string | null
-  /** What takes long, for the person who waits. */
+  /** Receives progress messages during slow steps. */
   readonly onNotice: (text: string) => void
 }
 
 export interface JudgedExpectation {
   readonly name: string
-  /** Null: not asked for in this mode. */
+  /** Null if the expectation is not checked in this mode. */
   readonly isMet: boolean | null
   readonly detail: string
 }
 
-/** What a run of a plan came to. */
 export interface PlanReport {
   readonly scenario: string
   readonly mode: Mode
   readonly seed: number
   readonly verdict: 'pass' | 'fail'
-  /** What is behind a `fail`: an invariant, or `sometimes ...` and its like. */
+  /** The code of the failed invariant, or the name of the failed expectation. */
   readonly broken: string | null
   readonly reason: string | null
   readonly traceHash: string | null
   readonly tookMs: number
   readonly virtualMs: number
   readonly lesson: string
-  /** Kinds of faults that could not be injected there; then expectations are not asked for. */
+  /** Faults that this mode cannot inject. If there are any, expectations are not checked. */
   readonly skipped: readonly FaultKind[]
   readonly expectations: readonly JudgedExpectation[]
-  /** How often each invariant that the scenario is about was looked at; null: not checked in this mode. */
+  /** How often each of the scenario's invariants was checked, or null if it was not. */
   readonly invariants: Readonly<Record<string, number | null>>
   readonly outcomes: readonly CheckOutcome[]
   readonly figures: Readonly<Record<string, number | string>>
@@ -59,16 +58,15 @@ export interface PlanReport {
   readonly history: readonly HistoryEntry[]
 }
 
-/** A run with all that it left behind. */
 export interface CarriedOut {
   readonly report: PlanReport
   readonly evidence: Evidence
 }
 
-/** D4 has something to look at only where a send was refused for good. */
+/** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
 const NEEDS_LUCK: ReadonlySet<InvariantId> = new Set<InvariantId>(['D4'])
 
-/** Carries out one plan of a scenario in one mode, and judges it. */
+/** Runs one plan of a scenario and evaluates its invariants and expectations. */
 export async function carryOut(
   scenario: Scenario,
   plan: Plan,

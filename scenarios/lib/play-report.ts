@@ -5,7 +5,7 @@ import type { Round } from './round.ts'
 import type { ScenarioResult } from './scenario.ts'
 import type { StoryLine } from './story.ts'
 
-/** The table library would colour borders even in a file. */
+/** Without this, the table library colours its borders even when writing to a file. */
 const PLAIN = { head: [], border: [] }
 
 export interface Report {
@@ -15,12 +15,11 @@ export interface Report {
   readonly broken: string | null
   readonly tookMs: number
   readonly result: ScenarioResult | null
-  /** Why the scenario could not be carried out to its end. */
+  /** The error that aborted the scenario. */
   readonly error: string | null
   readonly story: readonly StoryLine[]
 }
 
-/** What a person reads at the end. */
 export function reportText(report: Report): string {
   const parts: string[] = []
   if (report.result !== null) parts.push(...tables(report.result), checks(report.result))
@@ -33,7 +32,7 @@ export function reportText(report: Report): string {
   return `\n${parts.join('\n')}\n`
 }
 
-/** The same as data, on one line. */
+/** The report as one line of JSON. */
 export function reportJson(report: Report): string {
   const { result, ...rest } = report
   return JSON.stringify({ ...rest, ...result })

@@ -3,7 +3,7 @@ import { until } from './until.ts'
 
 const IDLE_MS = 15_000
 
-/** Reads a whole topic from its beginning with a new consumer: the values of each partition in offset order. */
+/** Reads a topic from the beginning, and returns each partition's values in offset order. */
 export async function readBack(
   kafka: Kafka,
   topic: string,

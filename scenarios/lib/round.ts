@@ -5,7 +5,7 @@ export interface Round {
   readonly partition: string
   readonly newLeader: number
   readonly unavailableMs: number
-  /** Records that the returned broker had and nobody had acked. */
+  /** Unacknowledged records that the broker truncated after its restart. */
   readonly truncatedRecords: number
   readonly backInIsrMs: number
 }

@@ -3,7 +3,7 @@ import { didYouMean } from '../../src/base/nearest-name.ts'
 import { MODES, type Mode } from './evidence.ts'
 import type { Scenario } from './scenario.ts'
 
-/** As the command line gives them. */
+/** The raw command-line flags. */
 export interface RunFlags {
   readonly list?: boolean
   readonly mode?: string
@@ -17,26 +17,26 @@ export interface RunFlags {
   readonly records?: string
 }
 
-/** What is to be done with a scenario, checked. */
+/** The validated options. */
 export interface RunOptions {
   readonly mode: Mode
-  /** First and last; one run when they are equal. */
+  /** An inclusive range. */
   readonly seeds: { readonly first: number; readonly last: number }
-  /** Fault times are moved by the seed: it was given as a range. */
+  /** Whether the seed shifts the fault times, which `--seeds` enables. */
   readonly isJittered: boolean
   readonly isJson: boolean
   readonly isVerbose: boolean
   readonly wantsTwins: boolean
   readonly outDirectory: string | null
   readonly bootstrapServers: string | null
-  /** For the run of the scenario that takes any number; null: its plan. */
+  /** The value of `--records`, or null to run the scenario's regular plan. */
   readonly records: number | null
 }
 
 const MAX_RECORDS = 100_000_000
 const RANGE = /^(\d+)\.\.(\d+)$/
 
-/** Throws `ConfigError` that names what cannot be used, and what could. */
+/** Throws `ConfigError` for an invalid value or combination of flags. */
 export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
   const mode = modeOf(scenario, flags)
   const range = flags.seeds === undefined ? null : rangeOf(flags.seeds)

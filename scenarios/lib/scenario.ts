@@ -53,56 +53,58 @@ export const SECTIONS = {
 
 export type Section = keyof typeof SECTIONS
 
-/** A number or a short text of the report, e.g. `refused with NOT_ENOUGH_REPLICAS` 210. */
+/** A metric in the report, such as the number of rejected sends. */
 export interface Figure {
   readonly name: string
   value(evidence: Evidence): number | string
 }
 
-/** What a twin fails by when its cluster does not recover, whatever it is that stays missing. */
+/** The liveness invariants, one of which fails when a cluster does not recover. */
 export const STUCK = ['L1', 'L2', 'L3', 'L4', 'L5', 'L8'] as const
 
-/** The same scenario with one thing made wrong: it must be found out. */
+/**
+ * A negative control: a variant of the scenario with one deliberate defect that must be detected.
+ */
 export interface Twin {
   readonly name: string
-  /** One sentence: what is wrong, and what comes of it. */
+  /** One sentence that describes the defect and its consequence. */
   readonly says: string
   change?(plan: Plan): Plan
-  /** Name of a planted bug (chaos/mutants); such a twin runs in simulation only. */
+  /** The name of a mutant in chaos/mutants. Mutants run only in the simulator. */
   readonly plant?: string
-  /** Seeds to try until it fails, the scenario's own seed first; a planted bug may need some. Default 1. */
+  /** The number of consecutive seeds to try until the control fails. Default: 1. */
   readonly seeds?: number
-  /** Invariants, or names of expectations: one of them fails. */
+  /** Invariant codes or expectation names, at least one of which must fail. */
   readonly mustFail?: readonly string[]
-  /** What such a cluster does instead; all of it is seen. */
+  /** Expectations that must all be met by the defective variant. */
   readonly mustShow?: readonly Expectation[]
 }
 
 export interface ScenarioDefinition {
   readonly section: Section
-  /** In the catalogue. */
+  /** The sort order within the section. */
   readonly number: number
   /** One line for the list. */
   readonly summary: string
-  /** The sentence to take home. */
+  /** The conclusion that ends the report. */
   readonly lesson: string
   readonly modes: readonly Mode[]
-  /** Without it the first of `modes`. */
+  /** Default: the first of `modes`. */
   readonly defaultMode?: Mode
   readonly cluster?: ClusterPlan
   readonly topics?: readonly TopicPlan[]
   readonly workload?: readonly (WorkloadPlan | readonly WorkloadPlan[])[]
   readonly faults?: readonly (Fault | readonly Fault[])[]
-  /** Length of the phase with faults. Default 12 s. */
+  /** The duration of the chaos phase, in which faults are injected. Default: 12 s. */
   readonly chaos?: Duration
-  /** Default 30 s. */
+  /** The time that the cluster has to recover after the chaos phase. Default: 30 s. */
   readonly healLimit?: Duration
   readonly profile?: Profile
   readonly plan?: (seed: number) => Plan
   readonly expect: readonly Expectation[]
   readonly invariants: readonly InvariantId[]
   readonly figures?: readonly Figure[]
-  /** The partition whose leader, ISR, epoch and high watermark the story follows. Default: of the first topic, 0. */
+  /** The partition that the timeline follows. Default: partition 0 of the first topic. */
   readonly watch?: { readonly topic: string; readonly partition: number }
   readonly twins?: readonly Twin[]
   readonly play?: Play
@@ -110,10 +112,10 @@ export interface ScenarioDefinition {
   readonly bulk?: Bulk | null
 }
 
-/** A run in simulation that is more than one run of the plan, e.g. one for every moment of a crash. */
+/** A custom simulated run, such as one that repeats the plan for every crash point. */
 export type SimPlay = (plan: Plan, onHeard: (heard: HeardEvent) => void) => RunResult
 
-/** A run over processes that is more than a plan: it tells its story itself. */
+/** A custom run on real processes, which writes its own timeline. */
 export type Play = (story: Story) => Promise<ScenarioResult>
 
 export interface Scenario {
@@ -130,18 +132,18 @@ export interface Scenario {
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
   readonly twins: readonly Twin[]
-  /** Used in mode `real` when it is there. */
+  /** Replaces the plan in `real` mode. */
   readonly play: Play | null
-  /** Used in mode `sim` when it is there. */
+  /** Replaces the standard runner in `sim` mode. */
   readonly simPlay: SimPlay | null
   /** Used in mode `real` with `--records`. */
   readonly bulk: Bulk | null
 }
 
-/** A run over processes with as many records as one asks for. */
+/** A custom run on real processes with a configurable number of records. */
 export type Bulk = (story: Story, records: number) => Promise<ScenarioResult>
 
-/** What a `play` or a `bulk` has to show. */
+/** The result of a `play` or `bulk` run. */
 export interface ScenarioResult {
   readonly tally?: Tally
   readonly rounds?: readonly Round[]

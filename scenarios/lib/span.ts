@@ -1,13 +1,13 @@
 import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type EndedSend, type Evidence } from './evidence.ts'
 
-/** A part of the run, in milliseconds of it. */
+/** An interval, in milliseconds since the start of the run. */
 export interface Span {
   readonly fromMs: number
   readonly untilMs: number
 }
 
-/** When all faults that fit were on at once: from the last begin to the first end. Null when they never were. */
+/** The interval in which all matching faults were active, or null if they never overlapped. */
 export function togetherOn({ fired }: Evidence, fits: (fault: FiredFault) => boolean): Span | null {
   const faults = fired.filter((fault) => !fault.isIdle && fits(fault))
   if (faults.length === 0) return null
@@ -16,20 +16,19 @@ export function togetherOn({ fired }: Evidence, fits: (fault: FiredFault) => boo
   return fromMs < untilMs ? { fromMs, untilMs } : null
 }
 
-/** The phase with faults, as far as clients could see it. */
 export function chaosSpan(evidence: Evidence): Span {
   const fromMs = chaosBeginMs(evidence)
   return { fromMs, untilMs: fromMs + evidence.plan.chaosMs }
 }
 
-/** The span without its first part. */
+/** The span without its first `skippedMs`. */
 export function after(span: Span | null, skippedMs: number): Span | null {
   if (span === null) return null
   const fromMs = span.fromMs + skippedMs
   return fromMs < span.untilMs ? { fromMs, untilMs: span.untilMs } : null
 }
 
-/** Sends that ended within the span with an acknowledgement. */
+/** The sends that were acknowledged within the span. */
 export function acksIn(
   evidence: Evidence,
   span: Span | null,

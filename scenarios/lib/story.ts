@@ -1,6 +1,5 @@
 import { colors } from '../../src/real/colors.ts'
 
-/** One line of a scenario's story. */
 export interface StoryLine {
   /** Milliseconds since the scenario began. */
   readonly atMs: number
@@ -11,7 +10,7 @@ interface Printer {
   print(line: string): void
 }
 
-/** What happened and when, told while it happens. */
+/** Records the timeline of a scenario and prints each line as it happens. */
 export class Story {
   readonly lines: StoryLine[] = []
   readonly #startedMs = performance.now()
@@ -22,7 +21,7 @@ export class Story {
     this.#isSilent = options.isSilent
   }
 
-  /** Lines go above the bar of a progress while there is one; null: there is none any more. */
+  /** Prints lines above this progress bar. Pass null when the bar is finished. */
   through(bar: Printer | null): void {
     this.#bar = bar
   }

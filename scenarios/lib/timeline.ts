@@ -3,7 +3,7 @@ import type { NodeEvent } from '../../src/ports/events.ts'
 import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type Evidence } from './evidence.ts'
 
-/** What is known of the partition that the story follows. */
+/** The state of the partition that the timeline follows. */
 export interface PartitionState {
   readonly leader: number
   readonly epoch: number
@@ -11,15 +11,13 @@ export interface PartitionState {
   readonly highWatermark: number
 }
 
-/** One step of the story. */
 export interface TimelineRow {
-  /** After the begin of the chaos phase. */
+  /** Relative to the start of the chaos phase. */
   readonly atMs: number
-  /** One sentence. */
   readonly text: string
-  /** Of the partition at that moment; null before anything is known. */
+  /** Null until the first event about the partition. */
   readonly state: PartitionState | null
-  /** 0: the story makes no sense without it. 1: tells more. 2: for those who want all. */
+  /** Priority when the timeline is shortened: 0 is essential, and 2 is dropped first. */
   readonly weight: 0 | 1 | 2
 }
 
@@ -32,7 +30,7 @@ interface Moment {
   readonly atMs: number
   readonly text: string | null
   readonly weight: 0 | 1 | 2
-  /** Brings the state up to date before the row is made. */
+  /** Applied to the partition state before the row is created. */
   readonly change?: Partial<PartitionState>
 }
 
@@ -75,7 +73,7 @@ const FAULT_WORDS: Readonly<Record<string, string>> = {
   'client-pause': 'stands still, a client',
 }
 
-/** Everything worth a sentence, in the order of time, with the partition's state at each. */
+/** Lists faults and notable events in time order, each with the state of the partition. */
 export function timelineOf(evidence: Evidence, watched: Watched): readonly TimelineRow[] {
   const beginMs = chaosBeginMs(evidence)
   const moments = [
@@ -92,7 +90,7 @@ export function timelineOf(evidence: Evidence, watched: Watched): readonly Timel
     const isNews = next.leader !== state.leader || next.isr.join() !== state.isr.join()
     const isAboutState = change?.leader !== undefined || change?.isr !== undefined
     state = next
-    // Every replica and every look tells of the same change: the first one is the row.
+    // Several nodes report the same change. Only the first report becomes a row.
     if (text === null || (isAboutState && !isNews)) continue
     if (atMs < beginMs) continue
     rows.push({ atMs: atMs - beginMs, text, state: state === UNKNOWN ? null : state, weight })
@@ -164,7 +162,7 @@ function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonl
   }
 }
 
-/** Over processes the watermark is known by what readers are told. */
+/** Outside the simulator, the high watermark is taken from the consumers' fetch responses. */
 function watermarkMoments(evidence: Evidence, watched: Watched): readonly Moment[] {
   if (evidence.mode === 'sim') return []
   return evidence.history.flatMap(({ atMs, kind, operation }): readonly Moment[] => {
@@ -177,7 +175,7 @@ function watermarkMoments(evidence: Evidence, watched: Watched): readonly Moment
   })
 }
 
-/** The first send that ends badly, by error and acks, and how many there are. */
+/** The first failed send for each combination of error and acks, with the number of failures. */
 function sendMoments(evidence: Evidence): readonly Moment[] {
   const firsts = new Map<string, { readonly atMs: number; count: number; who: string }>()
   for (const { atMs, process, kind, operation } of endedSends(evidence)) {

@@ -1,6 +1,6 @@
 import type { CopierPlan, TransactionalPlan } from '../../checker/plan/workload-plan.ts'
 
-/** A producer whose transactions put a record into each of three partitions and are committed. */
+/** A producer that commits transactions with one record in each of three partitions. */
 export function transactional(
   name: string,
   shape: Omit<Partial<TransactionalPlan>, 'kind' | 'name'> = {},
@@ -46,7 +46,7 @@ export function copier(shape: Omit<Partial<CopierPlan>, 'kind'> = {}): CopierPla
   }
 }
 
-/** Whoever coordinates the transactions of the id when the fault fires. */
+/** The coordinator of the transactional ID at the time the fault fires. */
 export function txnCoordinatorOf(transactionalId: string): string {
   return `txn-coordinator(${transactionalId})`
 }

@@ -2,11 +2,11 @@ import type { Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 import { listOf } from './outcome.ts'
 
-/** How the ends of transactions went, as their clients were told. */
+/** The outcomes of EndTxn requests, as the clients saw them. */
 export interface TransactionCounts {
   readonly committed: number
   readonly aborted: number
-  /** An end was asked for, and the answer was an error. */
+  /** Requests that failed or have an unknown outcome. */
   readonly refused: number
 }
 
@@ -22,13 +22,10 @@ export function transactionCounts({ history }: Evidence, client?: string): Trans
   return counts
 }
 
-/** In real time a machine may be busy with other things as well. */
+/** A real machine may be busy, so only this fraction of the commits is required there. */
 const REAL_SHARE = 0.1
 
-/**
- * At least so many transactions are committed, of one client or of all: a run in which nothing gets anywhere shows
- * nothing. In real time a tenth is enough.
- */
+/** Expects a minimum number of commits from one client, or from all clients together. */
 export function commitsAtLeast(least: number, client?: string): Expectation {
   const whose = client === undefined ? '' : ` of ${client}`
   return shows(`at least ${least} transactions${whose} are committed`, (evidence) => {
@@ -39,7 +36,7 @@ export function commitsAtLeast(least: number, client?: string): Expectation {
   })
 }
 
-/** Values of a topic that the last complete read of committed records found. */
+/** The values that the final read_committed read found in a topic. */
 export function committedValues({ history }: Evidence, topic: string): readonly string[] {
   const values: string[] = []
   for (const { kind, operation } of history) {
@@ -50,7 +47,7 @@ export function committedValues({ history }: Evidence, topic: string): readonly 
   return values
 }
 
-/** Every record of `from` is in `into` once, and nothing else. */
+/** Every record of `from` is in `into` exactly once. */
 export function copiedExactlyOnce(from: string, into: string): Expectation {
   return shows(`each committed record of ${from} is in ${into} once`, (evidence) => {
     const copyOf = new Map<string, string>()
@@ -69,7 +66,7 @@ export function copiedExactlyOnce(from: string, into: string): Expectation {
   })
 }
 
-/** Where the committed records of the workload are; what the harness sent last to see that it can is not copied. */
+/** The positions of the workload's committed records, without the harness's final test writes. */
 function placesOf({ history, plan }: Evidence, topic: string): ReadonlySet<string> {
   const senders = new Map<string, string>()
   const places = new Set<string>()

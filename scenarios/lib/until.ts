@@ -5,11 +5,11 @@ export interface UntilOptions {
   readonly what: string
   readonly timeoutMs: number
   readonly everyMs?: number
-  /** Added to the error when time runs out. */
+  /** Describes the current state for the timeout error. */
   readonly state?: () => string
 }
 
-/** Polls until `probe` gives a value that is neither null nor false; throws `TimeoutError` with the state. */
+/** Polls until `probe` returns neither null nor false. Throws `TimeoutError`. */
 export async function until<T>(
   options: UntilOptions,
   probe: () => Promise<T | null | false> | T | null | false,

@@ -8,8 +8,8 @@ const OFFICE_LIMIT_MS = 5000
 const ELECTIONS_MAX = 4
 
 /**
- * Scenario 31 of the catalogue: what is sent to the active controller is lost, what it sends arrives. It could hold
- * its office for ever by telling everybody that it leads; it gives up since no majority fetches from it.
+ * The active controller can send but not receive. It must resign because no majority fetches from
+ * it, and another controller must take over after only a few elections.
  */
 export const asymmetricController = scenario('asymmetric-controller', {
   section: 'C',

@@ -15,12 +15,13 @@ import { scenario } from '../lib/scenario.ts'
 import { acksIn, type Span } from '../lib/span.ts'
 
 const OFFICE_LIMIT_MS = 3000
-/** Over processes the broker that dies is a voter too: the third may have to wait for it. */
+/** On real processes the killed broker is also a voter, so the election may have to wait for it. */
 const OFFICE_LIMIT_REAL_MS = 9000
 
 /**
- * Scenario 27 of the catalogue: the active controller dies three times: at any moment among many topic creations,
- * right after one was committed and before its answer left, and while it elects leaders for a dead broker.
+ * The active controller is killed three times: during a stream of topic creations, between
+ * committing a topic and responding, and while electing partition leaders. Each change must be
+ * applied completely or not at all.
  */
 export const controllerFailover = scenario('controller-failover', {
   section: 'C',
@@ -30,7 +31,7 @@ export const controllerFailover = scenario('controller-failover', {
   lesson:
     'What a controller did not commit has not happened; what it did, the next one goes on with.',
   modes: ['sim', 'real', 'kafka'],
-  // Over processes the three voters are brokers too, and two of the five are brokers alone.
+  // On real processes, three of the five brokers are also the voters.
   cluster: cluster({
     brokers: 5,
     controllers: 3,
@@ -83,7 +84,7 @@ export const controllerFailover = scenario('controller-failover', {
   invariants: ['Q1', 'Q2', 'Q3', 'Q4', 'Q5', 'Q6', 'Q7', 'Q8', 'L1', 'D1'],
 })
 
-/** From each death of an active controller to the next one's office. */
+/** The time from each kill of the active controller until the next one is active. */
 function officeTimes({ events, fired }: Evidence): readonly number[] {
   return fired
     .filter(({ row, isIdle }) => row.target === CONTROLLER && !isIdle)
@@ -95,7 +96,7 @@ function officeTimes({ events, fired }: Evidence): readonly number[] {
     })
 }
 
-/** From the first death to the next office. */
+/** The first interval without an active controller. */
 function withoutController(evidence: Evidence): Span | null {
   const [tookMs] = officeTimes(evidence)
   const first = evidence.fired.find(({ row, isIdle }) => row.target === CONTROLLER && !isIdle)
@@ -103,7 +104,7 @@ function withoutController(evidence: Evidence): Span | null {
   return { fromMs: first.atMs, untilMs: first.atMs + Math.min(tookMs, OFFICE_LIMIT_MS) }
 }
 
-/** What was acknowledged came up without a hole, and what was refused did not come up at all. */
+/** Acknowledged topics have all their partitions, and rejected topics have none. */
 function wholeTopics(evidence: Evidence): { isMet: boolean; detail: string } {
   const seen = new Map<string, Set<string>>()
   for (const { event } of evidence.events) {

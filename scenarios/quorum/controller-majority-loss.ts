@@ -6,12 +6,13 @@ import { scenario } from '../lib/scenario.ts'
 import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
 
 const BACK_MS = 10_000
-/** The leader of the quorum believes in its majority for a fetch time-out. */
+/** The quorum leader notices the lost majority only after the fetch timeout. */
 const BELIEVES_MS = 2500
 
 /**
- * Scenario 28 of the catalogue: two of three controllers are dead. Over processes they take their brokers along, so
- * what goes on there is what needs none of them: `alone` has one replica a partition.
+ * Two of three controllers are killed. Writes must continue while metadata changes fail. On real
+ * processes two brokers die with them, so the topic `alone` has unreplicated partitions that do not
+ * depend on those brokers.
  */
 export const controllerMajorityLoss = scenario('controller-majority-loss', {
   section: 'C',
@@ -76,7 +77,7 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
   invariants: ['Q7', 'D1', 'L1', 'Q5'],
 })
 
-/** While both are gone, from when the third has given up. */
+/** From the resignation of the remaining controller until the others restart. */
 function headless(evidence: Evidence): Span | null {
   return after(
     togetherOn(evidence, ({ row }) => row.kind === 'crash'),

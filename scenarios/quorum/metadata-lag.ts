@@ -14,12 +14,12 @@ import { scenario } from '../lib/scenario.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
 import { acksIn, after, togetherOn } from '../lib/span.ts'
 
-/** The first move is over: a session, and the controller's work. */
+/** Time for the session to expire and the first election to finish. */
 const MOVED_MS = 3000
 
 /**
- * Scenario 29 of the catalogue: a leader hears nothing of its controllers for ten seconds, while its partition moves
- * twice. Clients and brokers reach it all the time; the epochs in what they send tell it and them apart.
+ * A leader is partitioned from the controllers for ten seconds while leadership moves twice.
+ * Clients and brokers can still reach it, and leader epochs must fence it.
  */
 export const metadataLag = scenario('metadata-lag', {
   section: 'C',
@@ -58,7 +58,7 @@ export const metadataLag = scenario('metadata-lag', {
   invariants: ['R5', 'R6', 'R9', 'Q12', 'D1'],
 })
 
-/** Followers of a newer epoch ask the old leader, which does not know it, or an old one asks the new leader. */
+/** Fetches rejected because their leader epoch was older or newer than the broker's. */
 function staleFetches({ probes }: Evidence): { isMet: boolean; detail: string } {
   const fenced = probes['fetch.follower-fenced'] ?? 0
   const tooNew = (probes['fetch.follower-too-new'] ?? 0) + (probes['fetch.consumer-too-new'] ?? 0)

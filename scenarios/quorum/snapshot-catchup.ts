@@ -8,9 +8,8 @@ const VOTER = 'c1'
 const OBSERVER = 'b4'
 
 /**
- * Scenario 32 of the catalogue: a controller and a broker are away while the others take snapshots of the metadata and let
- * go the records before them. They come back behind the start of the log, and the controller dies once more while it
- * fetches the snapshot.
+ * A controller and a broker are down while the metadata log is snapshotted and its prefix deleted.
+ * Both must catch up from a snapshot, although the controller is killed again while fetching it.
  */
 export const snapshotCatchup = scenario('snapshot-catchup', {
   section: 'C',

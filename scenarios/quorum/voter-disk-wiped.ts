@@ -8,9 +8,8 @@ import { scenario, STUCK } from '../lib/scenario.ts'
 const WIPED = 'c1'
 
 /**
- * Scenario 30 of the catalogue: a voter comes back with an empty disk: it has forgotten what it voted and what it
- * acknowledged. With a leader in office and the other voter in health it copies everything again, and can be elected
- * later. The twin wipes a voter while it is one of the two that have what was committed.
+ * A voter restarts with an empty disk, having lost its votes and its log. Because the other two
+ * voters are healthy, it must replicate everything again, and no committed metadata may be lost.
  */
 export const voterDiskWiped = scenario('voter-disk-wiped', {
   section: 'C',
@@ -23,7 +22,7 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   workload: [producers(2), readers(1), { kind: 'admin', name: 'admin', everyMs: 200 }],
   faults: [
     at('2s', 'kill', WIPED, { until: '3s' }),
-    // The next leader is in office since, with the vote of the third voter, and both have everything.
+    // By now, the other two voters have a leader and all committed records.
     at('14s', 'wipe-disk', WIPED, { until: '15s', params: { isWithinBudget: true } }),
     at('25s', 'kill', CONTROLLER, { until: '27s' }),
   ],
@@ -60,7 +59,7 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   ],
 })
 
-/** The third voter is cut off and lags; then one of the others is emptied, and the leader dies. */
+/** Isolates the third voter so that it lags, then kills one of the others and wipes the second. */
 function wipedBefore(plan: Plan): Plan {
   return {
     ...plan,
@@ -72,7 +71,7 @@ function wipedBefore(plan: Plan): Plan {
   }
 }
 
-/** From the restart with an empty disk to the role of a follower. */
+/** The time from the restart with an empty disk until the voter is a follower. */
 function rejoinedMs({ events, fired }: Evidence): number {
   const wipe = fired.find(({ row }) => row.kind === 'wipe-disk')
   if (wipe === undefined) return Infinity
@@ -87,7 +86,7 @@ function rejoinedMs({ events, fired }: Evidence): number {
   return (found?.atMs ?? Infinity) - fromMs
 }
 
-/** Topics whose creation was acknowledged and whose deletion was later refused since there is no such topic. */
+/** Topics that were created successfully but were unknown when first deleted. */
 function forgottenTopics({ history }: Evidence): readonly string[] {
   const created = new Set<string>()
   const asked = new Set<string>()

@@ -7,7 +7,10 @@ import { scenario } from '../lib/scenario.ts'
 const HOUR_MS = 3_600_000
 const SEGMENT_BYTES = '8000'
 
-/** Scenario 71 of the catalogue: wall clocks go wrong by an hour, of one node, then of all. */
+/**
+ * Wall clocks move by an hour, first on single nodes and then on all of them. No session may
+ * expire, and no record may be lost.
+ */
 export const clockJump = scenario('clock-jump', {
   section: 'G',
   number: 71,

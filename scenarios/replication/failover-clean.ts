@@ -3,7 +3,7 @@ import { acksWithin, NO_SEND_FAILS } from '../lib/outcome.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 2 of the catalogue: a leader leaves in order, and hands over what it leads before it goes. */
+/** A leader performs a controlled shutdown. Leadership must move first, so that no send fails. */
 export const failoverClean = scenario('failover-clean', {
   section: 'A',
   number: 2,

@@ -42,15 +42,16 @@ const ORDERS = 'orders'
 const LINES = 'lines'
 const BROKERS = 3
 const PARTITIONS = 3
-/** Spread over all three partitions, several each, so that each has a send under way at any time. */
+/** Several keys per partition, so that every partition always has a send in flight. */
 const KEYS = 12
 const INITIAL_LINES = 5000
-/** Time under load before each kill, so that there is something to lose. */
+/** Time under load before each kill. */
 const LOAD_MS = 1000
 
 /**
- * Scenario 1 of the catalogue. Over processes it is told twice in one run, with kafkajs and a Connect pipeline: first
- * a plain broker dies, then the active controller.
+ * The leader of a partition is killed under load, and then the active controller. No acknowledged
+ * record may be lost, duplicated or reordered. In `real` mode the workload is kafkajs and a Connect
+ * file pipeline.
  */
 export const failover = scenario('failover', {
   section: 'A',
@@ -107,7 +108,7 @@ export const failover = scenario('failover', {
   },
 })
 
-/** Everything that runs during the scenario. */
+/** The processes and clients of a run in `real` mode. */
 class Stage {
   readonly #story: Story
   readonly #directory = mkdtempSync(join(tmpdir(), 'kafkette-failover-'))
@@ -184,7 +185,7 @@ class Stage {
       ],
     })
     await admin.disconnect()
-    // kafkajs would give up on a broker that has not heard of them yet.
+    // kafkajs gives up if a broker does not know the topics yet.
     await cluster.admin.topics.untilBrokersKnow(
       [ORDERS, LINES].map((name) => ({ name, id: ZERO_UUID })),
     )
@@ -240,7 +241,7 @@ class Stage {
     return rounds
   }
 
-  /** The broker that was killed first leads nothing, and on a busy machine it may have become the controller since. */
+  /** The broker killed first leads no partition, but may have become the controller since. */
   async #giveControllerPartition(cluster: Cluster, view: ClusterView): Promise<void> {
     const controller = await cluster.until.quorumLeader()
     const partitions = await view.partitions(ORDERS)

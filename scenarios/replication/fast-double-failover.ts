@@ -4,16 +4,16 @@ import { at, c3, leaderOf, producers, readers, replicaOf, topic } from '../lib/p
 import { scenario, STUCK } from '../lib/scenario.ts'
 import { chaosSpan } from '../lib/span.ts'
 
-/** Sessions so short that a leader is replaced before its clients have given it up. */
+/** Short sessions, so that a leader is replaced before its clients time out. */
 const HASTE = { 'broker.session.timeout.ms': '400', 'broker.heartbeat.interval.ms': '100' }
 const MANY = ['many-1', 'many-2', 'many-3']
 const FIRST = replicaOf('t', 0, 0)
 
 /**
- * Scenario 10 of the catalogue. The first replica is called back to lead while nobody hears it but two clients, of
- * whom it appends a record each; then it dies, and the leader before it goes on with its own, longer tail of an older
- * epoch. When the first is back, its log ends within that tail: lengths say that all is well, epochs say where to cut.
- * The third replica lags behind all the while.
+ * The preferred replica is re-elected while only two producers can reach it. It appends a record
+ * from each and is killed, and the previous leader resumes with a longer tail from an older epoch.
+ * After the restart, only leader epochs reveal where the logs diverge, and the replica must
+ * truncate there. The third replica lags throughout.
  */
 export const fastDoubleFailover = scenario('fast-double-failover', {
   section: 'A',
@@ -26,12 +26,12 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
   topics: [topic('t', { partitions: 1 })],
   workload: [
     producers(MANY.length, { name: 'many', partitions: [0], everyMs: 15 }),
-    // Two, for the first may have got the record of one of them already: then it is a repeat, and nothing is appended.
+    // Two producers, because the replica may already have one's record and deduplicate it.
     producers(2, { name: 'single', partitions: [0], inFlight: 1, everyMs: 15, batchRecords: 1 }),
     readers(1, { partitions: [0] }),
   ],
   faults: [
-    // Another one leads from here on, and the first is in sync again.
+    // Moves leadership away from the preferred replica, which then rejoins the ISR.
     at('1s', 'pause', FIRST, { until: '2s' }),
     at('3500ms', 'cut', FIRST, {
       until: '8s',
@@ -40,7 +40,7 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
     at('3500ms', 'latency', replicaOf('t', 0, 2), { until: '8s', params: { factor: 30 } }),
     at('4700ms', 'elect-preferred', 'cluster'),
     at('5900ms', 'kill', FIRST, { until: '8s' }),
-    // The same without a choice: who leads stands still, wakes up, and is nobody.
+    // Two more quick failovers, of whichever broker is the leader.
     at('10s', 'pause', leaderOf('t', 0), { until: '10700ms' }),
     at('10650ms', 'pause', leaderOf('t', 0), { until: '11300ms' }),
   ],

@@ -8,7 +8,10 @@ const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 const CRASH_MS = 4000
 const BACK_MS = 8000
 
-/** Scenario 15 of the catalogue: consumers read from the replica in their rack, until it dies. */
+/**
+ * Consumers fetch from a follower in their rack (KIP-392). When it is killed, they must switch to
+ * the leader without skipping records, and return after its restart.
+ */
 export const followerFetch = scenario('follower-fetch', {
   section: 'A',
   number: 15,
@@ -49,7 +52,7 @@ export const followerFetch = scenario('follower-fetch', {
   ],
 })
 
-/** Where the readers of the rack had their records from in a part of the chaos phase; null: from a leader. */
+/** The follower that served each fetch of the rack's consumers, or null for the leader. */
 function readsOf(evidence: Evidence, fromMs: number, untilMs: number): readonly (number | null)[] {
   const { fromMs: beganMs } = chaosSpan(evidence)
   return evidence.history.flatMap(({ atMs, kind, process, operation }) => {

@@ -5,15 +5,15 @@ import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builder
 import { scenario, STUCK } from '../lib/scenario.ts'
 
 /**
- * A producer state that was read from disk knows the newest batch of each producer and no more, here as in Apache
- * Kafka: of several in flight, a repeat of an earlier one would be called a gap by it.
+ * As in Apache Kafka, producer state loaded from disk has only each producer's last batch. With
+ * several requests in flight, a retry of an earlier batch would be rejected as out of order.
  */
 const ONE_IN_FLIGHT = { inFlight: 1, everyMs: 25, requestTimeoutMs: 4000 } as const
 
 /**
- * Scenario 35 of the catalogue: answers are lost and then their leader is, so that the retries go to a broker which
- * knows the producers from its log alone. And the other way round: a leader appends on waking up what it has to cut
- * off, and the retry comes to it again, for its successor is out of the clients' reach: it must have forgotten.
+ * Responses are lost and the leader is killed, so retries reach a broker that must deduplicate them
+ * from its log. Also, a paused leader appends records that it later truncates, and is then
+ * re-elected. It must accept their retries as new records.
  */
 export const idempotenceAcrossFailover = scenario('idempotence-across-failover', {
   section: 'D',
@@ -32,8 +32,8 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
   ],
   faults: [
     at('1s', 'lost-response', leaderOf('t', 0)),
-    // Over processes the leader may be the active controller as well: another one is elected before it can be fenced.
-    // The cut comes before the first retries: they begin when the time-out of what the leader slept over has passed.
+    // On real processes the pause must also cover a controller election. The network partition
+    // starts before the requests to the paused leader time out and are retried.
     at('2s', 'pause', leaderOf('t', 0), { until: '5800ms' }),
     at('5400ms', 'cut', leaderOf('t', 0), { until: '9s', params: { peers: 'clients' } }),
     at('7200ms', 'elect-preferred', 'cluster'),

@@ -5,10 +5,13 @@ import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builder
 import { scenario } from '../lib/scenario.ts'
 import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
 
-/** From then on an acks=all answer of the isolated leader could only be a false one. */
+/** Time for in-flight responses to arrive after the leader is isolated. */
 const UNDER_WAY_MS = 50
 
-/** Scenario 8 of the catalogue: a leader that only its clients can reach does not know that it was replaced. */
+/**
+ * A leader is partitioned from the cluster but not from its clients. It keeps acknowledging acks=1
+ * writes, which are lost, and must not acknowledge any acks=all write.
+ */
 export const isolatedLeader = scenario('isolated-leader', {
   section: 'A',
   number: 8,

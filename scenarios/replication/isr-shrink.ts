@@ -4,10 +4,13 @@ import { scenario } from '../lib/scenario.ts'
 import { acksIn, after, togetherOn } from '../lib/span.ts'
 
 const LAG_MS = 1500
-/** Half as long again: a leader looks for laggards twice in this time. */
+/** The leader checks for lagging followers every half of `replica.lag.time.max.ms`. */
 const SHRUNK_MS = LAG_MS + LAG_MS / 2
 
-/** Scenario 3 of the catalogue: one follower hears nothing for a while, and the others do not wait for it. */
+/**
+ * A follower cannot reach its leader. It must leave the ISR so that writes continue, and rejoin
+ * after it catches up.
+ */
 export const isrShrink = scenario('isr-shrink', {
   section: 'A',
   number: 3,
@@ -17,7 +20,7 @@ export const isrShrink = scenario('isr-shrink', {
   cluster: c3({ 'replica.lag.time.max.ms': String(LAG_MS) }),
   topics: [topic('t', { partitions: 1 })],
   workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],
-  // Only the other brokers are out of its reach: for the controllers it lives.
+  // The follower can still reach the controllers, so it is not fenced.
   faults: [at('2s', 'cut', followerOf('t', 0), { until: '8s', params: { peers: 'brokers' } })],
   chaos: '11s',
   expect: [

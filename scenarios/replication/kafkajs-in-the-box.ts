@@ -5,7 +5,10 @@ import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, leaderOf, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 73 of the catalogue: a client that nobody here wrote, on the simulated network and clock. */
+/**
+ * Unmodified kafkajs runs on the simulated network and clock. It must consume every acknowledged
+ * record despite lost responses and a killed leader.
+ */
 export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   section: 'G',
   number: 73,

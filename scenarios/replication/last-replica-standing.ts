@@ -3,13 +3,13 @@ import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Only the other brokers are out of reach: for the controllers a follower lives. */
+/** The followers can still reach the controllers, so they are not fenced. */
 const AWAY = { until: '9s', params: { peers: 'brokers' } } as const
 
 /**
- * Scenario 6 of the catalogue: the ISR shrinks to its leader, and the leader loses its power. Of the followers that it had
- * dropped one has every committed record, since nothing is committed by fewer than min.insync.replicas; the controller
- * has kept it in mind as an eligible leader (KIP-966). The twin commits with one replica, and nobody is eligible.
+ * The ISR shrinks to the leader, which then loses power. Nothing is committed below
+ * min.insync.replicas, so the last follower removed still has every committed record. The
+ * controller must elect it as an eligible leader replica (KIP-966).
  */
 export const lastReplicaStanding = scenario('last-replica-standing', {
   section: 'A',

@@ -4,7 +4,9 @@ import { listOf, repeatedValues } from '../lib/outcome.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 33 of the catalogue: requests arrive and are carried out, their answers do not come back. */
+/**
+ * Produce requests succeed, but their responses are lost. The retries must not create duplicates.
+ */
 export const lostAck = scenario('lost-ack', {
   section: 'D',
   number: 33,

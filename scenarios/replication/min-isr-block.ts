@@ -4,18 +4,18 @@ import { at, cluster, followerOf, producers, readers, topic } from '../lib/plan-
 import { scenario } from '../lib/scenario.ts'
 
 const TOO_FEW = new Set(['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'])
-/** The ISR is one replica from here on: both sessions are over. */
+/** By this time, the sessions of both followers have expired. */
 const ALONE_MS = 6000
 const BACK_MS = 9000
 
-/** Scenario 4 of the catalogue: two of three replicas are down; acks=all is refused, acks=1 is not. */
+/** Two of three replicas are killed. The leader must reject acks=all writes and accept acks=1. */
 export const minIsrBlock = scenario('min-isr-block', {
   section: 'A',
   number: 4,
   summary: 'two followers down: acks=all is refused rather than risked, acks=1 goes on',
   lesson: 'min.insync.replicas chooses durability over availability: no ack beats a false one.',
   modes: ['sim', 'real', 'kafka'],
-  // Two of three nodes that are voters too would take the quorum along: of five they do not.
+  // With five combined nodes, the quorum survives the loss of two.
   cluster: cluster({ brokers: 5, controllers: 5, layout: 'combined' }),
   topics: [topic('t', { partitions: 1 })],
   workload: [

@@ -8,12 +8,15 @@ import { chaosSpan } from '../lib/span.ts'
 
 const CHAOS_MS = 20_000
 const ELECTION_MS = 200
-/** A broker leaves every so often, or there would be nothing to elect anew. */
+/** Brokers restart regularly, or the preferred replicas would always be the leaders already. */
 const SHUTDOWN_MS = 3000
 const AWAY_MS = 700
 const FIRST_MS = 1000
 
-/** Scenario 14 of the catalogue: an administrator asks for preferred leaders five times a second, for 20 seconds. */
+/**
+ * Preferred leader elections run five times per second while brokers restart. Writes must continue,
+ * without loss, duplicates or reordering.
+ */
 export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   section: 'A',
   number: 14,

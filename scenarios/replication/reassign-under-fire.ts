@@ -5,7 +5,10 @@ import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { chaosSpan } from '../lib/span.ts'
 
-/** Scenario 13 of the catalogue: a topic moves to other brokers, and one of those that take it over dies on the way. */
+/**
+ * A topic is reassigned under load while one of the target brokers is down. The reassignment must
+ * wait for that broker, and the ISR must stay at or above min.insync.replicas.
+ */
 export const reassignUnderFire = scenario('reassign-under-fire', {
   section: 'A',
   number: 13,
@@ -18,9 +21,9 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
   workload: [producers(2, { valueBytes: 400 }), readers(1)],
   faults: [
     at('1s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '1 2 3' } }),
-    // The move that it is about: whatever the controller had placed where is over by now.
+    // The reassignment under test. The first one only establishes a known placement.
     at('5s', 'reassign-topic', 'cluster', { params: { topic: 't', replicas: '3 4 5' } }),
-    // Dead, and not fenced yet: the controller adds it all the same, and waits.
+    // The broker is not fenced yet, so the controller adds its replicas and waits.
     at('4950ms', 'kill', 'b4', { until: '8s' }),
   ],
   chaos: '13s',
@@ -40,7 +43,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
   invariants: ['R8', 'D1', 'R7', 'L2', 'L3'],
 })
 
-/** Every partition of the topic has these replicas in sync, and no others. */
+/** The ISR of every partition consists of exactly these brokers. */
 function movedTo(name: string, brokers: readonly number[]): Condition {
   return {
     says: `${name} is on brokers ${brokers.join(' ')}`,

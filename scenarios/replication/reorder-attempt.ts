@@ -3,7 +3,9 @@ import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 34 of the catalogue: of five requests in flight some are lost on the way, and the later ones arrive. */
+/**
+ * Connections are reset or stalled with five requests in flight. The log must keep the send order.
+ */
 export const reorderAttempt = scenario('reorder-attempt', {
   section: 'D',
   number: 34,
@@ -16,7 +18,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
   topics: [topic('t', { partitions: 1 })],
   workload: [
     producers(3, { partitions: [0], inFlight: 5, everyMs: 15, requestTimeoutMs: 1500 }),
-    // Sends gaps on purpose, which nothing of honest clients does.
+    // Sends deliberate sequence gaps, which a correct client never does.
     producers(1, { name: 'prober', partitions: [0], probes: true }),
     readers(1, { partitions: [0] }),
   ],
@@ -43,7 +45,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
   invariants: ['P2', 'P5', 'P1', 'D1', 'D6', 'R4'],
 })
 
-/** Values are `producer:number` with numbers that grow. */
+/** Values have the form `producer:number`, with increasing numbers. */
 function outOfOrder(evidence: Evidence): number {
   const last = new Map<string, number>()
   let count = 0

@@ -5,14 +5,14 @@ import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { chaosSpan } from '../lib/span.ts'
 
-/** Scenario 12 of the catalogue: every node of a cluster is restarted under load, one after the other. */
+/** Every node is restarted in turn under load. No send may fail, and no ISR may drop below two. */
 export const rollingRestart = scenario('rolling-restart', {
   section: 'A',
   number: 12,
   summary: 'all nodes, brokers and controllers at once, restarted one by one: no send fails',
   lesson: 'To upgrade, restart one by one and wait for the ISR each time: nobody will notice.',
   modes: ['sim', 'real', 'kafka'],
-  // Each node is a broker and a voter, so that a round restarts both.
+  // With combined nodes, each step restarts both a broker and a controller.
   cluster: cluster({ brokers: 3, controllers: 3, layout: 'combined' }),
   topics: [topic('t')],
   workload: [producers(3), readers(1)],

@@ -3,10 +3,10 @@ import { planOfSeed } from '../../chaos/swarm/plan-of-seed.ts'
 import { shows } from '../lib/expectation.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** From a seed that brings no faults to the next one that may. */
+/** The step to the next seed to try when a seed generates no faults. */
 const STRIDE = 1_000_000
 
-/** Scenario 72 of the catalogue: a cluster, clients and faults that only the seed knows. */
+/** The seed generates the cluster, workload and faults. Every invariant must hold. */
 export const soakSwarm = scenario('soak-swarm', {
   section: 'G',
   number: 72,
@@ -27,7 +27,7 @@ export const soakSwarm = scenario('soak-swarm', {
   invariants: ['L1', 'L2', 'L8', 'R5', 'Q1'],
 })
 
-/** Some seeds have a schedule without any fault: there is nothing to be shown by them. */
+/** Skips seeds whose schedule has no faults. */
 function planWithFaults(seed: number): Plan {
   for (let each = seed; ; each += STRIDE) {
     const plan = planOfSeed(each, { profile: 'all', size: 'full' })

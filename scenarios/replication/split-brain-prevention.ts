@@ -8,12 +8,15 @@ import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
 const PARTITIONS = [0, 1, 2, 3, 4]
 const MINORITY = ['n1', 'n2', 'left', 'left-reader']
 const MAJORITY = ['n3', 'n4', 'n5', 'right', 'right-reader']
-/** Answers that were on their way when the links fell. */
+/** Time for responses that were in flight when the network was partitioned. */
 const UNDER_WAY_MS = 1000
-/** By then the majority has fenced the others, and elected leaders of its own. */
+/** By this time, the majority has fenced the other brokers and elected new leaders. */
 const DECIDED_MS = 3500
 
-/** Scenario 9 of the catalogue: two of five nodes, with clients of their own, are on the wrong side of a partition. */
+/**
+ * Two of five nodes are partitioned from the rest, with clients on both sides. Only the majority
+ * may acknowledge acks=all writes.
+ */
 export const splitBrainPrevention = scenario('split-brain-prevention', {
   section: 'A',
   number: 9,
@@ -21,7 +24,7 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
   lesson: 'A majority decides who leads, and the ISR what counts: two halves never both say yes.',
   modes: ['sim', 'real'],
   cluster: cluster({ brokers: 5, controllers: 5, layout: 'combined' }),
-  // Three replicas on five nodes: of every partition one at least is on the side of the majority.
+  // With three replicas, every partition has at least one on the majority side.
   topics: [topic('t', { partitions: PARTITIONS.length })],
   workload: [
     producers(1, { name: 'left', partitions: PARTITIONS, everyMs: 20 }),

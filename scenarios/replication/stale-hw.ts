@@ -13,12 +13,13 @@ import {
 } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Who else tells no events, or cannot be hit in the right moment. */
+/** Only the simulator can time the faults precisely enough. */
 const IN_SIMULATION = { modes: ['sim'] } as const
 
 /**
- * Scenario 11 of the catalogue: a leader dies right after its high watermark grew. Its successor has the records and
- * an older watermark, and the other follower is out of reach, so that it stays old for seconds.
+ * A leader is killed just after its high watermark advanced. The new leader has the records but an
+ * older high watermark, which cannot advance while the other follower is unreachable. Clients must
+ * never see the older value (KIP-207).
  */
 export const staleHw = scenario('stale-hw', {
   section: 'A',
@@ -27,7 +28,7 @@ export const staleHw = scenario('stale-hw', {
     'a new leader knows an older high watermark than its clients: they wait, nothing goes back',
   lesson: 'A local high watermark may go back, but no client may see it: it is told to ask again.',
   modes: ['sim', 'kafka'],
-  // Links so slow that there is always a high watermark on its way to the followers.
+  // On slow links, a high watermark update is always in flight to the followers.
   cluster: {
     ...c3(),
     network: { minUs: 5000, maxUs: 15_000, tailPermille: 0, tailFactor: 1, cutPermille: 20 },
@@ -39,14 +40,13 @@ export const staleHw = scenario('stale-hw', {
     offsetsWatcher({ partitions: [0], everyMs: 20 }),
   ],
   faults: [
-    // The first two replicas are the leader and its successor. It waits for the crash from the start on: whatever
-    // moves the times of the two about, the crash comes later.
+    // Isolates the third replica. The probe ties this fault to the kill, even with shifted times.
     at(0, 'cut', replicaOf('t', 0, 2), {
       until: '3500ms',
       params: { peers: 'brokers' },
       atProbe: { name: 'node.crashed', hit: 1 },
     }),
-    // The successor's fetches arrive and the answers do not: it misses the last watermarks that clients are told.
+    // The next leader's fetches arrive but the responses do not, so it misses the last updates.
     at('1900ms', 'cut', replicaOf('t', 0, 1), {
       until: '2100ms',
       params: { direction: 'in', peers: 'brokers' },
@@ -78,7 +78,7 @@ export const staleHw = scenario('stale-hw', {
   ],
   invariants: ['R11', 'D5', 'D3', 'D1', 'L4'],
   figures: [
-    // In the moment of the crash the two may be the same: then the successor was told just in time.
+    // These are equal if the new leader received the last update just in time.
     { name: 'end seen by clients', value: (evidence) => seenBefore(evidence, beginOf(evidence)) },
     {
       name: 'high watermark of the new leader',
@@ -96,7 +96,7 @@ export const staleHw = scenario('stale-hw', {
   ],
 })
 
-/** The first leader epoch is that of the topic's birth. */
+/** Leader epoch 0 starts when the topic is created. */
 function isNewLeader({ event: { kind, fields } }: HeardEvent): boolean {
   const isBegun = kind === 'partition.leader-changed' && fields['role'] === 'leader'
   return isBegun && fields['topic'] === 't' && Number(fields['leaderEpoch']) > 0
@@ -106,7 +106,7 @@ function beginOf({ events }: Evidence): number {
   return events.find(isNewLeader)?.atMs ?? 0
 }
 
-/** The highest offset that any client was told to be the end, or the watermark, before that time. */
+/** The highest end offset or high watermark that any client received before `beforeMs`. */
 function seenBefore({ history }: Evidence, beforeMs: number): number {
   let seen = -1
   for (const { atMs, kind, operation } of history) {

@@ -15,7 +15,10 @@ import { scenario } from '../lib/scenario.ts'
 
 const FLAG = 'unclean.leader.election.enable'
 
-/** Scenario 5 of the catalogue: the only replica that is left is one that has missed the last records. */
+/**
+ * Both ISR members are killed, and a lagging replica is elected. The partition must become
+ * available again, and the lost records must be reported.
+ */
 export const uncleanElection = scenario('unclean-election', {
   section: 'A',
   number: 5,
@@ -24,7 +27,7 @@ export const uncleanElection = scenario('unclean-election', {
   lesson:
     'unclean.leader.election buys availability, and pays with records that were acknowledged.',
   modes: ['sim', 'real', 'kafka'],
-  // Two nodes die: over processes they are voters too, and of five the quorum survives it.
+  // On real processes the two killed brokers are also voters, so the quorum needs five.
   cluster: cluster({
     brokers: 5,
     controllers: 5,
@@ -33,7 +36,7 @@ export const uncleanElection = scenario('unclean-election', {
   topics: [topic('t', { partitions: 1, configs: { [FLAG]: 'true' } })],
   workload: [producers(2, { partitions: [0] }), readers(1, { partitions: [0] })],
   faults: [
-    // The last by id, so that the one that dies with the leader is the other.
+    // Isolates the follower with the higher ID, so that the next fault selects the other one.
     at('1s', 'cut', followerOf('t', 0, 1), { until: '9s', params: { peers: 'brokers' } }),
     at('5s', 'kill', followerOf('t', 0, 0), { until: '10s' }),
     at('5100ms', 'kill', leaderOf('t', 0), { until: '10s' }),
@@ -52,7 +55,7 @@ export const uncleanElection = scenario('unclean-election', {
   twins: [
     {
       name: 'unclean.leader.election.enable=false',
-      // Who led last may be elected uncleanly even so (KIP-966): it has all that was acknowledged.
+      // The last known leader may still be elected (KIP-966). It has every acknowledged record.
       says: 'the partition waits for the replica that led last, and loses nothing',
       change: withoutFlag,
       mustFail: [losesAcked().name],

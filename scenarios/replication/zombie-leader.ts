@@ -11,7 +11,10 @@ import {
 } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** Scenario 7 of the catalogue: a leader stands still for three session time-outs, and wakes up as nobody. */
+/**
+ * A leader is paused for longer than its session timeout and is replaced. When it resumes, it must
+ * not acknowledge the records that it appends, and must truncate them.
+ */
 export const zombieLeader = scenario('zombie-leader', {
   section: 'A',
   number: 7,

@@ -4,7 +4,7 @@ import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** A client that reads from the start while the leader is damaged finds out, and decodes nothing of it. */
+/** A consumer that reads the leader's corrupt segment must detect it and decode nothing. */
 const READER_REFUSES: Expectation = shows(
   'a reader refuses what it cannot check',
   ({ history }) => {
@@ -22,9 +22,9 @@ const ONLY_WHAT_WAS_SENT: Expectation = shows('nobody reads what nobody sent', (
 })
 
 /**
- * Scenario 18 of the catalogue: bits flip in old segments, first of a follower, then of the leader. The follower is
- * made empty and copies everything again, from the damaged leader: it must refuse. The third replica, which is
- * whole, takes over and mends it.
+ * Bits flip in closed segments of a follower and of the leader. The follower's disk is then wiped,
+ * and it must reject the corrupt batch when it replicates from the leader. The third, intact
+ * replica takes over and the follower catches up from it.
  */
 export const bitFlip = scenario('bit-flip', {
   section: 'B',

@@ -5,13 +5,13 @@ import { c3, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { transactional } from '../lib/transaction-builders.ts'
 
-/** So many that some are written for the last time by a transaction that is aborted. */
+/** Enough keys that the last write to some of them is aborted. */
 const KEYS = { partitions: [0], keys: 60, valueBytes: 100 }
 const OPEN_MS = 1500
 
 /**
- * Scenario 24 of the catalogue: three producers write the same few keys. One commits, one aborts, and one keeps its
- * transactions open while the cleaner comes by and aborts every other one.
+ * Three producers write the same keys. One commits, one aborts, and one keeps its transactions open
+ * during compaction and aborts half of them. The last committed value of each key must remain.
  */
 export const compactionWithTransactions = scenario('compaction-with-transactions', {
   section: 'B',
@@ -38,7 +38,7 @@ export const compactionWithTransactions = scenario('compaction-with-transactions
     }),
     shows('and so do most of the committed', (evidence) => {
       const [left, sent] = [finalOf(evidence, 'commits'), ackedOf(evidence, 'commits')]
-      // One a key has to stay, however few there are: a slow machine sends hardly more.
+      // One record per key must remain, and a slow machine sends few more than that.
       const isMet = left < sent && left <= Math.max(KEYS.keys, sent / 2)
       return { isMet, detail: `${left} of ${sent} are left` }
     }),

@@ -3,7 +3,7 @@ import { shows, sometimes } from '../lib/expectation.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-/** The cleaner comes several times a second, and finds segments that are closed. */
+/** Runs the log cleaner several times per second. */
 export const EAGER_CLEANER = {
   'log.cleaner.backoff.ms': '200',
   'log.cleaner.min.cleanable.ratio': '0.01',
@@ -13,8 +13,8 @@ export const EAGER_CLEANER = {
 export const COMPACTED = { 'cleanup.policy': 'compact', 'internal.segment.bytes': '3000' }
 
 /**
- * Scenario 23 of the catalogue: values of a few keys are written over and over while the log is compacted, a reader sleeps, and
- * the leader dies in the middle of it.
+ * A few keys are overwritten repeatedly while the log is compacted, a consumer is paused and the
+ * leader is killed. The newest record of each key must keep its offset.
  */
 export const compaction = scenario('compaction', {
   section: 'B',
@@ -27,7 +27,7 @@ export const compaction = scenario('compaction', {
   topics: [topic('t', { partitions: 1, configs: COMPACTED })],
   workload: [
     producers(2, { partitions: [0], keys: 5, valueBytes: 100 }),
-    // Nobody writes its keys again, so all of them have to stay.
+    // Each of these keys is written once, so all of these records must remain.
     producers(1, { name: 'once', partitions: [0], keys: 1_000_000, everyMs: 300, batchRecords: 1 }),
     readers(1, { name: 'awake', partitions: [0] }),
     readers(1, { name: 'sleeper', partitions: [0] }),

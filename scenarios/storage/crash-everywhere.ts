@@ -5,14 +5,14 @@ import { at, cluster, producers, topic } from '../lib/plan-builders.ts'
 import { scenario, STUCK } from '../lib/scenario.ts'
 
 const NODE = 'n1'
-/** The script: appends, rolls with snapshots and index files, checkpoints, retention, a topic deleted and made again. */
+/** Long enough for appends, segment rolls, checkpoints, retention and re-creating a topic. */
 const SCRIPT_MS = 700
 const OPERATIONS_MIN = 40
 
 /**
- * Scenario 17 of the catalogue: not some crashes but all. The same second of one broker is run again and again; each
- * time it dies right after another operation of its disk, as a process, by a power cut that tears the tail, and by
- * one that leaves holes in it.
+ * One broker's run is repeated with a crash after each disk operation in turn. The crash is a kill,
+ * a power cut that tears the tail, or a power cut that leaves holes. The broker must always recover
+ * a valid prefix of its log.
  */
 export const crashEverywhere = scenario('crash-everywhere', {
   section: 'B',
@@ -42,7 +42,7 @@ export const crashEverywhere = scenario('crash-everywhere', {
     producers(1, { partitions: [0], inFlight: 1, everyMs: 80, valueBytes: 120 }),
     producers(1, { name: 'other', topic: 'u', partitions: [0], inFlight: 1, everyMs: 250 }),
   ],
-  // So early that it is part of the script also where times are moved about.
+  // Early enough to fall within the sweep even when fault times are shifted.
   faults: [at('50ms', 'recreate-topic', 'u', { params: { topic: 'u' } })],
   chaos: '1200ms',
   simPlay: (plan, onHeard) =>
@@ -78,7 +78,7 @@ function sweepOf({ events, fired }: Evidence): { operations: number; crashes: nu
     row.kind === 'crash' || row.kind === 'power-cut' ? (row.params?.afterOperations ?? 0) : 0,
   )
   return {
-    // The last run of each way to end is the one that finds no operation left.
+    // The last run for each kind of crash finds no operation left to crash after.
     operations: Math.max(0, ...counts) - 1,
     crashes: events.filter(({ event }) => event.kind === 'node.crashed').length,
   }

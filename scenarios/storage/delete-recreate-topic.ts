@@ -8,8 +8,8 @@ import { scenario } from '../lib/scenario.ts'
 const AGAIN_MS = 6000
 
 /**
- * Scenario 26 of the catalogue: a topic is deleted and made again under the same name, twice, while producers and
- * readers go on with it. `other` shows that the neighbours notice nothing.
+ * A topic is deleted and re-created twice while clients use it. No old record may appear in the new
+ * topic, and the topic `other` must be unaffected.
  */
 export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   section: 'B',
@@ -49,14 +49,14 @@ export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   invariants: ['D2', 'R3', 'D9', 'L2', 'L3'],
 })
 
-/** When the topic was asked to go and come again, in milliseconds of the run. */
+/** The times at which the topic was re-created. */
 function recreations({ fired }: Evidence): readonly number[] {
   return fired.flatMap(({ row, isIdle, atMs }) =>
     row.kind === 'recreate-topic' && !isIdle ? [atMs] : [],
   )
 }
 
-/** Acknowledged before the last deletion was asked for: the topic that has them is gone. */
+/** Values acknowledged before the last deletion. */
 function oldValues(evidence: Evidence): readonly string[] {
   const untilMs = recreations(evidence).at(-1) ?? 0
   return evidence.history.flatMap(({ kind, atMs, operation }) =>

@@ -6,8 +6,8 @@ import { scenario } from '../lib/scenario.ts'
 const ROOM_AGAIN_MS = 8000
 
 /**
- * Scenario 19 of the catalogue: no space is left on the leader's only log directory. As Apache Kafka does, the broker
- * stops: it could promise nothing more. Its partitions move; it comes back when there is room.
+ * The leader's only log directory fills up. As in Apache Kafka, the broker shuts down. Its
+ * partitions must move without data loss, and it must rejoin when space is available.
  */
 export const diskFull = scenario('disk-full', {
   section: 'B',

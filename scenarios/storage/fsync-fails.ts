@@ -4,9 +4,9 @@ import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builder
 import { scenario } from '../lib/scenario.ts'
 
 /**
- * Scenario 20 of the catalogue: one fsync fails, the next would succeed. The pages that it was about may be gone
- * (PostgreSQL's fsyncgate), so a second try proves nothing: the directory, and with it the broker, is out.
- * Small segments, since a broker syncs only when it begins a new one.
+ * One fsync fails. The kernel may have dropped the dirty pages, so a successful retry proves
+ * nothing, and the broker must take the directory offline and stop. Segments are small because the
+ * broker syncs only when it rolls a segment.
  */
 export const fsyncFails = scenario('fsync-fails', {
   section: 'B',

@@ -5,7 +5,7 @@ import { scenario } from '../lib/scenario.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5]
 
-/** What can be seen from outside, of Apache Kafka too. */
+/** Uses only metadata, so it also works against Apache Kafka. */
 const LOSES_SOME = shows('the broker leaves some ISRs and stays in others', ({ events, fired }) => {
   const untilMs = fired.find(({ row }) => row.kind === 'shutdown')?.atMs ?? 0
   const isOut = new Map<unknown, boolean>()
@@ -18,8 +18,8 @@ const LOSES_SOME = shows('the broker leaves some ISRs and stays in others', ({ e
 })
 
 /**
- * Scenario 22 of the catalogue: each broker has two log directories (JBOD), and one of them fails. Its replicas are offline, the
- * broker goes on with the others. With a new disk and a restart they are filled again from their leaders.
+ * One of a broker's two log directories (JBOD) fails. Its replicas must go offline while the broker
+ * serves the others, and must be replicated again after a restart with a new disk.
  */
 export const logDirLoss = scenario('log-dir-loss', {
   section: 'B',
@@ -30,7 +30,7 @@ export const logDirLoss = scenario('log-dir-loss', {
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.dirs': '/disk-1,/disk-2',
-    // Apache Kafka finds a directory gone when it writes these.
+    // Apache Kafka detects a failed directory when it writes this checkpoint.
     'replica.high.watermark.checkpoint.interval.ms': '500',
   }),
   topics: [topic('t', { partitions: PARTITIONS.length })],

@@ -6,8 +6,8 @@ import { scenario } from '../lib/scenario.ts'
 const BACK_MS = 6000
 
 /**
- * Scenario 70 of the catalogue: the whole room loses power. Brokers acknowledge from the page cache, as Apache Kafka's
- * do, so replication does not help here: all copies were in memory.
+ * All nodes lose power. As in Apache Kafka, brokers acknowledge from the page cache, so
+ * acknowledged records are lost. The replicas must still converge and accept writes again.
  */
 export const powerCutAll = scenario('power-cut-all', {
   section: 'G',

@@ -6,8 +6,8 @@ import { scenario } from '../lib/scenario.ts'
 const SEGMENT_BYTES = '5000'
 
 /**
- * Scenario 25 of the catalogue: `t` keeps so many bytes, `u` keeps so many seconds. One reader of each sleeps for
- * longer than that; what it would have read next is gone when it wakes up.
+ * Topic `t` has size-based retention and `u` has time-based retention. One consumer of each is
+ * paused until its position is deleted, and must then get OFFSET_OUT_OF_RANGE.
  */
 export const retention = scenario('retention', {
   section: 'B',
@@ -17,7 +17,7 @@ export const retention = scenario('retention', {
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.retention.check.interval.ms': '500',
-    // Apache Kafka waits a minute before it removes the file of a deleted segment; readers do not see it before.
+    // Shortens Apache Kafka's delay before the first retention check.
     'log.initial.task.delay.ms': '500',
   }),
   topics: [
@@ -70,7 +70,7 @@ export const retention = scenario('retention', {
   ],
 })
 
-/** The reader of the topic is refused once, and begins again at the new start: a gap that it knows of. */
+/** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
 function isTold(reader: string, topicName: string): Expectation {
   return shows(`${reader} is told that its place is gone`, (evidence) => {
     const refused = evidence.history.filter(
@@ -86,7 +86,7 @@ function isTold(reader: string, topicName: string): Expectation {
   })
 }
 
-/** Offsets between what the reader had read and where it went on. */
+/** The number of offsets that the consumer skipped. */
 function gapOf({ history }: Evidence, reader: string): number {
   let gap = 0
   let next: number | null = null

@@ -5,14 +5,14 @@ import { at, c3, followerOf, producers, readers, topic } from '../lib/plan-build
 import { scenario } from '../lib/scenario.ts'
 import { after, togetherOn, type Span } from '../lib/span.ts'
 
-/** The lag time-out and what comes before it is noticed. */
+/** The lag timeout plus the time to detect it. */
 const LEAVES_MS = 5000
 const QUICK_MS = 300
 
 /**
- * Scenario 21 of the catalogue: the disk of a follower stalls for ten seconds, and with it the process, which writes
- * without a second thread. It is not dead: its session lives on (as with Apache Kafka's 9 s), nobody fences it. What
- * saves the others is `replica.lag.time.max.ms`.
+ * A follower's disk stalls for ten seconds, which blocks its single thread. Its session does not
+ * expire, so it is not fenced. Write latency must recover once `replica.lag.time.max.ms` removes it
+ * from the ISR.
  */
 export const slowDisk = scenario('slow-disk', {
   section: 'B',
@@ -64,7 +64,7 @@ function stall(evidence: Evidence): Span | null {
   return togetherOn(evidence, ({ row }) => row.kind === 'slow-node')
 }
 
-/** Waits of the acknowledged sends that were begun within the span, sorted. */
+/** The sorted latencies of acknowledged sends that started within the span. */
 function waitsMs({ history }: Evidence, span: Span | null): readonly number[] {
   const begun = new Map<number, number>()
   const waits: number[] = []
@@ -77,7 +77,7 @@ function waitsMs({ history }: Evidence, span: Span | null): readonly number[] {
   return waits.sort((a, b) => a - b)
 }
 
-/** -1 when there was none. */
+/** Returns -1 if there were no sends. */
 function slowestMs(evidence: Evidence, span: Span | null): number {
   return Math.round(waitsMs(evidence, span).at(-1) ?? -1)
 }

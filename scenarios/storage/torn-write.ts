@@ -5,8 +5,9 @@ import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builder
 import { scenario } from '../lib/scenario.ts'
 
 /**
- * Scenario 16 of the catalogue: the power goes while the leader appends. What it has on its disk afterwards ends
- * somewhere within a batch, or has holes. Big batches and short pauses, so that each cut finds some under way.
+ * Leaders lose power during appends, which leaves partial batches or holes on disk. Recovery must
+ * truncate them without losing an acks=all record. Large, frequent batches make a torn write
+ * likely.
  */
 export const tornWrite = scenario('torn-write', {
   section: 'B',
@@ -35,7 +36,7 @@ export const tornWrite = scenario('torn-write', {
   faults: [
     at('2s', 'power-cut', leaderOf('t', 0), { until: '4s' }),
     at('14s', 'power-cut', leaderOf('t', 1), { until: '16s' }),
-    // Its followers lack what it took in the last second: it comes back with more than they have.
+    // Isolates the leader first, so that it restarts with records that its followers lack.
     at('24600ms', 'cut', leaderOf('u', 0), { until: '27500ms', params: { peers: 'brokers' } }),
     at('26s', 'power-cut', leaderOf('u', 0), { until: '28s' }),
   ],

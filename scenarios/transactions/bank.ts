@@ -14,8 +14,8 @@ const MONEY = shows('no money is made or lost', (evidence) => {
 })
 
 /**
- * Scenario 37 of the catalogue: accounts are partitions, and each transfer takes from one what it gives to another. The
- * amounts of all committed entries make nothing, whoever dies between the two.
+ * Each transaction debits one partition and credits another while brokers and clients are killed.
+ * The committed entries must sum to zero.
  */
 export const bank = scenario('bank', {
   section: 'D',
@@ -59,7 +59,7 @@ export const bank = scenario('bank', {
   ],
 })
 
-/** The amounts of all entries that readers of committed records see. */
+/** The amounts that a read_committed consumer sees. */
 function amountsOf(evidence: Evidence): readonly number[] {
   return committedValues(evidence, 't').flatMap((value) => {
     const at = value.indexOf('=')

@@ -8,8 +8,8 @@ import { commitsAtLeast } from '../lib/transaction-outcome.ts'
 const STARTED = { name: 'transaction.markers-started', hit: 1 } as const
 
 /**
- * Scenario 41 of the catalogue: the coordinator dies when an end is decided and no marker is written, and again when one
- * partition cannot be reached and the others have theirs.
+ * The transaction coordinator is killed before it writes any marker, and again when only some
+ * partitions have theirs. Its successor must complete each transaction as prepared.
  */
 export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', {
   section: 'D',
@@ -23,7 +23,7 @@ export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', 
   topics: [topic('t')],
   workload: [
     transactional('payer', { openMs: 5, abortPermille: 200 }),
-    // No consumers of kafkajs: 2.2.4 hands out aborted records where transactions of two producers overlap.
+    // No kafkajs consumers: 2.2.4 returns aborted records when two producers' transactions overlap.
     kafkajs({ name: 'box', members: 0, transactionalId: 'box', everyMs: 100 }),
     readers(1, { isolation: 'read_committed' }),
   ],

@@ -10,8 +10,8 @@ const ENDS = { openMs: 60, everyMs: 10, requestTimeoutMs: 700, abortPermille: 40
 const CLIENTS = ['one', 'two', 'three'] as const
 
 /**
- * What is under way to a coordinator waits in the old connection; the client gives up, asks again on a new one, and is in a
- * later transaction when the old bytes arrive.
+ * Stalls connections to the coordinator. The client times out, retries on a new connection, and is
+ * in a later transaction when the original request arrives.
  */
 const HELD: readonly Fault[] = Array.from({ length: 12 }, (_, index) => {
   const from = 500 + index * 1000
@@ -21,8 +21,9 @@ const HELD: readonly Fault[] = Array.from({ length: 12 }, (_, index) => {
 })
 
 /**
- * Scenario 39 of the catalogue, KAFKA-17754: a delayed EndTxn meets the next transaction. With the second protocol
- * each transaction has an epoch of its own, and the request is refused. With the first it ends what it finds.
+ * A delayed EndTxn arrives during the next transaction (KAFKA-17754). Transaction protocol 2 gives
+ * each transaction its own epoch, so the request must be rejected. Protocol 1 ends the wrong
+ * transaction.
  */
 export const delayedEndTxn = scenario('delayed-endtxn', {
   section: 'D',

@@ -8,8 +8,9 @@ import { commitsAtLeast, copiedExactlyOnce } from '../lib/transaction-outcome.ts
 const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
 
 /**
- * Scenario 36 of the catalogue: consume, transform, produce, with the offsets in the transaction. Both coordinators, a
- * leader and the copying client itself die. kafkajs makes a second copy beside it.
+ * A consume-transform-produce loop commits its offsets in its transactions while both coordinators,
+ * a leader and the client are killed. Each record must be copied exactly once. kafkajs makes a
+ * second copy in parallel.
  */
 export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   section: 'D',
@@ -37,7 +38,7 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   ],
   faults: [
     at('1s', 'kill', txnCoordinatorOf('copier'), { until: '3500ms' }),
-    // Early enough to be a member again, and at work, when the next broker dies.
+    // Early enough for the client to rejoin before the next broker is killed.
     at('3300ms', 'client-kill', 'kjs', { until: '3400ms' }),
     at('4500ms', 'client-kill', 'copier', { until: '4700ms' }),
     at('6s', 'kill', leaderOf('copy', 0), { until: '8s' }),

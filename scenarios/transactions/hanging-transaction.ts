@@ -5,10 +5,10 @@ import { transactional } from '../lib/transaction-builders.ts'
 import { commitsAtLeast } from '../lib/transaction-outcome.ts'
 
 const TIMEOUT_MS = 1500
-/** The coordinator looks every half second; then the markers, and the reader's next fetch. */
+/** Covers the coordinator's 500 ms check interval, the markers and the next fetch. */
 const SLACK_MS = 1500
 
-/** Each partition for itself: one that is held up does not hold up the others. */
+/** Measured per partition, because a blocked partition does not block the others. */
 const GO_ON = shows('committed readers go on after the time-out', ({ history, mode }) => {
   const lastMs = new Map<number, number>()
   let longestMs = 0
@@ -25,8 +25,8 @@ const GO_ON = shows('committed readers go on after the time-out', ({ history, mo
 })
 
 /**
- * Scenario 40 of the catalogue: a client dies after its first write and nobody takes over. Readers of committed records
- * wait for the transaction to time out, then they go on.
+ * A producer is killed with an open transaction and is not replaced. read_committed consumers must
+ * block until the transaction times out, and then resume.
  */
 export const hangingTransaction = scenario('hanging-transaction', {
   section: 'D',

@@ -8,8 +8,8 @@ const EVERYTHING = 'everything'
 const COMMITTED = 'committed'
 
 /**
- * Scenario 42 of the catalogue: one producer commits, one takes its time and one aborts, and two readers look on. No
- * fault is needed to see the difference.
+ * One producer commits, one is slow and one aborts, without any faults. The read_committed consumer
+ * must wait for open transactions and never see aborted records.
  */
 export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committed', {
   section: 'D',
@@ -62,7 +62,7 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
   ],
 })
 
-/** When a reader was given the values of one producer for the first time. */
+/** The time at which a consumer first received each value of a producer. */
 function seenOf(
   { history }: Evidence,
   reader: string,
@@ -78,7 +78,7 @@ function seenOf(
   return seen
 }
 
-/** By how much the reader of everything was ahead with a record that both were given. */
+/** The longest delay between the two consumers receiving the same record. */
 function longestLead(evidence: Evidence): number {
   const first = seenOf(evidence, EVERYTHING, '')
   let longestMs = 0

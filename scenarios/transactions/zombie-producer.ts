@@ -5,13 +5,13 @@ import { scenario } from '../lib/scenario.ts'
 import { transactional } from '../lib/transaction-builders.ts'
 import { commitsAtLeast, committedValues, transactionCounts } from '../lib/transaction-outcome.ts'
 
-/** A coordinator says the one, the leader of a partition the other. */
+/** The coordinator returns the first error, and partition leaders return the second. */
 const FENCED: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
 const RIVALS = ['kjs-a', 'kjs-b']
 
 /**
- * Scenario 38 of the catalogue: a producer is taken for dead, another takes over its transactional id, and the first goes
- * on where it was. One of them stands still for longer than its transaction may take.
+ * A producer keeps writing after another has taken over its transactional ID, and a second one is
+ * paused past its transaction timeout. Both must be fenced, and their writes must not be committed.
  */
 export const zombieProducer = scenario('zombie-producer', {
   section: 'D',
@@ -25,7 +25,7 @@ export const zombieProducer = scenario('zombie-producer', {
   workload: [
     transactional('replaced', { zombiePermille: 300, everyMs: 60 }),
     transactional('sleeper', { openMs: 400, timeoutMs: 1500 }),
-    // Two programs with one id take it from each other again and again.
+    // Two clients with the same ID fence each other repeatedly.
     ...RIVALS.map((name) => kafkajs({ name, members: 0, transactionalId: 'kjs', everyMs: 200 })),
     readers(1, { isolation: 'read_committed' }),
   ],
