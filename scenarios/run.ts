@@ -6,10 +6,12 @@ import { didYouMean } from '../src/base/nearest-name.ts'
 import { colors } from '../src/real/colors.ts'
 import { MissingRequirementError } from '../chaos/apache-kafka/requirements.ts'
 import { SCENARIOS } from './catalogue.ts'
+import { displayName } from './lib/display-names.ts'
 import { jittered } from './lib/jitter.ts'
 import { listJson, listText } from './lib/list.ts'
 import { reportJson, reportText, type Report } from './lib/play-report.ts'
 import {
+  failureReason,
   planReportJson,
   planReportText,
   storyMarkdown,
@@ -26,21 +28,21 @@ const USAGE_EXIT_CODE = 2
 
 const program = new Command('scenario')
   .usage('NAME [-- OPTIONS]')
-  .description('Run a failure scenario and print its story, figures and verdict.')
-  .argument('[name]', 'which scenario; without it, all are listed')
+  .description('Run a failure scenario and print its timeline, metrics and verdict.')
+  .argument('[name]', 'scenario to run; omit it to list all scenarios')
   .option('--list', 'list all scenarios')
-  .option('--mode <mode>', 'sim, real (processes, TCP, disk) or kafka (Apache Kafka)')
-  .option('--seed <n>', 'of everything that the plan leaves open; default 1')
-  .option('--seeds <a..b>', 'one run a seed, with the fault times moved by it')
-  .option('--twins', 'run the negative twins, and see that they fail as they should')
+  .option('--mode <mode>', 'sim (simulator), real (broker processes) or kafka (Apache Kafka)')
+  .option('--seed <n>', 'seed for all random choices (default: 1)')
+  .option('--seeds <a..b>', 'run once per seed, with randomly shifted fault times')
+  .option('--twins', 'run the negative controls: broken variants that must fail')
   .option(
     '--bootstrap-server <host:port>',
-    'mode kafka on a cluster that runs already, without faults',
+    'run the workload against an existing cluster, without broker faults',
   )
-  .option('--out <directory>', 'write verdict.json, history.jsonl and story.md there')
-  .option('--records <n>', 'exactly-once-transfer with --mode real: copy so many')
-  .option('--verbose', 'the whole story, not a screen of it')
-  .option('--json', 'print one line of JSON instead of the story')
+  .option('--out <directory>', 'write verdict.json, history.jsonl and story.md to this directory')
+  .option('--records <n>', 'number of records to copy (exactly-once-transfer with --mode real)')
+  .option('--verbose', 'print the complete timeline')
+  .option('--json', 'print the report as one line of JSON')
   .exitOverride()
   .action(main)
 
@@ -119,7 +121,7 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
     failed.push(report)
     writeOut(report, options)
     if (options.isJson) continue
-    process.stdout.write(`seed ${seed} ${verdictLine(report)}: ${report.reason ?? ''}\n`)
+    process.stdout.write(`seed ${seed} ${verdictLine(report)}: ${failureReason(report)}\n`)
   }
   const runs = last - first + 1
   const summary = { scenario: scenario.name, mode: options.mode, runs, failed: failed.length }
@@ -141,7 +143,7 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
   const twins = scenario.twins.filter((twin) => canRunTwin(twin, choice))
   if (twins.length === 0) {
     throw new ConfigError(
-      `scenario "${scenario.name}" has no negative twin in mode ${options.mode}`,
+      `Scenario "${scenario.name}" has no negative controls in ${options.mode} mode`,
     )
   }
   const reports = []
@@ -151,7 +153,8 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
     if (options.isJson) continue
     const mark = report.isAsItShould ? colors.green('ok  ') : colors.red('FAIL')
     process.stdout.write(
-      `${mark} twin "${report.twin}" (${report.says}): seed ${report.seed}: ${report.detail}\n`,
+      `${mark} Negative control "${displayName(report.twin)}", seed ${report.seed}\n` +
+        `     ${report.says}\n     ${report.detail}\n`,
     )
   }
   const odd = reports.find(({ isAsItShould }) => !isAsItShould)

@@ -9,31 +9,36 @@ import {
   QUORUM,
   REPLICATED,
   sizeOf,
-  tells,
+  contains,
   type EventProbe,
 } from './event-probe.ts'
 
 const controller = probesOf('controller', ALL)
 const broker = probesOf('broker', ALL)
 
-/** What the controller decides, and what brokers hear of it. */
 export const CONTROLLER_PROBES: readonly EventProbe[] = [
-  controller('activated', 'controller.activated', 'a controller took office'),
+  controller('activated', 'controller.activated', 'a controller became active'),
   controller(
     'activated-again',
     'controller.activated',
-    'a controller took office in epoch 3 or later',
+    'a controller became active in epoch 3 or later',
     (fields) => {
       return numberOf(fields, 'epoch') >= 3
     },
     QUORUM,
   ),
-  controller('resigned', 'controller.resigned', 'a controller left office', undefined, QUORUM),
-  controller('elected', 'controller.leader-elected', 'a partition got another leader'),
+  controller(
+    'resigned',
+    'controller.resigned',
+    'the active controller resigned',
+    undefined,
+    QUORUM,
+  ),
+  controller('elected', 'controller.leader-elected', 'the controller changed a partition leader'),
   controller(
     'elected-uncleanly',
     'controller.leader-elected',
-    'a leader came from outside of the ISR',
+    'an unclean leader election took place',
     isField('isUnclean', true),
     NOWHERE,
   ),
@@ -55,14 +60,14 @@ export const CONTROLLER_PROBES: readonly EventProbe[] = [
   controller(
     'isr-changed',
     'controller.isr-changed',
-    'a leader’s wish for another ISR was granted',
+    'the controller accepted an ISR change',
     undefined,
     REPLICATED,
   ),
   controller(
     'isr-grew',
     'controller.isr-changed',
-    'an ISR grew',
+    'an ISR expanded',
     (fields) => {
       return sizeOf(fields, 'isr') > sizeOf(fields, 'previousIsr')
     },
@@ -71,7 +76,7 @@ export const CONTROLLER_PROBES: readonly EventProbe[] = [
   controller(
     'isr-shrank',
     'controller.isr-changed',
-    'an ISR shrank by its leader’s wish',
+    'an ISR shrank at its leader’s request',
     (fields) => {
       return sizeOf(fields, 'isr') < sizeOf(fields, 'previousIsr')
     },
@@ -80,14 +85,14 @@ export const CONTROLLER_PROBES: readonly EventProbe[] = [
   controller(
     'isr-refused-as-fenced',
     'controller.isr-refused',
-    'a replaced leader asked for another ISR',
+    'an ISR change from a stale leader was rejected',
     failedWith('FENCED_LEADER_EPOCH'),
     DATA,
   ),
   controller(
     'isr-refused-as-overtaken',
     'controller.isr-refused',
-    'an ISR had changed before the request came',
+    'an ISR change with a stale partition epoch was rejected',
     failedWith('INVALID_UPDATE_VERSION'),
     DATA,
   ),
@@ -101,31 +106,37 @@ export const CONTROLLER_PROBES: readonly EventProbe[] = [
   controller(
     'isr-refused-as-behind',
     'controller.isr-refused',
-    'a leader knew more than the controller that it asked',
+    'an ISR change reached a stale controller',
     failedWith('NOT_CONTROLLER'),
     NOWHERE,
   ),
   broker(
     'fenced-for-silence',
     'controller.broker-fenced',
-    'a session timed out',
-    tells('reason', 'timed out'),
+    'a broker was fenced after its session expired',
+    contains('reason', 'timed out'),
   ),
   broker('registered', 'controller.broker-registered', 'a broker registered'),
   broker(
     'registration-refused',
     'controller.registration-refused',
-    'a broker came back before its session was over',
+    'a broker re-registered before its old session expired',
   ),
   broker('unfenced', 'controller.broker-unfenced', 'a broker was unfenced'),
   broker(
     'shutting-down',
     'controller.broker-shutting-down',
-    'a broker gave up its leaderships',
+    'a broker began a controlled shutdown',
     undefined,
     REPLICATED,
   ),
-  broker('left', 'controller.broker-left', 'a broker left in good order', undefined, REPLICATED),
+  broker(
+    'left',
+    'controller.broker-left',
+    'a broker completed a controlled shutdown',
+    undefined,
+    REPLICATED,
+  ),
   broker(
     'unregistered',
     'controller.broker-unregistered',
@@ -136,14 +147,14 @@ export const CONTROLLER_PROBES: readonly EventProbe[] = [
   broker(
     'heartbeat-refused',
     'broker.refused',
-    'a heartbeat of an earlier registration was refused',
+    'a heartbeat of an earlier registration was rejected',
     isField('request', 'heartbeat'),
     NOWHERE,
   ),
   broker(
     'registration-repeated',
     'broker.refused',
-    'a broker was told to wait with its registration',
+    'a broker had to retry its registration',
     isField('request', 'registration'),
   ),
   broker('ready', 'broker.unfenced', 'a broker learned that it is unfenced'),

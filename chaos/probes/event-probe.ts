@@ -11,17 +11,17 @@ export interface EventProbe extends Probe {
   readonly kind: string
 }
 
-/** Everything that has partitions with more than one replica. */
+/** The profiles with replicated partitions. */
 export const REPLICATED: readonly Profile[] = ['data', 'groups']
 export const DATA: readonly Profile[] = ['data']
 export const GROUPS: readonly Profile[] = ['groups']
 /** Every cluster has a quorum of controllers, brokers that come and go, and a network. */
 export const ALL: readonly Profile[] = ['data', 'groups', 'quorum']
 export const QUORUM: readonly Profile[] = ['quorum']
-/** Rare by construction, or out of reach of the present workloads: counted, and missed by nobody. */
+/** For probes that are too rare to require. Their hits are still counted. */
 export const NOWHERE: readonly Profile[] = []
 
-/** Makes the probes of one area, which their names begin with. */
+/** Returns a factory for probes whose names start with `area`. */
 export function probesOf(area: string, profiles: readonly Profile[]): ProbeMaker {
   return (name, kind, says, when = always, more = profiles) => ({
     name: `${area}.${name}`,
@@ -49,8 +49,7 @@ export function isField(field: string, value: Fields[string]): Condition {
   return (fields) => fields[field] === value
 }
 
-/** The text in the field contains this one. */
-export function tells(field: string, text: string): Condition {
+export function contains(field: string, text: string): Condition {
   return (fields) => String(fields[field] ?? '').includes(text)
 }
 
@@ -58,13 +57,13 @@ export function both(a: Condition, b: Condition): Condition {
   return (fields) => a(fields) && b(fields)
 }
 
-/** How many the list in the field has; -1 when it is none. */
+/** The length of an array field, or -1 if it is not an array. */
 export function sizeOf(fields: Fields, field: string): number {
   const list = fields[field]
   return Array.isArray(list) ? list.length : -1
 }
 
-/** The number in the field; NaN, which is neither more nor less than anything, when it is none. */
+/** The value of a numeric field, or NaN so that every comparison is false. */
 export function numberOf(fields: Fields, field: string): number {
   const value = fields[field]
   return typeof value === 'number' ? value : NaN

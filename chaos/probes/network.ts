@@ -2,12 +2,11 @@ import { ALL, NOWHERE, probesOf, type EventProbe } from './event-probe.ts'
 
 const network = probesOf('network', ALL)
 
-/** What happens on connections. */
 export const NETWORK_PROBES: readonly EventProbe[] = [
   network(
     'answer-dropped',
     'connection.answer-dropped',
-    'a request was carried out after its connection was gone',
+    'a request completed after its connection had closed',
   ),
   network('client-disconnected', 'client.disconnected', 'a client lost a connection'),
   network('client-connected', 'client.connected', 'a client was connected'),
@@ -21,7 +20,7 @@ export const NETWORK_PROBES: readonly EventProbe[] = [
   network(
     'connection-refused',
     'connection.refused',
-    'a broker dropped a connection for what came on it',
+    'a broker closed a connection after an invalid request',
     undefined,
     NOWHERE,
   ),

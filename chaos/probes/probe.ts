@@ -1,16 +1,17 @@
 import type { NodeEvent } from '../../src/ports/events.ts'
 
 /**
- * Something that ought to happen sometimes (Antithesis: a sometimes-assertion). All probes are known before
- * a run, so that one which is never hit is reported.
+ * A situation that some runs should reach, like an Antithesis "sometimes" assertion. Probes are
+ * declared up front so that one that is never hit can be reported.
  */
 export interface Probe {
   /** `area.what-happened`, e.g. `replica.truncated-more-than-one-batch`. */
   readonly name: string
+  /** The description that scenario reports show. */
   readonly says: string
-  /** Profiles in which it is expected; others are not asked for it. */
+  /** The profiles in which the probe is expected to be hit. */
   readonly profiles: readonly string[]
-  /** The only kind of event that can hit it; left out, any may. */
+  /** The only event kind that can hit the probe. Default: any kind. */
   readonly kind?: string
   isHit(event: NodeEvent): boolean
 }

@@ -2,50 +2,49 @@ import { DATA, failedWith, probesOf, REPLICATED, type EventProbe } from './event
 
 const produce = probesOf('produce', DATA)
 
-/** What happens to a Produce request, from the append to its answer. */
 export const PRODUCING_PROBES: readonly EventProbe[] = [
   produce(
     'leader-lost-while-waiting',
     'produce.unanswered',
-    'leadership went while a produce waited for its replicas',
+    'leadership moved while a Produce request waited for replication',
     failedWith('NOT_LEADER_OR_FOLLOWER'),
     REPLICATED,
   ),
   produce(
     'timed-out-while-waiting',
     'produce.unanswered',
-    'a produce was appended and not committed in time',
+    'a Produce request timed out after the append',
     failedWith('REQUEST_TIMED_OUT'),
     REPLICATED,
   ),
   produce(
     'too-few-after-append',
     'produce.unanswered',
-    'a produce was committed by fewer replicas than min.insync.replicas',
+    'the ISR fell below min.insync.replicas after an append',
     failedWith('NOT_ENOUGH_REPLICAS_AFTER_APPEND'),
   ),
   produce(
     'too-few-before-append',
     'partition.append-refused',
-    'a produce was refused because of min.insync.replicas',
+    'a Produce request was rejected because of min.insync.replicas',
     failedWith('NOT_ENOUGH_REPLICAS'),
     REPLICATED,
   ),
   produce(
     'repeat-answered',
     'partition.repeat-answered',
-    'a repeated batch was answered with the offset of the first',
+    'a duplicate batch was acknowledged with its original offset',
   ),
   produce(
     'gap-refused',
     'partition.append-refused',
-    'a gap in a producer’s sequence was refused',
+    'a gap in a producer’s sequence was rejected',
     failedWith('OUT_OF_ORDER_SEQUENCE_NUMBER'),
   ),
   produce(
     'old-epoch-refused',
     'partition.append-refused',
-    'a batch of an older producer epoch was refused',
+    'a batch with an older producer epoch was rejected',
     failedWith('INVALID_PRODUCER_EPOCH'),
   ),
 ]

@@ -8,7 +8,7 @@ import {
   probesOf,
   QUORUM,
   sizeOf,
-  tells,
+  contains,
   type EventProbe,
 } from './event-probe.ts'
 
@@ -18,7 +18,6 @@ function turned(from: string, to: string): ReturnType<typeof both> {
   return both(isField('from', from), isField('to', to))
 }
 
-/** What happens among the voters, and between them and the observers. */
 export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum('elected', 'quorum.elected', 'a leader of the quorum was elected', undefined, ALL),
   quorum('elected-by-two', 'quorum.elected', 'a leader was elected by two of three', (fields) => {
@@ -35,7 +34,7 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum('elected-late', 'quorum.elected', 'a leader was elected in epoch 5 or later', (fields) => {
     return numberOf(fields, 'epoch') >= 5
   }),
-  quorum('voted', 'quorum.voted', 'a vote was given', undefined, ALL),
+  quorum('voted', 'quorum.voted', 'a vote was granted', undefined, ALL),
   quorum(
     'vote-refused-for-log',
     'quorum.vote-refused',
@@ -45,31 +44,31 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'vote-refused-as-given',
     'quorum.vote-refused',
-    'a vote was refused although the log would do: it was given, or there is a leader',
+    'a voter that already had a vote or a leader rejected an up-to-date candidate',
     both(isField('isLogUpToDate', true), isField('preVote', false)),
   ),
   quorum(
     'pre-vote-refused',
     'quorum.vote-refused',
-    'a pre-vote was refused',
+    'a pre-vote was rejected',
     isField('preVote', true),
   ),
   quorum(
     'pre-vote-refused-by-follower',
     'quorum.vote-refused',
-    'a follower that hears its leader refused a pre-vote',
+    'a follower with a live leader rejected a pre-vote',
     both(isField('preVote', true), isField('role', 'follower')),
   ),
   quorum(
     'pre-vote-refused-by-leader',
     'quorum.vote-refused',
-    'a leader refused a pre-vote of a voter that had lost it',
+    'a leader rejected a pre-vote',
     both(isField('preVote', true), isField('role', 'leader')),
   ),
   quorum(
     'vote-of-older-epoch',
     'quorum.vote-invalid',
-    'a vote of an older epoch was asked for',
+    'a vote request had an older epoch',
     failedWith('FENCED_LEADER_EPOCH'),
   ),
   quorum(
@@ -81,20 +80,20 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'split-vote',
     'quorum.election-lost',
-    'a candidate was refused by a majority',
+    'a candidate was rejected by a majority',
     both(isField('role', 'candidate'), isField('isRejected', true)),
     NOWHERE,
   ),
   quorum(
     'pre-vote-lost',
     'quorum.election-lost',
-    'a voter that had lost its leader was refused by the others',
+    'a voter that had lost its leader was rejected by the others',
     both(isField('role', 'prospective'), isField('isRejected', true)),
   ),
   quorum(
     'pre-vote-unanswered',
     'quorum.election-lost',
-    'a voter that is cut off asked in vain for pre-votes',
+    'a pre-vote timed out',
     both(isField('role', 'prospective'), isField('isRejected', false)),
   ),
   quorum(
@@ -107,7 +106,7 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'back-to-leader',
     'quorum.role-changed',
-    'a voter went back to the leader that it had given up',
+    'a prospective voter became a follower again',
     turned('prospective', 'follower'),
   ),
   quorum(
@@ -126,8 +125,8 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'resigned-alone',
     'quorum.resigned',
-    'a leader resigned because no majority fetches from it',
-    tells('reason', 'no majority'),
+    'the quorum leader resigned after losing its majority',
+    contains('reason', 'no majority'),
   ),
   quorum(
     'left-office',
@@ -135,11 +134,11 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
     'a leader resigned on shutdown',
     isField('reason', 'shutdown'),
   ),
-  quorum('truncated', 'quorum.truncated', 'metadata that was not committed was cut off'),
+  quorum('truncated', 'quorum.truncated', 'uncommitted metadata was truncated'),
   quorum(
     'truncated-far',
     'quorum.truncated',
-    'more than two metadata records were cut off',
+    'more than two metadata records were truncated',
     (fields) => {
       return numberOf(fields, 'from') - numberOf(fields, 'to') > 2
     },
@@ -148,24 +147,24 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'fetch-diverging',
     'quorum.fetch-diverging',
-    'a leader told a voter where their logs part',
+    'the quorum leader returned a diverging epoch',
   ),
   quorum(
     'fetch-fenced',
     'quorum.fetch-refused',
-    'a fetch of an older quorum epoch was refused',
+    'a fetch with an older quorum epoch was rejected',
     failedWith('FENCED_LEADER_EPOCH'),
   ),
   quorum(
     'fetch-too-new',
     'quorum.fetch-refused',
-    'a voter knew of a quorum epoch before the one it asked',
+    'a fetch with a newer quorum epoch was rejected',
     failedWith('UNKNOWN_LEADER_EPOCH'),
   ),
   quorum(
     'observer-redirected',
     'quorum.fetch-refused',
-    'a fetch came to a voter that does not lead',
+    'a fetch reached a voter that is not the leader',
     failedWith('NOT_LEADER_OR_FOLLOWER'),
     ALL,
   ),
@@ -173,18 +172,18 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'records-refused',
     'quorum.records-refused',
-    'a voter refused metadata records of its leader',
+    'a voter rejected metadata records of its leader',
     undefined,
     NOWHERE,
   ),
   quorum(
     'two-leaders-told',
     'quorum.inconsistent-leader',
-    'a node was told of two leaders of one epoch',
+    'a node learned of two leaders in one epoch',
     undefined,
     NOWHERE,
   ),
-  quorum('snapshot-taken', 'quorum.snapshot-taken', 'a snapshot of the metadata'),
+  quorum('snapshot-taken', 'quorum.snapshot-taken', 'a metadata snapshot was written'),
   quorum(
     'snapshot-fetching',
     'quorum.snapshot-fetching',
@@ -193,7 +192,7 @@ export const QUORUM_PROBES: readonly EventProbe[] = [
   quorum(
     'snapshot-installed',
     'quorum.snapshot-installed',
-    'a snapshot took the place of metadata that a node had missed',
+    'a lagging node installed a metadata snapshot',
   ),
   quorum('failed', 'quorum.failed', 'a controller stopped because of its disk', undefined, NOWHERE),
 ]

@@ -20,36 +20,40 @@ const byFollower = isField('reader', 'follower')
 const byConsumer = isField('reader', 'consumer')
 const asLeader = isField('role', 'leader')
 
-/** What happens between the replicas of a partition. */
 export const REPLICATION_PROBES: readonly EventProbe[] = [
   isr('shrunk', 'partition.isr-shrunk', 'a follower was dropped from the ISR'),
-  isr('alone', 'partition.isr-shrunk', 'a leader is alone in its ISR', (fields) => {
+  isr('alone', 'partition.isr-shrunk', 'an ISR shrank to just the leader', (fields) => {
     return sizeOf(fields, 'isr') === 1
   }),
   isr(
     'lost-two-at-once',
     'partition.isr-shrunk',
-    'two followers were dropped at once',
+    'two followers left the ISR together',
     (fields) => {
       return sizeOf(fields, 'replicas') >= 2
     },
   ),
-  isr('expanded', 'partition.isr-expanded', 'a follower came back into the ISR'),
-  isr('whole-again', 'partition.isr-expanded', 'an ISR has three members again', (fields) => {
-    return sizeOf(fields, 'isr') >= 3
-  }),
-  isr('refused', 'partition.isr-refused', 'the controller refused a change of an ISR'),
+  isr('expanded', 'partition.isr-expanded', 'a follower rejoined the ISR'),
+  isr(
+    'whole-again',
+    'partition.isr-expanded',
+    'an ISR expanded back to three replicas',
+    (fields) => {
+      return sizeOf(fields, 'isr') >= 3
+    },
+  ),
+  isr('refused', 'partition.isr-refused', 'the controller rejected a change of an ISR'),
   isr(
     'refused-as-fenced',
     'partition.isr-refused',
-    'a replaced leader asked for another ISR',
+    'an ISR change from a stale leader was rejected',
     failedWith('FENCED_LEADER_EPOCH'),
     DATA,
   ),
   isr(
     'refused-as-overtaken',
     'partition.isr-refused',
-    'a change of an ISR was based on an older one',
+    'an ISR change with a stale partition epoch was rejected',
     failedWith('INVALID_UPDATE_VERSION'),
     DATA,
   ),
@@ -60,11 +64,11 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
     failedWith('INELIGIBLE_REPLICA'),
     DATA,
   ),
-  replica('truncated', 'replica.truncated', 'a follower cut its log'),
+  replica('truncated', 'replica.truncated', 'a follower truncated its log'),
   replica(
     'truncated-far',
     'replica.truncated',
-    'a follower cut more than ten records',
+    'a follower truncated more than ten records',
     (fields) => {
       return numberOf(fields, 'from') - numberOf(fields, 'to') > 10
     },
@@ -72,34 +76,34 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   replica(
     'truncated-into-earlier-epoch',
     'replica.truncated',
-    'a whole leader epoch was cut off',
+    'a truncation removed an entire leader epoch',
     (fields) => numberOf(fields, 'toEpoch') < numberOf(fields, 'fromEpoch'),
   ),
   replica(
     'truncated-across-two-epochs',
     'replica.truncated',
-    'one cut reached back by two leader epochs or more',
+    'a truncation went back two or more leader epochs',
     (fields) => numberOf(fields, 'fromEpoch') - numberOf(fields, 'toEpoch') >= 2,
     DATA,
   ),
   replica(
     'truncated-within-epoch',
     'replica.truncated',
-    'a cut left records of the epoch that it was in',
+    'a truncation stayed within one leader epoch',
     (fields) => fields['toEpoch'] === fields['fromEpoch'],
     DATA,
   ),
   replica(
     'truncated-to-nothing',
     'replica.truncated',
-    'a cut left an empty log',
+    'a truncation emptied a log',
     isField('to', 0),
     NOWHERE,
   ),
   replica(
     'truncated-as-diverging',
     'replica.truncated',
-    'a cut followed from a comparison of epochs',
+    'a follower truncated at a diverging epoch',
     isField('reason', 'diverging-epoch'),
   ),
   replica(
@@ -112,22 +116,22 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   replica(
     'restarted-at-leader-start',
     'replica.truncated',
-    'a follower began anew at its leader’s log start',
+    'a follower restarted its log at the leader’s log start offset',
     isField('reason', 'leader-log-start'),
     NOWHERE,
   ),
-  replica('caught-up', 'replica.caught-up', 'a follower reached its leader in this epoch'),
+  replica('caught-up', 'replica.caught-up', 'a follower caught up with its leader'),
   replica(
     'corrupt-batch-refused',
     'replica.append-refused',
-    'a follower refused a batch with a wrong CRC',
+    'a follower rejected a batch with a wrong CRC',
     failedWith('CORRUPT_MESSAGE'),
     DATA,
   ),
   replica(
     'misplaced-batch-refused',
     'replica.append-refused',
-    'a follower refused a batch that does not go on where its log ends',
+    'a follower rejected a batch that does not start at its log end',
     failedWith('OFFSET_OUT_OF_RANGE'),
     NOWHERE,
   ),
@@ -139,14 +143,14 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
     DATA,
   ),
   leader('committed', 'partition.high-watermark', 'a leader moved its high watermark'),
-  leader('began', 'partition.leader-changed', 'a broker took up leadership', asLeader),
+  leader('began', 'partition.leader-changed', 'a broker became a leader', asLeader),
   leader('began-alone', 'partition.leader-changed', 'a leader began alone in its ISR', (fields) => {
     return asLeader(fields) && sizeOf(fields, 'isr') === 1
   }),
   leader(
     'began-with-uncommitted',
     'partition.leader-changed',
-    'a leader began with records above the high watermark that it knew',
+    'a new leader had records above its high watermark',
     (fields) =>
       asLeader(fields) && numberOf(fields, 'highWatermark') < numberOf(fields, 'logEndOffset'),
   ),
@@ -168,14 +172,14 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   leader(
     'end-withheld',
     'partition.end-withheld',
-    'a new leader did not tell its end before its high watermark had reached its epoch',
+    'a new leader withheld the latest offset until its high watermark caught up',
     undefined,
     DATA,
   ),
   fetch(
     'follower-fenced',
     'partition.fetch-refused',
-    'a follower of an older leader epoch was refused',
+    'a follower with an older leader epoch was rejected',
     both(byFollower, failedWith('FENCED_LEADER_EPOCH')),
   ),
   fetch(
@@ -187,13 +191,13 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   fetch(
     'follower-not-led',
     'partition.fetch-refused',
-    'a follower asked a broker that does not lead, or was of an earlier life',
+    'a fetch reached a non-leader or had a stale broker epoch',
     both(byFollower, failedWith('NOT_LEADER_OR_FOLLOWER')),
   ),
   fetch(
     'consumer-fenced',
     'partition.fetch-refused',
-    'a consumer of an older leader epoch was refused',
+    'a consumer with an older leader epoch was rejected',
     both(byConsumer, failedWith('FENCED_LEADER_EPOCH')),
   ),
   fetch(
@@ -205,7 +209,7 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   fetch(
     'follower-diverging',
     'partition.fetch-diverging',
-    'a leader told a follower where their logs part',
+    'a leader returned a diverging epoch',
     byFollower,
   ),
   fetch(
@@ -225,7 +229,7 @@ export const REPLICATION_PROBES: readonly EventProbe[] = [
   fetch(
     'lookup-fenced',
     'partition.lookup-refused',
-    'ListOffsets of an older leader epoch was refused',
+    'ListOffsets with an older leader epoch was rejected',
     failedWith('FENCED_LEADER_EPOCH'),
     DATA,
   ),

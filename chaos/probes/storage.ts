@@ -6,7 +6,7 @@ import {
   numberOf,
   probesOf,
   REPLICATED,
-  tells,
+  contains,
   type EventProbe,
 } from './event-probe.ts'
 
@@ -14,49 +14,53 @@ const log = probesOf('log', DATA)
 const node = probesOf('node', ALL)
 const disk = probesOf('disk', ALL)
 
-/** What happens to files, and to nodes because of them. */
 export const STORAGE_PROBES: readonly EventProbe[] = [
-  log('rolled', 'log.rolled', 'a log went on in a new segment', undefined, REPLICATED),
-  log('rolled-often', 'log.rolled', 'a log rolled behind offset 1000', (fields) => {
+  log('rolled', 'log.rolled', 'a log rolled a new segment', undefined, REPLICATED),
+  log('rolled-often', 'log.rolled', 'a log rolled at offset 1000 or later', (fields) => {
     return numberOf(fields, 'baseOffset') >= 1000
   }),
-  log('truncated', 'log.truncated', 'a log was cut', undefined, REPLICATED),
-  log('segment-recovered', 'log.segment-recovered', 'a segment was read anew after a crash'),
+  log('truncated', 'log.truncated', 'a log was truncated', undefined, REPLICATED),
+  log('segment-recovered', 'log.segment-recovered', 'a segment was recovered after a crash'),
   log(
     'recovered-from-recovery-point',
     'log.segment-recovered',
-    'a recovery began at a recovery point and left out what is before it',
+    'log recovery started at a recovery point',
     (fields) => numberOf(fields, 'recoveryPoint') > 0,
   ),
-  log('segment-compacted', 'log.segment-compacted', 'a compacted segment took its place'),
+  log('segment-compacted', 'log.segment-compacted', 'a segment was compacted'),
   log('swap-finished', 'log.swap-finished', 'a recovery finished the swap of a compacted segment'),
-  log('tail-cut', 'log.tail-cut', 'a recovery cut off a bad tail'),
+  log('tail-cut', 'log.tail-cut', 'log recovery truncated a corrupt tail'),
   log(
     'tail-cut-for-crc',
     'log.tail-cut',
-    'a recovery cut off a tail because of its CRC',
-    tells('problem', 'CRC'),
+    'log recovery truncated a tail with an invalid CRC',
+    contains('problem', 'CRC'),
   ),
-  log('tail-cut-short', 'log.tail-cut', 'a recovery cut off less than a batch header', (fields) => {
-    return numberOf(fields, 'cutBytes') < 61
-  }),
+  log(
+    'tail-cut-short',
+    'log.tail-cut',
+    'log recovery truncated less than a batch header',
+    (fields) => {
+      return numberOf(fields, 'cutBytes') < 61
+    },
+  ),
   log(
     'segments-dropped',
     'log.segments-dropped',
-    'a recovery dropped segments behind a bad one',
+    'log recovery deleted the segments after a corrupt one',
     undefined,
     NOWHERE,
   ),
-  log('index-rebuilt', 'log.index-rebuilt', 'an index was made anew from its segment'),
+  log('index-rebuilt', 'log.index-rebuilt', 'an index was rebuilt'),
   log(
     'behind-recovery-point',
     'log.behind-recovery-point',
-    'a log ended before what had been durable',
+    'a log ended before its recovery point',
   ),
   log(
     'odd-producer',
     'log.odd-producer',
-    'a follower took what it would have refused as leader',
+    'a follower appended a batch that a leader would reject',
     undefined,
     NOWHERE,
   ),
@@ -81,63 +85,47 @@ export const STORAGE_PROBES: readonly EventProbe[] = [
     'an append failed with an I/O error',
     isField('code', 'EIO'),
   ),
-  log(
-    'start-raised',
-    'log.start-raised',
-    'a log start was raised by retention or by the leader',
-    undefined,
-    NOWHERE,
-  ),
+  log('start-raised', 'log.start-raised', 'a log start offset advanced', undefined, NOWHERE),
   log('segments-deleted', 'log.segments-deleted', 'retention deleted segments', undefined, NOWHERE),
-  node('failed', 'node.failed', 'a node stopped because of an error of its own', undefined, DATA),
+  node('failed', 'node.failed', 'a node stopped after a fatal error', undefined, DATA),
   node(
     'crashed',
     'node.crashed',
-    'a node crashed and kept what it had written',
+    'a node crashed without losing writes',
     isField('losesUnsynced', false),
   ),
-  node(
-    'lost-power',
-    'node.crashed',
-    'a node lost what it had not synced',
-    isField('losesUnsynced', true),
-  ),
+  node('lost-power', 'node.crashed', 'a node lost power', isField('losesUnsynced', true)),
   node(
     'crashed-silently',
     'node.crashed',
-    'a node fell silent without resets',
+    'a node crashed without resetting its connections',
     isField('isSilent', true),
     NOWHERE,
   ),
-  node('restarted', 'node.restarted', 'a node came back'),
-  node(
-    'restarted-often',
-    'node.restarted',
-    'a node is in its fourth life or a later one',
-    (fields) => {
-      return numberOf(fields, 'incarnation') >= 3
-    },
-  ),
-  node('paused', 'node.paused', 'a node stood still'),
+  node('restarted', 'node.restarted', 'a node restarted'),
+  node('restarted-often', 'node.restarted', 'a node restarted at least three times', (fields) => {
+    return numberOf(fields, 'incarnation') >= 3
+  }),
+  node('paused', 'node.paused', 'a node was paused'),
   node(
     'resumed-with-backlog',
     'node.resumed',
-    'a node went on with more than ten events waiting',
+    'a node resumed with more than ten pending events',
     (fields) => {
       return numberOf(fields, 'backlog') > 10
     },
   ),
   node('wiped', 'node.wiped', 'a node lost its disk', undefined, DATA),
-  node('set-back', 'node.backup-restored', 'a node came back with an older disk', undefined, DATA),
-  disk('lost-tail', 'disk.lost-tail', 'a power cut took an unsynced tail'),
+  node('set-back', 'node.backup-restored', 'a node restarted from a disk backup', undefined, DATA),
+  disk('lost-tail', 'disk.lost-tail', 'a power cut lost the unsynced tail of a file'),
   disk(
     'lost-long-tail',
     'disk.lost-tail',
-    'a power cut took more than a thousand bytes of a file',
+    'a power cut lost more than 1000 bytes of a file',
     (fields) => {
       return numberOf(fields, 'lostBytes') > 1000
     },
   ),
-  disk('lost-names', 'disk.lost-names', 'a power cut took files that were created or renamed'),
-  disk('lost-settings', 'store.lost-changes', 'a power cut took entries of the store'),
+  disk('lost-names', 'disk.lost-names', 'a power cut undid file creations or renames'),
+  disk('lost-settings', 'store.lost-changes', 'a power cut lost entries of the store'),
 ]

@@ -4,7 +4,7 @@ import {
   isField,
   NOWHERE,
   probesOf,
-  tells,
+  contains,
   type EventProbe,
 } from './event-probe.ts'
 
@@ -14,51 +14,45 @@ const CHANGED = 'transaction.state-changed'
 const REFUSED = 'partition.transaction-refused'
 const inState = (state: string) => isField('state', state)
 
-/** What happens to transactions, at their coordinators and on partitions. */
 export const TRANSACTION_PROBES: readonly EventProbe[] = [
-  transaction('began', CHANGED, 'a transaction has its first partition', inState('Ongoing')),
+  transaction('began', CHANGED, 'a transaction added its first partition', inState('Ongoing')),
   transaction(
     'commit-decided',
     CHANGED,
-    'a commit is in the log of the coordinator, its markers are not written',
+    'a transaction entered PrepareCommit',
     inState('PrepareCommit'),
   ),
   transaction(
     'abort-decided',
     CHANGED,
-    'an abort is in the log of the coordinator, its markers are not written',
+    'a transaction entered PrepareAbort',
     inState('PrepareAbort'),
   ),
   transaction(
     'markers-started',
     'transaction.markers-started',
-    'the end of a transaction is decided for good, and its markers leave',
+    'a coordinator started to send transaction markers',
   ),
-  transaction(
-    'committed',
-    CHANGED,
-    'all markers of a commit are written',
-    inState('CompleteCommit'),
-  ),
-  transaction('aborted', CHANGED, 'all markers of an abort are written', inState('CompleteAbort')),
-  transaction('timed-out', 'transaction.timed-out', 'a transaction was open for too long'),
+  transaction('committed', CHANGED, 'a transaction was committed', inState('CompleteCommit')),
+  transaction('aborted', CHANGED, 'a transaction was aborted', inState('CompleteAbort')),
+  transaction('timed-out', 'transaction.timed-out', 'a transaction timed out'),
   transaction(
     'markers-refused',
     'transaction.markers-refused',
-    'a partition knows of a newer epoch than a marker has',
+    'a partition rejected a marker with an old epoch',
     undefined,
     NOWHERE,
   ),
   transaction(
     'session-began',
     'client.transactions-initialized',
-    'a producer has taken over its transactional id',
+    'a producer initialized its transactional ID',
   ),
   transaction(
     'producer-fenced',
     'client.transaction-failed',
-    'a producer found itself replaced',
-    both(isField('severity', 'fatal'), tells('why', 'newer producer')),
+    'a producer was fenced',
+    both(isField('severity', 'fatal'), contains('why', 'newer producer')),
   ),
   transaction(
     'must-abort',
@@ -66,11 +60,11 @@ export const TRANSACTION_PROBES: readonly EventProbe[] = [
     'a transaction has failed and can only be aborted',
     isField('severity', 'abortable'),
   ),
-  transaction('late-write-refused', REFUSED, 'a write to a transaction that is over was refused'),
+  transaction('late-write-refused', REFUSED, 'a write to a finished transaction was rejected'),
   transaction(
     'write-of-the-fenced-refused',
     REFUSED,
-    'a write of a producer that was replaced was refused',
+    'a write from a fenced producer was rejected',
     failedWith('PRODUCER_FENCED'),
     NOWHERE,
   ),

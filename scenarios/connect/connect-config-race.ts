@@ -7,9 +7,9 @@ import { scenario } from '../lib/scenario.ts'
 export const connectConfigRace = scenario('connect-config-race', {
   section: 'F',
   number: 61,
-  summary: 'connectors get new settings every second, while workers die between settings and tasks',
+  summary: 'Connectors are reconfigured every second while workers are killed',
   lesson:
-    'A set of task configs counts when its commit record is there: nobody runs half of a change.',
+    'Task configurations take effect only with their commit record, so no worker runs a partial update.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],

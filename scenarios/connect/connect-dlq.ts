@@ -9,10 +9,9 @@ import { scenario } from '../lib/scenario.ts'
 export const connectDlq = scenario('connect-dlq', {
   section: 'F',
   number: 59,
-  summary:
-    'every seventh record is poison for a sink: it ends in the dead letter queue, all others arrive',
+  summary: 'A sink rejects every seventh record, which goes to the dead letter queue',
   lesson:
-    'With errors.tolerance=all nothing disappears as long as somebody reads the dead letter queue.',
+    'With errors.tolerance=all, failed records are kept only in the dead letter queue, so monitor it.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t'), topic('dead-letters', { partitions: 1 })],

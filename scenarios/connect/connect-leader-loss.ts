@@ -7,9 +7,8 @@ import { scenario } from '../lib/scenario.ts'
 export const connectLeaderLoss = scenario('connect-leader-loss', {
   section: 'F',
   number: 62,
-  summary: 'two of three Connect workers die while connectors are changed, the leader with them',
-  lesson:
-    'The leader of a Connect group has nothing that is not in the config topic: the next one goes on.',
+  summary: 'Two of three Connect workers, including the leader, are killed during reconfiguration',
+  lesson: 'The Connect leader keeps its state in the config topic, so any worker can take over.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],

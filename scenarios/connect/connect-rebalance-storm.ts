@@ -25,9 +25,8 @@ const RESTARTS = Array.from({ length: 12 }, (_, index) => ({
 export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   section: 'F',
   number: 75,
-  summary: 'a Connect worker comes or goes every 300 ms while settings change: each line once',
-  lesson:
-    'However often a task moves, it has one worker, and goes on at its last committed offset.',
+  summary: 'A Connect worker joins or leaves every 300 ms; each line is copied exactly once',
+  lesson: 'A task runs on one worker at a time and resumes from its last committed offset.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],
@@ -50,7 +49,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
       const { size } = new Set(starts.map(({ operation }) => operation.generation))
       return {
         isMet: size >= (evidence.mode === 'sim' ? 8 : 4),
-        detail: `${size}, and move ${movesOf(evidence).length} times`,
+        detail: `${size} generations, ${movesOf(evidence).length} task moves`,
       }
     }),
     shows(

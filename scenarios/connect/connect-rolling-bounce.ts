@@ -14,9 +14,9 @@ const RESTARTS = [0, 200, 400].map((downMs, index) => ({
 export const connectRollingBounce = scenario('connect-rolling-bounce', {
   section: 'F',
   number: 54,
-  summary: 'Connect workers are restarted one after the other, hard and clean: every line arrives',
+  summary: 'Connect workers are killed and restarted one at a time; every line arrives',
   lesson:
-    'A worker that is back within the delay gets its own tasks, which go on at the last stored offset.',
+    'A worker that returns within the rebalance delay gets its tasks back and resumes from the stored offsets.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -32,9 +32,11 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
     copiesLines(100),
     leavesInOrder(3),
     shows('tasks begin again after each kill', (evidence) => {
-      const lives = new Set(taskRunsOf(evidence).map(({ process }) => process))
-      const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) => lives.has(each))
-      return { isMet, detail: [...lives].join(', ') }
+      const incarnations = new Set(taskRunsOf(evidence).map(({ process }) => process))
+      const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) =>
+        incarnations.has(each),
+      )
+      return { isMet, detail: [...incarnations].join(', ') }
     }),
   ],
   invariants: ['C1', 'C2', 'C4', 'C5', 'L5'],

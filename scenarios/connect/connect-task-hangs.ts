@@ -10,10 +10,9 @@ import { scenario } from '../lib/scenario.ts'
 export const connectTaskHangs = scenario('connect-task-hangs', {
   section: 'F',
   number: 58,
-  summary:
-    'a source task never returns from its poll: the others run, and its worker lets go of it in time',
+  summary: 'A source task hangs in poll; the others keep running and the worker abandons it',
   lesson:
-    'After task.shutdown.graceful.timeout.ms a task is given up: whatever it still does has no effect.',
+    'After task.shutdown.graceful.timeout.ms, the worker abandons a task and ignores its output.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],
@@ -31,7 +30,7 @@ export const connectTaskHangs = scenario('connect-task-hangs', {
           operation.task === 'worker-source-0' &&
           operation.sequence > 60,
       )
-      return { isMet: beyond, detail: beyond ? 'it does' : 'it does not' }
+      return { isMet: beyond, detail: beyond ? 'it made progress again' : 'it made no progress' }
     }),
   ],
   invariants: ['C1', 'C4', 'C6', 'C10'],

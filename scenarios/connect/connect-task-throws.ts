@@ -6,10 +6,8 @@ import { scenario } from '../lib/scenario.ts'
 export const connectTaskThrows = scenario('connect-task-throws', {
   section: 'F',
   number: 57,
-  summary:
-    'one of six source tasks ends with an error: it is FAILED with the reason, the others go on',
-  lesson:
-    'Kafka Connect never starts a failed task again by itself: somebody has to see its status, and restart it.',
+  summary: 'One of six source tasks throws and becomes FAILED; the others keep running',
+  lesson: 'Kafka Connect never restarts a failed task automatically, so monitor task status.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -21,7 +19,7 @@ export const connectTaskThrows = scenario('connect-task-throws', {
   twins: [
     {
       name: 'no isolation',
-      says: 'a planted bug lets the other tasks of the worker stand still for a while',
+      says: 'A failing task stalls the other tasks on its worker.',
       plant: 'failure-holds-up-the-others',
       mustFail: ['C10'],
     },

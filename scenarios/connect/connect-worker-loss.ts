@@ -11,10 +11,9 @@ import { scenario } from '../lib/scenario.ts'
 export const connectWorkerLoss = scenario('connect-worker-loss', {
   section: 'F',
   number: 53,
-  summary:
-    'one of three Connect workers dies for good, another for a moment: tasks move late, or not at all',
+  summary: 'One of three Connect workers is killed; its tasks move after the rebalance delay',
   lesson:
-    'A lost worker’s tasks wait for scheduled.rebalance.max.delay.ms, in case it comes back; then others take them.',
+    'The tasks of a lost worker stay unassigned for scheduled.rebalance.max.delay.ms in case it returns.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -29,7 +28,7 @@ export const connectWorkerLoss = scenario('connect-worker-loss', {
       const moves = movesOf(evidence).filter(({ atMs }) => atMs >= lostMs)
       const waits = moves.map(({ atMs }) => Math.round(atMs - lostMs))
       const isMet = moves.length > 0 && Math.min(...waits) >= 2000
-      return { isMet, detail: `${moves.length} of them, after ${waits.join(', ')} ms` }
+      return { isMet, detail: `${moves.length} tasks, after ${waits.join(', ')} ms` }
     }),
     shows('all others run on', (evidence) => {
       const fromMs = chaosBeginMs(evidence) + 3000

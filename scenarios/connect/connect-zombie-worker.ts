@@ -7,9 +7,9 @@ import { scenario } from '../lib/scenario.ts'
 export const connectZombieWorker = scenario('connect-zombie-worker', {
   section: 'F',
   number: 56,
-  summary: 'a Connect worker sleeps past its session, and wakes up when others have its tasks',
-  lesson:
-    'A worker cannot know that it was away: what it still writes is fenced, and its statuses count no more.',
+  summary:
+    'A Connect worker is paused past its session timeout and resumes after its tasks have moved',
+  lesson: 'The writes of a zombie worker are fenced, and its status updates are ignored.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],

@@ -6,10 +6,9 @@ import { scenario } from '../lib/scenario.ts'
 export const eosSource = scenario('eos-source', {
   section: 'F',
   number: 55,
-  summary:
-    'an exactly-once source while its workers and a broker die: each line once, whoever copied it',
+  summary: 'An exactly-once source writes each line once while workers and a broker are killed',
   lesson:
-    'Lines and their offset are in one transaction, and a new set of tasks fences the producers of the old one.',
+    'Records and source offsets share a transaction, and new tasks fence the producers of old ones.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -27,7 +26,7 @@ export const eosSource = scenario('eos-source', {
   twins: [
     {
       name: 'without transactions',
-      says: 'exactly.once.source.support=disabled: lines whose offset was not stored yet are copied again',
+      says: 'With exactly.once.source.support=disabled, lines after the last stored offset are copied again.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((part) =>
@@ -38,7 +37,7 @@ export const eosSource = scenario('eos-source', {
     },
     {
       name: 'records without their offset',
-      says: 'the transaction has the lines and not how far they go: the next worker begins anew',
+      says: 'The transaction omits the source offset, so the next worker starts from the beginning.',
       plant: 'transaction-without-its-offset',
       seeds: 2,
       mustFail: ['C3'],

@@ -14,9 +14,9 @@ const REFUSAL = /'worker-offset'.*'cleanup.policy=compact'.*'cleanup.policy=dele
 export const internalTopicTrouble = scenario('internal-topic-trouble', {
   section: 'F',
   number: 64,
-  summary: 'the topics that Connect keeps its offsets and settings in lose leaders, and compaction',
+  summary: 'Connect’s internal topics lose their leaders, and one gets the wrong cleanup policy',
   lesson:
-    'Offsets that cannot be stored are stored later: until then a crash costs repetitions, never lines.',
+    'Failed offset commits are retried. Until they succeed, a crash causes duplicates but no loss.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],

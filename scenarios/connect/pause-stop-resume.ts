@@ -10,10 +10,9 @@ import { scenario } from '../lib/scenario.ts'
 export const pauseStopResume = scenario('pause-stop-resume', {
   section: 'F',
   number: 63,
-  summary:
-    'a source is paused, stopped, set back to its beginning and resumed, while a worker dies',
+  summary: 'A source is paused, stopped, reset and resumed while a worker is killed',
   lesson:
-    'Offsets of a connector can be changed once it is stopped, not before; its state outlives its workers.',
+    'A connector’s offsets can be changed only while it is stopped, and its state survives worker restarts.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -45,7 +44,7 @@ export const pauseStopResume = scenario('pause-stop-resume', {
         ({ operation }) => operation.op === 'line-sunk' && operation.sequence === 0,
       )
       const isMet = firsts.length > 3
-      return { isMet, detail: `first lines came ${firsts.length} times` }
+      return { isMet, detail: `a first line arrived ${firsts.length} times` }
     }),
   ],
   invariants: ['C7', 'C4'],

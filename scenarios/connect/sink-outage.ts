@@ -7,9 +7,8 @@ import { scenario } from '../lib/scenario.ts'
 export const sinkOutage = scenario('sink-outage', {
   section: 'F',
   number: 60,
-  summary: 'the system behind a sink is down for six seconds: the sink waits, and skips nothing',
-  lesson:
-    'A task that throws RetriableException gets the same records again, for as long as it takes.',
+  summary: 'A sink’s target system is down for six seconds; the sink retries and skips nothing',
+  lesson: 'A sink task that throws RetriableException receives the same records until it succeeds.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],

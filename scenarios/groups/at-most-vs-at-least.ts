@@ -15,10 +15,9 @@ const SLOW = { members: 2, processMs: 80, sessionTimeoutMs: 1500, commitEveryMs:
 export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   section: 'E',
   number: 51,
-  summary:
-    'consumers crash between processing and commit: duplicates or losses, as the order has it',
+  summary: 'Consumers are killed between processing and committing, causing duplicates or loss',
   lesson:
-    'Commit after the work and a crash repeats some of it; commit before, and a crash loses some.',
+    'Committing after processing gives at-least-once delivery. Committing first gives at-most-once.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -40,7 +39,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
       const lost = neverProcessed(evidence, 'least')
       return {
         isMet: twice > 0 && lost.length === 0,
-        detail: `${twice} twice, lost ${listOf(lost)}`,
+        detail: `${twice} duplicated; lost: ${listOf(lost)}`,
       }
     }),
     shows('committed before processing: some records are lost, none comes twice', (evidence) => {
@@ -48,7 +47,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
       const lost = neverProcessed(evidence, 'most').length
       return {
         isMet: twice.length === 0 && lost > 0,
-        detail: `${lost} lost, twice ${listOf(twice)}`,
+        detail: `${lost} lost; duplicated: ${listOf(twice)}`,
       }
     }),
   ],
@@ -60,7 +59,7 @@ export const atMostVsAtLeast = scenario('at-most-vs-at-least', {
   twins: [
     {
       name: 'both commit first',
-      says: 'who commits before it processes cannot promise that nothing is lost',
+      says: 'A consumer that commits before processing loses records when it is killed.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((part) =>

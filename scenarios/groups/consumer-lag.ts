@@ -5,7 +5,7 @@ import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
 /** The minimum lag after a five-second pause. */
-const PILE = 50
+const MIN_LAG = 50
 
 /**
  * One group member is paused while producers continue. A client polls the lag, as `kafkette
@@ -14,8 +14,8 @@ const PILE = 50
 export const consumerLag = scenario('consumer-lag', {
   section: 'E',
   number: 48,
-  summary: 'a slow consumer: its lag grows, is told exactly, and is gone when it has caught up',
-  lesson: 'Lag is the end of the log minus what is committed: it says how late you are, not why.',
+  summary: 'A consumer is paused; its lag grows, is reported exactly and returns to zero',
+  lesson: 'Lag is the log end offset minus the committed offset.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -39,11 +39,11 @@ export const consumerLag = scenario('consumer-lag', {
       const wrong = lags(evidence).filter(
         ({ end = 0, offset = 0, lag }) => lag !== end - offset || lag < 0,
       )
-      return { isMet: wrong.length === 0, detail: `${lags(evidence).length} answers` }
+      return { isMet: wrong.length === 0, detail: `${lags(evidence).length} samples` }
     }),
-    shows(`the lag of the sleeper grows beyond ${PILE}`, (evidence) => {
+    shows(`the lag of the sleeper grows beyond ${MIN_LAG}`, (evidence) => {
       const most = mostLag(evidence)
-      return { isMet: most > PILE, detail: `up to ${most}` }
+      return { isMet: most > MIN_LAG, detail: `up to ${most}` }
     }),
     shows('in the end nothing is left to read', (evidence) => {
       const last = new Map(lags(evidence).map(({ partition, lag }) => [partition, lag]))
@@ -56,9 +56,9 @@ export const consumerLag = scenario('consumer-lag', {
   twins: [
     {
       name: 'nobody sleeps',
-      says: 'the group keeps up: there is no lag to speak of',
+      says: 'Without the pause, the group keeps up and the lag stays small.',
       change: (plan) => ({ ...plan, faults: [] }),
-      mustFail: [`the lag of the sleeper grows beyond ${PILE}`],
+      mustFail: [`the lag of the sleeper grows beyond ${MIN_LAG}`],
     },
   ],
 })

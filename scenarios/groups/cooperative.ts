@@ -15,9 +15,8 @@ const FORMED_MS = 2000
 export const cooperative = scenario('cooperative', {
   section: 'E',
   number: 45,
-  summary: 'a member joins a cooperative group and another crashes: what need not move stays',
-  lesson:
-    'First agree on what moves, then move it: all other partitions never notice the rebalance.',
+  summary: 'A member joins a cooperative group and another is killed; few partitions move',
+  lesson: 'A cooperative rebalance revokes only the partitions that change owner.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t', { partitions: PARTITIONS.length })],
@@ -37,7 +36,7 @@ export const cooperative = scenario('cooperative', {
     sometimes('group.rebalance-for-join'),
     shows('a partition moves', (evidence) => {
       const count = revocationsOf(evidence, 'g')
-      return { isMet: count > 0, detail: `${count} were given up` }
+      return { isMet: count > 0, detail: `${count} revocations` }
     }),
     shows('most partitions stay where they are in every round', (evidence) => {
       const fromMs = chaosBeginMs(evidence) + FORMED_MS
@@ -50,7 +49,7 @@ export const cooperative = scenario('cooperative', {
           .filter(({ operation }) => operation.isLeaving !== true)
           .map(({ operation }) => operation.partitions.length),
       )
-      return { isMet: most <= 2, detail: `a member gave up ${most} at once` }
+      return { isMet: most <= 2, detail: `at most ${most} revoked from a member` }
     }),
     processesAll('member'),
   ],
@@ -58,14 +57,14 @@ export const cooperative = scenario('cooperative', {
   twins: [
     {
       name: 'old subscriptions',
-      says: 'the leader is told what members said when they first joined, not what they own by now',
+      says: 'The group leader receives each member’s first subscription, with outdated owned partitions.',
       plant: 'subscription-of-the-first-join',
       seeds: 5,
       mustFail: ['G7', 'G1', 'G6', ...STUCK],
     },
     {
       name: 'an eager assignor',
-      says: 'all partitions are given up before every round',
+      says: 'An eager assignor revokes every partition in every rebalance.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((part) =>

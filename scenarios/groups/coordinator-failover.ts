@@ -12,10 +12,8 @@ import { scenario, STUCK } from '../lib/scenario.ts'
 export const coordinatorFailover = scenario('coordinator-failover', {
   section: 'E',
   number: 49,
-  summary:
-    'the group coordinator dies in the middle of a rebalance, and its successor between commits',
-  lesson:
-    'A coordinator remembers nothing that is not in its log; whoever reads the log is the coordinator.',
+  summary: 'The group coordinator is killed during a rebalance, and its successor between commits',
+  lesson: 'All coordinator state is in __consumer_offsets, so a new leader can rebuild it.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -58,7 +56,7 @@ export const coordinatorFailover = scenario('coordinator-failover', {
   twins: [
     {
       name: 'the tail is not read',
-      says: 'a new coordinator passes over what lies above the high watermark that it knows',
+      says: 'A new coordinator does not load the records above its high watermark.',
       plant: 'uncommitted-not-loaded',
       seeds: 5,
       mustFail: ['G5', 'G4', 'G2', 'G6', ...STUCK, 'CRASH'],

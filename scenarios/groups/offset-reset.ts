@@ -15,8 +15,8 @@ const SLACK_MS: Readonly<Record<Mode, number>> = { sim: 100, real: 500, kafka: 5
 export const offsetReset = scenario('offset-reset', {
   section: 'E',
   number: 52,
-  summary: 'offsets are reset: exactly for a group that is asleep, not at all for one at work',
-  lesson: 'Offsets belong to the members while there are any: stop the group before you rewind it.',
+  summary: 'Offset resets succeed for an empty group and are rejected for an active one',
+  lesson: 'Stop all members of a group before you reset its offsets.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -49,7 +49,7 @@ export const offsetReset = scenario('offset-reset', {
     shows('a group at work refuses', (evidence) => {
       const { refused, accepted } = probes(evidence)
       const isMet = refused > 0 && accepted === 0
-      return { isMet, detail: `${refused} refused, ${accepted} accepted` }
+      return { isMet, detail: `${refused} rejected, ${accepted} accepted` }
     }),
   ],
   invariants: ['G3', 'G4'],

@@ -13,9 +13,8 @@ import { scenario } from '../lib/scenario.ts'
 export const poisonPill = scenario('poison-pill', {
   section: 'E',
   number: 50,
-  summary: 'a record that no consumer can read: stop at it, skip it, or put it aside',
-  lesson:
-    'A record that cannot be processed stops its partition for ever, unless somebody decided beforehand where it goes.',
+  summary: 'Three groups handle a poison record by retrying, skipping or dead-lettering it',
+  lesson: 'Without an error-handling policy, one bad record blocks its partition forever.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t'), topic(DEAD_LETTERS, { partitions: 1 })],
@@ -38,7 +37,7 @@ export const poisonPill = scenario('poison-pill', {
       const missing = neverProcessed(evidence, 'careless')
       const skipped = poisonOf(evidence).length
       const isMet = missing.length === 0 && skipped > 0
-      return { isMet, detail: `${skipped} skipped, left over ${listOf(missing)}` }
+      return { isMet, detail: `${skipped} skipped; unprocessed: ${listOf(missing)}` }
     }),
     shows('who puts aside goes on, and every record is accounted for', (evidence) => {
       const aside = new Set(finalValues(evidence, DEAD_LETTERS).map((value) => value.split('#')[2]))
@@ -47,14 +46,14 @@ export const poisonPill = scenario('poison-pill', {
         ...poisonOf(evidence).filter((value) => !aside.has(value)),
       ]
       const isMet = aside.size > 0 && missing.length === 0
-      return { isMet, detail: `${aside.size} put aside, missing ${listOf(missing)}` }
+      return { isMet, detail: `${aside.size} dead-lettered; missing: ${listOf(missing)}` }
     }),
   ],
   invariants: ['G6', 'G4', 'D1', 'D2'],
   twins: [
     {
       name: 'nobody decided',
-      says: 'every group tries again and again, and all of them stand still',
+      says: 'Every group retries forever, so all of them block.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload.map((part) =>

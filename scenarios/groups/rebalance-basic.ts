@@ -15,9 +15,8 @@ const KAFKAJS = {
 export const rebalanceBasic = scenario('rebalance-basic', {
   section: 'E',
   number: 43,
-  summary: 'members join, leave and crash; each generation shares the partitions out anew',
-  lesson:
-    'A partition has one owner in each generation, and the generation number says whose word counts.',
+  summary: 'Members join, leave and are killed; each generation reassigns the partitions',
+  lesson: 'A partition has one owner per generation, and the generation ID fences previous owners.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t', { partitions: 6 })],
@@ -54,7 +53,7 @@ export const rebalanceBasic = scenario('rebalance-basic', {
   twins: [
     {
       name: 'one assignment for all',
-      says: 'every member is given the first assignment that the leader sent',
+      says: 'Every member receives the first assignment in the leader’s SyncGroup request.',
       plant: 'assignments-by-place',
       mustFail: ['G1', 'G6', ...STUCK],
     },

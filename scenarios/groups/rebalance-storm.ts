@@ -23,9 +23,9 @@ const STORM = {
 export const rebalanceStorm = scenario('rebalance-storm', {
   section: 'E',
   number: 44,
-  summary: 'members come and go every 300 ms: eager, cooperative and KIP-848 groups side by side',
+  summary: 'Members join or leave every 300 ms in eager, cooperative and KIP-848 groups',
   lesson:
-    'An eager group stops for every change; a cooperative one moves what must move; with KIP-848 nobody waits for the others.',
+    'Eager groups stop for every change, cooperative groups revoke only what moves, and KIP-848 groups have no group-wide barrier.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({ 'group.consumer.session.timeout.ms': '1000' }),
   topics: [topic('t', { partitions: PARTITIONS.length })],

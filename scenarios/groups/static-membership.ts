@@ -16,10 +16,8 @@ const LATE_MS = 7000
 export const staticMembership = scenario('static-membership', {
   section: 'E',
   number: 46,
-  summary:
-    'a static member restarts within its session, another after it, a third finds its name taken',
-  lesson:
-    'A name of its own lets a member come back to what it had; two under one name are one too many.',
+  summary: 'Static members restart within and after their session timeout, and one is fenced',
+  lesson: 'group.instance.id lets a member restart without a rebalance, but it must be unique.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -53,7 +51,10 @@ export const staticMembership = scenario('static-membership', {
     }),
     shows('the older of the two is fenced', (evidence) => {
       const first = ownershipsOf(evidence, 'twins').find(({ operation }) => operation.op === 'lost')
-      return { isMet: first?.process === 'twin-1', detail: first?.process ?? 'nobody was' }
+      return {
+        isMet: first?.process === 'twin-1',
+        detail: first?.process ?? 'no member was fenced',
+      }
     }),
     processesAll('member'),
   ],
@@ -61,7 +62,7 @@ export const staticMembership = scenario('static-membership', {
   twins: [
     {
       name: 'dynamic members',
-      says: 'without a group.instance.id every restart is a new member and a rebalance',
+      says: 'Without group.instance.id, every restart causes a rebalance.',
       change: (plan) => ({
         ...plan,
         workload: plan.workload
@@ -72,7 +73,7 @@ export const staticMembership = scenario('static-membership', {
     },
     {
       name: 'a restart is a rebalance',
-      says: 'the coordinator asks everybody to join again when a static member comes back',
+      says: 'The coordinator starts a rebalance when a static member returns.',
       plant: 'static-return-rebalances',
       mustFail: ['G8', 'no rebalance for who is back in time'],
     },

@@ -21,9 +21,9 @@ const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300
 export const zombieConsumer = scenario('zombie-consumer', {
   section: 'E',
   number: 47,
-  summary: 'a consumer sleeps past its session time-out and wakes up with a commit on its lips',
+  summary: 'A consumer is paused past its session timeout and then tries to commit',
   lesson:
-    'Who was away for too long is no member any more: its commit is refused, and its records are processed again.',
+    'A consumer that misses its session timeout is removed from the group. Its commit is rejected and its records are processed again.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -68,7 +68,7 @@ export const zombieConsumer = scenario('zombie-consumer', {
   twins: [
     {
       name: 'any generation may commit',
-      says: 'the commit of the sleeper takes the group back, or past what its successor has not processed',
+      says: 'A stale commit is accepted and overwrites the new owner’s offset.',
       plant: 'stale-generation-accepted',
       seeds: 5,
       mustFail: ['G3', 'G4', 'G6', 'what it asks to commit then is refused'],

@@ -40,11 +40,7 @@ export function tallyOf(history: History, log: readonly (readonly string[])[]): 
 export function noAckedLoss(history: History, log: readonly (readonly string[])[]): Check {
   const present = new Set(log.flat())
   const lost = [...new Set(history.acks.map(valueOf))].filter((value) => !present.has(value))
-  return verdict(
-    'nothing acked was lost',
-    lost,
-    `${history.acks.length} acked records are in the log`,
-  )
+  return verdict('nothing acked was lost', lost, `all ${history.acks.length} are in the log`)
 }
 
 /** No value is in the log twice, because the producers are idempotent. */
@@ -67,13 +63,13 @@ export function orderPerKey(log: readonly (readonly string[])[]): Check {
       keys.add(key)
     }
   }
-  return verdict('order per key held', wrong, `${keys.size} keys in order`)
+  return verdict('order per key held', wrong, `${keys.size} keys`)
 }
 
 /** Each killed leader restarted with unacknowledged records and truncated them. */
 export function tailsWereTruncated(rounds: readonly Round[]): Check {
   const counts = rounds.map(
-    ({ killed, truncatedRecords }) => `broker ${killed}: ${truncatedRecords}`,
+    ({ killed, truncatedRecords }) => `${truncatedRecords} records on broker ${killed}`,
   )
   return {
     name: 'each dead leader truncated its unreplicated tail',
@@ -90,7 +86,7 @@ export function groupSawAll(history: History): Check {
   return verdict(
     'the group consumed every acked record',
     missing,
-    `${history.consumed.size} values`,
+    `${history.consumed.size} records`,
   )
 }
 
@@ -104,7 +100,7 @@ export function sinkEqualsSource(source: readonly string[], sink: readonly strin
   const where = at === -1 ? source.length : at
   const seen = sink[where] ?? 'the end of the file'
   const wanted = source[where] ?? 'the end of the file'
-  return { name, passed: false, detail: `line ${where + 1} should be "${wanted}", is "${seen}"` }
+  return { name, passed: false, detail: `line ${where + 1} should be "${wanted}" but is "${seen}"` }
 }
 
 function verdict(name: string, wrong: readonly string[], fine: string): Check {

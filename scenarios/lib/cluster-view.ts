@@ -24,10 +24,13 @@ export class ClusterView {
     topic: string,
     isWanted: (leader: number) => boolean,
   ): Promise<{ readonly partition: number; readonly leader: number }> {
-    return until({ what: `a partition of ${topic} to attack`, timeoutMs: 10_000 }, async () => {
-      const found = (await this.partitions(topic)).find(({ leader }) => isWanted(leader))
-      return found === undefined ? null : { partition: found.partitionId, leader: found.leader }
-    })
+    return until(
+      { what: `a partition of ${topic} with a suitable leader`, timeoutMs: 10_000 },
+      async () => {
+        const found = (await this.partitions(topic)).find(({ leader }) => isWanted(leader))
+        return found === undefined ? null : { partition: found.partitionId, leader: found.leader }
+      },
+    )
   }
 
   /** Waits until `partition` is led by a broker other than `oldLeader`. */

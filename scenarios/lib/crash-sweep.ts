@@ -84,7 +84,7 @@ export function crashSweep(
       if (crashedAtMs(events, options.node) === null) break
     }
   }
-  if (last === null) throw new RangeError('a sweep of no runs')
+  if (last === null) throw new RangeError('The crash sweep performed no runs')
   return sum.resultOf(plan, last)
 }
 
@@ -132,7 +132,7 @@ function lostDurable(events: readonly HeardEvent[]): string | null {
   const found = events.find(({ event }) => event.kind === 'log.behind-recovery-point')
   if (found === undefined) return null
   const { topic, partition, ...fields } = found.event.fields
-  return `${String(topic)}-${String(partition)} ends before what was durable: ${JSON.stringify(fields)}`
+  return `${String(topic)}-${String(partition)} lost data that had been synced: ${JSON.stringify(fields)}`
 }
 
 function crashedAtMs(events: readonly HeardEvent[], node: string): number | null {

@@ -33,9 +33,9 @@ export function sometimes(probe: string): Expectation {
   return {
     name: `sometimes ${probe}`,
     judge: ({ mode, probes }) => {
-      if (mode === 'kafka') return { isMet: null, detail: 'needs events, Apache Kafka tells none' }
+      if (mode === 'kafka') return { isMet: null, detail: 'not checked against Apache Kafka' }
       const hits = probes[probe] ?? 0
-      return { isMet: hits > 0, detail: hits === 1 ? 'hit once' : `hit ${hits} times` }
+      return { isMet: hits > 0, detail: hits === 1 ? 'once' : `${hits} times` }
     },
   }
 }
@@ -84,8 +84,8 @@ export function shows(
   return {
     name,
     judge: (evidence) => {
-      const isAsked = options.modes?.includes(evidence.mode) ?? true
-      return isAsked ? judge(evidence) : { isMet: null, detail: 'not asked for in this mode' }
+      const applies = options.modes?.includes(evidence.mode) ?? true
+      return applies ? judge(evidence) : { isMet: null, detail: 'not checked in this mode' }
     },
   }
 }

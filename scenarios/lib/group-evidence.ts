@@ -85,6 +85,6 @@ export function getsWhatWasAcked(name: string): Expectation {
       .filter(({ kind, atMs }) => kind === 'ok' && atMs < untilMs)
       .map(({ operation }) => operation.value)
       .filter((value) => !processed.has(value))
-    return { isMet: missing.length === 0, detail: `never came: ${listOf(missing)}` }
+    return { isMet: missing.length === 0, detail: `never consumed: ${listOf(missing)}` }
   })
 }

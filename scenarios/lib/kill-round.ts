@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Cluster } from '../../fixture/index.ts'
 import type { ClusterView } from './cluster-view.ts'
 import type { ControllerWatch } from './controller-watch.ts'
+import { displayName } from './display-names.ts'
 import type { History } from './history.ts'
 import type { KafkajsWorkload } from './kafkajs-workload.ts'
 import { logEndOffset } from './log-end.ts'
@@ -12,7 +13,7 @@ import { until } from './until.ts'
 /** Time for the leader to respond to fetches that were in flight when the followers were paused. */
 const SETTLE_MS = 100
 /** Shorter than any session timeout. */
-const HELD_MS = 700
+const PAUSE_LIMIT_MS = 700
 
 /** A replica's removal of records that the new leader does not have. */
 export interface Truncation {
@@ -42,31 +43,35 @@ export interface KillRound {
 export async function killRound(round: KillRound): Promise<Round> {
   const { story, cluster, view, history, topic, partition, leader } = round
   const name = `${topic}-${partition}`
-  story.heading(`Kill broker ${leader}, leader of ${name} (${round.title})`)
+  story.heading(`Kill broker ${leader}, the leader of ${name} (${displayName(round.title)})`)
   await leaveUnreplicatedTail(round)
   const killedMs = story.nowMs()
   await cluster.broker(leader).kill()
   resumeOthers(round)
-  story.tell(`broker ${leader} got SIGKILL after ${history.acks.length} acks`)
+  story.tell(
+    `Broker ${leader} was killed with SIGKILL after ${history.acks.length} acknowledged records`,
+  )
   const newLeader = await view.newLeader(topic, partition, leader)
-  story.tell(`broker ${newLeader}, out of the ISR, leads ${name}`)
+  story.tell(`Broker ${newLeader} was elected leader of ${name} from the ISR`)
   const unavailableMs = await until(
-    { what: `an ack from ${name} after the kill`, timeoutMs: 15_000 },
+    { what: `an acknowledgement from ${name} after the kill`, timeoutMs: 15_000 },
     () => history.unavailableMs(partition, killedMs),
   )
-  story.tell(`first new ack from ${name}: it was unavailable for ${Math.round(unavailableMs)} ms`)
+  story.tell(`Writes to ${name} resumed after ${Math.round(unavailableMs)} ms`)
   if (round.watch.controllerId !== leader) {
-    story.tell(`controller: broker ${round.watch.controllerId} in epoch ${round.watch.epoch}`)
+    story.tell(
+      `The active controller is broker ${round.watch.controllerId} (epoch ${round.watch.epoch})`,
+    )
   }
   const restartedMs = story.nowMs()
   await cluster.broker(leader).start()
-  story.tell(`broker ${leader} is back on its port and its disk`)
+  story.tell(`Broker ${leader} restarted with the same port and data directory`)
   await view.fullIsr(round.topics, cluster.brokers.length)
   const backInIsrMs = story.nowMs() - restartedMs
-  const cut = round.truncations.filter(({ brokerId }) => brokerId === leader)
-  const records = cut.reduce((sum, { from, to }) => sum + from - to, 0)
-  story.tell(`broker ${leader} truncated ${records} records that nobody had acked, and caught up`)
-  story.tell(`broker ${leader} is back in every ISR`)
+  const truncations = round.truncations.filter(({ brokerId }) => brokerId === leader)
+  const records = truncations.reduce((sum, { from, to }) => sum + from - to, 0)
+  story.tell(`Broker ${leader} truncated ${records} unacknowledged records and caught up`)
+  story.tell(`Broker ${leader} rejoined the ISR of every partition`)
   return {
     title: round.title,
     killed: leader,
@@ -92,14 +97,14 @@ async function leaveUnreplicatedTail(round: KillRound): Promise<void> {
   const wanted = before + workload.sendTo(partition)
   // Records appended from now on cannot be in any fetch response to the paused followers.
   await until(
-    { what: `records on broker ${leader} alone`, timeoutMs: HELD_MS, everyMs: 10 },
+    { what: `unreplicated records on broker ${leader}`, timeoutMs: PAUSE_LIMIT_MS, everyMs: 10 },
     async () => {
       const end = await logEndOffset(broker, topic, partition)
       return end !== null && end >= wanted
     },
   ).catch(() => null)
   story.tell(
-    `brokers ${others.map(({ id }) => id).join(' and ')} are held still: broker ${leader} appends alone and may not ack`,
+    `Brokers ${others.map(({ id }) => id).join(' and ')} were paused, so broker ${leader} cannot replicate new records`,
   )
 }
 

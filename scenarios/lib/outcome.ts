@@ -22,7 +22,7 @@ export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
   const failed = endedSends(evidence).filter(({ kind }) => kind !== 'ok')
   const [first] = failed
   const why = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
-  return { isMet: failed.length === 0, detail: `${failed.length} without an ack${why}` }
+  return { isMet: failed.length === 0, detail: `${failed.length} unacknowledged${why}` }
 })
 
 /**

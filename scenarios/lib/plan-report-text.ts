@@ -1,7 +1,8 @@
 import Table from 'cli-table3'
-import { invariantLabel, invariantName } from '../../checker/invariants.ts'
+import { invariantName } from '../../checker/invariants.ts'
 import { faultName } from '../../checker/plan/fault.ts'
 import { colors } from '../../src/real/colors.ts'
+import { capitalize, displayName, failureLabel } from './display-names.ts'
 import type { PlanReport } from './plan-run.ts'
 import type { TimelineRow } from './timeline.ts'
 
@@ -9,22 +10,22 @@ import type { TimelineRow } from './timeline.ts'
 const PLAIN = { head: [], border: [] }
 /** Timeline rows shown without `--verbose`, so that the report fits on one screen. */
 const SCREEN_ROWS = 18
-const TEXT_WIDTH = 76
+const TEXT_WIDTH = 88
 
 /** Formats the timeline, metrics, expectations and invariants. The last line is the verdict. */
 export function planReportText(report: PlanReport, isVerbose: boolean): string {
   const parts = [
-    `${report.scenario}, mode ${report.mode}, seed ${report.seed}`,
+    `Scenario ${report.scenario} (mode ${report.mode}, seed ${report.seed})`,
     story(report.timeline, isVerbose),
     figures(report),
-    ...report.expectations.map(({ name, isMet, detail }) => line(isMet, name, detail)),
+    ...report.expectations.map(({ name, isMet, detail }) => checkLine(isMet, name, detail)),
     ...invariants(report),
   ]
   if (report.skipped.length > 0) {
-    parts.push(`skipped, cannot be injected here: ${report.skipped.map(faultName).join(', ')}`)
+    parts.push(`Faults that this mode cannot inject: ${report.skipped.map(faultName).join(', ')}`)
   }
-  if (report.reason !== null) parts.push(colors.red(`reason: ${reasonOf(report)}`))
-  parts.push(`lesson: ${report.lesson}`)
+  if (report.reason !== null) parts.push(colors.red(`Reason: ${failureReason(report)}`))
+  parts.push(`Lesson: ${report.lesson}`)
   if (report.traceHash !== null) parts.push(`trace: ${report.traceHash}`)
   parts.push(verdictLine(report))
   return `${parts.join('\n')}\n`
@@ -59,11 +60,11 @@ export function storyMarkdown(report: PlanReport): string {
     '',
     `Mode ${report.mode}, seed ${report.seed}. ${report.lesson}`,
     '',
-    '| s | what happened | leader | ISR | HW | epoch |',
+    '| time (s) | event | leader | ISR | HW | epoch |',
     '| ---: | --- | ---: | --- | ---: | ---: |',
     ...rows,
     '',
-    ...Object.entries(report.figures).map(([name, value]) => `- ${name}: ${value}`),
+    ...Object.entries(report.figures).map(([name, value]) => `- ${displayName(name)}: ${value}`),
     '',
     ...(report.traceHash === null ? [] : [`trace: ${report.traceHash}`]),
     `verdict: ${report.verdict}${report.broken === null ? '' : ` (${report.broken})`}`,
@@ -73,7 +74,7 @@ export function storyMarkdown(report: PlanReport): string {
 
 function story(rows: readonly TimelineRow[], isVerbose: boolean): string {
   const table = new Table({
-    head: ['s', 'what happened', 'leader', 'ISR', 'HW', 'epoch'],
+    head: ['time (s)', 'event', 'leader', 'ISR', 'HW', 'epoch'],
     style: { ...PLAIN, 'padding-left': 0, 'padding-right': 1 },
     colAligns: ['right', 'left', 'right', 'left', 'right', 'right'],
     chars: borderless(),
@@ -90,7 +91,9 @@ function story(rows: readonly TimelineRow[], isVerbose: boolean): string {
     ])
   }
   const left = rows.length - shown.length
-  return left === 0 ? table.toString() : `${table.toString()}\n... and ${left} more (--verbose)`
+  return left === 0
+    ? table.toString()
+    : `${table.toString()}\nUse --verbose to see ${left} more events.`
 }
 
 /** The most important rows, in time order. */
@@ -101,32 +104,31 @@ function selected(rows: readonly TimelineRow[]): readonly TimelineRow[] {
 
 function figures({ figures: values }: PlanReport): string {
   return Object.entries(values)
-    .map(([name, value]) => `${name} ${value}`)
+    .map(([name, value]) => `${displayName(name)}: ${value}`)
     .join(' | ')
 }
 
 /** The `verdict:` line has only the code of an invariant, so the reason adds its name. */
-function reasonOf({ broken, reason }: PlanReport): string {
-  const isInvariant = broken !== null && invariantName(broken) !== broken
-  return isInvariant ? `${invariantLabel(broken)}: ${reason}` : (reason ?? '')
+export function failureReason({ broken, reason }: PlanReport): string {
+  return `${failureLabel(broken ?? 'unknown')}: ${reason ?? ''}`
 }
 
 function invariants(report: PlanReport): readonly string[] {
-  const checked = Object.entries(report.invariants).filter(([, looks]) => looks !== null)
-  const unseen = Object.entries(report.invariants).filter(([, looks]) => looks === null)
-  const texts = checked.map(([id, looks]) => `${invariantName(id)} ${looks}`)
-  const lines = [`invariants, with looks: ${texts.join(', ')}`]
+  const checked = Object.entries(report.invariants).filter(([, count]) => count !== null)
+  const unseen = Object.entries(report.invariants).filter(([, count]) => count === null)
+  const texts = checked.map(([id, count]) => `${invariantName(id)} ${count}`)
+  const lines = [`Invariants (times checked): ${texts.join(', ')}`]
   if (unseen.length > 0) {
     const ids = unseen.map(([id]) => invariantName(id)).join(', ')
-    lines.push(`need a look into the nodes, so in simulation only: ${ids}`)
+    lines.push(`Invariants not checked in this run: ${ids}`)
   }
   return lines
 }
 
-function line(isMet: boolean | null, name: string, detail: string): string {
+export function checkLine(isMet: boolean | null, name: string, detail: string): string {
   const mark =
     isMet === null ? colors.dim('--  ') : isMet ? colors.green('ok  ') : colors.red('FAIL')
-  return `${mark} ${name}: ${detail}`
+  return `${mark} ${capitalize(displayName(name))}: ${detail}`
 }
 
 function shortened(text: string): string {

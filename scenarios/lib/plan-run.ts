@@ -64,7 +64,7 @@ export interface CarriedOut {
 }
 
 /** `failed-writes-invisible` is exercised only if a send definitely fails, which is rare. */
-const NEEDS_LUCK: ReadonlySet<InvariantId> = new Set<InvariantId>(['D4'])
+const RARELY_EXERCISED: ReadonlySet<InvariantId> = new Set<InvariantId>(['D4'])
 
 /** Runs one plan of a scenario and evaluates its invariants and expectations. */
 export async function carryOut(
@@ -91,7 +91,7 @@ export async function carryOut(
   const expectations = scenario.expect.map((expectation) => ({
     name: expectation.name,
     ...(skipped.length > 0
-      ? { isMet: null, detail: 'its faults cannot be injected here' }
+      ? { isMet: null, detail: 'not checked, because faults were skipped' }
       : expectation.judge(evidence)),
   }))
   const end = verdictOf(scenario, result, expectations, choice.mode)
@@ -109,7 +109,7 @@ export async function carryOut(
       lesson: scenario.lesson,
       skipped,
       expectations,
-      invariants: looksOf(scenario, result),
+      invariants: checkCounts(scenario, result),
       outcomes: result.outcomes,
       figures: Object.fromEntries(figures.map((each) => [each.name, each.value(evidence)])),
       timeline: timelineOf(evidence, scenario.watch),
@@ -143,7 +143,7 @@ async function runIn(
       probes: PROBES,
       onEvent: (event, atMs) => onHeard({ atMs, event }),
       onPhase: (phase) => {
-        if (phase === 'chaos') choice.onNotice(`${plan.chaosMs / 1000} s of faults begin`)
+        if (phase === 'chaos') choice.onNotice(`Injecting faults for ${plan.chaosMs / 1000} s`)
       },
     })
   } finally {
@@ -156,13 +156,13 @@ function startStage(
   { mode, bootstrapServers, onNotice }: RunChoice,
 ): Promise<LiveStage> {
   const { brokers, controllers } = plan.cluster
-  const nodes = `${brokers} nodes n1..n${brokers}, the first ${Math.min(brokers, controllers)} also voters`
+  const nodes = `${brokers} nodes (n1 to n${brokers}), ${Math.min(brokers, controllers)} of them also controllers`
   if (mode === 'real') {
-    onNotice(`starting ${nodes}: a process each`)
+    onNotice(`Starting Kafkette on ${nodes}`)
     return startRealStage(plan)
   }
   if (bootstrapServers !== null) return startExternalStage(plan, bootstrapServers)
-  onNotice(`starting Apache Kafka: ${nodes}`)
+  onNotice(`Starting Apache Kafka on ${nodes}`)
   return startKafkaStage(plan, { env: process.env, onNotice })
 }
 
@@ -183,16 +183,16 @@ function verdictOf(
     return { verdict: 'fail', broken: missed.name, reason: missed.detail }
   }
   const idle = scenario.invariants.find(
-    (id) => (result.evaluated[id] ?? 0) === 0 && !NEEDS_LUCK.has(id),
+    (id) => (result.evaluated[id] ?? 0) === 0 && !RARELY_EXERCISED.has(id),
   )
   if (mode === 'sim' && idle !== undefined) {
-    const reason = 'it was never looked at with something to find'
+    const reason = 'the run never exercised this invariant'
     return { verdict: 'fail', broken: idle, reason }
   }
   return { verdict: 'pass', broken: null, reason: null }
 }
 
-function looksOf(
+function checkCounts(
   scenario: Scenario,
   { evaluated }: RunResult,
 ): Readonly<Record<string, number | null>> {

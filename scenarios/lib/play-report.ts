@@ -1,6 +1,8 @@
 import Table from 'cli-table3'
 import { colors } from '../../src/real/colors.ts'
 import type { Tally } from './checks.ts'
+import { displayName } from './display-names.ts'
+import { checkLine } from './plan-report-text.ts'
 import type { Round } from './round.ts'
 import type { ScenarioResult } from './scenario.ts'
 import type { StoryLine } from './story.ts'
@@ -23,12 +25,12 @@ export interface Report {
 export function reportText(report: Report): string {
   const parts: string[] = []
   if (report.result !== null) parts.push(...tables(report.result), checks(report.result))
-  if (report.error !== null) parts.push(colors.red(`error: ${report.error}`))
+  if (report.error !== null) parts.push(colors.red(`Error: ${report.error}`))
   const verdict =
     report.verdict === 'pass'
       ? colors.green('pass')
       : `${colors.red('fail')} (${report.broken ?? 'unknown'})`
-  parts.push(`took ${(report.tookMs / 1000).toFixed(1)} s`, `verdict: ${verdict}`)
+  parts.push(`The run took ${(report.tookMs / 1000).toFixed(1)} s`, `verdict: ${verdict}`)
   return `\n${parts.join('\n')}\n`
 }
 
@@ -44,7 +46,7 @@ function tables({ tally, rounds, figures }: ScenarioResult): readonly string[] {
   if (rounds !== undefined) texts.push(failures(rounds))
   if (figures !== undefined) {
     const table = new Table({ style: PLAIN })
-    for (const [name, value] of Object.entries(figures)) table.push([name, value])
+    for (const [name, value] of Object.entries(figures)) table.push([displayName(name), value])
     texts.push(table.toString())
   }
   return texts
@@ -52,7 +54,7 @@ function tables({ tally, rounds, figures }: ScenarioResult): readonly string[] {
 
 function totals(tally: Tally): string {
   const table = new Table({
-    head: ['acked', 'read back', 'lost', 'duplicated', 'consumed by group', 'redelivered'],
+    head: ['acknowledged', 'read back', 'lost', 'duplicated', 'consumed by group', 'redelivered'],
     style: PLAIN,
   })
   table.push([
@@ -74,13 +76,13 @@ function failures(rounds: readonly Round[]): string {
       'new leader',
       'unavailable for',
       'truncated',
-      'back in the ISR after',
+      'rejoined ISR after',
     ],
     style: PLAIN,
   })
   for (const round of rounds) {
     table.push([
-      `broker ${round.killed} (${round.title})`,
+      `broker ${round.killed} (${displayName(round.title)})`,
       round.partition,
       `broker ${round.newLeader}`,
       `${Math.round(round.unavailableMs)} ms`,
@@ -92,10 +94,5 @@ function failures(rounds: readonly Round[]): string {
 }
 
 function checks(result: ScenarioResult): string {
-  return result.checks
-    .map(({ name, passed, detail }) => {
-      const mark = passed ? colors.green('ok  ') : colors.red('FAIL')
-      return `${mark} ${name}: ${detail}`
-    })
-    .join('\n')
+  return result.checks.map(({ name, passed, detail }) => checkLine(passed, name, detail)).join('\n')
 }

@@ -42,10 +42,10 @@ export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
   const range = flags.seeds === undefined ? null : rangeOf(flags.seeds)
   const seed = flags.seed === undefined ? 1 : seedOf(flags.seed)
   if (range !== null && flags.seed !== undefined) {
-    throw new ConfigError('give --seed or --seeds, not both')
+    throw new ConfigError('--seed and --seeds cannot be combined')
   }
   if (flags.bootstrapServer !== undefined && mode !== 'kafka') {
-    throw new ConfigError(`--bootstrap-server needs --mode kafka, not ${mode}`)
+    throw new ConfigError(`--bootstrap-server requires --mode kafka, not ${mode}`)
   }
   return {
     mode,
@@ -62,12 +62,12 @@ export function runOptions(scenario: Scenario, flags: RunFlags): RunOptions {
 
 function recordsOf(scenario: Scenario, mode: Mode, text: string): number {
   if (scenario.bulk === null) {
-    throw new ConfigError(`scenario "${scenario.name}" takes no --records: its plan says how many`)
+    throw new ConfigError(`scenario "${scenario.name}" does not support --records`)
   }
-  if (mode !== 'real') throw new ConfigError(`--records needs --mode real, not ${mode}`)
+  if (mode !== 'real') throw new ConfigError(`--records requires --mode real, not ${mode}`)
   const records = Number(text)
   if (/^\d+$/.test(text) && records >= 1 && records <= MAX_RECORDS) return records
-  throw new ConfigError(`--records must be a whole number from 1 to ${MAX_RECORDS}, not "${text}"`)
+  throw new ConfigError(`--records must be an integer from 1 to ${MAX_RECORDS}, not "${text}"`)
 }
 
 function modeOf(scenario: Scenario, flags: RunFlags): Mode {
@@ -77,25 +77,25 @@ function modeOf(scenario: Scenario, flags: RunFlags): Mode {
   const mode = MODES.find((each) => each === flags.mode)
   if (mode === undefined) {
     throw new ConfigError(
-      `unknown mode "${flags.mode}"${didYouMean(flags.mode, MODES)}; modes are ${MODES.join(', ')}`,
+      `unknown mode "${flags.mode}"${didYouMean(flags.mode, MODES)}; expected one of ${MODES.join(', ')}`,
     )
   }
   if (scenario.modes.includes(mode)) return mode
   throw new ConfigError(
-    `scenario "${scenario.name}" has no mode ${mode}; it has ${scenario.modes.join(', ')}`,
+    `scenario "${scenario.name}" does not support mode ${mode}; use one of ${scenario.modes.join(', ')}`,
   )
 }
 
 function seedOf(text: string): number {
   const seed = Number(text)
   if (/^\d+$/.test(text) && Number.isSafeInteger(seed)) return seed
-  throw new ConfigError(`--seed must be a whole number from 0, not "${text}"`)
+  throw new ConfigError(`--seed must be a non-negative integer, not "${text}"`)
 }
 
 function rangeOf(text: string): { readonly first: number; readonly last: number } {
   const [, first, last] = RANGE.exec(text) ?? []
   if (first === undefined || last === undefined || seedOf(first) > seedOf(last)) {
-    throw new ConfigError(`--seeds must be like 1..500, not "${text}"`)
+    throw new ConfigError(`--seeds must be an ascending range such as 1..500, not "${text}"`)
   }
   return { first: seedOf(first), last: seedOf(last) }
 }

@@ -1,32 +1,29 @@
-// How to write a scenario.
+// How to write a scenario
 //
-// One file in scenarios/, named after the scenario, that exports one value made by `scenario(name, { ... })`, and a
-// line in scenarios/catalogue.ts. It is data: a cluster, topics, clients, faults, and what must be seen. No sleeps,
-// no loops, no mode: the same file runs in simulation, over processes and against Apache Kafka.
+// Create a file named after the scenario in a subfolder of scenarios/, export the result of
+// `scenario()`, and register it in scenarios/catalogue.ts. A scenario is plain data, so the same
+// file runs in the simulator, on real processes and against Apache Kafka.
 //
-//   export const zombieLeader = scenario('zombie-leader', {
-//     section: 'A', number: 7,
-//     summary: 'one line for the list', lesson: 'the sentence to take home',
+//   export const pausedLeader = scenario('paused-leader', {
+//     section: 'A', number: 76,
+//     summary: 'One line for the list', lesson: 'The conclusion that ends the report.',
 //     modes: ['sim', 'real', 'kafka'],
-//     cluster: c3(), topics: [topic('t')],
-//     workload: [producers(4), readers(2)],
+//     cluster: c3(), topics: [topic('t')], workload: [producers(4), readers(2)],
 //     faults: [at('3s', 'pause', leaderOf('t', 0), { until: '8s' })],
-//     chaos: '12s',
-//     expect: [sometimes('a probe of chaos/probes'), within('2s', leaderChange('t', 0))],
+//     expect: [sometimes('replica.truncated'), within('3s', leaderChange('t', 0))],
 //     invariants: ['R5', 'D1'],
-//     twins: [{ name: 'a wrong setting', says: '...', change: (plan) => ({ ...plan }), mustFail: ['D1'] }],
 //   })
 //
-// - Times count from the begin of the chaos phase; the cluster is up and the clients are at work by then. They are
-//   virtual in simulation and real otherwise, so keep `chaos` between 8 and 20 seconds.
-// - `expect` needs at least one entry that fails when the scenario tests nothing.
-// - Every invariant that the stage can check is checked; `invariants` names those that the scenario is about. One of
-//   them that was never looked at with something to find fails the run in simulation.
-// - A twin is the same run with one thing made wrong. It must fail: an invariant or an expectation of `mustFail`, or
-//   everything in `mustShow` must be seen.
-// - A schedule that depends on the seed is given as `plan: (seed) => Plan` instead of cluster, topics, workload,
-//   faults and chaos. `play` and `simPlay` are for a scenario whose run over processes, or in
-//   simulation, is a program of its own; `bulk` for one that can be run with any number of records.
+// - Fault times count from the start of the chaos phase, when the cluster and clients are running.
+//   Outside the simulator they are real time, so keep `chaos` between 8 and 20 seconds.
+// - `expect` needs at least one entry that fails if the faults have no effect.
+// - Every invariant that the mode supports is checked. `invariants` lists the codes of those that
+//   the scenario must exercise; a simulated run fails if one of them had nothing to check.
+// - `twins` lists negative controls: variants with one unsafe setting or mutant that must fail.
+// - `plan` replaces `cluster`, `topics`, `workload`, `faults` and `chaos` if the schedule depends on
+//   the seed. `play`, `simPlay` and `bulk` replace the standard runner with a custom program.
+//
+// Faults and invariant codes are listed in docs/reference/faults.md and invariants.md.
 import type { InvariantId } from '../../checker/invariants.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { ClusterPlan, Plan, Profile, TopicPlan } from '../../checker/plan/plan.ts'
@@ -157,13 +154,13 @@ const HEAL_LIMIT = '30s'
 export function scenario(name: string, definition: ScenarioDefinition): Scenario {
   const { modes, expect, twins = [], figures = [] } = definition
   const [firstMode] = modes
-  assert(firstMode !== undefined, `scenario ${name} has no mode`)
-  assert(
-    expect.length > 0,
-    `scenario ${name} expects nothing: it would pass without testing anything`,
-  )
+  assert(firstMode !== undefined, `Scenario ${name} needs at least one mode`)
+  assert(expect.length > 0, `Scenario ${name} needs at least one expectation`)
   for (const { name: twin, mustFail = [], mustShow = [] } of twins) {
-    assert(mustFail.length + mustShow.length > 0, `twin "${twin}" of ${name} may do anything`)
+    assert(
+      mustFail.length + mustShow.length > 0,
+      `Negative control "${twin}" of ${name} needs mustFail or mustShow`,
+    )
   }
   const build = definition.plan ?? planOf(name, definition)
   const [topic] = definition.topics ?? []
@@ -191,7 +188,7 @@ function planOf(name: string, definition: ScenarioDefinition): (seed: number) =>
   const { cluster, topics, workload } = definition
   assert(
     cluster !== undefined && topics !== undefined && workload !== undefined,
-    `scenario ${name} needs cluster, topics and workload, or a plan`,
+    `Scenario ${name} needs cluster, topics and workload, or a plan`,
   )
   const faults = flat(definition.faults ?? []).toSorted((a, b) => a.atMs - b.atMs)
   return (seed) => ({

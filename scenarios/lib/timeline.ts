@@ -1,4 +1,4 @@
-import { faultName } from '../../checker/plan/fault.ts'
+import { faultName, type FaultKind } from '../../checker/plan/fault.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { FiredFault } from '../../chaos/run/run-result.ts'
 import { chaosBeginMs, endedSends, type Evidence } from './evidence.ts'
@@ -36,41 +36,42 @@ interface Moment {
 
 const UNKNOWN: PartitionState = { leader: -1, epoch: -1, isr: [], highWatermark: -1 }
 
-const FAULT_WORDS: Readonly<Record<string, string>> = {
-  crash: 'is killed',
-  'power-cut': 'loses power, and what was not synced',
-  'power-cut-all': 'lose power, and what was not synced',
-  pause: 'stands still: its clock goes on, it answers nothing',
-  shutdown: 'is shut down in order',
-  'slow-node': 'becomes slow',
-  'wipe-disk': 'is killed and its disk emptied',
-  'stale-disk': 'is killed and its disk set back',
-  'bit-flip': 'gets a flipped bit on its disk',
-  'lose-write': 'loses its next write, and its disk says it was done',
-  'misdirect-write': 'writes its next bytes to the wrong place',
-  'read-error': 'gets an error at its next read',
-  'write-error': 'gets an error at its next write',
-  'fsync-error': 'gets an error at its next fsync',
-  'lying-fsync': 'has a disk whose fsync does nothing',
-  'disk-full': 'has a full disk',
-  'log-dir-failure': 'loses one of its log directories',
-  'slow-disk': 'has a disk that stalls',
-  'corrupt-index': 'is killed and its index files damaged',
-  latency: 'is far away: its links are slow',
-  cut: 'is cut off',
-  reset: 'has all its connections reset',
-  'lose-responses': 'loses the answers that it sends',
-  hold: 'has the bytes of its open connections held back',
-  clog: 'have their links stalled one after another',
-  'clock-skew': 'has its wall clock wrong',
-  'clock-jump': 'has its wall clock jump',
-  'clock-drift': 'has a clock that drifts',
-  'elect-preferred': 'asks for preferred leaders',
-  'create-partitions': 'adds partitions',
-  'recreate-topic': 'deletes a topic and creates it again',
-  'alter-topic': 'changes a setting of a topic',
-  'client-crash': 'crashes, a client',
-  'client-pause': 'stands still, a client',
+const FAULT_VERBS: Readonly<Record<FaultKind, string>> = {
+  crash: 'was killed',
+  'power-cut': 'lost power',
+  'power-cut-all': 'lost power',
+  pause: 'was paused',
+  shutdown: 'began a controlled shutdown',
+  'slow-node': 'was slowed down',
+  'wipe-disk': 'was killed and its disk erased',
+  'stale-disk': 'was killed and its disk restored from a backup',
+  'bit-flip': 'had a bit flipped in a log segment',
+  'lose-write': 'will silently lose its next write',
+  'misdirect-write': 'will misdirect its next write',
+  'read-error': 'will fail its next disk read',
+  'write-error': 'will fail its next disk write',
+  'fsync-error': 'will fail its next fsync',
+  'lying-fsync': 'now has an fsync that does nothing',
+  'disk-full': 'ran out of disk space',
+  'log-dir-failure': 'lost a log directory',
+  'slow-disk': 'now has a slow disk',
+  'corrupt-index': 'was killed and its indexes corrupted',
+  latency: 'now has high network latency',
+  cut: 'was cut off from its peers',
+  reset: 'had its connections reset',
+  'lose-responses': 'had its responses dropped',
+  hold: 'had its open connections stalled',
+  clog: 'had its links stalled',
+  'clock-skew': 'had its wall clock skewed',
+  'clock-jump': 'had its wall clock shifted',
+  'clock-drift': 'now has a drifting clock',
+  'elect-preferred': 'was asked to elect preferred leaders',
+  'create-partitions': 'received a request to add partitions',
+  'recreate-topic': 'received requests to delete and re-create a topic',
+  'reassign-topic': 'received a partition reassignment',
+  'alter-topic': 'received a topic configuration change',
+  'client-crash': 'was killed',
+  'client-pause': 'was paused',
 }
 
 /** Lists faults and notable events in time order, each with the state of the partition. */
@@ -99,28 +100,25 @@ export function timelineOf(evidence: Evidence, watched: Watched): readonly Timel
 }
 
 function faultMoments({ row, node, atMs, isIdle }: FiredFault): readonly Moment[] {
-  const words = FAULT_WORDS[row.kind] ?? faultName(row.kind)
-  const params = Object.entries(row.params ?? {}).map(([name, value]) => `${name} ${String(value)}`)
-  const more = params.length === 0 ? '' : ` (${params.join(', ')})`
-  const who = row.target === node ? node : `${node}, ${row.target},`
-  if (isIdle) {
-    return [{ atMs, text: `${faultName(row.kind)} of ${row.target} does not apply now`, weight: 1 }]
-  }
-  const lasts = row.untilMs === undefined ? 0 : row.untilMs - row.atMs
-  const weight = row.kind === 'elect-preferred' ? 1 : 0
-  const begin: Moment = { atMs, text: `${who} ${words}${more}`, weight }
-  return lasts === 0
-    ? [begin]
-    : [begin, { atMs: atMs + lasts, text: `${node}: ${faultName(row.kind)} is over`, weight: 0 }]
+  const name = faultName(row.kind)
+  if (isIdle) return [{ atMs, text: `Fault ${name} did not apply to ${row.target}`, weight: 1 }]
+  const params = Object.entries(row.params ?? {}).map(([key, value]) => `${key}=${String(value)}`)
+  const details = params.length === 0 ? '' : ` (${params.join(', ')})`
+  const subject = row.target === node ? node : `${node} [${row.target}]`
+  const text = `Fault ${name}: ${subject} ${FAULT_VERBS[row.kind]}${details}`
+  const start: Moment = { atMs, text, weight: row.kind === 'elect-preferred' ? 1 : 0 }
+  const durationMs = row.untilMs === undefined ? 0 : row.untilMs - row.atMs
+  if (durationMs === 0) return [start]
+  return [start, { atMs: atMs + durationMs, text: `Fault ${name} on ${node} ended`, weight: 0 }]
 }
 
 function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonly Moment[] {
   const { fields, kind, node } = event
   if (kind === 'controller.activated') {
-    return [{ atMs, text: `${node} is the active controller`, weight: 1 }]
+    return [{ atMs, text: `Node ${node} became the active controller`, weight: 1 }]
   }
   if (kind === 'controller.broker-fenced') {
-    return [{ atMs, text: `the controller fences broker ${String(fields['broker'])}`, weight: 1 }]
+    return [{ atMs, text: `The controller fenced broker ${String(fields['broker'])}`, weight: 1 }]
   }
   if (fields['topic'] !== watched.topic || fields['partition'] !== watched.partition) return []
   const name = `${watched.topic}-${watched.partition}`
@@ -132,21 +130,21 @@ function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonl
       const epoch = Number(fields['leaderEpoch'])
       const text =
         leader === -1
-          ? `${name} has no leader`
-          : `${name} is led by broker ${leader} in epoch ${epoch}, in sync: ${isr.join(', ')}`
+          ? `Partition ${name} has no leader`
+          : `Broker ${leader} leads ${name} in epoch ${epoch} with ISR ${isr.join(', ')}`
       return [{ atMs, text, weight: 0, change: { leader, epoch, isr } }]
     }
     case 'partition.isr-shrunk':
     case 'partition.isr-expanded': {
       const isr = sorted(fields['isr'])
       const epoch = Number(fields['leaderEpoch'])
-      const verb = kind === 'partition.isr-shrunk' ? 'shrinks' : 'grows'
-      const text = `the ISR of ${name} ${verb} to ${isr.join(', ')}`
+      const verb = kind === 'partition.isr-shrunk' ? 'shrank' : 'expanded'
+      const text = `The ISR of ${name} ${verb} to ${isr.join(', ')}`
       return [{ atMs, text, weight: 0, change: { isr, epoch } }]
     }
     case 'replica.truncated': {
       const records = Number(fields['from']) - Number(fields['to'])
-      const text = `${node} cuts ${records} records off its ${name}: its leader has others, or none there`
+      const text = `Node ${node} truncated ${records} divergent records from ${name}`
       return [{ atMs, text, weight: 0 }]
     }
     case 'partition.high-watermark':
@@ -154,9 +152,11 @@ function eventMoments(atMs: number, event: NodeEvent, watched: Watched): readonl
         ? []
         : [{ atMs, text: null, weight: 2, change: highWatermark(Number(fields['highWatermark'])) }]
     case 'partition.offline':
+      return [{ atMs, text: `The replica of ${name} on ${node} went offline`, weight: 1 }]
     case 'log.tail-cut':
+      return [{ atMs, text: `Node ${node} truncated the corrupt tail of ${name}`, weight: 1 }]
     case 'log.storage-error':
-      return [{ atMs, text: `${node}: ${kind} of ${name}`, weight: 1 }]
+      return [{ atMs, text: `Node ${node} had a storage error on ${name}`, weight: 1 }]
     default:
       return []
   }
@@ -181,14 +181,14 @@ function sendMoments(evidence: Evidence): readonly Moment[] {
   for (const { atMs, process, kind, operation } of endedSends(evidence)) {
     if (kind === 'ok') continue
     const acks = operation.acks === -1 ? 'all' : String(operation.acks)
-    const key = `${operation.error ?? kind} to a send with acks=${acks}`
+    const key = `${operation.error ?? 'an error'} with acks=${acks}`
     const first = firsts.get(key)
     if (first === undefined) firsts.set(key, { atMs, count: 1, who: process })
     else first.count += 1
   }
   return [...firsts].map(([key, { atMs, count, who }]) => ({
     atMs,
-    text: `${who} gets ${key}${count > 1 ? `, the first of ${count}` : ''}`,
+    text: `Client ${who} got ${key}${count > 1 ? ` (first of ${count})` : ''}`,
     weight: 1,
   }))
 }

@@ -30,7 +30,7 @@ export function commitsAtLeast(least: number, client?: string): Expectation {
   const whose = client === undefined ? '' : ` of ${client}`
   return shows(`at least ${least} transactions${whose} are committed`, (evidence) => {
     const { committed, aborted, refused } = transactionCounts(evidence, client)
-    const detail = `${committed} committed, ${aborted} aborted, ${refused} without success`
+    const detail = `${committed} committed, ${aborted} aborted, ${refused} failed`
     const due = evidence.mode === 'sim' ? least : Math.ceil(least * REAL_SHARE)
     return { isMet: committed >= due, detail }
   })
@@ -61,7 +61,7 @@ export function copiedExactlyOnce(from: string, into: string): Expectation {
     const copied = new Set(copies)
     const missing = [...inputs].filter((place) => !copied.has(place))
     const isMet = copies.length > 0 && twice.length === 0 && missing.length === 0
-    const wrong = `twice: ${listOf(twice)}; missing: ${listOf(missing)}`
+    const wrong = `duplicated: ${listOf(twice)}; missing: ${listOf(missing)}`
     return { isMet, detail: isMet ? `${copies.length} records` : wrong }
   })
 }

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url'
 import { messageOf } from '../../src/base/errors.ts'
 import { plantedStart } from '../../chaos/mutants/planted-process.ts'
 import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
+import { displayName, failureLabel } from './display-names.ts'
 import { carryOut, type CarriedOut, type PlanReport, type RunChoice } from './plan-run.ts'
 import type { Scenario, Twin } from './scenario.ts'
 
@@ -66,9 +67,17 @@ function failuresOf({ mustFail = [] }: Twin, report: ChildReport): Attempt {
     if (verdict === 'invalid') broken.add(invariant)
   for (const { name, isMet } of report.expectations) if (isMet === false) broken.add(name)
   const found = mustFail.filter((name) => broken.has(name))
-  if (found.length > 0) return { isAsItShould: true, detail: `fails ${found.join(', ')}` }
-  const instead = broken.size === 0 ? 'it passes' : `it fails ${[...broken].join(', ')}`
-  return { isAsItShould: false, detail: `should fail ${mustFail.join(' or ')}: ${instead}` }
+  if (found.length > 0)
+    return { isAsItShould: true, detail: `Failed as expected: ${labels(found)}.` }
+  const instead = broken.size === 0 ? 'it passed' : `it failed ${labels([...broken])}`
+  return {
+    isAsItShould: false,
+    detail: `Expected a failure of ${labels(mustFail, ' or ')}, but ${instead}.`,
+  }
+}
+
+function labels(names: readonly string[], separator = ', '): string {
+  return names.map(failureLabel).join(separator)
 }
 
 function shown({ mustShow }: Twin, { evidence }: CarriedOut, failures: Attempt): Attempt {
@@ -76,13 +85,15 @@ function shown({ mustShow }: Twin, { evidence }: CarriedOut, failures: Attempt):
   const judged = mustShow.map((each) => ({ name: each.name, ...each.judge(evidence) }))
   const missing = judged.filter(({ isMet }) => isMet !== true)
   const detail = (missing.length > 0 ? missing : judged)
-    .map((each) => `${each.name}: ${each.detail}`)
+    .map((each) => `${displayName(each.name)} (${each.detail})`)
     .join('; ')
   const isShown = missing.length === 0
-  const also = isShown && failures.isAsItShould ? `${failures.detail}; ` : ''
+  const also = isShown && failures.isAsItShould ? `${failures.detail} ` : ''
   return {
     isAsItShould: isShown,
-    detail: isShown ? `${also}shows ${detail}` : `does not show ${detail}`,
+    detail: isShown
+      ? `${also}Observed as expected: ${detail}.`
+      : `Expected but not observed: ${detail}.`,
   }
 }
 
@@ -99,6 +110,6 @@ async function runPlanted(
   try {
     return JSON.parse(stdout) as ChildReport
   } catch (error) {
-    return `the run with mutant ${plant} printed no report (${messageOf(error)}): ${stderr.trim()}`
+    return `The run with mutant ${plant} printed no report (${messageOf(error)}): ${stderr.trim()}`
   }
 }

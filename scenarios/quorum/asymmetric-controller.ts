@@ -4,7 +4,7 @@ import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, CONTROLLER, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
-const OFFICE_LIMIT_MS = 5000
+const FAILOVER_LIMIT_MS = 5000
 const ELECTIONS_MAX = 4
 
 /**
@@ -14,8 +14,8 @@ const ELECTIONS_MAX = 4
 export const asymmetricController = scenario('asymmetric-controller', {
   section: 'C',
   number: 31,
-  summary: 'the active controller is heard and hears nobody: it resigns by itself, one other leads',
-  lesson: 'A leader must hear its majority; being heard by it is not enough.',
+  summary: 'The active controller can send but not receive; it resigns and another takes over',
+  lesson: 'A quorum leader must resign when it stops receiving fetches from a majority.',
   modes: ['sim'],
   cluster: c3(),
   topics: [topic('t')],
@@ -25,9 +25,9 @@ export const asymmetricController = scenario('asymmetric-controller', {
   expect: [
     sometimes('quorum.resigned-alone'),
     shows('another controller takes office soon', (evidence) => {
-      const tookMs = officeMs(evidence)
+      const tookMs = failoverMs(evidence)
       return {
-        isMet: tookMs <= OFFICE_LIMIT_MS,
+        isMet: tookMs <= FAILOVER_LIMIT_MS,
         detail: tookMs === Infinity ? 'never' : `after ${Math.round(tookMs)} ms`,
       }
     }),
@@ -41,7 +41,7 @@ export const asymmetricController = scenario('asymmetric-controller', {
   figures: [{ name: 'elections', value: electionsSince }],
 })
 
-function officeMs({ events, fired }: Evidence): number {
+function failoverMs({ events, fired }: Evidence): number {
   const [cut] = fired
   if (cut === undefined) return Infinity
   const next = events.find(

@@ -14,9 +14,9 @@ import {
 import { scenario } from '../lib/scenario.ts'
 import { acksIn, type Span } from '../lib/span.ts'
 
-const OFFICE_LIMIT_MS = 3000
+const FAILOVER_LIMIT_MS = 3000
 /** On real processes the killed broker is also a voter, so the election may have to wait for it. */
-const OFFICE_LIMIT_REAL_MS = 9000
+const FAILOVER_LIMIT_REAL_MS = 9000
 
 /**
  * The active controller is killed three times: during a stream of topic creations, between
@@ -26,10 +26,8 @@ const OFFICE_LIMIT_REAL_MS = 9000
 export const controllerFailover = scenario('controller-failover', {
   section: 'C',
   number: 27,
-  summary:
-    'the active controller dies while it creates topics and elects leaders: all or nothing happens',
-  lesson:
-    'What a controller did not commit has not happened; what it did, the next one goes on with.',
+  summary: 'The active controller is killed while it creates topics and elects leaders',
+  lesson: 'The next controller continues from the committed metadata and discards the rest.',
   modes: ['sim', 'real', 'kafka'],
   // On real processes, three of the five brokers are also the voters.
   cluster: cluster({
@@ -56,17 +54,17 @@ export const controllerFailover = scenario('controller-failover', {
     shows(
       'another controller takes office each time',
       (evidence) => {
-        const limitMs = evidence.mode === 'sim' ? OFFICE_LIMIT_MS : OFFICE_LIMIT_REAL_MS
-        const late = officeTimes(evidence).filter((tookMs) => tookMs > limitMs)
-        const detail = `after ${officeTimes(evidence)
+        const limitMs = evidence.mode === 'sim' ? FAILOVER_LIMIT_MS : FAILOVER_LIMIT_REAL_MS
+        const late = failoverTimes(evidence).filter((tookMs) => tookMs > limitMs)
+        const detail = `after ${failoverTimes(evidence)
           .map((tookMs) => (tookMs === Infinity ? 'never' : `${Math.round(tookMs)} ms`))
           .join(', ')}`
-        return { isMet: officeTimes(evidence).length >= 2 && late.length === 0, detail }
+        return { isMet: failoverTimes(evidence).length >= 2 && late.length === 0, detail }
       },
       { modes: ['sim', 'real'] },
     ),
     sometimes('controller.activated-again'),
-    shows('topics come whole or not at all', wholeTopics, {
+    shows('topics come whole or not at all', topicsAreAtomic, {
       modes: ['sim'],
     }),
     shows(
@@ -74,7 +72,7 @@ export const controllerFailover = scenario('controller-failover', {
       (evidence) => {
         const span = withoutController(evidence)
         const { length } = acksIn(evidence, span)
-        return { isMet: length > 0, detail: `${length} acked meanwhile` }
+        return { isMet: length > 0, detail: `${length} acknowledged meanwhile` }
       },
       { modes: ['sim'] },
     ),
@@ -85,7 +83,7 @@ export const controllerFailover = scenario('controller-failover', {
 })
 
 /** The time from each kill of the active controller until the next one is active. */
-function officeTimes({ events, fired }: Evidence): readonly number[] {
+function failoverTimes({ events, fired }: Evidence): readonly number[] {
   return fired
     .filter(({ row, isIdle }) => row.target === CONTROLLER && !isIdle)
     .map(({ atMs }) => {
@@ -98,14 +96,14 @@ function officeTimes({ events, fired }: Evidence): readonly number[] {
 
 /** The first interval without an active controller. */
 function withoutController(evidence: Evidence): Span | null {
-  const [tookMs] = officeTimes(evidence)
+  const [tookMs] = failoverTimes(evidence)
   const first = evidence.fired.find(({ row, isIdle }) => row.target === CONTROLLER && !isIdle)
   if (first === undefined || tookMs === undefined) return null
-  return { fromMs: first.atMs, untilMs: first.atMs + Math.min(tookMs, OFFICE_LIMIT_MS) }
+  return { fromMs: first.atMs, untilMs: first.atMs + Math.min(tookMs, FAILOVER_LIMIT_MS) }
 }
 
 /** Acknowledged topics have all their partitions, and rejected topics have none. */
-function wholeTopics(evidence: Evidence): { isMet: boolean; detail: string } {
+function topicsAreAtomic(evidence: Evidence): { isMet: boolean; detail: string } {
   const seen = new Map<string, Set<string>>()
   for (const { event } of evidence.events) {
     const { topic: name, partition } = event.fields
@@ -117,13 +115,13 @@ function wholeTopics(evidence: Evidence): { isMet: boolean; detail: string } {
   for (const { kind, operation } of evidence.history) {
     if (operation.op !== 'create-topic' || kind === 'invoke' || kind === 'info') continue
     const partitions = seen.get(operation.topic) ?? new Set()
-    const isWhole = [...partitions].every((each) => Number(each) < partitions.size)
+    const isComplete = [...partitions].every((each) => Number(each) < partitions.size)
     if (kind === 'ok') created += 1
-    const isRight = kind === 'ok' ? partitions.size > 0 && isWhole : partitions.size === 0
+    const isRight = kind === 'ok' ? partitions.size > 0 && isComplete : partitions.size === 0
     if (!isRight && operation.error !== 'TOPIC_ALREADY_EXISTS') wrong.push(operation.topic)
   }
   return {
     isMet: created > 0 && wrong.length === 0,
-    detail: `${created} created, otherwise: ${listOf(wrong)}`,
+    detail: `${created} created; inconsistent: ${listOf(wrong)}`,
   }
 }

@@ -7,7 +7,7 @@ import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
 
 const BACK_MS = 10_000
 /** The quorum leader notices the lost majority only after the fetch timeout. */
-const BELIEVES_MS = 2500
+const RESIGN_MS = 2500
 
 /**
  * Two of three controllers are killed. Writes must continue while metadata changes fail. On real
@@ -17,8 +17,8 @@ const BELIEVES_MS = 2500
 export const controllerMajorityLoss = scenario('controller-majority-loss', {
   section: 'C',
   number: 28,
-  summary: 'two of three controllers are gone: data flows on, nothing can be changed',
-  lesson: 'The control plane decides who leads; as long as nobody has to change, nobody asks it.',
+  summary: 'Two of three controllers are down; writes continue, but metadata cannot change',
+  lesson: 'Producing and consuming need no controller until a leader or an ISR has to change.',
   modes: ['sim', 'real', 'kafka'],
   cluster: cluster({ brokers: 5, controllers: 3 }),
   topics: [topic('t'), topic('alone', { partitions: 5, rf: 1, minIsr: 1 })],
@@ -35,14 +35,14 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
   chaos: '14s',
   expect: [
     shows('producers go on', (evidence) => {
-      const { length } = acksIn(evidence, headless(evidence))
-      return { isMet: length > 0, detail: `${length} acked` }
+      const { length } = acksIn(evidence, withoutQuorum(evidence))
+      return { isMet: length > 0, detail: `${length} acknowledged` }
     }),
     shows(
       'no partition stands still',
       (evidence) => {
         const keys = new Set(
-          acksIn(evidence, headless(evidence)).map(
+          acksIn(evidence, withoutQuorum(evidence)).map(
             ({ operation }) => `${operation.topic}-${operation.partition}`,
           ),
         )
@@ -53,22 +53,22 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
     shows(
       'no leader is elected',
       (evidence) => {
-        const count = electionsIn(evidence, headless(evidence))
+        const count = electionsIn(evidence, withoutQuorum(evidence))
         return { isMet: count === 0, detail: `${count} elections` }
       },
       { modes: ['sim', 'real'] },
     ),
     shows('administration gets no answer', (evidence) => {
-      const { created, unanswered } = creationsIn(evidence, headless(evidence))
+      const { created, unanswered } = creationsIn(evidence, withoutQuorum(evidence))
       return {
         isMet: created === 0 && unanswered > 0,
-        detail: `${unanswered} without an answer, ${created} carried out`,
+        detail: `${unanswered} failed, ${created} succeeded`,
       }
     }),
     shows('administration goes on afterwards', (evidence) => {
       const fromMs = chaosBeginMs(evidence) + BACK_MS
       const { created } = creationsIn(evidence, { fromMs, untilMs: Infinity })
-      return { isMet: created > 0, detail: `${created} carried out` }
+      return { isMet: created > 0, detail: `${created} succeeded` }
     }),
     sometimes('quorum.resigned-alone'),
     within('8s', ackedBy('t', 0), { after: BACK_MS }),
@@ -78,10 +78,10 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
 })
 
 /** From the resignation of the remaining controller until the others restart. */
-function headless(evidence: Evidence): Span | null {
+function withoutQuorum(evidence: Evidence): Span | null {
   return after(
     togetherOn(evidence, ({ row }) => row.kind === 'crash'),
-    BELIEVES_MS,
+    RESIGN_MS,
   )
 }
 

@@ -24,8 +24,9 @@ const MOVED_MS = 3000
 export const metadataLag = scenario('metadata-lag', {
   section: 'C',
   number: 29,
-  summary: 'a leader misses two moves of its partition: clients and followers know better than it',
-  lesson: 'Metadata is always late somewhere; epochs turn late into refused, not into wrong.',
+  summary: 'A leader misses two elections; clients and followers have newer metadata than it does',
+  lesson:
+    'Some node always has stale metadata. Epochs turn that into a rejected request instead of lost data.',
   modes: ['sim'],
   cluster: c3(),
   topics: [topic('t')],
@@ -40,7 +41,7 @@ export const metadataLag = scenario('metadata-lag', {
     shows('the partition moves twice meanwhile', (evidence) => {
       const span = togetherOn(evidence, ({ row }) => row.kind === 'cut')
       const moves = span === null ? 0 : epochsBegun(evidence, 't', span)
-      return { isMet: moves >= 2, detail: `${moves} epochs of its topic began` }
+      return { isMet: moves >= 2, detail: `${moves} new leader epochs in the topic` }
     }),
     shows('the stale leader is refused by its followers', (evidence) => staleFetches(evidence)),
     shows('what clients sent to it goes to another leader', (evidence) => {
@@ -50,7 +51,10 @@ export const metadataLag = scenario('metadata-lag', {
         MOVED_MS,
       )
       const acked = acksIn(evidence, span, ({ operation }) => operation.partition === 0).length
-      return { isMet: acked > 0, detail: `${acked} acked by others, ${moved} answered by it` }
+      return {
+        isMet: acked > 0,
+        detail: `${acked} acknowledged by other brokers, ${moved} failed on the old leader`,
+      }
     }),
     sometimes('replica.truncated'),
     LOSES_NOTHING,

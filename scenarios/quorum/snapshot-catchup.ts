@@ -14,9 +14,9 @@ const OBSERVER = 'b4'
 export const snapshotCatchup = scenario('snapshot-catchup', {
   section: 'C',
   number: 32,
-  summary:
-    'nodes that missed more than the log still has begin with a snapshot, a crash on the way included',
-  lesson: 'A log that is cut needs a snapshot of what it said; whoever is late reads that first.',
+  summary: 'Nodes that fall behind the start of the metadata log catch up from a snapshot',
+  lesson:
+    'A snapshot replaces the deleted prefix of the metadata log, so a lagging node loads it first.',
   modes: ['sim', 'real'],
   cluster: cluster({
     brokers: 4,

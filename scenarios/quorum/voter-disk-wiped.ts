@@ -14,8 +14,9 @@ const WIPED = 'c1'
 export const voterDiskWiped = scenario('voter-disk-wiped', {
   section: 'C',
   number: 30,
-  summary: 'a voter loses its disk after the next leader was elected: it rejoins, nothing is lost',
-  lesson: 'A voter is its disk: replace one only while a majority of the others has everything.',
+  summary: 'A voter loses its disk while the others are healthy; it rejoins and nothing is lost',
+  lesson:
+    'Replace a voter’s disk only while a majority of the other voters has all committed metadata.',
   modes: ['sim'],
   cluster: c3(),
   topics: [topic('t')],
@@ -51,7 +52,7 @@ export const voterDiskWiped = scenario('voter-disk-wiped', {
   twins: [
     {
       name: 'wiped before the election',
-      says: 'one of the two voters with the newest entries is wiped as the other dies: they are gone',
+      says: 'Of the two voters with the newest records, one is wiped as the other is killed.',
       change: wipedBefore,
       seeds: 3,
       mustFail: ['CRASH', 'Q5', 'Q6', 'Q4', 'no committed topic is lost', ...STUCK],

@@ -14,8 +14,9 @@ const SEGMENT_BYTES = '8000'
 export const clockJump = scenario('clock-jump', {
   section: 'G',
   number: 71,
-  summary: 'clocks jump by an hour, there and back: nothing expires, nobody is thrown out',
-  lesson: 'Sessions and time-outs run on a clock that cannot jump; wall clocks are for records.',
+  summary: 'Wall clocks jump by an hour and back; no session or record expires',
+  lesson:
+    'Sessions and timeouts use a monotonic clock. Only record timestamps and retention use the wall clock.',
   modes: ['sim'],
   cluster: c3({ 'log.retention.check.interval.ms': '500' }),
   topics: [topicKeptFor(2 * HOUR_MS)],
@@ -44,7 +45,7 @@ export const clockJump = scenario('clock-jump', {
   twins: [
     {
       name: 'retention of half an hour',
-      says: 'retention does believe the wall clock: a jump beyond it takes records that are seconds old',
+      says: 'Retention uses the wall clock, so a jump beyond retention.ms deletes new records.',
       change: (plan) => ({ ...plan, topics: [topicKeptFor(HOUR_MS / 2)] }),
       mustFail: ['no acked record is lost'],
     },

@@ -7,9 +7,9 @@ import { scenario } from '../lib/scenario.ts'
 export const failoverClean = scenario('failover-clean', {
   section: 'A',
   number: 2,
-  summary: 'a leader is shut down in order: leadership moves first, no client notices',
+  summary: 'A leader shuts down cleanly; leadership moves first and no send fails',
   lesson:
-    'A shutdown is not a crash: who says good-bye costs milliseconds, who dies costs a session.',
+    'A controlled shutdown interrupts writes for milliseconds, but a crash does so for a session timeout.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -27,7 +27,7 @@ export const failoverClean = scenario('failover-clean', {
   twins: [
     {
       name: 'kill -9',
-      says: 'nobody is told, so the partition waits for the session of the dead one to end',
+      says: 'Without a controlled shutdown, the partition is unavailable until the session expires.',
       change: (plan) => ({
         ...plan,
         faults: [at('2s', 'kill', leaderOf('t', 0), { until: '5s' })],

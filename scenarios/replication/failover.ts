@@ -56,8 +56,8 @@ const LOAD_MS = 1000
 export const failover = scenario('failover', {
   section: 'A',
   number: 1,
-  summary: 'kill -9 a leader, then the active controller, under load: nothing acked is lost',
-  lesson: 'acks=all survives a leader: whoever is elected has every acknowledged record.',
+  summary: 'A leader and then the active controller are killed; no acknowledged record is lost',
+  lesson: 'With acks=all, the new leader always has every acknowledged record.',
   modes: ['sim', 'real', 'kafka'],
   defaultMode: 'real',
   cluster: c3(),
@@ -78,7 +78,7 @@ export const failover = scenario('failover', {
   twins: [
     {
       name: 'acks=1',
-      says: 'a leader that acks alone takes acked records along when its power goes',
+      says: 'With acks=1, a leader that loses power loses acknowledged records.',
       change: (plan) => ({
         ...plan,
         workload: [...producers(4, { acks: 1, idempotent: false, everyMs: 10 }), ...readers(2)],
@@ -99,17 +99,17 @@ export const failover = scenario('failover', {
     },
   ],
   play: async (story) => {
-    const stage = new Stage(story)
+    const run = new FailoverRun(story)
     try {
-      return await stage.play()
+      return await run.play()
     } finally {
-      await stage.clear()
+      await run.close()
     }
   },
 })
 
 /** The processes and clients of a run in `real` mode. */
-class Stage {
+class FailoverRun {
   readonly #story: Story
   readonly #directory = mkdtempSync(join(tmpdir(), 'kafkette-failover-'))
   readonly #sinkPath = join(this.#directory, 'sink.txt')
@@ -136,13 +136,13 @@ class Stage {
     return await this.#finish(workload, connect, rounds)
   }
 
-  async clear(): Promise<void> {
+  async close(): Promise<void> {
     for (const dispose of this.#disposals.reverse()) await dispose()
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 3 })
   }
 
   async #startCluster(): Promise<Cluster> {
-    this.#story.heading('Three brokers, one process each, their logs on disk')
+    this.#story.heading('Start three broker processes with logs on disk')
     const cluster = await startCluster({
       brokers: BROKERS,
       isolation: 'process',
@@ -154,7 +154,7 @@ class Stage {
     })
     this.#disposals.push(() => cluster.stop())
     const places = cluster.brokers.map(({ id, port, pid }) => `${id} (port ${port}, pid ${pid})`)
-    this.#story.tell(`brokers ${places.join(', ')}: up after ${Math.round(cluster.startMs)} ms`)
+    this.#story.tell(`Brokers ${places.join(', ')} started in ${Math.round(cluster.startMs)} ms`)
     return cluster
   }
 
@@ -189,9 +189,11 @@ class Stage {
     await cluster.admin.topics.untilBrokersKnow(
       [ORDERS, LINES].map((name) => ({ name, id: ZERO_UUID })),
     )
-    this.#story.tell(`topics ${ORDERS} and ${LINES}: replication factor 3, min.insync.replicas 2`)
+    this.#story.tell(
+      `Created topics ${ORDERS} and ${LINES} with replication factor 3 and min.insync.replicas=2`,
+    )
     await workload.start()
-    this.#story.tell(`${KEYS} kafkajs producers (acks=all) and a group of 2 consumers at work`)
+    this.#story.tell(`Started ${KEYS} kafkajs producers (acks=all) and a group of 2 consumers`)
     return workload
   }
 
@@ -255,22 +257,22 @@ class Stage {
     rounds: readonly Round[],
   ): Promise<ScenarioResult> {
     const history = this.#history
-    this.#story.heading('Stop the writers, read everything back')
+    this.#story.heading('Stop the producers and verify the data')
     await workload.stopProducing()
     this.#file.stop()
     this.#story.tell(
-      `${history.acks.length} records were acked, ${this.#file.lineCount} lines written`,
+      `${history.acks.length} records were acknowledged, and the source file has ${this.#file.lineCount} lines`,
     )
     const log = await readBack(workload.kafka, ORDERS)
-    await until({ what: 'the group to consume every acked record', timeoutMs: 15_000 }, () =>
+    await until({ what: 'the group to consume every acknowledged record', timeoutMs: 15_000 }, () =>
       history.acks.every((ack) => history.consumed.has(valueOf(ack))),
     )
-    this.#story.tell('the consumer group has seen every acked record')
+    this.#story.tell('The consumer group consumed every acknowledged record')
     await until(
       { what: 'Connect to copy every line', timeoutMs: 20_000, state: () => connect.output },
       () => !connect.isRunning || linesOf(this.#sinkPath).length >= this.#file.lineCount,
     )
-    this.#story.tell(`Connect has copied ${linesOf(this.#sinkPath).length} lines`)
+    this.#story.tell(`Connect copied ${linesOf(this.#sinkPath).length} lines to the sink file`)
     return {
       tally: tallyOf(history, log),
       rounds,

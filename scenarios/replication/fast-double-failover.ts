@@ -5,7 +5,7 @@ import { scenario, STUCK } from '../lib/scenario.ts'
 import { chaosSpan } from '../lib/span.ts'
 
 /** Short sessions, so that a leader is replaced before its clients time out. */
-const HASTE = { 'broker.session.timeout.ms': '400', 'broker.heartbeat.interval.ms': '100' }
+const SHORT_SESSIONS = { 'broker.session.timeout.ms': '400', 'broker.heartbeat.interval.ms': '100' }
 const MANY = ['many-1', 'many-2', 'many-3']
 const FIRST = replicaOf('t', 0, 0)
 
@@ -18,11 +18,11 @@ const FIRST = replicaOf('t', 0, 0)
 export const fastDoubleFailover = scenario('fast-double-failover', {
   section: 'A',
   number: 10,
-  summary:
-    'leadership goes there for a record or two and back: logs of the same length are not the same',
-  lesson: 'Where two logs part is known by epochs alone: a high watermark is an old opinion.',
+  summary: 'Leadership moves twice in quick succession; the logs diverge and are repaired',
+  lesson:
+    'Only leader epochs show where two logs diverge. A follower’s high watermark may be stale.',
   modes: ['sim'],
-  cluster: c3(HASTE),
+  cluster: c3(SHORT_SESSIONS),
   topics: [topic('t', { partitions: 1 })],
   workload: [
     producers(MANY.length, { name: 'many', partitions: [0], everyMs: 15 }),
@@ -58,21 +58,21 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
   twins: [
     {
       name: 'truncate to the high watermark',
-      says: 'a follower cuts its log at the watermark it knows, and committed records with it (before KIP-101)',
+      says: 'A follower truncates to its high watermark and removes committed records, as before KIP-101.',
       plant: 'truncate-to-high-watermark',
       seeds: 5,
       mustFail: ['R14', 'R8', 'R7', 'R1', 'R2', 'D1', 'CRASH'],
     },
     {
       name: 'one step of truncation',
-      says: 'a follower compares epochs once, and keeps what a second comparison would have cut (before KIP-279)',
+      says: 'A follower compares epochs only once and keeps divergent records, as before KIP-279.',
       plant: 'one-step-truncation',
       seeds: 10,
       mustFail: ['R3', 'R1', 'R2', 'R14', 'D9', 'CRASH'],
     },
     {
       name: 'cut where the leader’s epoch ends',
-      says: 'a follower believes the end of an epoch that it has left for another one itself',
+      says: 'A follower truncates to the leader’s end of an epoch that ends earlier in its own log.',
       plant: 'cut-at-the-leaders-end-of-another-epoch',
       seeds: 10,
       mustFail: ['R3', 'R1', 'R2', 'R14', 'D9', ...STUCK, 'CRASH'],

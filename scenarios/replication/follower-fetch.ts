@@ -16,9 +16,9 @@ export const followerFetch = scenario('follower-fetch', {
   section: 'A',
   number: 15,
   summary:
-    'consumers read from a follower in their own rack; it dies, and they go on at the leader',
+    'Consumers fetch from a follower in their rack, and fall back to the leader when it is killed',
   lesson:
-    'A follower serves what is committed and no more, so readers can change sides at any offset.',
+    'Followers serve only committed records, so a consumer can switch replicas at any offset.',
   modes: ['sim', 'real', 'kafka'],
   cluster: { ...c3({ 'replica.selector.class': SELECTOR }), racks: 3 },
   topics: [topic('t')],
@@ -28,7 +28,7 @@ export const followerFetch = scenario('follower-fetch', {
   expect: [
     shows('they read from the follower in their rack', (evidence) => {
       const count = readsOf(evidence, 0, CRASH_MS).filter((follower) => follower === 2).length
-      return { isMet: count > 0, detail: `${count} fetches before it dies` }
+      return { isMet: count > 0, detail: `${count} fetches before the kill` }
     }),
     shows('they go on at leaders while it is down', (evidence) => {
       const count = readsOf(evidence, CRASH_MS + 2000, BACK_MS).filter(
@@ -45,7 +45,7 @@ export const followerFetch = scenario('follower-fetch', {
   twins: [
     {
       name: 'no selector',
-      says: 'without replica.selector.class every fetch crosses to the leader',
+      says: 'Without replica.selector.class, every fetch goes to the leader.',
       change: (plan) => ({ ...plan, cluster: { ...plan.cluster, properties: {} } }),
       mustFail: ['they read from the follower in their rack'],
     },

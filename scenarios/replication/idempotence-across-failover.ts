@@ -18,10 +18,9 @@ const ONE_IN_FLIGHT = { inFlight: 1, everyMs: 25, requestTimeoutMs: 4000 } as co
 export const idempotenceAcrossFailover = scenario('idempotence-across-failover', {
   section: 'D',
   number: 35,
-  summary:
-    'retries go to another leader than the first attempt: it knows the sequences from its log',
+  summary: 'Retries reach a different leader, which deduplicates them from its log',
   lesson:
-    'Who has sent what is in the log itself: with it, a new leader can tell a repeat from a gap.',
+    'Sequence numbers are stored in the log, so a new leader can distinguish a duplicate from a gap.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -48,7 +47,7 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
     sometimes('replica.truncated'),
     shows('every value is in the log once', (evidence) => {
       const repeated = repeatedValues(evidence)
-      return { isMet: repeated.length === 0, detail: `more than once: ${listOf(repeated)}` }
+      return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
     shows('no repeat is called a gap', (evidence) => {
       const refused = endedSends(evidence).filter(
@@ -62,14 +61,14 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
   twins: [
     {
       name: 'producers kept over a truncation',
-      says: 'a log is cut and what is known of producers is not, so a retry is taken for a repeat of what is gone',
+      says: 'Producer state survives a truncation, so a retry of a removed batch is dropped as a duplicate.',
       plant: 'producer-state-kept-over-truncation',
       seeds: 10,
       mustFail: ['P4', 'P1', 'P2', 'D1', 'D6', ...STUCK, 'CRASH'],
     },
     {
       name: '45 to duplicates',
-      says: 'a repeat is refused as out of order instead of answered with the offset of the first',
+      says: 'A duplicate batch is rejected as out of order instead of acknowledged with its original offset.',
       plant: 'out-of-order-on-duplicate',
       seeds: 5,
       mustFail: ['P2', 'P1', 'no repeat is called a gap'],

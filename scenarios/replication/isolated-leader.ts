@@ -6,7 +6,7 @@ import { scenario } from '../lib/scenario.ts'
 import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
 
 /** Time for in-flight responses to arrive after the leader is isolated. */
-const UNDER_WAY_MS = 50
+const IN_FLIGHT_MS = 50
 
 /**
  * A leader is partitioned from the cluster but not from its clients. It keeps acknowledging acks=1
@@ -15,10 +15,8 @@ const UNDER_WAY_MS = 50
 export const isolatedLeader = scenario('isolated-leader', {
   section: 'A',
   number: 8,
-  summary:
-    'a leader cut off from its cluster, not from its clients: acks=1 says ok to what will vanish',
-  lesson:
-    'acks=1 lies under a partition: it is the promise of one machine that may be none any more.',
+  summary: 'A leader is isolated from the cluster but not from its clients; acks=1 writes are lost',
+  lesson: 'With acks=1, a broker that is no longer the leader can still acknowledge writes.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { partitions: 1 })],
@@ -38,15 +36,15 @@ export const isolatedLeader = scenario('isolated-leader', {
     within('3500ms', leaderChange('t', 0)),
     shows('acks=1 goes on while nobody hears the leader', (evidence) => {
       const acked = acksIn(evidence, isolation(evidence), ({ operation }) => operation.acks === 1)
-      return { isMet: acked.length > 0, detail: `${acked.length} acked` }
+      return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
     shows('no acks=all before there is another leader', (evidence) => {
-      const span = after(isolation(evidence), UNDER_WAY_MS)
+      const span = after(isolation(evidence), IN_FLIGHT_MS)
       const changedMs = leaderChange('t', 0).firstMs(evidence, span?.fromMs ?? 0)
       if (span === null || changedMs === null) return { isMet: false, detail: 'no leader change' }
       const alone = { fromMs: span.fromMs, untilMs: changedMs }
       const acked = acksIn(evidence, alone, ({ operation }) => operation.acks === -1)
-      return { isMet: acked.length === 0, detail: `${acked.length} acked` }
+      return { isMet: acked.length === 0, detail: `${acked.length} acknowledged` }
     }),
     sometimes('replica.truncated'),
     losesAcked(1),
@@ -56,7 +54,7 @@ export const isolatedLeader = scenario('isolated-leader', {
   twins: [
     {
       name: 'acks=all for everyone',
-      says: 'the isolated leader says ok to nobody, and nothing vanishes',
+      says: 'With acks=all, the isolated leader acknowledges nothing, so nothing is lost.',
       change: (plan) => ({
         ...plan,
         workload: [...producers(2, { partitions: [0] }), ...readers(1, { partitions: [0] })],

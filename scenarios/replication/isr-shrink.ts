@@ -14,8 +14,8 @@ const SHRUNK_MS = LAG_MS + LAG_MS / 2
 export const isrShrink = scenario('isr-shrink', {
   section: 'A',
   number: 3,
-  summary: 'a follower falls behind and is dropped from the ISR, catches up and is taken back',
-  lesson: 'The ISR is dynamic: acks=all means all who keep up, and who does not is left out.',
+  summary: 'A follower falls behind, leaves the ISR, catches up and rejoins',
+  lesson: 'acks=all waits for the current ISR, from which lagging followers are removed.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({ 'replica.lag.time.max.ms': String(LAG_MS) }),
   topics: [topic('t', { partitions: 1 })],
@@ -33,7 +33,10 @@ export const isrShrink = scenario('isr-shrink', {
           SHRUNK_MS,
         ),
       )
-      return { isMet: acked.length > 20, detail: `${acked.length} acked while it was cut off` }
+      return {
+        isMet: acked.length > 20,
+        detail: `${acked.length} acknowledged while it was cut off`,
+      }
     }),
     within('7500ms', isrSize('t', 0, 3)),
   ],
@@ -41,7 +44,7 @@ export const isrShrink = scenario('isr-shrink', {
   twins: [
     {
       name: 'replica.lag.time.max.ms=30000',
-      says: 'the leader waits for the slow follower as long as that, and everybody with it',
+      says: 'Writes stall for up to 30 seconds while the leader waits for the lagging follower.',
       change: (plan) => ({ ...plan, cluster: c3({ 'replica.lag.time.max.ms': '30000' }) }),
       mustFail: ['acks go on without the slow one'],
     },

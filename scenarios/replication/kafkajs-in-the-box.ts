@@ -12,9 +12,8 @@ import { scenario } from '../lib/scenario.ts'
 export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   section: 'G',
   number: 73,
-  summary:
-    'unmodified kafkajs in the simulated world: lost answers, a dead leader, the same trace twice',
-  lesson: 'Who controls sockets, timers and chance can replay somebody else’s client to the byte.',
+  summary: 'Unmodified kafkajs runs deterministically through lost responses and a killed leader',
+  lesson: 'With simulated sockets, timers and randomness, a third-party client replays exactly.',
   modes: ['sim'],
   cluster: c3(),
   topics: [topic('t')],
@@ -29,7 +28,7 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   expect: [
     shows('kafkajs sends and is acknowledged', (evidence) => {
       const acked = endedSends(evidence).filter(({ kind }) => kind === 'ok')
-      return { isMet: acked.length > 50, detail: `${acked.length} acked` }
+      return { isMet: acked.length > 50, detail: `${acked.length} acknowledged` }
     }),
     getsWhatWasAcked('box'),
     sometimes('group.rebalanced'),

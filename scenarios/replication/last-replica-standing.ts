@@ -14,9 +14,8 @@ const AWAY = { until: '9s', params: { peers: 'brokers' } } as const
 export const lastReplicaStanding = scenario('last-replica-standing', {
   section: 'A',
   number: 6,
-  summary:
-    'the last in-sync replica loses its tail, and a complete one from outside of the ISR leads',
-  lesson: 'In sync is one way to be complete: KIP-966 remembers the other, and nothing is lost.',
+  summary: 'The last ISR member loses power, and an eligible leader replica takes over',
+  lesson: 'The controller tracks complete replicas outside the ISR (KIP-966), so nothing is lost.',
   modes: ['sim', 'real'],
   cluster: c3({ 'replica.lag.time.max.ms': '1500' }),
   topics: [topic('t', { partitions: 1 })],
@@ -37,7 +36,7 @@ export const lastReplicaStanding = scenario('last-replica-standing', {
   twins: [
     {
       name: 'min.insync.replicas=1',
-      says: 'the leader goes on alone, and takes with it what it alone had',
+      says: 'The leader commits records alone, and loses them in the power cut.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
       mustFail: ['no acked record is lost'],
     },

@@ -10,9 +10,8 @@ import { scenario } from '../lib/scenario.ts'
 export const lostAck = scenario('lost-ack', {
   section: 'D',
   number: 33,
-  summary: 'answers are lost, so batches are sent again: with idempotence each is in the log once',
-  lesson:
-    'No answer is not a no: a retry is safe only where the broker can tell it from a new send.',
+  summary: 'Responses are lost and batches are retried; idempotence prevents duplicates',
+  lesson: 'A request without a response may have succeeded, so only idempotent retries are safe.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -25,14 +24,14 @@ export const lostAck = scenario('lost-ack', {
     sometimes('produce.repeat-answered'),
     shows('every value is in the log once', (evidence) => {
       const repeated = repeatedValues(evidence)
-      return { isMet: repeated.length === 0, detail: `more than once: ${listOf(repeated)}` }
+      return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
   ],
   invariants: ['P1', 'D6', 'D1', 'L3'],
   twins: [
     {
       name: 'idempotence off',
-      says: 'kafkajs without idempotence sends again all the same, and the log has both',
+      says: 'Without idempotence, kafkajs retries write duplicates.',
       change: (plan) => ({
         ...plan,
         workload: [kafkajs({ idempotent: false, everyMs: 10 }), ...readers(1)],

@@ -12,8 +12,8 @@ const BACK_MS = 9000
 export const minIsrBlock = scenario('min-isr-block', {
   section: 'A',
   number: 4,
-  summary: 'two followers down: acks=all is refused rather than risked, acks=1 goes on',
-  lesson: 'min.insync.replicas chooses durability over availability: no ack beats a false one.',
+  summary: 'Two followers are down; acks=all writes are rejected and acks=1 writes continue',
+  lesson: 'min.insync.replicas trades availability for durability.',
   modes: ['sim', 'real', 'kafka'],
   // With five combined nodes, the quorum survives the loss of two.
   cluster: cluster({ brokers: 5, controllers: 5, layout: 'combined' }),
@@ -34,11 +34,11 @@ export const minIsrBlock = scenario('min-isr-block', {
     }),
     shows('no acks=all while the leader is alone', (evidence) => {
       const count = acksAlone(evidence, -1)
-      return { isMet: count === 0, detail: `${count} acked` }
+      return { isMet: count === 0, detail: `${count} acknowledged` }
     }),
     shows('acks=1 goes on meanwhile', (evidence) => {
       const count = acksAlone(evidence, 1)
-      return { isMet: count > 0, detail: `${count} acked` }
+      return { isMet: count > 0, detail: `${count} acknowledged` }
     }),
     within('4s', ackedBy('t', 0), { after: BACK_MS }),
   ],
@@ -46,13 +46,13 @@ export const minIsrBlock = scenario('min-isr-block', {
   twins: [
     {
       name: 'min.insync.replicas=1',
-      says: 'the leader alone is enough, and its acknowledgement rests on one disk',
+      says: 'The leader acknowledges writes that exist on only one disk.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1, minIsr: 1 })] }),
       mustFail: ['acks=all is refused', 'no acks=all while the leader is alone'],
     },
     {
       name: 'ack-before-hw',
-      says: 'acks=all is answered as soon as the leader has appended',
+      says: 'The leader responds to acks=all as soon as it has appended the batch.',
       plant: 'ack-before-hw',
       seeds: 3,
       mustFail: ['D8', 'D1', 'R10', 'no acks=all while the leader is alone'],

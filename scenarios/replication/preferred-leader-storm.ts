@@ -20,8 +20,9 @@ const FIRST_MS = 1000
 export const preferredLeaderStorm = scenario('preferred-leader-storm', {
   section: 'A',
   number: 14,
-  summary: 'leaders leave and are called back five times a second: slower, and nothing else',
-  lesson: 'A change of leaders costs time, never records: what is in flight is sent again, once.',
+  summary: 'Preferred leader elections run five times per second while brokers restart',
+  lesson:
+    'A leader change adds latency, but in-flight batches are retried without loss or duplicates.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],

@@ -12,9 +12,9 @@ import { chaosSpan } from '../lib/span.ts'
 export const reassignUnderFire = scenario('reassign-under-fire', {
   section: 'A',
   number: 13,
-  summary: 'a topic moves from brokers 1 2 3 to 3 4 5 under load, and broker 4 dies in the middle',
+  summary: 'A topic moves from brokers 1, 2, 3 to 3, 4, 5 under load while broker 4 is killed',
   lesson:
-    'Replicas are added before others are removed: a move that is cut short waits, and nothing is at stake meanwhile.',
+    'New replicas join the ISR before old ones are removed, so an interrupted reassignment is safe.',
   modes: ['sim', 'real', 'kafka'],
   cluster: cluster({ brokers: 5, controllers: 3 }),
   topics: [topic('t')],
@@ -37,7 +37,7 @@ export const reassignUnderFire = scenario('reassign-under-fire', {
     }),
     shows('the in-sync set never falls below min.insync.replicas', (evidence) => {
       const size = smallestIsr(evidence, 't', chaosSpan(evidence))
-      return { isMet: size >= 2, detail: `the smallest had ${size}` }
+      return { isMet: size >= 2, detail: `the smallest ISR size was ${size}` }
     }),
   ],
   invariants: ['R8', 'D1', 'R7', 'L2', 'L3'],

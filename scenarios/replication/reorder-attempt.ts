@@ -9,10 +9,8 @@ import { scenario } from '../lib/scenario.ts'
 export const reorderAttempt = scenario('reorder-attempt', {
   section: 'D',
   number: 34,
-  summary:
-    'five requests in flight, connections cut in their midst: the log keeps the order of the sends',
-  lesson:
-    'With sequence numbers five may be in flight: what comes too early is refused, not misplaced.',
+  summary: 'Connections fail with five requests in flight; the log keeps the send order',
+  lesson: 'Sequence numbers let the broker reject a batch that arrives ahead of an earlier one.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { partitions: 1 })],
@@ -33,7 +31,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
     sometimes('produce.repeat-answered'),
     shows('the log has the order of the sends', (evidence) => {
       const count = outOfOrder(evidence)
-      return { isMet: count === 0, detail: `${count} records before an earlier one` }
+      return { isMet: count === 0, detail: `${count} records out of order` }
     }),
     shows('everything sent arrives', (evidence) => {
       const open = endedSends(evidence).filter(

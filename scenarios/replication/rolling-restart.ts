@@ -9,8 +9,8 @@ import { chaosSpan } from '../lib/span.ts'
 export const rollingRestart = scenario('rolling-restart', {
   section: 'A',
   number: 12,
-  summary: 'all nodes, brokers and controllers at once, restarted one by one: no send fails',
-  lesson: 'To upgrade, restart one by one and wait for the ISR each time: nobody will notice.',
+  summary: 'All combined broker and controller nodes restart one at a time; no send fails',
+  lesson: 'A rolling restart is invisible to clients if each step waits for the ISR to recover.',
   modes: ['sim', 'real', 'kafka'],
   // With combined nodes, each step restarts both a broker and a controller.
   cluster: cluster({ brokers: 3, controllers: 3, layout: 'combined' }),
@@ -26,7 +26,7 @@ export const rollingRestart = scenario('rolling-restart', {
     NO_SEND_FAILS,
     shows('no ISR below two', (evidence) => {
       const smallest = smallestIsr(evidence, 't', chaosSpan(evidence))
-      return { isMet: smallest >= 2, detail: `the smallest had ${smallest}` }
+      return { isMet: smallest >= 2, detail: `the smallest ISR size was ${smallest}` }
     }),
     sometimes('broker.left'),
     sometimes('controller.resigned'),
@@ -36,7 +36,7 @@ export const rollingRestart = scenario('rolling-restart', {
   twins: [
     {
       name: 'without waiting',
-      says: 'the next node goes while the one before is still away',
+      says: 'Each node stops before the previous one has recovered.',
       change: (plan) => ({
         ...plan,
         faults: [

@@ -10,8 +10,8 @@ const STRIDE = 1_000_000
 export const soakSwarm = scenario('soak-swarm', {
   section: 'G',
   number: 72,
-  summary: 'whatever the seed brings: any cluster, any clients, any faults (`--seeds 1..20`)',
-  lesson: 'What nobody thought of is found by nobody thinking of it: let the seed choose.',
+  summary: 'The seed generates a random cluster, workload and faults (try `--seeds 1..20`)',
+  lesson: 'Random schedules find failures that hand-written scenarios miss.',
   modes: ['sim'],
   plan: planWithFaults,
   expect: [

@@ -9,7 +9,7 @@ const PARTITIONS = [0, 1, 2, 3, 4]
 const MINORITY = ['n1', 'n2', 'left', 'left-reader']
 const MAJORITY = ['n3', 'n4', 'n5', 'right', 'right-reader']
 /** Time for responses that were in flight when the network was partitioned. */
-const UNDER_WAY_MS = 1000
+const IN_FLIGHT_MS = 1000
 /** By this time, the majority has fenced the other brokers and elected new leaders. */
 const DECIDED_MS = 3500
 
@@ -20,8 +20,9 @@ const DECIDED_MS = 3500
 export const splitBrainPrevention = scenario('split-brain-prevention', {
   section: 'A',
   number: 9,
-  summary: 'five nodes split 2 to 3 with clients on both sides: only the three commit anything',
-  lesson: 'A majority decides who leads, and the ISR what counts: two halves never both say yes.',
+  summary:
+    'Five nodes split into two and three, with clients on both sides; only the majority commits',
+  lesson: 'Elections need a quorum and commits need the ISR, so the two sides cannot both commit.',
   modes: ['sim', 'real'],
   cluster: cluster({ brokers: 5, controllers: 5, layout: 'combined' }),
   // With three replicas, every partition has at least one on the majority side.
@@ -37,12 +38,12 @@ export const splitBrainPrevention = scenario('split-brain-prevention', {
   chaos: '12s',
   expect: [
     shows('no acks=all among the two', (evidence) => {
-      const acked = acksIn(evidence, after(split(evidence), UNDER_WAY_MS), isOf('left'))
-      return { isMet: acked.length === 0, detail: `${acked.length} acked` }
+      const acked = acksIn(evidence, after(split(evidence), IN_FLIGHT_MS), isOf('left'))
+      return { isMet: acked.length === 0, detail: `${acked.length} acknowledged` }
     }),
     shows('the three go on', (evidence) => {
       const acked = acksIn(evidence, after(split(evidence), DECIDED_MS), isOf('right'))
-      return { isMet: acked.length > 0, detail: `${acked.length} acked` }
+      return { isMet: acked.length > 0, detail: `${acked.length} acknowledged` }
     }),
     sometimes('broker.fenced-for-silence'),
     sometimes('replica.truncated'),

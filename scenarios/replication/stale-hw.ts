@@ -24,9 +24,8 @@ const IN_SIMULATION = { modes: ['sim'] } as const
 export const staleHw = scenario('stale-hw', {
   section: 'A',
   number: 11,
-  summary:
-    'a new leader knows an older high watermark than its clients: they wait, nothing goes back',
-  lesson: 'A local high watermark may go back, but no client may see it: it is told to ask again.',
+  summary: 'A new leader has a stale high watermark; clients retry and never see it decrease',
+  lesson: 'A new leader returns OFFSET_NOT_AVAILABLE until its high watermark has caught up.',
   modes: ['sim', 'kafka'],
   // On slow links, a high watermark update is always in flight to the followers.
   cluster: {
@@ -88,7 +87,7 @@ export const staleHw = scenario('stale-hw', {
   twins: [
     {
       name: 'the end told too early',
-      says: 'a new leader tells clients its own old watermark, less than they have read (before KIP-207)',
+      says: 'A new leader returns its stale high watermark to clients, as before KIP-207.',
       plant: 'latest-offset-answered-too-early',
       seeds: 5,
       mustFail: ['R11'],

@@ -23,9 +23,8 @@ export const uncleanElection = scenario('unclean-election', {
   section: 'A',
   number: 5,
   summary:
-    'all in-sync replicas die, a laggard is elected: the partition lives, acked records do not',
-  lesson:
-    'unclean.leader.election buys availability, and pays with records that were acknowledged.',
+    'All ISR members are killed and a lagging replica is elected; acknowledged records are lost',
+  lesson: 'Unclean leader election restores availability at the cost of acknowledged records.',
   modes: ['sim', 'real', 'kafka'],
   // On real processes the two killed brokers are also voters, so the quorum needs five.
   cluster: cluster({
@@ -48,7 +47,7 @@ export const uncleanElection = scenario('unclean-election', {
     sometimes('replica.truncated'),
     shows('readers that went too far are reset', (evidence) => {
       const count = resets(evidence)
-      return { isMet: count > 0, detail: `${count} were told OFFSET_OUT_OF_RANGE` }
+      return { isMet: count > 0, detail: `${count} fetches got OFFSET_OUT_OF_RANGE` }
     }),
   ],
   invariants: ['D2', 'D9', 'L2', 'L3'],
@@ -56,7 +55,7 @@ export const uncleanElection = scenario('unclean-election', {
     {
       name: 'unclean.leader.election.enable=false',
       // The last known leader may still be elected (KIP-966). It has every acknowledged record.
-      says: 'the partition waits for the replica that led last, and loses nothing',
+      says: 'The partition stays offline until its last leader returns, and loses nothing.',
       change: withoutFlag,
       mustFail: [losesAcked().name],
       mustShow: [sometimes('leader.none'), LOSES_NOTHING],

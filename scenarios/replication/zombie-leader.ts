@@ -18,8 +18,10 @@ import { scenario } from '../lib/scenario.ts'
 export const zombieLeader = scenario('zombie-leader', {
   section: 'A',
   number: 7,
-  summary: 'a leader sleeps through its own dismissal: what it appends on waking is never acked',
-  lesson: 'A leader cannot know that it is none any more; the epoch in every request does.',
+  summary:
+    'A paused leader is replaced; the records that it appends on resuming are never acknowledged',
+  lesson:
+    'A leader may not know that it was replaced, so every request is fenced by the leader epoch.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t')],
@@ -36,7 +38,7 @@ export const zombieLeader = scenario('zombie-leader', {
   twins: [
     {
       name: 'acks=1',
-      says: 'the zombie acks on waking, before it hears that it is none any more: those records go',
+      says: 'With acks=1, the stale leader acknowledges records that it later truncates.',
       change: (plan) => ({
         ...plan,
         workload: [

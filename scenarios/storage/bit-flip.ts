@@ -5,7 +5,7 @@ import { at, c3, followerOf, leaderOf, producers, readers, topic } from '../lib/
 import { scenario } from '../lib/scenario.ts'
 
 /** A consumer that reads the leader's corrupt segment must detect it and decode nothing. */
-const READER_REFUSES: Expectation = shows(
+const READER_REJECTS: Expectation = shows(
   'a reader refuses what it cannot check',
   ({ history }) => {
     const refused = history.filter(
@@ -29,8 +29,8 @@ const ONLY_WHAT_WAS_SENT: Expectation = shows('nobody reads what nobody sent', (
 export const bitFlip = scenario('bit-flip', {
   section: 'B',
   number: 18,
-  summary: 'bits flip in old segments of two replicas: nobody copies or believes them',
-  lesson: 'Checksums are for the reader: every hop checks, so damage stays where it happened.',
+  summary: 'Bits flip in old segments of two replicas; followers and consumers reject the batches',
+  lesson: 'Every reader verifies the CRC, so corruption does not spread.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { partitions: 1, configs: { 'internal.segment.bytes': '20000' } })],
@@ -49,7 +49,7 @@ export const bitFlip = scenario('bit-flip', {
   chaos: '15s',
   expect: [
     shows('a follower refuses what it cannot check', refusedCopies),
-    READER_REFUSES,
+    READER_REJECTS,
     ONLY_WHAT_WAS_SENT,
     LOSES_NOTHING,
     sometimes('replica.caught-up'),
@@ -58,7 +58,7 @@ export const bitFlip = scenario('bit-flip', {
   twins: [
     {
       name: 'crc-skipped-in-replication',
-      says: 'followers trust the bytes of their leader: the damage spreads',
+      says: 'Followers skip the CRC check and replicate the corruption.',
       plant: 'crc-skipped-in-replication',
       seeds: 3,
       mustFail: ['D7', 'R1', 'R2', 'D2', 'D9', 'a follower refuses what it cannot check'],

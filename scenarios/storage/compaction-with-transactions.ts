@@ -16,9 +16,9 @@ const OPEN_MS = 1500
 export const compactionWithTransactions = scenario('compaction-with-transactions', {
   section: 'B',
   number: 24,
-  summary:
-    'a compacted topic with aborted and open transactions: what was committed last is what stays',
-  lesson: 'An aborted value replaces nothing, and the cleaner waits for what is not decided.',
+  summary: 'A compacted topic has aborted and open transactions; the last committed values remain',
+  lesson:
+    'An aborted record supersedes nothing, and the cleaner does not compact open transactions.',
   modes: ['sim', 'kafka'],
   profile: 'transactions',
   cluster: c3(EAGER_CLEANER),
@@ -47,7 +47,7 @@ export const compactionWithTransactions = scenario('compaction-with-transactions
   twins: [
     {
       name: 'a cleaner that does not wait',
-      says: 'an open transaction takes the place of what was committed, and is aborted then',
+      says: 'A record of an open transaction supersedes a committed one, and is then aborted.',
       plant: 'compaction-of-the-undecided',
       seeds: 5,
       mustFail: ['R12', 'D1'],

@@ -19,9 +19,9 @@ export const COMPACTED = { 'cleanup.policy': 'compact', 'internal.segment.bytes'
 export const compaction = scenario('compaction', {
   section: 'B',
   number: 23,
-  summary: 'few keys, many values: old ones go, the newest of each key stays where it was',
+  summary: 'A few keys are overwritten repeatedly; compaction keeps the newest record of each',
   lesson:
-    'Compaction removes records, never offsets: a reader that was away skips, and never goes back.',
+    'Compaction removes records but never changes offsets, so a lagging consumer just skips ahead.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(EAGER_CLEANER),
   topics: [topic('t', { partitions: 1, configs: COMPACTED })],
@@ -45,7 +45,10 @@ export const compaction = scenario('compaction', {
     }),
     shows('the sleeper skips what was compacted', (evidence) => {
       const [own, all] = [readBy(evidence, 'sleeper'), readBy(evidence, 'awake')]
-      return { isMet: own > 0 && own < all, detail: `${own} records, the other ${all}` }
+      return {
+        isMet: own > 0 && own < all,
+        detail: `${own} records, against ${all} for the other consumer`,
+      }
     }),
   ],
   invariants: ['R12', 'D1', 'D5', 'D2'],
@@ -56,13 +59,13 @@ export const compaction = scenario('compaction', {
   twins: [
     {
       name: 'a topic that keeps everything',
-      says: 'with cleanup.policy=delete every value is still there',
+      says: 'With cleanup.policy=delete, every value remains.',
       change: (plan) => ({ ...plan, topics: [topic('t', { partitions: 1 })] }),
       mustFail: ['most old values are gone'],
     },
     {
       name: 'a cleaner that takes too much',
-      says: 'the newest record of a key goes with the older ones',
+      says: 'The cleaner removes the newest record of a key along with the older ones.',
       plant: 'compaction-takes-the-newest',
       mustFail: ['R12', 'D1'],
     },

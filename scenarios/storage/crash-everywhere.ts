@@ -17,8 +17,8 @@ const OPERATIONS_MIN = 40
 export const crashEverywhere = scenario('crash-everywhere', {
   section: 'B',
   number: 17,
-  summary: 'one broker dies after each single operation of its disk, in three ways: all come back',
-  lesson: 'There are only so many moments to die in: try them all instead of waiting for one.',
+  summary: 'A broker crashes after every single disk operation, in three ways, and always recovers',
+  lesson: 'The crash points of a short run are finite, so all of them can be tested.',
   modes: ['sim'],
   cluster: cluster({
     brokers: 1,
@@ -66,7 +66,7 @@ export const crashEverywhere = scenario('crash-everywhere', {
   twins: [
     {
       name: 'a disk that lies',
-      says: 'fsync answers and makes nothing durable: a power cut takes what a broker built upon',
+      says: 'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
       change: (plan) => ({ ...plan, faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
       mustFail: ['D9', 'Q2', 'Q3', 'R13', 'P4', 'CRASH', ...STUCK, 'unavailable'],
     },

@@ -14,8 +14,9 @@ const AGAIN_MS = 6000
 export const deleteRecreateTopic = scenario('delete-recreate-topic', {
   section: 'B',
   number: 26,
-  summary: 'a topic is deleted and made anew under load: no old record comes back',
-  lesson: 'A topic is its id, not its name: whoever asks with the old id asks for nothing.',
+  summary: 'A topic is deleted and re-created under load; no old record reappears',
+  lesson:
+    'Topics are identified by ID, so a re-created topic shares only its name with the old one.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3(),
   topics: [topic('t'), topic('other', { partitions: 1 })],

@@ -12,8 +12,8 @@ const ROOM_AGAIN_MS = 8000
 export const diskFull = scenario('disk-full', {
   section: 'B',
   number: 19,
-  summary: 'the disk of a leader is full: it stops, its partitions move, and it returns with space',
-  lesson: 'A broker that cannot write must not lead; half an append is none.',
+  summary: 'A leader’s disk fills up; it shuts down, its partitions move and it rejoins later',
+  lesson: 'A broker that cannot write must give up leadership, and a partial append is discarded.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t')],

@@ -11,8 +11,8 @@ import { scenario } from '../lib/scenario.ts'
 export const fsyncFails = scenario('fsync-fails', {
   section: 'B',
   number: 20,
-  summary: 'one fsync of a leader fails and the next would not: the broker does not believe it',
-  lesson: 'After a failed fsync the only safe copy is on another machine (fsyncgate).',
+  summary: 'One fsync fails on a leader; the broker stops instead of retrying',
+  lesson: 'After a failed fsync, the only reliable copy is on another broker.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '8000' } })],

@@ -14,7 +14,7 @@ const LOSES_SOME = shows('the broker leaves some ISRs and stays in others', ({ e
     if (atMs < untilMs && name === 't' && Array.isArray(isr)) isOut.set(partition, !isr.includes(1))
   }
   const count = [...isOut.values()].filter(Boolean).length
-  return { isMet: count > 0 && count < PARTITIONS.length, detail: `it has left ${count}` }
+  return { isMet: count > 0 && count < PARTITIONS.length, detail: `it left ${count}` }
 })
 
 /**
@@ -24,9 +24,9 @@ const LOSES_SOME = shows('the broker leaves some ISRs and stays in others', ({ e
 export const logDirLoss = scenario('log-dir-loss', {
   section: 'B',
   number: 22,
-  summary: 'one of two log directories fails: its replicas move, the broker serves the others',
+  summary: 'One of two log directories fails; the broker keeps serving the other',
   lesson:
-    'The unit of failure is a disk, not a broker; the controller hears which replicas it took along.',
+    'The broker reports a failed directory, and the controller moves only the affected partitions.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.dirs': '/disk-1,/disk-2',
@@ -52,13 +52,13 @@ export const logDirLoss = scenario('log-dir-loss', {
   twins: [
     {
       name: 'one log directory',
-      says: 'a broker without a second one has none to lose, and the fault tests nothing',
+      says: 'With a single log directory, the fault does not apply.',
       change: (plan) => ({ ...plan, cluster: c3() }),
       mustFail: ['sometimes replica.offline', LOSES_SOME.name],
     },
     {
       name: 'nobody is told',
-      says: 'a planted bug keeps the failure from the controller, and the broker stays leader of what it has lost',
+      says: 'The controller never learns of the failure, so the broker remains leader of offline replicas.',
       plant: 'offline-directory-not-heard',
       mustFail: ['R16'],
     },

@@ -12,8 +12,8 @@ const BACK_MS = 6000
 export const powerCutAll = scenario('power-cut-all', {
   section: 'G',
   number: 70,
-  summary: 'all nodes lose power at once: they converge again, and what is lost is named',
-  lesson: 'Replication protects from the loss of some machines, not of the power of all of them.',
+  summary: 'All nodes lose power together; the replicas converge, but unsynced records are lost',
+  lesson: 'Replication does not protect unsynced data when every replica loses power.',
   modes: ['sim'],
   cluster: c3(),
   topics: [topic('t', { configs: { 'internal.segment.bytes': '20000' } })],
@@ -31,7 +31,7 @@ export const powerCutAll = scenario('power-cut-all', {
   twins: [
     {
       name: 'kill -9 of everything',
-      says: 'processes die, their machines do not: the page cache has it all',
+      says: 'Killing the processes leaves the page cache intact, so nothing is lost.',
       change: (plan) => ({
         ...plan,
         faults: [at('4s', 'kill', 'all', { until: `${BACK_MS}ms` })],

@@ -12,8 +12,9 @@ const SEGMENT_BYTES = '5000'
 export const retention = scenario('retention', {
   section: 'B',
   number: 25,
-  summary: 'retention by size and by time: a reader that sleeps too long finds a gap, and is told',
-  lesson: 'Retention does not wait for consumers: OFFSET_OUT_OF_RANGE is how a gap is said aloud.',
+  summary: 'Retention by size and time deletes records that paused consumers have not read',
+  lesson:
+    'Retention does not wait for consumers. OFFSET_OUT_OF_RANGE tells them that they missed records.',
   modes: ['sim', 'real', 'kafka'],
   cluster: c3({
     'log.retention.check.interval.ms': '500',
@@ -45,8 +46,8 @@ export const retention = scenario('retention', {
   expect: [
     sometimes('log.segments-deleted'),
     sometimes('log.start-raised'),
-    isTold('sleeper', 't'),
-    isTold('dozer', 'u'),
+    fallsOutOfRange('sleeper', 't'),
+    fallsOutOfRange('dozer', 'u'),
     shows('who keeps up misses nothing', (evidence) => {
       const gap = gapOf(evidence, 'awake')
       return { isMet: gap === 0, detail: `${gap} records skipped` }
@@ -60,7 +61,7 @@ export const retention = scenario('retention', {
   twins: [
     {
       name: 'no limits',
-      says: 'everything is kept: the readers wake up and miss nothing',
+      says: 'Without retention limits, the paused consumers miss nothing.',
       change: (plan) => ({
         ...plan,
         topics: plan.topics.map(({ name }) => topic(name, { partitions: 1 })),
@@ -71,7 +72,7 @@ export const retention = scenario('retention', {
 })
 
 /** The consumer gets OFFSET_OUT_OF_RANGE and resumes at the new log start offset. */
-function isTold(reader: string, topicName: string): Expectation {
+function fallsOutOfRange(reader: string, topicName: string): Expectation {
   return shows(`${reader} is told that its place is gone`, (evidence) => {
     const refused = evidence.history.filter(
       ({ process, kind, operation }) =>

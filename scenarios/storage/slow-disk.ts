@@ -17,9 +17,9 @@ const QUICK_MS = 300
 export const slowDisk = scenario('slow-disk', {
   section: 'B',
   number: 21,
-  summary:
-    'the disk of a follower stalls for ten seconds: acks wait for it, until the ISR does not',
-  lesson: 'Slow is worse than dead: nobody notices it but those who wait (gray failure).',
+  summary: 'A follower’s disk stalls for ten seconds; writes are slow until it leaves the ISR',
+  lesson:
+    'A slow broker can hurt more than a dead one, because it keeps its session (a gray failure).',
   modes: ['sim', 'real'],
   cluster: c3({ 'broker.session.timeout.ms': '15000' }),
   topics: [topic('t', { partitions: 1, configs: { 'internal.segment.bytes': '8000' } })],

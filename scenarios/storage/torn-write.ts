@@ -12,8 +12,9 @@ import { scenario } from '../lib/scenario.ts'
 export const tornWrite = scenario('torn-write', {
   section: 'B',
   number: 16,
-  summary: 'a leader loses power in the middle of an append: its log ends in half a batch',
-  lesson: 'A log is as long as its checksums hold; the rest comes back from the others.',
+  summary: 'A leader loses power during an append, which leaves a partial batch in its log',
+  lesson:
+    'Recovery truncates the log at the first invalid batch, and replication restores the rest.',
   modes: ['sim', 'real'],
   cluster: c3(),
   topics: [

@@ -10,7 +10,10 @@ const BANK = { transfers: true, partitions: [0, 1, 2, 3], abortPermille: 150, op
 const MONEY = shows('no money is made or lost', (evidence) => {
   const amounts = amountsOf(evidence)
   const sum = amounts.reduce((total, amount) => total + amount, 0)
-  return { isMet: amounts.length > 0 && sum === 0, detail: `${amounts.length} entries make ${sum}` }
+  return {
+    isMet: amounts.length > 0 && sum === 0,
+    detail: `${amounts.length} entries sum to ${sum}`,
+  }
 })
 
 /**
@@ -20,8 +23,8 @@ const MONEY = shows('no money is made or lost', (evidence) => {
 export const bank = scenario('bank', {
   section: 'D',
   number: 37,
-  summary: 'transfers between accounts on different brokers while these die: the sum stays 0',
-  lesson: 'A transaction over two partitions is there on both or on none.',
+  summary: 'Transfers between accounts continue while brokers are killed; the total stays zero',
+  lesson: 'A transaction is committed on all of its partitions or on none.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3(),
@@ -44,14 +47,14 @@ export const bank = scenario('bank', {
   twins: [
     {
       name: 'a partition forgotten',
-      says: 'who is added to a transaction takes the place of those before, and one account is never told',
+      says: 'Adding a partition to a transaction replaces the earlier ones, which never get a marker.',
       plant: 'new-partitions-replace-the-old',
       seeds: 3,
       mustFail: ['T1', 'T9', 'L6', 'L3', MONEY.name],
     },
     {
       name: 'aborts that commit',
-      says: 'the markers of an aborted transfer say commit, and half of one that was cut short stays',
+      says: 'Aborted transactions get commit markers, so partial transfers become visible.',
       plant: 'every-marker-commits',
       seeds: 3,
       mustFail: ['T1', 'T2', 'T9', MONEY.name],

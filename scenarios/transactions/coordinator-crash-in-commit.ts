@@ -14,9 +14,9 @@ const STARTED = { name: 'transaction.markers-started', hit: 1 } as const
 export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', {
   section: 'D',
   number: 41,
-  summary: 'the coordinator dies between decision and markers, and between two markers',
+  summary: 'The transaction coordinator is killed before and between writing markers',
   lesson:
-    'What is decided is in the log before anybody is told; whoever takes over only has to finish.',
+    'The outcome is logged before any marker is sent, so the next coordinator can complete it.',
   modes: ['sim', 'real'],
   profile: 'transactions',
   cluster: c3(),
@@ -48,14 +48,14 @@ export const coordinatorCrashInCommit = scenario('coordinator-crash-in-commit', 
   twins: [
     {
       name: 'nobody finishes',
-      says: 'the next coordinator leaves what the one before had decided as it is',
+      says: 'The next coordinator never completes prepared transactions.',
       plant: 'decided-ends-not-taken-up',
       seeds: 3,
       mustFail: ['L6', 'L3'],
     },
     {
       name: 'markers first',
-      says: 'markers leave before the decision is replicated, and the next coordinator decides otherwise',
+      says: 'Markers are sent before the outcome is replicated, and the next coordinator decides differently.',
       plant: 'markers-before-the-decision',
       seeds: 3,
       mustFail: ['T9', 'T1'],

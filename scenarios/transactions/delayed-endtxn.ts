@@ -28,9 +28,8 @@ const HELD: readonly Fault[] = Array.from({ length: 12 }, (_, index) => {
 export const delayedEndTxn = scenario('delayed-endtxn', {
   section: 'D',
   number: 39,
-  summary:
-    'an EndTxn arrives late, in the next transaction: refused, or torn with the old protocol',
-  lesson: 'A retry may arrive after its answer: a request has to say which transaction it means.',
+  summary: 'A delayed EndTxn arrives during the next transaction and is rejected',
+  lesson: 'A request can arrive after its retry, so each transaction needs its own producer epoch.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3(),
@@ -52,14 +51,14 @@ export const delayedEndTxn = scenario('delayed-endtxn', {
   twins: [
     {
       name: 'transaction protocol 1',
-      says: 'clients of before 4.0: the late end is taken for that of the next transaction (KAFKA-17754)',
+      says: 'With clients older than 4.0, the delayed EndTxn ends the next transaction (KAFKA-17754).',
       change: (plan) => ({ ...plan, workload: withProtocol1(plan) }),
       seeds: 10,
       mustFail: ['T1', 'T2', 'T3'],
     },
     {
       name: 'epochs not compared',
-      says: 'a coordinator that takes the end of the transaction before for one of now',
+      says: 'The coordinator ignores the epoch and applies the delayed EndTxn to the current transaction.',
       plant: 'late-end-ends-the-next',
       seeds: 10,
       mustFail: ['T1', 'T2', 'T3', 'T5'],

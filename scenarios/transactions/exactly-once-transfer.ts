@@ -15,8 +15,8 @@ const EXACTLY_ONCE = copiedExactlyOnce('t', 'copy')
 export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   section: 'D',
   number: 36,
-  summary: 'a topic is copied while coordinators, leaders and the copier die: each record once',
-  lesson: 'Exactly once means: the result and the place to go on from are committed together.',
+  summary: 'A topic is copied exactly once while coordinators, leaders and the copier are killed',
+  lesson: 'Exactly-once processing commits the output and the input offsets in one transaction.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3(),
@@ -60,13 +60,13 @@ export const exactlyOnceTransfer = scenario('exactly-once-transfer', {
   twins: [
     {
       name: 'offsets that do not wait',
-      says: 'the copier is told its old offset while the transaction with the new one is still being committed',
+      says: 'OffsetFetch returns the old offset while a transaction with a newer one is still committing.',
       plant: 'pending-offsets-not-waited-for',
       mustFail: ['T8', EXACTLY_ONCE.name],
     },
     {
       name: 'offsets of their own',
-      says: 'offsets count as soon as they are written: what an aborted transaction had copied is skipped',
+      says: 'Offsets take effect before the commit, so the input of an aborted transaction is skipped.',
       plant: 'offsets-of-open-transactions-count',
       seeds: 5,
       mustFail: ['T8', EXACTLY_ONCE.name],

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 1500
 const SLACK_MS = 1500
 
 /** Measured per partition, because a blocked partition does not block the others. */
-const GO_ON = shows('committed readers go on after the time-out', ({ history, mode }) => {
+const READERS_RESUME = shows('committed readers go on after the time-out', ({ history, mode }) => {
   const lastMs = new Map<number, number>()
   let longestMs = 0
   for (const { atMs, kind, operation, process } of history) {
@@ -31,9 +31,8 @@ const GO_ON = shows('committed readers go on after the time-out', ({ history, mo
 export const hangingTransaction = scenario('hanging-transaction', {
   section: 'D',
   number: 40,
-  summary: 'a client dies in a transaction: committed readers wait for its time-out, and no longer',
-  lesson:
-    'An open transaction holds up all readers of its partitions: transaction.timeout.ms says how long.',
+  summary: 'A producer is killed mid-transaction; read_committed consumers wait for the timeout',
+  lesson: 'An open transaction blocks read_committed consumers for up to transaction.timeout.ms.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
@@ -46,15 +45,15 @@ export const hangingTransaction = scenario('hanging-transaction', {
   ],
   faults: [at('2s', 'client-kill', 'dying', { until: '10s' })],
   chaos: '11s',
-  expect: [sometimes('transaction.timed-out'), GO_ON, commitsAtLeast(20)],
+  expect: [sometimes('transaction.timed-out'), READERS_RESUME, commitsAtLeast(20)],
   invariants: ['T6', 'T5', 'T1', 'T2', 'L6'],
   twins: [
     {
       name: 'writes that nobody asked for',
-      says: 'a leader takes writes of a transaction that is over: no marker will ever follow them',
+      says: 'A leader accepts writes for a finished transaction, which never get a marker.',
       plant: 'unverified-writes-taken',
       seeds: 5,
-      mustFail: [GO_ON.name, 'L6', 'T4', 'T6', 'L3'],
+      mustFail: [READERS_RESUME.name, 'L6', 'T4', 'T6', 'L3'],
     },
   ],
 })

@@ -14,9 +14,9 @@ const COMMITTED = 'committed'
 export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committed', {
   section: 'D',
   number: 42,
-  summary: 'one transaction commits, one is slow, one aborts: what readers of both levels see',
+  summary: 'Both isolation levels read committed, open and aborted transactions',
   lesson:
-    'read_committed waits for what is open and never sees what was aborted; the log has it all.',
+    'read_committed waits for open transactions and skips aborted records, which stay in the log.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3(),
@@ -42,7 +42,7 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
     }),
     shows('and waits for the slow one', (evidence) => {
       const waitMs = longestLead(evidence)
-      const detail = `the other was up to ${Math.round(waitMs)} ms ahead`
+      const detail = `read_uncommitted was up to ${Math.round(waitMs)} ms ahead`
       return { isMet: waitMs > 500, detail }
     }),
   ],
@@ -50,7 +50,7 @@ export const readUncommittedVsCommitted = scenario('read-uncommitted-vs-committe
   twins: [
     {
       name: 'levels that are none',
-      says: 'read_committed is given everything up to the high watermark',
+      says: 'read_committed fetches return everything up to the high watermark.',
       plant: 'committed-readers-see-open-transactions',
       seeds: 2,
       mustFail: ['D3', 'T3', 'T2'],

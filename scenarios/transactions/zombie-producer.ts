@@ -16,8 +16,8 @@ const RIVALS = ['kjs-a', 'kjs-b']
 export const zombieProducer = scenario('zombie-producer', {
   section: 'D',
   number: 38,
-  summary: 'a producer comes back when another has its transactional id: it changes nothing',
-  lesson: 'Who takes over raises the epoch: the one before is refused everywhere, alive or not.',
+  summary: 'A producer resumes after another has taken its transactional ID, and is fenced',
+  lesson: 'InitProducerId bumps the producer epoch, which fences the previous producer.',
   modes: ['sim', 'real', 'kafka'],
   profile: 'transactions',
   cluster: c3({ 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' }),
@@ -38,7 +38,7 @@ export const zombieProducer = scenario('zombie-producer', {
     sometimes('transaction.producer-fenced'),
     shows('producers that were replaced are refused', (evidence) => {
       const { refused } = transactionCounts(evidence, 'replaced')
-      return { isMet: refused > 0, detail: `${refused} ends` }
+      return { isMet: refused > 0, detail: `${refused} EndTxn requests failed` }
     }),
     shows('nothing of them is committed', (evidence) => {
       const { history } = evidence
@@ -70,7 +70,7 @@ export const zombieProducer = scenario('zombie-producer', {
   twins: [
     {
       name: 'the same epoch',
-      says: 'the new producer is given the epoch of the old one, and both write',
+      says: 'The new producer gets the old producer’s epoch, so both can write.',
       plant: 'new-producer-keeps-the-epoch',
       seeds: 5,
       mustFail: ['T4', 'T1', 'T9', 'P1', 'P2', 'P5', 'D6', 'L3'],

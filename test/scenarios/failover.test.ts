@@ -27,6 +27,13 @@ it(
     expect(report.tally).toMatchObject({ lost: 0, duplicated: 0 })
     expect(report.tally?.acked).toBeGreaterThan(100)
     expect(report.rounds?.map(({ title }) => title)).toEqual(['plain broker', 'active controller'])
+    const elections = report.story.filter(({ text }) => text.includes('elected'))
+    expect(elections.map(({ text }) => text)).toEqual(
+      report.rounds?.map(
+        ({ newLeader, partition }) =>
+          `Broker ${newLeader} was elected leader of ${partition} from the ISR`,
+      ),
+    )
     expect(report.rounds?.every(({ killed, newLeader }) => killed !== newLeader)).toBe(true)
   },
 )

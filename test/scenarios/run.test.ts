@@ -64,13 +64,16 @@ describe('npm run scenario', () => {
     [['zombie'], 'unknown scenario "zombie" (did you mean "zombie-leader"?)'],
     [['failover', '--mode', 'sm'], 'unknown mode "sm" (did you mean "sim"?)'],
     [['failover', '--sed', '1'], "unknown option '--sed'\n(Did you mean --seed?)"],
-    [['failover', '--seed', 'x'], '--seed must be a whole number from 0, not "x"'],
-    [['failover', '--seeds', '9..1'], '--seeds must be like 1..500, not "9..1"'],
+    [['failover', '--seed', 'x'], '--seed must be a non-negative integer, not "x"'],
+    [
+      ['failover', '--seeds', '9..1'],
+      '--seeds must be an ascending range such as 1..500, not "9..1"',
+    ],
     [
       ['failover', '--mode', 'sim', '--bootstrap-server', 'a:1'],
-      '--bootstrap-server needs --mode kafka',
+      '--bootstrap-server requires --mode kafka',
     ],
-  ])('refuses %j with exit code 2 and what could be meant', async (parameters, message) => {
+  ])('rejects %j with exit code 2 and a hint', async (parameters, message) => {
     const { code, stderr, stdout } = await scenario(parameters)
     expect(stderr).toContain(message)
     expect(stdout).toBe('')
@@ -119,7 +122,7 @@ describe('a scenario in simulation', () => {
   })
 
   it(
-    'tells a story that ends with trace and verdict, and writes it',
+    'prints a timeline that ends with trace and verdict, and writes it',
     { timeout: LIMIT_MS },
     async () => {
       const out = mkdtempSync(join(tmpdir(), 'kafkette-out-'))
@@ -133,19 +136,17 @@ describe('a scenario in simulation', () => {
         out,
       ])
       const lines = stdout.trimEnd().split('\n')
-      expect(lines[0]).toBe('zombie-leader, mode sim, seed 4')
-      expect(lines[1]).toMatch(/what happened +leader +ISR +HW +epoch/)
-      expect(stdout).toMatch(/leader\(t-0\), stands still/)
-      expect(stdout).toMatch(/t-0 is led by broker \d in epoch 1/)
+      expect(lines[0]).toBe('Scenario zombie-leader (mode sim, seed 4)')
+      expect(lines[1]).toMatch(/event +leader +ISR +HW +epoch/)
+      expect(stdout).toMatch(/Fault pause: b\d \[leader\(t-0\)\] was paused/)
+      expect(stdout).toMatch(/Broker \d leads t-0 in epoch 1/)
       expect(lines.at(-2)).toMatch(/^trace: [0-9a-f]{64}$/)
       expect(lines.at(-1)).toBe('verdict: pass')
       expect(lines.length).toBeLessThan(40)
       expect(JSON.parse(readFileSync(join(out, 'verdict.json'), 'utf8'))).toMatchObject({
         verdict: 'pass',
       })
-      expect(readFileSync(join(out, 'story.md'), 'utf8')).toContain(
-        '| s | what happened | leader |',
-      )
+      expect(readFileSync(join(out, 'story.md'), 'utf8')).toContain('| time (s) | event | leader |')
       const [first = ''] = readFileSync(join(out, 'history.jsonl'), 'utf8').split('\n')
       expect(JSON.parse(first)).toMatchObject({ index: 0, kind: expect.any(String) as string })
       rmSync(out, { recursive: true })
@@ -165,9 +166,10 @@ describe('a scenario in simulation', () => {
     expect(code).toBe(0)
   })
 
-  it('has a twin that fails as it should', { timeout: LIMIT_MS }, async () => {
+  it('runs a negative control, which fails as expected', { timeout: LIMIT_MS }, async () => {
     const { code, stdout } = await scenario(['failover', '--mode', 'sim', '--twins'])
-    expect(stdout).toMatch(/^ok {3}twin "acks=1" .* shows acked records are lost: \d+\n/)
+    expect(stdout).toMatch(/^ok {3}Negative control "acks=1", seed \d+\n/)
+    expect(stdout).toMatch(/Observed as expected: acknowledged records are lost \(\d+\)/)
     expect(code).toBe(0)
   })
 })
@@ -176,6 +178,6 @@ it('runs over processes, sockets and files', { timeout: LIMIT_MS }, async () => 
   const { code, stdout } = await scenario(['zombie-leader', '--mode', 'real', '--json'])
   const report = JSON.parse(stdout) as { broken: string | null; timeline: { text: string }[] }
   expect(report.broken).toBeNull()
-  expect(report.timeline.some(({ text }) => text.includes('stands still'))).toBe(true)
+  expect(report.timeline.some(({ text }) => text.includes('was paused'))).toBe(true)
   expect(code).toBe(0)
 })

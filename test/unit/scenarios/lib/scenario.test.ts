@@ -68,15 +68,15 @@ function evidence(given: Partial<Evidence>): Evidence {
   return { mode: 'sim', plan, history: [], events: [], fired, probes: {}, ...given }
 }
 
-describe('the words of a scenario', () => {
-  it('refuses a scenario that could not fail', () => {
+describe('a scenario definition', () => {
+  it('rejects a scenario that cannot fail', () => {
     const definition = { ...example, cluster: c3(), topics: [topic('t')], workload: [producers(1)] }
     expect(() =>
       scenario('x', { ...definition, expect: [], figures: [], play: undefined }),
-    ).toThrow('expects nothing')
+    ).toThrow('needs at least one expectation')
     const twins = [{ name: 'any', says: '' }]
     expect(() => scenario('x', { ...definition, twins, play: undefined })).toThrow(
-      'may do anything',
+      'needs mustFail or mustShow',
     )
   })
 
@@ -103,7 +103,7 @@ describe('the words of a scenario', () => {
 })
 
 describe('an expectation', () => {
-  it('counts the hits of a probe, and cannot where nobody tells events', () => {
+  it('counts the hits of a probe, and skips it for Apache Kafka', () => {
     const probe = sometimes('isr.shrunk')
     expect(probe.judge(evidence({ probes: { 'isr.shrunk': 2 } }))).toMatchObject({ isMet: true })
     expect(probe.judge(evidence({}))).toMatchObject({ isMet: false })
@@ -148,8 +148,8 @@ describe('an expectation', () => {
   })
 })
 
-describe('the story', () => {
-  it('tells each change once, with the state of the partition, from the begin of the chaos', () => {
+describe('the timeline', () => {
+  it('lists each change in the chaos phase once, with the state of the partition', () => {
     const led = { leader: 1, leaderEpoch: 0, isr: [1, 2, 3] }
     const next = { leader: 2, leaderEpoch: 1, isr: [3, 2] }
     const rows = timelineOf(
@@ -170,11 +170,11 @@ describe('the story', () => {
       { topic: 't', partition: 0 },
     )
     expect(rows.map(({ atMs, text }) => `${atMs} ${text}`)).toEqual([
-      '2000 b1, leader(t-0), is killed',
-      '2500 producer-1 gets TIMEOUT to a send with acks=all, the first of 2',
-      '3500 t-0 is led by broker 2 in epoch 1, in sync: 2, 3',
-      '6000 b1: kill is over',
-      '6100 b1 cuts 4 records off its t-0: its leader has others, or none there',
+      '2000 Fault kill: b1 [leader(t-0)] was killed',
+      '2500 Client producer-1 got TIMEOUT with acks=all (first of 2)',
+      '3500 Broker 2 leads t-0 in epoch 1 with ISR 2, 3',
+      '6000 Fault kill on b1 ended',
+      '6100 Node b1 truncated 4 divergent records from t-0',
     ])
     expect(rows[0]!.state).toEqual({ leader: 1, epoch: 0, isr: [1, 2, 3], highWatermark: 40 })
     expect(rows[2]!.state).toMatchObject({ leader: 2, epoch: 1, isr: [2, 3] })

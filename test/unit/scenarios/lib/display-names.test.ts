@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest'
+import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
+import { capitalize, displayName, failureLabel } from '../../../../scenarios/lib/display-names.ts'
+
+it('shows a description instead of the name of each expected probe', () => {
+  const names = SCENARIOS.flatMap((scenario) => scenario.expect.map(({ name }) => name))
+  expect(names.map(displayName).filter((text) => text.startsWith('sometimes '))).toEqual([])
+})
+
+it('labels failed invariants and expectations', () => {
+  expect(failureLabel('D1')).toBe('acknowledged-writes-survive (D1)')
+  expect(failureLabel('CRASH')).toBe('CRASH')
+  expect(failureLabel('acks=all is refused')).toBe('"acks=all writes are rejected"')
+  expect(failureLabel('no send fails')).toBe('"no send fails"')
+})
+
+it('capitalizes words but not identifiers', () => {
+  const texts = ['a probe', 'acks=1 writes', 'kafkajs sends', 'read_committed waits']
+  expect(texts.map(capitalize)).toEqual(['A probe', ...texts.slice(1)])
+})
