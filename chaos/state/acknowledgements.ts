@@ -9,12 +9,10 @@ import type { StateCheck } from './state-check.ts'
 const SEQUENCES = 0x8000_0000
 
 /**
- * What clients are told, against the state at that moment.
- * D3 No dirty read: a record that a client was given lies below the true high watermark, and so does the high
- * watermark that it was told. D8 acks=all gate: an acknowledged offset lies below it too, and was committed
- * with min.insync.replicas in sync. D6 The acknowledged offset is the real one: the committed batch there is of
- * this producer session, with this sequence number.
- * A topic that was made again has several ghosts; one of them must fit.
+ * Compares client responses with the cluster state. Records and high watermarks that a consumer
+ * receives must be committed. An acknowledged offset must have been committed with at least
+ * min.insync.replicas, and must hold that producer's batch. A re-created topic has several ghosts,
+ * one of which must match.
  */
 export class AcknowledgementsCheck implements StateCheck {
   readonly invariants = ['D3', 'D6', 'D8'] as const
@@ -37,18 +35,18 @@ export class AcknowledgementsCheck implements StateCheck {
     const ghosts = this.#ghostsOf(send)
     if (ghosts.length === 0 || offset < 0) return
     const { report } = this.#watch
-    const where = `"${send.value}" is acknowledged at ${offset} of ${send.topic}-${send.partition}`
+    const where = `"${send.value}" was acknowledged at offset ${offset} of ${send.topic}-${send.partition}`
     report.evaluated('D8')
     const committing = ghosts.filter((ghost) => ghost.trueHighWatermark > offset)
     if (committing.length === 0) {
       const most = Math.max(...ghosts.map((ghost) => ghost.trueHighWatermark))
-      report.violated('D8', `${where}, committed is up to ${most}`)
+      report.violated('D8', `${where}, but the committed end offset is ${most}`)
       return
     }
     const weak = committing.map((ghost) => this.#highWatermarks.weakCommitOf(ghost, offset))
     const inSync = weak[0]
     if (typeof inSync === 'number' && weak.every((count) => count !== null)) {
-      report.violated('D8', `${where}, committed with ${inSync} in sync`)
+      report.violated('D8', `${where}, but it was committed with an ISR of only ${inSync}`)
     }
     this.#checkPlace(send, offset, committing, where)
   }
@@ -67,7 +65,10 @@ export class AcknowledgementsCheck implements StateCheck {
     if (batches.some((batch) => batch !== null && isOf(batch, send, offset))) return
     const found = batches.map((batch) => describe(batch, offset)).join(', ')
     const sent = `${send.producerId}/${send.producerEpoch}, sequence ${send.sequence ?? -1}`
-    this.#watch.report.violated('D6', `${where} as of ${sent}; there is a record of ${found}`)
+    this.#watch.report.violated(
+      'D6',
+      `${where} for producer ${sent}, but that offset belongs to producer ${found}`,
+    )
   }
 
   #onPoll(poll: PollOperation): void {
@@ -80,11 +81,11 @@ export class AcknowledgementsCheck implements StateCheck {
     const where = `${poll.topic}-${poll.partition}`
     if (last.offset >= committed) {
       const what = `"${last.value}" was read at ${last.offset} of ${where}`
-      report.violated('D3', `${what}, committed is up to ${committed}`)
+      report.violated('D3', `${what}, but the committed end offset is ${committed}`)
     }
     if ((poll.highWatermark ?? 0) > committed) {
-      const told = `${where}: a reader was told the high watermark ${poll.highWatermark}`
-      report.violated('D3', `${told}, committed is up to ${committed}`)
+      const told = `${where}: a consumer received high watermark ${poll.highWatermark}`
+      report.violated('D3', `${told}, but the committed end offset is ${committed}`)
     }
   }
 
@@ -107,6 +108,6 @@ function sequenceAt(batch: Batch, offset: number): number {
 }
 
 function describe(batch: Batch | null, offset: number): string {
-  if (batch === null) return 'nobody'
+  if (batch === null) return 'unknown'
   return `${batch.producerId}/${batch.producerEpoch}, sequence ${sequenceAt(batch, offset)}`
 }

@@ -4,9 +4,8 @@ import type { MetadataObserver, MetadataWatch } from './metadata-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * Q14 Broker epochs: at most one live epoch per broker id. In the committed metadata a new incarnation is
- * registered only when the one before is fenced, with a larger epoch; the same incarnation keeps its epoch.
- * No two nodes that run hold the same epoch, and none holds one that is newer than its registration.
+ * A new broker incarnation registers only after the previous one is fenced, and with a higher
+ * epoch. The same incarnation keeps its epoch, and no two running nodes share an epoch.
  */
 export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
   readonly invariants = ['Q14'] as const
@@ -32,7 +31,7 @@ export class BrokerEpochsCheck implements StateCheck, MetadataObserver {
       return
     }
     if (brokerEpoch <= existing.epoch) {
-      report.violated('Q14', `${where}: the incarnation before had ${existing.epoch}`)
+      report.violated('Q14', `${where}: the previous incarnation had epoch ${existing.epoch}`)
     }
     if (!existing.isFenced) {
       report.violated('Q14', `${where}: the incarnation of epoch ${existing.epoch} is not fenced`)

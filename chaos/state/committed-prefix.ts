@@ -3,9 +3,8 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R2 Committed prefix agreement: below the high watermarks of two replicas both hold the same bytes. Every
- * replica is compared with what is committed, at its own high watermark: the chain there speaks for all that
- * lies below (invariants, section 1). Valid within one recovery generation, so not after an unclean election.
+ * Every replica has the committed records below its high watermark. Comparing the chained checksum
+ * there covers the entire prefix. The check does not apply after an unclean election.
  */
 export class CommittedPrefixCheck implements StateCheck {
   readonly invariants = ['R2'] as const
@@ -35,7 +34,7 @@ export class CommittedPrefixCheck implements StateCheck {
         report.violated(
           'R2',
           `${replica.name} has epoch ${own.epoch} at ${last} below its high watermark ` +
-            `${log.highWatermark}, epoch ${committed.epoch} with another history is committed there`,
+            `${log.highWatermark}, but a different batch of epoch ${committed.epoch} is committed there`,
         )
       }
     }

@@ -6,9 +6,8 @@ import type { StateCheck } from './state-check.ts'
 const ISR_EVENTS: ReadonlySet<string> = new Set(['partition.isr-shrunk', 'partition.isr-expanded'])
 
 /**
- * Q13 Stale controllers are inert: every decision of a controller is committed before it is visible. An ISR that
- * a leader has taken over from an answer stands in the committed metadata by then, so no leader is ahead of them
- * within its epoch; a controller that answers first may be deposed, and its successor knows nothing of it.
+ * The controller commits an ISR change before it responds, so a leader's partition epoch is never
+ * ahead of the committed metadata. Otherwise a controller failover could lose the change.
  */
 export class ControllerAnswersCheck implements StateCheck {
   readonly invariants = ['Q13'] as const
@@ -37,7 +36,7 @@ export class ControllerAnswersCheck implements StateCheck {
     report.violated(
       'Q13',
       `${name} leads with the ISR [${isr}] of partition epoch ${partition.partitionEpoch}, ` +
-        `committed is ${committed.partitionEpoch}`,
+        `but the committed partition epoch is ${committed.partitionEpoch}`,
     )
   }
 }

@@ -49,12 +49,11 @@ interface Known {
 }
 
 /**
- * The log of the transaction coordinators against what happens on the partitions.
- * T9 Steps are legal; no marker is written before the decision is committed, and the completion not before every
- * partition has its marker, which says what was decided.
- * T5 With transaction protocol 2 a marker has the epoch after that of the records it ends.
- * T4 Once a producer is told its new epoch, no partition takes a record of an older one.
- * What came before what is told by a count of the appends that were seen; the log is read at barriers.
+ * Compares the transaction log with the partitions:
+ * - State transitions are valid. Markers follow the committed outcome and precede completion.
+ * - With transaction protocol 2, a marker's epoch is one higher than that of its records.
+ * - After an epoch bump, no partition accepts a record with an older epoch.
+ * Events are ordered by a counter of observed appends. The log is read at barriers.
  */
 export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['T4', 'T5', 'T9'] as const
@@ -167,7 +166,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     const from = before?.value.transactionStatus ?? -1
     if (BEFORE[state]?.includes(from) !== true) {
       const words = [from, state].map((id) => STATES[id] ?? 'nothing')
-      report.violated('T9', `${where} went from ${words.join(' to ')}`)
+      report.violated('T9', `${where} made an invalid transition from ${words.join(' to ')}`)
     }
     const { producerId, producerEpoch: epoch, clientTransactionVersion } = value
     if (state === EMPTY) this.#fences.push({ producerId, epoch, at })
@@ -191,7 +190,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       if (first === undefined || first.at > at) continue
       this.#watch.report.violated(
         'T9',
-        `${where}: ${key} had its marker before the decision was committed`,
+        `${where}: ${key} received its marker before the outcome was committed`,
       )
     }
   }
@@ -207,10 +206,13 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       const marker = markers.find((each) => each.at > at && each.at < appendedAt)
       report.evaluated('T5')
       if (marker === undefined) {
-        report.violated('T9', `${where} was complete before ${key} had its marker`)
+        report.violated('T9', `${where} completed before ${key} received its marker`)
       } else if (marker.isCommit !== isCommit) {
-        const said = marker.isCommit ? 'committed' : 'aborted'
-        report.violated('T9', `${where}: ${key} was told ${said}, which was not decided`)
+        const said = marker.isCommit ? 'a commit' : 'an abort'
+        report.violated(
+          'T9',
+          `${where}: ${key} received ${said} marker, contrary to the prepared outcome`,
+        )
       }
       const dataEpoch = marker?.dataEpoch ?? -1
       if (clientTransactionVersion < BUMPING || dataEpoch < 0) continue
@@ -226,7 +228,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
       report.evaluated('T4')
       for (const [old, last] of this.#writes.get(producerId) ?? []) {
         if (old >= epoch || last <= at) continue
-        const what = `producer ${producerId} wrote in epoch ${old} when epoch ${epoch} had begun`
+        const what = `producer ${producerId} wrote in epoch ${old} after being fenced by epoch ${epoch}`
         report.violated('T4', what)
       }
     }

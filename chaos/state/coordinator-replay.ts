@@ -51,10 +51,7 @@ export const REPLAYED_SHARES: ReplayedCoordinator = {
   dumpOfReplay: dumpOfShareReplay,
 }
 
-/**
- * G5, S1, and the other half of T9: what a coordinator holds in memory of a partition is the fold of its log (tombstones
- * included): after every load and at the end.
- */
+/** A coordinator's memory equals a replay of its log, after every load and at the end. */
 export class CoordinatorReplayCheck implements StateCheck {
   readonly invariants: readonly InvariantId[]
   readonly #watch: ReplicaWatch

@@ -3,5 +3,5 @@ export function differenceOf(own: string, due: string): string {
   const [held, replayed] = [own.split('\n'), due.split('\n')]
   const at = held.findIndex((line, index) => line !== replayed[index])
   const index = at === -1 ? held.length : at
-  return `memory has "${held[index] ?? 'no more'}", the log gives "${replayed[index] ?? 'no more'}"`
+  return `memory has "${held[index] ?? '(end of state)'}", but replaying the log produces "${replayed[index] ?? '(end of state)'}"`
 }

@@ -13,9 +13,8 @@ const SAMPLES = 32
 const END_OF_VALUE = '|'
 
 /**
- * D9 Replica equality at rest: all replicas of a partition have the same log end, high watermark, epochs and
- * bytes, as far as their logs reach back; what each keeps of epochs is what its own batches say.
- * D6 at rest: a sample of the acknowledged records is where it was said to be, by its value.
+ * In an idle cluster, all replicas have the same log end, high watermark and bytes, and their epoch
+ * caches match their batches. A sample of acknowledged records is at the reported offsets.
  */
 export class EqualityCheck implements StateCheck {
   readonly invariants = ['D9', 'D6'] as const
@@ -54,7 +53,7 @@ export class EqualityCheck implements StateCheck {
     const { report } = this.#watch
     report.evaluated('D9')
     const [a, b] = [first.partition.log, other.partition.log]
-    const where = `${first.ghost.key} at rest on ${first.nodeId} and ${other.nodeId}`
+    const where = `${first.ghost.key} differs between idle nodes ${first.nodeId} and ${other.nodeId}`
     if (a.logEndOffset !== b.logEndOffset) {
       report.violated('D9', `${where}: log ends ${a.logEndOffset} and ${b.logEndOffset}`)
     } else if (a.highWatermark !== b.highWatermark) {
@@ -62,7 +61,7 @@ export class EqualityCheck implements StateCheck {
     }
     if (!first.log.isRooted || !other.log.isRooted || first.log.last === other.log.last) return
     const ends = `${wordsOf(first.log.last)} and ${wordsOf(other.log.last)}`
-    report.violated('D9', `${where}: the logs are not the same, they end with ${ends}`)
+    report.violated('D9', `${where}: the logs end with ${ends}`)
   }
 
   /** Every epoch with batches begins where the first of them is. */
@@ -77,7 +76,7 @@ export class EqualityCheck implements StateCheck {
       const own = kept.get(epoch)
       // An epoch begins with its leader, which may write its first record later.
       if (own !== undefined && own <= due && this.#isWithinEpoch(log.batches, own, batch)) continue
-      const message = `${name} at rest: epoch ${epoch} begins at ${own ?? 'nowhere'}, its records at ${due}`
+      const message = `${name}: the cached start offset of epoch ${epoch} is ${own ?? 'missing'}, but its records start at ${due}`
       this.#watch.report.violated('D9', message)
     }
   }
@@ -117,7 +116,7 @@ export class EqualityCheck implements StateCheck {
     const what = text === null ? 'nothing' : `"${text.slice(0, 80)}"`
     this.#watch.report.violated(
       'D6',
-      `${name}: "${value}" was acknowledged at ${offset}, there is ${what}`,
+      `${name}: "${value}" was acknowledged at ${offset}, but that offset holds ${what}`,
     )
   }
 }

@@ -3,7 +3,7 @@ import type { Partition } from '../../broker/replica/partition.ts'
 import type { Batch } from './batch.ts'
 import type { LogGhost } from './log-ghost.ts'
 
-/** What the checker alone knows of a partition: the truth that no replica needs to have as a whole. */
+/** The checker's model ("ghost") of a partition, combined from all of its replicas. */
 export class PartitionGhost {
   readonly key: string
   readonly topic: string
@@ -33,7 +33,7 @@ export class PartitionGhost {
   }
 }
 
-/** A replica as it was after the last event of its node, in one life of the node. */
+/** The state of a replica after its node's last event, within one incarnation of the node. */
 export class ReplicaGhost {
   readonly nodeId: number
   readonly partition: Partition
@@ -67,7 +67,7 @@ export class ReplicaGhost {
   }
 }
 
-/** What a check of replicas is told. The replica's ghost still has the state before, its partition the new one. */
+/** Observes replica changes. The ghost still has the old state, and the partition the new one. */
 export interface ReplicaObserver {
   /** First seen in this life, with what its log holds. */
   onReplica?(replica: ReplicaGhost, node: NodeView): void

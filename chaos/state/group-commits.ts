@@ -11,9 +11,8 @@ interface Commits {
 }
 
 /**
- * G3 Stale commits fenced. A commit that was acknowledged had a generation that nobody had outlived: no member
- * was told a later one before the commit began. A refused commit changes nothing: what a coordinator holds is
- * never an offset that only refused commits had.
+ * A commit succeeds only if no member had received a later generation when it started. A
+ * coordinator never stores an offset that only rejected commits contained.
  */
 export class GroupCommitsCheck implements StateCheck {
   readonly invariants = ['G3'] as const
@@ -98,7 +97,7 @@ export class GroupCommitsCheck implements StateCheck {
     if (known === undefined || known.refused.size === 0) return
     this.#report.evaluated('G3')
     if (!known.refused.has(offset) || (known.possible.get(offset) ?? 0) > 0) return
-    const message = `group ${groupId} holds ${offset} for ${key}, which only refused commits had`
+    const message = `group ${groupId} stores offset ${offset} for ${key}, but every commit of it was rejected`
     this.#report.violated('G3', message)
   }
 

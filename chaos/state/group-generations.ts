@@ -17,10 +17,9 @@ interface Seen {
 }
 
 /**
- * G2 Generation monotonic: while one coordinator is in charge the generation of a group only grows, and one
- * generation has one protocol and one leader (unless the leader, a static member, was replaced under another
- * member id, KIP-345). A coordinator that takes over begins with no older generation than a member was
- * already told, for a generation is told when it is committed.
+ * Under one coordinator, a group's generation only increases, and each generation has one protocol
+ * and one leader (unless a static leader is replaced, KIP-345). A new coordinator never loads a
+ * generation older than one that a member has received.
  */
 export class GroupGenerationsCheck implements StateCheck {
   readonly invariants = ['G2'] as const
@@ -92,7 +91,7 @@ export class GroupGenerationsCheck implements StateCheck {
       report.evaluated('G2')
       const where = `group ${groupId} on node ${nodeId}`
       if (generation < seen.generation) {
-        report.violated('G2', `${where}: generation ${seen.generation} went to ${generation}`)
+        report.violated('G2', `${where}: generation ${seen.generation} decreased to ${generation}`)
       }
       const isSame = generation === seen.generation && isComplete
       if (isSame && protocol !== seen.protocol) {
@@ -118,7 +117,7 @@ export class GroupGenerationsCheck implements StateCheck {
     report.evaluated('G2')
     if (group.generation >= told) return
     const what = `group ${group.groupId} is loaded on node ${nodeId} with generation ${group.generation}`
-    report.violated('G2', `${what}, a member was told ${told}`)
+    report.violated('G2', `${what}, but a member has received generation ${told}`)
   }
 }
 

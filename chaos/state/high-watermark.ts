@@ -14,13 +14,11 @@ interface WeakCommit {
 }
 
 /**
- * R9 Replication quorum covers election quorum: the controller's ISR lies within the maximal ISR of the leader
- * of the newest epoch, when its high watermark moves and when the set does.
- * R10 High watermark bounds: on a leader at most the true log end of every member of the maximal ISR and its
- * own, and it stands still while the committed ISR is smaller than the effective min.insync.replicas (the
- * strict rule of KIP-966, which this broker keeps); on a follower at most what a leader has had.
- * R11 (a) it never goes back on one leader within one epoch.
- * The leader's sets are looked at in the very moment of its event: later in the step they may have changed.
+ * - The leader's maximal ISR contains the controller's ISR.
+ * - A leader's high watermark is within the log of every maximal ISR member, never decreases in an
+ *   epoch, and does not advance while the ISR is below min.insync.replicas (KIP-966).
+ * - A follower's high watermark never exceeds the highest that a leader has had.
+ * The ISRs are read during the event, because they may change later in the same step.
  */
 export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['R9', 'R10', 'R11'] as const
@@ -74,14 +72,20 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     if (!partition.isLeader) {
       if (now > ghost.trueHighWatermark) {
         const most = ghost.trueHighWatermark
-        report.violated('R10', `${name} follows with ${now}, no leader has had more than ${most}`)
+        report.violated(
+          'R10',
+          `${name} has high watermark ${now} as a follower, but no leader has exceeded ${most}`,
+        )
       }
       return
     }
     report.evaluated('R11')
     if (replica.isLeader && now < before) {
       const epoch = partition.leaderEpoch
-      report.violated('R11', `${name} leads epoch ${epoch} and went from ${before} back to ${now}`)
+      report.violated(
+        'R11',
+        `${name} leads epoch ${epoch} and its high watermark decreased from ${before} to ${now}`,
+      )
     }
   }
 
@@ -95,7 +99,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     this.#weak.set(ghost, commits)
     this.#watch.report.violated(
       'R10',
-      `${name} moved its high watermark to ${to} with ${inSync} in sync, ${wanted} are needed`,
+      `${name} moved its high watermark to ${to} with an ISR of ${inSync}, but min.insync.replicas is ${wanted}`,
     )
   }
 
@@ -109,7 +113,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
       if (member.log.logEndOffset >= now) continue
       report.violated(
         'R10',
-        `${replica.name} moved its high watermark to ${now}, member ${id} of its maximal ISR ` +
+        `${replica.name} moved its high watermark to ${now}, but member ${id} of its maximal ISR ` +
           `[${[...role.inSync.maximal].join()}] ends at ${member.log.logEndOffset}`,
       )
     }
@@ -122,10 +126,10 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     if (node === undefined || member === null) return null
     if (member.topicId !== replica.ghost.topicId) return null
     const heard = role.followers.get(id)?.brokerEpoch ?? null
-    const isSameLife = heard === null || heard === -1 || heard === node.brokerEpoch
+    const isSameIncarnation = heard === null || heard === -1 || heard === node.brokerEpoch
     // The leader may still hold the promise of a life whose disk has lost its tail since.
-    const isSound = isSameLife || this.#watch.live(replica.ghost, id)?.hasLostPast === false
-    return isSound ? member : null
+    const isIntact = isSameIncarnation || this.#watch.live(replica.ghost, id)?.hasLostPast === false
+    return isIntact ? member : null
   }
 
   #checkControllerIsr(replica: ReplicaGhost, role: LeaderRole): void {
@@ -138,7 +142,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     if (state.isr.every((id) => maximal.has(id))) return
     report.violated(
       'R9',
-      `${name} waits for [${[...maximal].join()}], the controller may elect any of [${state.isr.join()}]`,
+      `${name} waits for [${[...maximal].join()}], but the controller may elect any of [${state.isr.join()}]`,
     )
   }
 }

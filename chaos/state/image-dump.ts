@@ -22,5 +22,7 @@ export function imageDifference(own: string, expected: string): string | null {
   if (own === expected) return null
   const theirs = new Set(expected.split('\n'))
   const odd = own.split('\n').find((line) => !theirs.has(line))
-  return odd === undefined ? 'something is missing' : `${odd} is not what the records say`
+  return odd === undefined
+    ? 'an entry is missing from the image'
+    : `${odd} does not match the committed records`
 }

@@ -6,9 +6,9 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R8 Candidate completeness: every live member of the ISR in the committed metadata, and every eligible replica beside it
- * (KIP-966), has every committed record. It fails before R7 does and points closer to the bug. Looked at when the metadata change and at
- * barriers, while durability is within the budget and no unclean election was held.
+ * Every live ISR member and eligible leader replica (KIP-966) has every committed record. This
+ * fails before leader completeness does, and so points closer to the bug. It runs on metadata
+ * changes and at barriers, unless the faults or an unclean election allow data loss.
  */
 export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
   readonly invariants = ['R8'] as const
@@ -47,7 +47,7 @@ export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
       if (end >= committed) continue
       report.violated(
         'R8',
-        `${ghost.key}: member ${id} of the ISR [${isr.join()}] and the eligible [${elr.join()}] ends at ${end}, committed is up to ${committed}`,
+        `${ghost.key}: replica ${id} in ISR [${isr.join()}] or ELR [${elr.join()}] ends at ${end}, but the committed end offset is ${committed}`,
       )
     }
   }

@@ -10,12 +10,12 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R16 ISR sanity, on every committed record about a partition: the ISR lies within the replicas and has no member that is
- * eligible beside it (KIP-966); the partition epoch rises with each record (which is what compare-and-set stands on); a new
- * leader raises the leader epoch (R6) and comes from the ISR before, or from the eligible ones when that was empty or is
- * gone. When nobody of them is left it is who led last, or the election was an unclean one, which a plan must allow. After
- * each batch no fenced broker and none that shuts down is in an ISR of several. When the controller has answered a broker
- * that told of a failed log directory, no replica in that directory is in one either (KIP-858).
+ * Checks every committed partition change:
+ * - The ISR is a subset of the replicas and does not overlap the ELR (KIP-966).
+ * - The partition epoch increases with each change, and the leader epoch with each new leader.
+ * - A new leader comes from the ISR, ELR or last known ELR, unless unclean elections are allowed.
+ * - An ISR with several members has no fenced or stopping broker, and no replica in a log directory
+ *   that was reported as failed (KIP-858).
  */
 export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObserver {
   readonly invariants = ['R16', 'R6'] as const
@@ -40,13 +40,13 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     const where = `${now.topic}-${now.partition} at partition epoch ${now.partitionEpoch}`
     report.evaluated('R16')
     if (now.elr.some((id) => now.isr.includes(id))) {
-      report.violated(
-        'R16',
-        `${where}: eligible [${now.elr.join()}] beside ISR [${now.isr.join()}]`,
-      )
+      report.violated('R16', `${where}: ELR [${now.elr.join()}] overlaps ISR [${now.isr.join()}]`)
     }
     if (!now.isr.every((id) => now.replicas.includes(id))) {
-      report.violated('R16', `${where}: ISR [${now.isr.join()}] of [${now.replicas.join()}]`)
+      report.violated(
+        'R16',
+        `${where}: ISR [${now.isr.join()}] is not a subset of replicas [${now.replicas.join()}]`,
+      )
     }
     if (now.leader !== NO_LEADER && !now.isr.includes(now.leader)) {
       report.violated('R16', `${where}: leader ${now.leader} is not in the ISR [${now.isr.join()}]`)
@@ -69,7 +69,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
         if (state.isr.length < 2 || !state.isr.includes(broker)) continue
         if (assignedDirectory(state, broker) !== fields['id']) continue
         const who = `${state.topic}-${state.partition}: ${broker} of the ISR [${state.isr.join()}]`
-        report.violated('R16', `${who} has told the controller that its log directory has failed`)
+        report.violated('R16', `${who} is still in the ISR after reporting a failed log directory`)
       }
     }
   }
@@ -77,13 +77,16 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
   #checkChange(before: PartitionState, now: PartitionState, where: string): void {
     const { report } = this.#metadata
     if (now.partitionEpoch <= before.partitionEpoch) {
-      report.violated('R16', `${where}: it was ${before.partitionEpoch} before`)
+      report.violated('R16', `${where}: the epoch did not increase from ${before.partitionEpoch}`)
     }
     if (now.leader === before.leader) return
     report.evaluated('R6')
     if (now.leaderEpoch <= before.leaderEpoch) {
       const change = `${before.leader} to ${now.leader}`
-      report.violated('R6', `${where}: leader ${change} within leader epoch ${now.leaderEpoch}`)
+      report.violated(
+        'R6',
+        `${where}: the leader changed from ${change} within leader epoch ${now.leaderEpoch}`,
+      )
     }
     const known = [...before.isr, ...before.elr, ...before.lastKnownElr]
     if (now.leader === NO_LEADER || known.includes(now.leader)) return
@@ -101,7 +104,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
       const isr = before.isr.join()
       report.violated(
         'R16',
-        `${where}: leader ${now.leader} comes from outside of the ISR [${isr}]`,
+        `${where}: leader ${now.leader} was elected from outside the ISR [${isr}]`,
       )
     }
     const id = `${now.topicId}-${now.partition}`

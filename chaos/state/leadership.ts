@@ -6,10 +6,9 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R5 Single leader per epoch: at most one broker takes up leadership of a partition in a leader epoch.
- * R6 Epoch monotonic: the leader epoch that a broker acts on for a partition never decreases, restart or not.
- * R7 Leader completeness: a cleanly elected leader begins with every committed record, and with the history
- * that was committed. Not asked after an unclean election, nor when more is lost than the budget allows.
+ * Each leader epoch has at most one leader, and a broker's leader epoch never decreases, even
+ * across restarts. A cleanly elected leader has every committed record, unless the faults allow
+ * data loss.
  */
 export class LeadershipCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['R5', 'R6', 'R7'] as const
@@ -67,7 +66,10 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
     const start = partition.leaderRole?.epochStartOffset ?? partition.log.logEndOffset
     const where = `${name} leads epoch ${partition.leaderEpoch}`
     if (start < committedEnd) {
-      report.violated('R7', `${where} with an end of ${start}, committed is up to ${committedEnd}`)
+      report.violated(
+        'R7',
+        `${where} with log end offset ${start}, but the committed end offset is ${committedEnd}`,
+      )
       return
     }
     const last = ghost.committed.at(-1)

@@ -201,7 +201,7 @@ export class LogGhost {
     if (last !== null && this.#isRooted) {
       const isGap = batch.base > last.end && last.end < this.#options.compactedTo()
       if (batch.base !== last.end && !isGap)
-        this.#report('order', batch, `follows an end of ${last.end}`)
+        this.#report('order', batch, `does not start at the previous log end offset ${last.end}`)
       if (batch.epoch < last.epoch) this.#report('order', batch, `follows epoch ${last.epoch}`)
     }
     this.endOffset = batch.end
@@ -215,7 +215,7 @@ export class LogGhost {
     } else if (this.#isRooted ? same.chain !== batch.chain : same.crc !== batch.crc) {
       const isOther = same.crc !== batch.crc || batch.base > this.log.logStartOffset
       if (isOther && isComparable) {
-        this.#report('match', batch, 'is not what another replica has there')
+        this.#report('match', batch, 'differs from the batch on another replica')
       }
       if (isOther) return this.lose(batch.end)
       // What lies before may be of an epoch that its leader has no record of any more; nobody is given it.

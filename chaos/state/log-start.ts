@@ -3,8 +3,8 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R13 Retention safety: the log start of a replica only grows, never passes the high watermark, and the
- * newest segment stays. (Across a restart it may begin lower: what DeleteRecords raised is stored later.)
+ * A replica's log start offset only increases, never passes the high watermark, and leaves at least
+ * one segment. It may decrease on restart, because DeleteRecords is checkpointed later.
  */
 export class LogStartCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['R13'] as const

@@ -5,9 +5,8 @@ import type { MetadataWatch } from './metadata-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * Q12 Metadata monotonic: what a node has applied only grows within a life and is committed.
- * Q6 State machine safety: at the same offset every node's image is the one that the committed records give
- * when they are applied one by one.
+ * A node applies only committed metadata, in increasing order within an incarnation. Its image
+ * equals a replay of the committed records up to the same offset.
  */
 export class MetadataImagesCheck implements StateCheck {
   readonly invariants = ['Q6', 'Q12'] as const
@@ -39,7 +38,10 @@ export class MetadataImagesCheck implements StateCheck {
       report.violated('Q12', `node ${nodeId} went from metadata offset ${before} back to ${now}`)
     }
     if (now >= committedEnd) {
-      report.violated('Q12', `node ${nodeId} applied ${now}, committed is up to ${committedEnd}`)
+      report.violated(
+        'Q12',
+        `node ${nodeId} applied ${now}, but the committed end offset is ${committedEnd}`,
+      )
     }
   }
 

@@ -19,8 +19,8 @@ interface Seen {
 }
 
 /**
- * Q9 Snapshots (KIP-630): a metadata log that does not begin at 0 begins where one of its snapshots ends; the file of a
- * snapshot holds what the committed records up to its end give; and no leader puts one in the place of its log.
+ * A metadata log starts at 0 or at the end of one of its snapshots (KIP-630). A snapshot equals a
+ * replay of the committed records, and a leader never replaces its log with one.
  */
 export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
   readonly invariants = ['Q9'] as const
@@ -69,7 +69,7 @@ export class MetadataSnapshotsCheck implements StateCheck, MetadataObserver {
     if (kind !== 'quorum.snapshot-installed' || !this.#metadata.isWithinBudget) return
     const { state, report } = this.#metadata
     if (state.nodes.get(nodeIdOf(node) ?? -1)?.quorum.role !== 'leader') return
-    report.violated('Q9', `${node} leads, and has put a snapshot in the place of its log`)
+    report.violated('Q9', `${node} replaced its log with a snapshot while it was the leader`)
   }
 
   #problemOf({ nodeId, quorum }: NodeView, id: SnapshotId): string | null {

@@ -38,13 +38,13 @@ export interface MetadataObserver {
 
 const PROBLEM_WORDS: Readonly<Record<LogProblem, string>> = {
   order: 'out of order',
-  match: 'another history',
-  checksum: 'damaged',
+  match: 'divergent',
+  checksum: 'corrupt',
 }
 
 /**
- * Follows the metadata log of every node and folds what is committed, record by record, into an image of its
- * own: the truth that brokers and controllers are measured by. Q4 Log matching: as R1, for the metadata log.
+ * Follows every node's metadata log, checks that the logs match, and replays the committed records
+ * into a reference image for the other checks.
  */
 export class MetadataWatch implements StateCheck {
   readonly invariants = ['Q4'] as const

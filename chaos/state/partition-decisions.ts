@@ -7,13 +7,12 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * Transactions as partitions have them, against what is committed of their logs.
- * T5 A marker and a record belong to one transaction: nothing of an epoch comes after the marker of a later one, and
- * no marker has an older epoch than what it ends.
- * T6 The last stable offset of a leader is where its first open transaction begins, or its high watermark; within a
- * leader epoch it never goes back.
- * T7 The aborted transactions that a replica lists for a range are those that end there or behind it.
- * D3 Who reads committed records is given none of a transaction that is open or was aborted.
+ * Checks each partition's transactions against its committed log:
+ * - No record follows a marker of a later epoch, and no marker is older than its transaction.
+ * - The last stable offset is the start of the first open transaction or the high watermark, and
+ *   never decreases within a leader epoch.
+ * - The aborted transaction index matches the log.
+ * - A read_committed consumer receives no record of an open or aborted transaction.
  */
 export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['T5', 'T6', 'T7', 'D3'] as const
@@ -90,7 +89,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
       const own = log.lastStableOffset
       report.evaluated('T6')
       if (own !== due) {
-        report.violated('T6', `${replica.name} has the last stable offset ${own}, due is ${due}`)
+        report.violated('T6', `${replica.name} has the last stable offset ${own}, expected ${due}`)
       }
       const before = this.#stable.get(replica)
       if (before?.epoch === epoch && own < before.offset) {
@@ -132,7 +131,10 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     const due = known.abortedIn(from, to).flatMap(words).join(', ')
     if (own === due) return
     const range = `for [${from}, ${to})`
-    report.violated('T7', `${replica.name} lists as aborted ${range} [${own}], due is [${due}]`)
+    report.violated(
+      'T7',
+      `${replica.name} lists aborted transactions [${own}] ${range}, expected [${due}]`,
+    )
   }
 
   #checkPoll(
@@ -154,7 +156,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
       if (ending === null && highWatermark > known.endOffset) continue
       const state = ending === null ? 'is open' : 'was aborted'
       const where = `"${value}" at ${offset} of ${topic}-${partition}`
-      report.violated('D3', `${where} was read as committed, its transaction ${state}`)
+      report.violated('D3', `${where} was read with read_committed, but its transaction ${state}`)
       return
     }
   }

@@ -11,10 +11,8 @@ interface Replayed {
 }
 
 /**
- * P4 State equals replay: what a leader knows of its producers is what its log says, whatever became of it
- * by failover, truncation, snapshot and restart. Checked at barriers. A producer whose batches are all below
- * the log start may be known still, by a snapshot, and one whose batches are compacted by what is left of them, which
- * is not looked at here; transactions are left out.
+ * At barriers, a leader's producer state equals a replay of its log. It may also include producers
+ * whose batches were deleted or compacted. Logs with transactions are skipped.
  */
 export class ProducerReplayCheck implements StateCheck {
   readonly invariants = ['P4'] as const
@@ -52,7 +50,7 @@ export class ProducerReplayCheck implements StateCheck {
         if (log.logStartOffset > 0 || replica.ghost.compactedTo > 0) continue
         report.violated(
           'P4',
-          `${replica.name} knows producer ${entry.producerId}, its log does not`,
+          `${replica.name} has state for producer ${entry.producerId}, which is not in its log`,
         )
         continue
       }
@@ -61,11 +59,14 @@ export class ProducerReplayCheck implements StateCheck {
       const due = wordsOf(expected.epoch, expected.lastSequence, expected.lastOffset)
       if (own === due) continue
       const where = `${replica.name}: producer ${entry.producerId}`
-      report.violated('P4', `${where} has ${own}, the log says ${due}`)
+      report.violated('P4', `${where} has ${own}, but the log has ${due}`)
     }
     const missing = [...replayed.keys()].find((producerId) => !seen.has(producerId))
     if (missing === undefined) return
-    report.violated('P4', `${replica.name} has forgotten producer ${missing}, which is in its log`)
+    report.violated(
+      'P4',
+      `${replica.name} has no state for producer ${missing}, which is in its log`,
+    )
   }
 
   /** Null when there are control batches. */

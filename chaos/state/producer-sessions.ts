@@ -14,10 +14,9 @@ interface Session {
 }
 
 /**
- * The sessions of idempotent producers (KIP-98) in what is committed, batch by batch:
- * P1 no sequence number twice, P2 none left out, and a new epoch begins at 0, P3 no batch of an older epoch
- * after a newer one. The first batch of a producer may have any sequence: a leader that knows nothing of it
- * takes it, as Kafka does.
+ * Committed batches of an idempotent producer (KIP-98) have no duplicate or missing sequence
+ * numbers, a new epoch starts at sequence 0, and epochs never decrease. As in Kafka, a producer's
+ * first batch may have any sequence number.
  */
 export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['P1', 'P2', 'P3'] as const
@@ -61,7 +60,7 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     if (producerEpoch !== session.epoch) {
       report.evaluated('P3')
       if (producerEpoch < session.epoch) {
-        report.violated('P3', `${where}, after epoch ${session.epoch}`)
+        report.violated('P3', `${where}, follows a batch of epoch ${session.epoch}`)
       } else if (firstSequence !== 0) {
         report.violated('P2', `${where}, begins with sequence ${firstSequence}`)
       }
@@ -73,7 +72,7 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     if (firstSequence === expected) return
     // Half the circle ahead is a gap, half behind was there before.
     const isAhead = (firstSequence - expected + SEQUENCES) % SEQUENCES < SEQUENCES / 2
-    const message = `${where}, sequence ${firstSequence} where ${expected} is due`
+    const message = `${where}, has sequence ${firstSequence}, expected ${expected}`
     report.violated(isAhead ? 'P2' : 'P1', message)
   }
 

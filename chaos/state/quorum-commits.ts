@@ -7,14 +7,12 @@ import type { QuorumElectionsCheck } from './quorum-elections.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * Q5 Leader completeness: an elected leader has every committed entry.
- * Q6 State machine safety: below its high watermark every node has the committed entries.
- * Q7 Commit rule: what the leader commits is on the disks of a majority of the voters, and ends with an entry of its epoch.
- * Q8 The high watermark grows: on a node within a life, and on the leader of the newest epoch over all lives.
- * Q10 and Q11: no log is cut below its high watermark, no committed entry is cut, and a majority of the voters
- * still has what was committed: none of them has taken back what it acknowledged. A node that ends because its leader
- * lacks what it knows to be committed is excused only when faults have taken committed entries from a voter.
- * Q13: entries of an epoch are first written by the leader of that epoch.
+ * Checks the Raft commit rules of the metadata log:
+ * - A new leader has every committed entry, as does every node below its high watermark.
+ * - A commit is durable on a majority of voters and ends with an entry of the leader's epoch.
+ * - The high watermark never decreases within an incarnation or on the newest leader.
+ * - Committed entries are never truncated and stay on a majority, unless faults destroyed them.
+ * - The entries of an epoch are first written by its leader.
  */
 export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
   readonly invariants = ['Q5', 'Q6', 'Q7', 'Q8', 'Q10', 'Q11', 'Q13'] as const
@@ -82,7 +80,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     this.#durable.set(quorum.nodeId, Math.min(durable, to))
     if (from === batches.length || !this.#metadata.isWithinBudget) return
     const { report, committed } = this.#metadata
-    const where = `the metadata log of node ${quorum.nodeId} was cut at ${to}`
+    const where = `the metadata log of node ${quorum.nodeId} was truncated to ${to}`
     report.evaluated('Q10')
     report.evaluated('Q11')
     if (to < quorum.highWatermark) {
@@ -90,7 +88,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
     const cut = batches[from]
     if (cut !== undefined && hasBatch(committed, cut)) {
-      report.violated('Q11', `${where}, ${cut.base} of it is committed`)
+      report.violated('Q11', `${where}, but offset ${cut.base} is committed`)
     }
   }
 
@@ -111,8 +109,8 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const own = batchAt(log.batches, last)
     if (highWatermark <= committedEnd && own === batchAt(committed, last)) return
     const held = own === null ? 'nothing' : `an entry of epoch ${own.epoch}`
-    const what = `node ${nodeId} takes ${held} at ${last} for committed`
-    report.violated('Q6', `${what}, others have committed another history`)
+    const what = `node ${nodeId} treats ${held} at offset ${last} as committed`
+    report.violated('Q6', `${what}, but other nodes committed a different log`)
   }
 
   atBarrier(): void {
@@ -142,8 +140,8 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
       return
     }
     const { to, highWatermark, epoch } = fields
-    const where = `from ${String(to)} to ${String(highWatermark)}, and no fault has destroyed it`
-    const what = `the leader of epoch ${String(epoch)} lacks what ${node} knows to be committed`
+    const where = `from ${String(to)} to ${String(highWatermark)}, and no fault has destroyed them`
+    const what = `the leader of epoch ${String(epoch)} lacks entries that ${node} has committed`
     report.violated('Q10', `${what}, ${where}`)
   }
 
@@ -158,7 +156,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     if (logEndOffset < committedEnd) {
       report.violated(
         'Q5',
-        `${where} with an end of ${logEndOffset}, committed is up to ${committedEnd}`,
+        `${where} with log end offset ${logEndOffset}, but the committed end offset is ${committedEnd}`,
       )
     } else if (quorum.log.endOffset >= last.end && !hasBatch(quorum.log.batches, last)) {
       report.violated('Q5', `${where} without the committed entry at ${last.base}`)
@@ -181,7 +179,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
     const newest = Math.max(...this.#elections.leaders.keys())
     if (epoch >= newest && highWatermark < committedEnd) {
-      report.violated('Q8', `${where}, up to ${committedEnd} was committed before`)
+      report.violated('Q8', `${where}, but the committed end offset was already ${committedEnd}`)
     }
   }
 

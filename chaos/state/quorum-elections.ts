@@ -16,9 +16,9 @@ class Voter {
 }
 
 /**
- * Q1 Election safety: at most one leader per epoch. Q2 Vote once: a vote of an epoch never changes within a
- * life nor over a restart; after a power cut those remain that had been counted, for an answer leaves only
- * when its vote is on disk. Q3 Epoch monotonic: the same for the epoch itself.
+ * Each epoch has at most one leader. A node never changes its vote within an epoch or lowers its
+ * epoch, even across restarts. After a power cut only counted votes must remain, because a vote is
+ * synced before the response is sent.
  */
 export class QuorumElectionsCheck implements StateCheck {
   readonly invariants = ['Q1', 'Q2', 'Q3'] as const
@@ -82,7 +82,7 @@ export class QuorumElectionsCheck implements StateCheck {
     if (leaderEpoch > epoch || (leaderEpoch === epoch && votedId === candidate)) return
     this.#broken(
       'Q2',
-      `the vote of node ${voterId} in epoch ${epoch} counts and is not on its disk`,
+      `the vote of node ${voterId} in epoch ${epoch} was counted before it was synced to disk`,
     )
   }
 
@@ -115,7 +115,7 @@ export class QuorumElectionsCheck implements StateCheck {
     }
     this.#report.evaluated('Q2')
     if (vote === votedFor) return
-    const now = votedFor === -1 ? 'has forgotten it' : `shows a vote for ${votedFor}`
+    const now = votedFor === -1 ? 'then lost that vote' : `now has a vote for ${votedFor}`
     this.#broken('Q2', `node ${nodeId} voted for ${vote} in epoch ${epoch} and ${now}`)
   }
 

@@ -4,10 +4,7 @@ import type { StateCheck } from './state-check.ts'
 
 const EXPIRATION_MIN_MS = 3_600_000
 
-/**
- * D9, the other half: at rest what a replica keeps beside its batches (indexes, epochs, producers) is what its
- * files give when they are read from the first byte on.
- */
+/** An idle replica's indexes, epoch cache and producer state equal a rebuild from its files. */
 export class RebuiltStateCheck implements StateCheck {
   readonly invariants = ['D9'] as const
   readonly #watch: ReplicaWatch
@@ -30,8 +27,11 @@ export class RebuiltStateCheck implements StateCheck {
         const at = live.findIndex((line, index) => line !== rebuilt[index])
         if (at === -1 && live.length === rebuilt.length) continue
         const index = at === -1 ? live.length : at
-        const [own, due] = [live[index] ?? 'no more', rebuilt[index] ?? 'no more']
-        report.violated('D9', `${replica.name}: memory has "${own}", the files give "${due}"`)
+        const [own, due] = [live[index] ?? '(end of state)', rebuilt[index] ?? '(end of state)']
+        report.violated(
+          'D9',
+          `${replica.name}: memory has "${own}", but rebuilding from the files produces "${due}"`,
+        )
       }
     }
   }

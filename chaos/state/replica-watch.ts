@@ -19,11 +19,9 @@ interface Looked {
 }
 
 /**
- * Looks at every replica of a node after each of its events, by integer compares, and tells the checks what
- * has changed. It keeps the ghosts and, since it reads every new batch of every replica once, checks what a
- * batch alone can break:
- * R1 log matching (a chain of checksums per replica against one map of place to chain),
- * R3 order along a log, D7 no damaged batch enters a log.
+ * Compares each replica with its ghost after every event of its node, and notifies observers of
+ * changes. It reads each new batch once, and checks its CRC, its order in the log, and that its
+ * chained checksum matches the other replicas.
  */
 export class ReplicaWatch implements StateCheck {
   readonly invariants = ['R1', 'R3', 'D7'] as const

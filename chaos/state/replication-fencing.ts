@@ -4,9 +4,8 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R15 Fenced replication: a leader counts only fetches of its own epoch and of a registered life. So what it
- * believes of a follower that is in its epoch, and in the life that the leader has heard of, is at most the
- * true log end there.
+ * A leader counts only fetches from its own epoch and a registered broker incarnation. Its recorded
+ * position for such a follower therefore never exceeds that follower's log end offset.
  */
 export class ReplicationFencingCheck implements StateCheck {
   readonly invariants = ['R15'] as const
@@ -50,8 +49,8 @@ export class ReplicationFencingCheck implements StateCheck {
       if (end >= follower.logEndOffset) continue
       report.violated(
         'R15',
-        `${leader.name} counts ${follower.brokerId} up to ${follower.logEndOffset} in epoch ` +
-          `${role.leaderEpoch}, its log ends at ${end}`,
+        `${leader.name} records follower ${follower.brokerId} at offset ${follower.logEndOffset} in epoch ` +
+          `${role.leaderEpoch}, but the follower's log ends at ${end}`,
       )
     }
   }

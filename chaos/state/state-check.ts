@@ -11,28 +11,27 @@ export interface ClusterState {
   readonly nodes: ReadonlyMap<number, NodeView>
   readonly budget: FaultBudget
   /**
-   * Bytes of a node's file as the node wrote them, fewer at its end: past planted damage, and without using
-   * up a planted read error (a look must change nothing). Without it checks read through the node's log.
+   * Reads a node's file as it was written, bypassing injected corruption and read errors so that
+   * checking has no side effects. If it is absent, checks read through the node's log.
    */
   readonly readFile?: (nodeId: number, path: string, position: number, length: number) => Buffer
-  /** What a node's store has synced under a key. Not there where disks lie or are taken away. */
+  /** The synced value of a key in a node's store. Absent if faults can lose synced data. */
   readonly durableValue?: (nodeId: number, key: string) => unknown
 }
 
-/** What checks share and report to. */
 export interface StateReport {
-  /** Notes a broken invariant; the run ends with it. */
+  /** Records a violation, which ends the run. */
   violated(invariant: InvariantId, message: string): void
-  /** The invariant was looked at with something to find. */
+  /** Counts an evaluation of the invariant that could have failed. */
   evaluated(invariant: InvariantId): void
-  /** Faults over the budget have destroyed committed metadata: the cluster cannot become what it was. */
+  /** Records that faults beyond the budget destroyed committed metadata. */
   metadataLost(): void
   readonly isMetadataLost: boolean
 }
 
 /**
- * Invariants checked on the state of brokers (S). `afterNode` may do work in proportion to what changed;
- * whole logs are read at barriers only. A check keeps its ghosts in itself: one instance a run.
+ * Checks invariants on broker state. `afterNode` must do work proportional to the change; entire
+ * logs are read only at barriers. Checks are stateful, so each run needs new instances.
  */
 export interface StateCheck {
   readonly invariants: readonly InvariantId[]
@@ -40,10 +39,10 @@ export interface StateCheck {
   afterNode?(node: NodeView): void
   onEvent?(event: NodeEvent): void
   onHistory?(entry: HistoryEntry): void
-  /** A new life of a node begins; its view is new. `lostDisk`: with a wiped or older disk. */
+  /** A new incarnation of a node started. `lostDisk` means that its disk was wiped or restored. */
   onStart?(node: NodeView, life: { readonly lostDisk: boolean; readonly lostTail: boolean }): void
   /** Every leader change, every restart, every 2,000 events. */
   atBarrier?(): void
-  /** Healed, caught up, nothing under way. */
+  /** The cluster has healed and is idle. */
   atEnd?(): void
 }

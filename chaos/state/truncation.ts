@@ -4,11 +4,8 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
 /**
- * R14 Truncation rule (KIP-101, 279, 320). When a follower cuts its log
- * (a, b) what it cuts is not in the log of the leader of its epoch: a comparison of epochs ends at the last
- * common point, while a cut at the own high watermark drops records that the leader has;
- * (d) no committed batch is cut, unless it lies below the log start of the leader (a full reset).
- * That it appends only after it has converged shows in R1, whose chains would differ.
+ * A follower never truncates a batch that its current leader has, or a committed batch, unless the
+ * batch is below the leader's log start offset (KIP-101, KIP-279, KIP-320).
  */
 export class TruncationCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['R14'] as const
@@ -27,7 +24,7 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
     report.evaluated('R14')
     const { ghost, partition, name } = replica
     if (partition.isLeader) {
-      report.violated('R14', `${name} cut its log at ${to} while it leads`)
+      report.violated('R14', `${name} truncated its log to ${to} while it was the leader`)
     }
     const leader = this.#leaderOf(replica)
     const isCommittedSafe = state.budget.holdsDurability && !ghost.isUnclean
@@ -39,7 +36,7 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
         const committed = ghost.trueHighWatermark
         report.violated(
           'R14',
-          `${name} cut its log at ${to}, ${batch.base} of it is committed (${committed})`,
+          `${name} truncated its log to ${to}, but offset ${batch.base} is committed (high watermark ${committed})`,
         )
         return
       }
@@ -47,7 +44,7 @@ export class TruncationCheck implements StateCheck, ReplicaObserver {
         const who = leader.nodeId
         report.violated(
           'R14',
-          `${name} cut its log at ${to}, its leader ${who} has ${batch.base} of it`,
+          `${name} truncated its log to ${to}, but its leader ${who} has the batch at ${batch.base}`,
         )
         return
       }
