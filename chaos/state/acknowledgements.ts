@@ -57,7 +57,7 @@ export class AcknowledgementsCheck implements StateCheck {
     ghosts: readonly PartitionGhost[],
     where: string,
   ): void {
-    // After losses that are allowed the offset may have been given out again.
+    // After permitted data loss, the offset may have been assigned again.
     if (!this.#watch.state.budget.holdsDurability || ghosts.some((ghost) => ghost.isUnclean)) return
     const batches = ghosts.map((ghost) => batchAt(ghost.committed, offset))
     if (batches.some((batch) => batch === null)) return
@@ -95,7 +95,7 @@ export class AcknowledgementsCheck implements StateCheck {
 }
 
 function isOf(batch: Batch, send: SendOperation, offset: number): boolean {
-  // A client that keeps its session to itself, as kafkajs does; its values are read again at rest.
+  // kafkajs does not expose its producer ID. Its values are verified at the end of the run.
   if (send.idempotent && send.producerId === -1) return batch.producerId !== -1
   if (batch.producerId !== send.producerId) return false
   if (send.producerId === -1 || send.expects !== undefined) return true

@@ -9,8 +9,8 @@ import {
 } from '../../src/wire/record-batch.ts'
 
 /**
- * A batch of a log with the checksum of everything up to and with it. All replicas that hold the same
- * history share one object, so that equal histories are recognised by identity.
+ * A batch with a checksum chained over the log so far. Replicas with the same history share one
+ * object, so that histories can be compared by identity.
  */
 export interface Batch {
   readonly base: number
@@ -19,14 +19,13 @@ export interface Batch {
   readonly epoch: number
   readonly chain: number
   readonly crc: number
-  /** -1 without one. */
   readonly producerId: number
   readonly producerEpoch: number
   readonly firstSequence: number
   readonly lastSequence: number
   readonly isControl: boolean
   readonly isTransactional: boolean
-  /** Of the marker that ends a transaction; null for all other batches. */
+  /** Null unless the batch is a transaction marker. */
   readonly isCommit: boolean | null
   readonly maxTimestampMs: number
 }
@@ -35,12 +34,12 @@ export const NO_CHAIN = 0
 const EPOCH_STEP = 0x10_0000_0000
 const MULTIPLIER = 0x9e37_79b1
 
-/** One number for a place in a log: offset and epoch. Offsets stay below 2^36. */
+/** Encodes an offset (below 2^36) and an epoch as one number. */
 export function placeOf(base: number, epoch: number): number {
   return (epoch + 1) * EPOCH_STEP + base
 }
 
-/** Reads the batch at `position`; null when no whole batch begins there. */
+/** Returns null if no complete batch starts at `position`. */
 export function readBatch(bytes: Buffer, position: number, chain: number): Batch | null {
   const left = bytes.length - position
   if (left < BATCH_HEADER_BYTES) return null
@@ -68,7 +67,7 @@ export function readBatch(bytes: Buffer, position: number, chain: number): Batch
 
 export { batchBaseOffset, batchSizeBytes, isBatchCrcValid }
 
-/** Index of the batch that holds `offset`; of the first one above it when none does; the length above all. */
+/** The index of the first batch that ends after `offset`, or the length if there is none. */
 export function indexAt(batches: readonly Batch[], offset: number): number {
   let low = 0
   let high = batches.length
@@ -81,13 +80,12 @@ export function indexAt(batches: readonly Batch[], offset: number): number {
   return low
 }
 
-/** The batch that holds `offset`, or null. */
 export function batchAt(batches: readonly Batch[], offset: number): Batch | null {
   const batch = batches[indexAt(batches, offset)]
   return batch !== undefined && batch.base <= offset ? batch : null
 }
 
-/** Whether two logs, seen as lists of batches, have the same history where this batch of one stands. */
+/** Whether the log contains this batch with the same history before it. */
 export function hasBatch(batches: readonly Batch[], batch: Batch): boolean {
   return batches[indexAt(batches, batch.base)] === batch
 }

@@ -25,7 +25,7 @@ export class ControllerAnswersCheck implements StateCheck {
     if (replica === null) return
     const { partition, name, nodeId, ghost } = replica
     const node = this.#watch.state.nodes.get(nodeId)
-    // A node may commit metadata and act on them in one step, before anybody has looked.
+    // A node may commit metadata and act on it in one step, before the watch has seen it.
     if (node !== undefined) this.#metadata.afterNode(node)
     const committed = this.#metadata.partition(ghost)
     if (committed === null || committed.leaderEpoch !== partition.leaderEpoch) return

@@ -10,7 +10,7 @@ import {
   type TransactionStep,
 } from './transaction-log.ts'
 
-/** Kafka's ids of states, and from which each may be reached; -1: the id is new. */
+/** Indexed by Kafka's state IDs. `BEFORE` lists each state's valid predecessors; -1 is none. */
 const STATES = [
   'Empty',
   'Ongoing',
@@ -31,17 +31,17 @@ const EMPTY = 0
 const PREPARE_COMMIT = 2
 const PREPARE_ABORT = 3
 const COMPLETE_COMMIT = 4
-/** Of the protocol in which each end has an epoch of its own (KIP-890). */
+/** The transaction version that bumps the epoch after every transaction (KIP-890). */
 const BUMPING = 2
 
-/** A marker as it was first written, and the epoch of the records that it ended there; -1: there were none. */
+/** A marker's first append. `dataEpoch` is the epoch of its records, or -1 if it had none. */
 interface Marker {
   readonly at: number
   readonly isCommit: boolean
   readonly dataEpoch: number
 }
 
-/** A transactional id as its log has it so far. */
+/** The latest logged state of a transactional ID. */
 interface Known {
   readonly value: TransactionLogValue
   /** When the record was committed. */
@@ -59,15 +59,12 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['T4', 'T5', 'T9'] as const
   readonly #watch: ReplicaWatch
   #now = 0
-  /** When a batch was appended for the first time, and those of the coordinators' logs committed. */
+  /** When each batch was first appended, and when the transaction log was committed. */
   readonly #appended = new Map<Batch, number>()
   readonly #committed = new Map<PartitionGhost, { readonly end: number; readonly at: number }[]>()
-  /**
-   * By `topic-partition producer epoch`, in order. With the first protocol many transactions have one epoch, and a
-   * request for a marker may be repeated with both.
-   */
+  /** Keyed by `topic-partition producer epoch`. Protocol 1 and retries can repeat a key. */
   readonly #markers = new Map<string, Marker[]>()
-  /** Of each producer, its epochs with the last append in them. */
+  /** The last append of each producer in each epoch. */
   readonly #writes = new Map<number, Map<number, number>>()
   readonly #fences: { readonly producerId: number; readonly epoch: number; readonly at: number }[] =
     []
@@ -120,7 +117,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     markers.push({ at: this.#now, isCommit, dataEpoch: lastEpochBefore(batches, index) })
   }
 
-  /** Of what is committed: a leader that was replaced may have been told before that a producer is no zombie. */
+  /** Only committed writes count, because a stale leader may accept a fenced producer. */
   #noteWrites(ghost: PartitionGhost): void {
     const from = this.#next.get(ghost) ?? 0
     this.#next.set(ghost, ghost.committed.at(-1)?.end ?? from)
@@ -158,7 +155,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     const { report } = this.#watch
     const at = this.#committed.get(ghost)?.find(({ end }) => end > offset)?.at ?? this.#now
     this.#known.set(transactionalId, { value, at })
-    // Compaction takes steps away, but never the newest below where it ended.
+    // Compaction removes intermediate states, so transitions below it cannot be checked.
     if (offset < ghost.compactedTo) return
     const state = value.transactionStatus
     const where = `${ghost.key} at ${offset}: ${transactionalId}`
@@ -183,7 +180,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     return batch === undefined ? null : (this.#appended.get(batch) ?? null)
   }
 
-  /** Each end has an epoch of its own there, so a marker of this epoch belongs to this decision. */
+  /** Protocol 2 uses each epoch once, so a marker of this epoch belongs to this outcome. */
   #checkDecision(where: string, value: TransactionLogValue, at: number): void {
     for (const key of partitionsOf(value)) {
       const [first] = this.#markers.get(`${key} ${value.producerId} ${value.producerEpoch}`) ?? []
@@ -200,7 +197,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
     const { producerId, producerEpoch, clientTransactionVersion } = value
     const isCommit = value.transactionStatus === PREPARE_COMMIT
     for (const key of partitionsOf(value)) {
-      // A topic that was deleted, or made anew, needs no marker.
+      // A deleted or re-created topic needs no marker.
       if (this.#watch.ghostsByKey.get(key)?.length !== 1) continue
       const markers = this.#markers.get(`${key} ${producerId} ${producerEpoch}`) ?? []
       const marker = markers.find((each) => each.at > at && each.at < appendedAt)
@@ -235,7 +232,7 @@ export class CoordinatorDecisionsCheck implements StateCheck, ReplicaObserver {
   }
 }
 
-/** Of the records that a marker ends: those of its producer since the marker before; -1 when there are none. */
+/** The epoch of the records that a marker ends, or -1 if there are none. */
 function lastEpochBefore(batches: readonly Batch[], index: number): number {
   const producerId = batches[index]?.producerId
   for (let at = index - 1; at >= 0; at -= 1) {

@@ -10,17 +10,15 @@ import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 import { TRANSACTIONS_TOPIC } from './transaction-log.ts'
 
-/** A shard as every coordinator shows it. */
 interface ShardView {
   readonly partition: number
   readonly isActive: boolean
   dump(): string
 }
 
-/** A kind of coordinator, and the state that its log stands for. */
 export interface ReplayedCoordinator {
   readonly invariant: InvariantId
-  /** In its events. */
+  /** As used in the coordinator's events. */
   readonly name: string
   readonly topic: string
   readonly shardsOf: (node: NodeView) => Iterable<ShardView>
@@ -56,7 +54,7 @@ export class CoordinatorReplayCheck implements StateCheck {
   readonly invariants: readonly InvariantId[]
   readonly #watch: ReplicaWatch
   readonly #coordinator: ReplayedCoordinator
-  /** Partitions that were loaded since the last look, by node. */
+  /** Partitions loaded since the last check, by node. */
   readonly #loaded = new Map<number, number[]>()
 
   constructor(watch: ReplicaWatch, coordinator: ReplayedCoordinator) {

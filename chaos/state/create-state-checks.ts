@@ -32,15 +32,14 @@ import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 import { TruncationCheck } from './truncation.ts'
 
 /**
- * Every invariant on the state of brokers, with ghosts of its own: one set a run. Hooks are to be called in this
- * order, all of them for one thing that happened before any for the next: the watches learn what has changed
- * before the others look, the metadata's before the replicas'.
+ * Creates the state checks for one run. Call each hook on the checks in this order: the watches
+ * must see a change before the checks that depend on them, and the metadata watch comes first.
  */
 export function createStateChecks(state: ClusterState, report: StateReport): StateCheck[] {
   const elections = new QuorumElectionsCheck(state, report)
   const metadata = new MetadataWatch(state, report)
   const replicas = new ReplicaWatch(state, report)
-  // These hear of changes through the watches, in the order in which they are made.
+  // These are notified by the watches in the order of construction.
   const isr = new IsrSanityCheck(metadata, replicas)
   const highWatermarks = new HighWatermarkCheck(replicas, metadata)
   const truncation = new TruncationCheck(replicas)
@@ -51,7 +50,7 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
   return [
     elections,
     metadata,
-    // Before the watch of replicas: at a high watermark's event the ghost still has the one before.
+    // Precedes the replica watch, so that the ghost still has the previous high watermark.
     highWatermarks,
     replicas,
     new QuorumCommitsCheck(metadata, elections),

@@ -1,4 +1,4 @@
-/** The first line in which a coordinator's memory and the replay of its log differ. */
+/** Describes the first line in which the two dumps differ. */
 export function differenceOf(own: string, due: string): string {
   const [held, replayed] = [own.split('\n'), due.split('\n')]
   const at = held.findIndex((line, index) => line !== replayed[index])

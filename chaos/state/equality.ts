@@ -7,9 +7,9 @@ import type { MetadataWatch } from './metadata-watch.ts'
 import type { ReplicaWatch } from './replica-watch.ts'
 import type { StateCheck } from './state-check.ts'
 
-/** So many of a partition's acknowledged records are read again at the end. */
+/** The number of acknowledged records per partition to verify at the end. */
 const SAMPLES = 32
-/** What the workload puts between a value and its filling. */
+/** Separates a workload value from its padding. */
 const END_OF_VALUE = '|'
 
 /**
@@ -64,7 +64,7 @@ export class EqualityCheck implements StateCheck {
     report.violated('D9', `${where}: the logs end with ${ends}`)
   }
 
-  /** Every epoch with batches begins where the first of them is. */
+  /** Every epoch in the cache starts at its first batch. */
   #checkEpochs({ log, partition, name }: ReplicaGhost): void {
     const start = partition.log.logStartOffset
     const kept = new Map(partition.log.epochEntries.map((at) => [at.epoch, at.startOffset]))
@@ -81,7 +81,7 @@ export class EqualityCheck implements StateCheck {
     }
   }
 
-  /** No batch of another epoch lies between where the epoch is said to begin and its first batch. */
+  /** No other batch is between the cached start of the epoch and its first batch. */
   #isWithinEpoch(batches: readonly Batch[], start: number, first: Batch): boolean {
     return !batches.some((batch) => batch.base >= start && batch.end <= first.base)
   }
@@ -103,7 +103,7 @@ export class EqualityCheck implements StateCheck {
   #checkValue(send: SendOperation, { partition, name, ghost }: ReplicaGhost): void {
     const { log } = partition
     const { offset = -1, value } = send
-    // Compaction may have taken it; the final read knows whether it was to stay (D1).
+    // Compaction may have removed the record. The final read checks whether that was valid.
     if (offset < ghost.compactedTo) return
     if (offset < log.logStartOffset || offset >= log.highWatermark) return
     const request = { offset, maxBytes: 1, minOneBatch: true, endOffset: log.logEndOffset }

@@ -9,20 +9,20 @@ export class PartitionGhost {
   readonly topic: string
   readonly index: number
   readonly topicId: string
-  /** Batches of all replicas by place. */
+  /** The batches of all replicas, keyed by `placeOf`. */
   readonly known = new Map<number, Batch>()
-  /** The greatest high watermark that any leader has had (`trueHW`). It never goes back. */
+  /** The highest high watermark that any leader has had. */
   trueHighWatermark = 0
-  /** What was committed, in order; as far as a leader's history was known. */
+  /** The committed batches in order, as far as a leader's history was known. */
   readonly committed: Batch[] = []
-  /** Who led in which epoch. */
+  /** The leader of each epoch. */
   readonly leaders = new Map<number, number>()
   /** The newest leader epoch that each broker has acted on. */
   readonly epochSeen = new Map<number, number>()
   readonly replicas = new Map<number, ReplicaGhost>()
-  /** Some replica may have compacted what lies below: what is there need not be the same everywhere. */
+  /** Replicas may differ below this offset because of compaction. */
   compactedTo = 0
-  /** A leader was elected from outside of the ISR: what was committed before may be lost. */
+  /** An unclean election took place, so committed records may be lost. */
   isUnclean = false
 
   constructor(topic: string, index: number, topicId: string) {
@@ -39,13 +39,12 @@ export class ReplicaGhost {
   readonly partition: Partition
   readonly ghost: PartitionGhost
   readonly log: LogGhost
-  /** Its disk lost something before this life, so it need not hold what it once had. */
+  /** The disk lost data before this incarnation started. */
   hasLostPast: boolean
   highWatermark = -1
   logStartOffset = -1
   leaderEpoch = -1
   isLeader = false
-  /** Of a leader, as it was when it was last looked at. */
   maximalIsr: ReadonlySet<number> | null = null
 
   constructor(options: {
@@ -69,18 +68,18 @@ export class ReplicaGhost {
 
 /** Observes replica changes. The ghost still has the old state, and the partition the new one. */
 export interface ReplicaObserver {
-  /** First seen in this life, with what its log holds. */
+  /** The replica was seen for the first time in this incarnation. */
   onReplica?(replica: ReplicaGhost, node: NodeView): void
   /** A new leader epoch or another role. */
   onRole?(replica: ReplicaGhost, node: NodeView): void
-  /** The leader waits for another set of replicas. */
+  /** The leader's maximal ISR changed. */
   onInSync?(replica: ReplicaGhost): void
   /** `replica.log.batches` from this index on are new. */
   onAppended?(replica: ReplicaGhost, fromIndex: number): void
-  /** The broker has cut its log at `to`; `replica.log` still has the batches that went. */
+  /** The broker truncated its log to `to`. `replica.log` still has the removed batches. */
   onTruncating?(replica: ReplicaGhost, to: number): void
   onHighWatermark?(replica: ReplicaGhost, before: number, now: number): void
   onLogStart?(replica: ReplicaGhost, before: number, now: number): void
-  /** The ghost's high watermark and committed batches have moved. `fromIndex` into `committed`. */
+  /** `ghost.committed` has new batches from `fromIndex` on. */
   onCommitted?(ghost: PartitionGhost, fromIndex: number): void
 }

@@ -6,7 +6,7 @@ import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 interface Commits {
   /** How many commits with this offset may have taken effect. */
   readonly possible: Map<number, number>
-  /** Offsets that a refused commit had. */
+  /** The offsets of rejected commits. */
   readonly refused: Set<number>
 }
 
@@ -19,9 +19,9 @@ export class GroupCommitsCheck implements StateCheck {
   readonly #state: ClusterState
   readonly #report: StateReport
   readonly #groups = new Map<string, Map<string, Commits>>()
-  /** Greatest generation that was told, of a group or of one member (KIP-848). */
+  /** The highest generation received by a group, or by one member under KIP-848. */
   readonly #told = new Map<string, number>()
-  /** What was told when a commit began, by the index of its invocation. */
+  /** That generation at the start of each commit, by history index. */
   readonly #toldAt = new Map<number, number>()
 
   constructor(state: ClusterState, report: StateReport) {
@@ -64,7 +64,7 @@ export class GroupCommitsCheck implements StateCheck {
     }
     if (kind !== 'ok' || told === undefined || commit.generation < 0) return
     if (!this.#state.budget.holdsDurability) return
-    // Under KIP-848 an older epoch still counts for what the member has had since then.
+    // KIP-848 accepts an older epoch for partitions that the member has owned since then.
     if (commit.isMemberEpoch === true && commit.expects === undefined) return
     this.#report.evaluated('G3')
     if (commit.generation >= told) return

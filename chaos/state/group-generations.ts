@@ -8,7 +8,7 @@ import type { StateCheck } from './state-check.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 
-/** A group as one coordinator last showed it with a complete generation. */
+/** The last complete generation of a group on one coordinator. */
 interface Seen {
   readonly leaderEpoch: number
   readonly generation: number
@@ -26,7 +26,7 @@ export class GroupGenerationsCheck implements StateCheck {
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch
   readonly #seen = new Map<string, Seen>()
-  /** Greatest generation that a member of the group has heard of. */
+  /** The highest generation that a member of the group has received. */
   readonly #told = new Map<string, number>()
   /** Nodes on which groups have changed, or were loaded, in this event. */
   readonly #changed = new Set<number>()
@@ -52,7 +52,7 @@ export class GroupGenerationsCheck implements StateCheck {
     if (event.kind === 'coordinator.loaded') this.#loaded.add(nodeId)
   }
 
-  /** What a coordinator without its disk knows nothing of is told by others, if anybody has it. */
+  /** Forgets the generations of a coordinator that lost its disk, if the faults allow data loss. */
   onStart({ nodeId }: NodeView, life: { readonly lostDisk: boolean }): void {
     if (!life.lostDisk || this.#watch.state.budget.holdsDurability) return
     for (const key of [...this.#seen.keys()]) {
@@ -84,7 +84,7 @@ export class GroupGenerationsCheck implements StateCheck {
     const { report } = this.#watch
     const { groupId, generation, leader, protocol, state, members } = group
     const key = seenKey(nodeId, groupId)
-    // Where the voters lost the metadata, topics, groups and epochs begin anew.
+    // If the metadata was lost, topics, groups and epochs start over.
     const seen = this.#metadata.isLost ? undefined : this.#seen.get(key)
     const isComplete = state === 'Stable' || state === 'CompletingRebalance'
     if (seen !== undefined && seen.leaderEpoch === leaderEpoch) {
@@ -112,7 +112,7 @@ export class GroupGenerationsCheck implements StateCheck {
     const { state, report } = this.#watch
     if (told === undefined || !state.budget.holdsDurability) return
     const current = this.#metadata.image.partition(OFFSETS_TOPIC, partition)
-    // One that is no longer in charge, and does not know yet, may have loaded an older state.
+    // A stale coordinator may have loaded an older state.
     if (this.#metadata.isLost || current?.leaderEpoch !== leaderEpoch) return
     report.evaluated('G2')
     if (group.generation >= told) return

@@ -32,7 +32,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     watch.observe(this)
   }
 
-  /** How many were in sync when `offset` was committed against the rule; null when the rule was kept (D8). */
+  /** The ISR size if `offset` was committed below min.insync.replicas, otherwise null. */
   weakCommitOf(ghost: PartitionGhost, offset: number): number | null {
     const commits = this.#weak.get(ghost) ?? []
     const found = commits.find(({ from, to }) => from <= offset && offset < to)
@@ -45,7 +45,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     const role = replica?.partition.leaderRole ?? null
     if (replica === null || role === null) return
     const node = this.#watch.state.nodes.get(replica.nodeId)
-    // A node may commit metadata and act on them in one step, before anybody has looked.
+    // A node may commit metadata and act on it in one step, before the watch has seen it.
     if (node !== undefined) this.#metadata.afterNode(node)
     const now = replica.partition.log.highWatermark
     const { ghost } = replica
@@ -119,7 +119,7 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     }
   }
 
-  /** A member in the life that the leader has heard of, or null. */
+  /** Returns null if the member lost data in a restart that the leader has not seen. */
   #memberOf(replica: ReplicaGhost, role: LeaderRole, id: number): Partition | null {
     const node = this.#watch.state.nodes.get(id)
     const member = node?.partition(replica.ghost.key) ?? null
@@ -127,7 +127,6 @@ export class HighWatermarkCheck implements StateCheck, ReplicaObserver {
     if (member.topicId !== replica.ghost.topicId) return null
     const heard = role.followers.get(id)?.brokerEpoch ?? null
     const isSameIncarnation = heard === null || heard === -1 || heard === node.brokerEpoch
-    // The leader may still hold the promise of a life whose disk has lost its tail since.
     const isIntact = isSameIncarnation || this.#watch.live(replica.ghost, id)?.hasLostPast === false
     return isIntact ? member : null
   }

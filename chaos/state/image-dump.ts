@@ -1,6 +1,6 @@
 import type { MetadataImage } from '../../broker/metadata/image.ts'
 
-/** Equal images, equal text. A snapshot does not say where a broker has registered: there it counts as its end. */
+/** A canonical dump, without the registration offsets that snapshots do not preserve. */
 export function dumpOfImage(image: MetadataImage): string {
   const lines: string[] = []
   for (const { registrationOffset: _, ...broker } of image.brokers.values()) {
@@ -17,7 +17,7 @@ export function dumpOfImage(image: MetadataImage): string {
   return lines.sort().join('\n')
 }
 
-/** The first thing that tells two dumps apart; null when they are equal. */
+/** Describes the first difference, or returns null. */
 export function imageDifference(own: string, expected: string): string | null {
   if (own === expected) return null
   const theirs = new Set(expected.split('\n'))

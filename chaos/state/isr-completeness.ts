@@ -52,7 +52,7 @@ export class IsrCompletenessCheck implements StateCheck, MetadataObserver {
     }
   }
 
-  /** Unfenced, and in the very life that is registered: only such a one can be elected and lead. */
+  /** Only the registered, unfenced incarnation of a broker can be elected. */
   #isElectable(node: NodeView): boolean {
     const registration = this.#metadata.image.brokers.get(node.nodeId)
     return (

@@ -90,7 +90,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
     }
     const known = [...before.isr, ...before.elr, ...before.lastKnownElr]
     if (now.leader === NO_LEADER || known.includes(now.leader)) return
-    // The last one to join the ISR ends a reassignment, and may have to lead in the same moment.
+    // The replica that completes a reassignment may become the leader in the same record.
     const isMoved =
       before.removingReplicas.includes(before.leader) && now.removingReplicas.length === 0
     if (isMoved && now.isr.includes(now.leader)) return
@@ -114,7 +114,7 @@ export class IsrSanityCheck implements StateCheck, MetadataObserver, ReplicaObse
   }
 
   #checkMembers(state: PartitionState, image: MetadataImage): void {
-    // The last member stays, fenced or not: it alone has everything.
+    // The last member stays even if fenced, because only it is known to be complete.
     if (state.isr.length < 2) return
     const bad = state.isr.find((id) => !isActiveBroker(image.brokers.get(id)))
     if (bad === undefined) return

@@ -48,7 +48,7 @@ export class LeadershipCheck implements StateCheck, ReplicaObserver {
 
   #checkEpoch({ ghost, nodeId, name }: ReplicaGhost, epoch: number): void {
     const { state, report } = this.#watch
-    // Lost metadata take leader epochs with them.
+    // Leader epochs restart if the metadata is lost.
     if (!state.budget.holdsQuorum || epoch === -1) return
     const seen = ghost.epochSeen.get(nodeId)
     if (seen !== undefined) {

@@ -10,7 +10,6 @@ import {
 } from './batch.ts'
 import type { ClusterState } from './state-check.ts'
 
-/** What a look at new batches finds: `order` is R3, `match` R1 or Q4, `checksum` D7. */
 export type LogProblem = 'order' | 'match' | 'checksum'
 
 export interface LogGhostOptions {
@@ -18,12 +17,12 @@ export interface LogGhostOptions {
   readonly name: string
   readonly log: PartitionLog
   readonly state: ClusterState
-  /** Batches of all replicas by place; the first one that is seen there stands for all (R1). */
+  /** The first batch seen at each offset and epoch, which all replicas must match. */
   readonly known: Map<number, Batch>
-  /** Below, batches may be missing or have lost records on any replica. */
+  /** Below this offset, compaction may have removed records on any replica. */
   readonly compactedTo: () => number
   readonly onProblem: (problem: LogProblem, message: string) => void
-  /** A batch that was read: `isNew` when no replica had it before. `bytes` must not be kept. */
+  /** `isNew` means that no replica had the batch before. `bytes` must not be retained. */
   readonly onBatch: (batch: Batch, isNew: boolean, bytes: Buffer, position: number) => void
 }
 
@@ -31,21 +30,20 @@ const READ_BYTES = 64 * 1024 * 1024
 const NOWHERE = -1
 const EMPTY = Buffer.alloc(0)
 
-/** One replica's log as it was when last looked at. Only bytes that were added since then are read. */
+/** A model of one replica's log, updated by reading only newly appended bytes. */
 export class LogGhost {
   readonly nodeId: number
   readonly log: PartitionLog
-  /** In order; from the log start, or from where the history is known. */
   readonly batches: Batch[] = []
   endOffset: number
   readonly #options: LogGhostOptions
-  /** False: what lies below is not known, so the next batch must be one that another replica has shown. */
+  /** If false, the next batch must be one that was already seen on another replica. */
   #isRooted: boolean
   #segmentBase = NOWHERE
-  /** Of the segment at `#segmentBase`; kept, since nearly every look reads on in the same one. */
+  /** The cached path of the segment at `#segmentBase`. */
   #path = ''
   #position = 0
-  /** Its first look is over: what is read from now on was written just before. */
+  /** True after the first read. Later reads see only freshly written data. */
   #isWatching = false
 
   constructor(options: LogGhostOptions) {
@@ -58,17 +56,16 @@ export class LogGhost {
     this.#isRooted = first === 0 && compactedTo === 0
   }
 
-  /** Its whole history from the first batch on is known. */
+  /** Whether the history is known from the first batch on. */
   get isRooted(): boolean {
     return this.#isRooted
   }
 
-  /** The last batch that is known, or null. */
   get last(): Batch | null {
     return this.batches.at(-1) ?? null
   }
 
-  /** Reads what was appended. Returns the index of the first new batch. */
+  /** Reads the appended batches and returns the index of the first one. */
   refresh(): number {
     const end = this.log.logEndOffset
     if (end < this.endOffset) this.truncated(end)
@@ -85,10 +82,10 @@ export class LogGhost {
     return Math.min(from, this.batches.length)
   }
 
-  /** The log was cut, or restarted, at `offset`; to be told at once, before anything is appended again. */
+  /** Must be called right after the log is truncated or reset, before the next append. */
   truncated(offset: number): void {
     this.#segmentBase = NOWHERE
-    // Cut above what was looked at so far: nothing of that is touched.
+    // The truncation does not affect any batch read so far.
     if (offset >= this.endOffset && this.log.logStartOffset < offset) return
     if (offset > this.endOffset) this.lose(offset)
     for (let last = this.last; last !== null && last.end > offset; last = this.last) {
@@ -99,19 +96,19 @@ export class LogGhost {
     if (knownEnd !== offset) this.lose(offset)
   }
 
-  /** The log goes on from these batches, which are all from the first one on, though its files no longer have them. */
+  /** Supplies the complete prefix of a log whose files no longer contain it. */
   rootOn(batches: readonly Batch[]): void {
     this.lose(batches.at(-1)?.end ?? 0)
     for (const batch of batches) this.batches.push(batch)
     this.#isRooted = true
   }
 
-  /** Files have been written anew; what is known of the log stays. */
+  /** The segment files were rewritten, so the read position is invalid. */
   compacted(): void {
     this.#segmentBase = NOWHERE
   }
 
-  /** Bytes from the batch that holds `offset` to the end of its file; through the log where files are not to be had. */
+  /** Returns the bytes from the batch that contains `offset` to the end of its segment. */
   bytesAt(offset: number): Buffer {
     const { readFile } = this.#options.state
     const endOffset = this.log.logEndOffset
@@ -141,7 +138,7 @@ export class LogGhost {
       const taken = this.#take(bytes, end)
       this.#position += taken
       if (this.endOffset >= end) return
-      // Bytes that are no batch: damage, and what follows in the next file cannot be joined to what is known.
+      // The remaining bytes are corrupt, so the next segment cannot be chained to this one.
       if (taken < bytes.length) {
         this.batches.length = 0
         this.#isRooted = false
@@ -164,7 +161,6 @@ export class LogGhost {
     this.#begin(this.log.segmentBaseOffsets.findLast((base) => base <= this.endOffset))
   }
 
-  /** Goes to the begin of the segment that has this base; undefined: there is none. */
   #begin(base: number | undefined): void {
     this.#position = 0
     this.#segmentBase = base ?? NOWHERE
@@ -175,7 +171,7 @@ export class LogGhost {
     return `${this.log.directory}/${segmentFileName(base, 'log')}`
   }
 
-  /** Takes the batches that come after what is known; returns how many bytes they and those before take. */
+  /** Adds the unseen batches and returns the number of bytes consumed. */
   #take(bytes: Buffer, end: number): number {
     let position = 0
     while (position < bytes.length && this.endOffset < end) {
@@ -191,7 +187,7 @@ export class LogGhost {
   #add(batch: Batch, bytes: Buffer, position: number): void {
     const { known, onBatch } = this.#options
     if (!isBatchCrcValid(bytes, position)) {
-      // Found so at the start of a life it may have been damaged since it was written.
+      // On the first read, the batch may have been corrupted after it was written.
       if (this.#isWatching) this.#report('checksum', batch, 'was written with a wrong CRC')
       this.lose(batch.end)
       return
@@ -209,7 +205,7 @@ export class LogGhost {
     const same = known.get(place)
     if (same === undefined) {
       if (!this.#isRooted) return
-      // What was left of a batch by compaction is not what others are held to.
+      // A compacted batch cannot serve as the reference for other replicas.
       if (!isComparable) return this.lose(batch.end)
       known.set(place, batch)
     } else if (this.#isRooted ? same.chain !== batch.chain : same.crc !== batch.crc) {
@@ -218,7 +214,7 @@ export class LogGhost {
         this.#report('match', batch, 'differs from the batch on another replica')
       }
       if (isOther) return this.lose(batch.end)
-      // What lies before may be of an epoch that its leader has no record of any more; nobody is given it.
+      // The batches below the log start may diverge from the leader's, but are never served.
       this.batches.length = 0
     }
     this.#isRooted = true
@@ -231,7 +227,7 @@ export class LogGhost {
     onProblem(problem, `${name} on node ${nodeId}: the batch at ${base} of epoch ${epoch} ${what}`)
   }
 
-  /** What lies below is unknown from here on. */
+  /** Forgets the history below `end`. */
   lose(end: number): void {
     this.batches.length = 0
     this.#isRooted = end === 0

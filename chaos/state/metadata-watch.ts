@@ -13,7 +13,7 @@ import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
 export const METADATA_TOPIC = '__cluster_metadata'
 
-/** A node's part in the quorum as it was after its last event. */
+/** A node's quorum state after its last event. */
 export interface QuorumGhost {
   readonly nodeId: number
   readonly isVoter: boolean
@@ -21,18 +21,17 @@ export interface QuorumGhost {
   highWatermark: number
 }
 
-/** What a check of the metadata is told. */
 export interface MetadataObserver {
   /** New batches of a node, `quorum.log.batches` from this index on. */
   onMetadataAppended?(quorum: QuorumGhost, node: NodeView, fromIndex: number): void
-  /** The moment before batches are cut off. */
+  /** Called before the ghost's batches are removed. */
   onMetadataTruncating?(quorum: QuorumGhost, to: number): void
-  /** A node's high watermark moved; what it has below is in the committed log already. */
+  /** A node's high watermark moved. The batches below it are already in `committed`. */
   onMetadataCommitted?(quorum: QuorumGhost, node: NodeView, before: number): void
   /** A committed record, before it is applied to the image. */
   onRecord?(record: MetadataRecord, offset: number, image: MetadataImage): void
   onPartition?(before: PartitionState | null, now: PartitionState, image: MetadataImage): void
-  /** A committed batch is applied as a whole. */
+  /** A committed batch was applied completely. */
   onApplied?(image: MetadataImage): void
 }
 
@@ -68,28 +67,27 @@ export class MetadataWatch implements StateCheck {
     this.#observers.push(observer)
   }
 
-  /** All below is committed. */
   get committedEnd(): number {
     return this.committed.at(-1)?.end ?? 0
   }
 
-  /** Committed metadata are gone, which the budget allows: nothing can be measured by the image any more. */
+  /** The faults destroyed committed metadata, so the image is no longer a valid reference. */
   get isLost(): boolean {
     return this.#isLost
   }
 
-  /** No fault has gone beyond what a quorum has to stand. */
+  /** The faults so far are within what the quorum must tolerate. */
   get isWithinBudget(): boolean {
     return this.state.budget.holdsQuorum && !this.#isLost
   }
 
-  /** A leader lacks something that is committed, and the budget allows that. */
+  /** Records a loss of committed metadata that the fault budget allows. */
   noteLost(): void {
     if (!this.#isLost) this.report.metadataLost()
     this.#isLost = true
   }
 
-  /** What is committed about a partition; null when its topic is gone or not known. */
+  /** The committed state of a partition, or null if its topic is deleted or unknown. */
   partition(ghost: PartitionGhost): PartitionState | null {
     if (this.#isLost) return null
     const state = this.image.partition(ghost.topic, ghost.index)
@@ -124,11 +122,11 @@ export class MetadataWatch implements StateCheck {
     const quorum = nodeId === null ? undefined : this.nodes.get(nodeId)
     const to = event.fields['to']
     if (quorum === undefined || typeof to !== 'number') return
-    // While a log is opened the ghost is still that of the life before.
+    // While a log is being opened, the ghost still belongs to the previous incarnation.
     if (!this.state.nodes.has(quorum.nodeId)) return
     for (const observer of this.#observers) observer.onMetadataTruncating?.(quorum, to)
     quorum.log.truncated(to)
-    // A snapshot has taken the place of all that was there, which may have been another history.
+    // A snapshot replaced the entire log, which may have been divergent.
     if (to === quorum.log.log.logStartOffset) quorum.log.lose(to)
   }
 
@@ -155,7 +153,7 @@ export class MetadataWatch implements StateCheck {
     return { nodeId, isVoter: quorum.isVoter, log, highWatermark: 0 }
   }
 
-  /** A snapshot stands for the committed batches before its end; that it holds them is Q9. */
+  /** A snapshot represents the committed batches before its end offset. */
   #rootOnSnapshot(log: LogGhost, { quorum }: NodeView): void {
     const snapshot = quorum.snapshots.find(({ endOffset }) => endOffset >= log.endOffset)
     if (snapshot === undefined) return

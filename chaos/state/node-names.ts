@@ -1,7 +1,7 @@
 const FIRST_CONTROLLER_ID = 100
 const [CODE_0, CODE_9] = [48, 57]
 
-/** The node id of a node of a world by its name: `b2` and `n2` are 2, `c2` is 102; null for a client. */
+/** Maps `b2` and `n2` to 2, `c2` to 102, and client names to null. */
 export function nodeIdOf(name: string): number | null {
   const kind = name.charAt(0)
   if ((kind !== 'b' && kind !== 'c' && kind !== 'n') || name.length < 2) return null

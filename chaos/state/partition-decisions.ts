@@ -17,10 +17,9 @@ import type { StateCheck } from './state-check.ts'
 export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   readonly invariants = ['T5', 'T6', 'T7', 'D3'] as const
   readonly #watch: ReplicaWatch
-  /** Of partitions that have had any. */
   readonly #transactions = new Map<PartitionGhost, PartitionTransactions>()
   readonly #stable = new Map<ReplicaGhost, { readonly epoch: number; readonly offset: number }>()
-  /** How many endings were compared with the lists of each replica. */
+  /** The number of finished transactions at each replica's last comparison. */
   readonly #compared = new Map<ReplicaGhost, number>()
 
   constructor(watch: ReplicaWatch) {
@@ -100,7 +99,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
     }
   }
 
-  /** Lists are asked for from the places where they change. */
+  /** Queries the aborted transactions from the offsets at which the result changes. */
   #compareLists(): void {
     for (const [ghost, known] of this.#transactions) {
       for (const nodeId of ghost.replicas.keys()) {
@@ -117,7 +116,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
   #compareList(replica: ReplicaGhost, known: PartitionTransactions, wanted: number): void {
     const { log } = replica.partition
     const from = Math.max(wanted, log.logStartOffset, replica.ghost.compactedTo)
-    // What the replica does not know to be committed is not for readers yet.
+    // Consumers cannot read above the replica's high watermark.
     const to = Math.min(log.highWatermark, known.endOffset)
     if (from >= to) return
     const { report } = this.#watch
@@ -152,7 +151,7 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
       if (batch === undefined || !batch.isTransactional || batch.base > offset) continue
       const ending = known.endingAt(batch.producerId, offset)
       if (ending?.isCommit === true) continue
-      // A leader that commits and is replaced in one event was seen as neither: its marker is known later.
+      // If a leader commits and is replaced in one event, its marker is observed only later.
       if (ending === null && highWatermark > known.endOffset) continue
       const state = ending === null ? 'is open' : 'was aborted'
       const where = `"${value}" at ${offset} of ${topic}-${partition}`
@@ -163,8 +162,8 @@ export class PartitionDecisionsCheck implements StateCheck, ReplicaObserver {
 }
 
 /**
- * Where a reader from this offset on meets the first record of the transaction; null when all are below. Who copied a log that
- * was compacted there does not know when it began, and nobody needs to know.
+ * The transaction's first offset at or after `from`, or null. A replica that copied a compacted log
+ * does not know the earlier offsets.
  */
 function firstMet(
   { committed }: PartitionGhost,

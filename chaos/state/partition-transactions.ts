@@ -4,7 +4,7 @@ import type { Batch } from './batch.ts'
 export interface EndedTransaction {
   readonly producerId: number
   readonly firstOffset: number
-  /** Of the marker. */
+  /** The offset of the marker. */
   readonly lastOffset: number
   readonly isCommit: boolean
 }
@@ -14,10 +14,10 @@ export interface OpenTransaction {
   readonly epoch: number
 }
 
-/** The transactions of a partition as what is committed of its log tells them: told batch by batch, in order. */
+/** Replays the transactions of a partition from its committed batches, in order. */
 export class PartitionTransactions {
   readonly open = new Map<number, OpenTransaction>()
-  /** By rising marker. */
+  /** In marker order. */
   readonly ended: EndedTransaction[] = []
   /** The epoch of the last marker by producer. */
   readonly markers = new Map<number, number>()
@@ -40,7 +40,6 @@ export class PartitionTransactions {
     this.ended.push({ producerId, firstOffset, lastOffset: offset, isCommit })
   }
 
-  /** All below is decided. */
   get stableOffset(): number {
     let stable = this.endOffset
     for (const { firstOffset } of this.open.values()) stable = Math.min(stable, firstOffset)
@@ -55,7 +54,7 @@ export class PartitionTransactions {
     )
   }
 
-  /** How the transaction of a producer ended that had a record at this offset; null: it is open, or there is none. */
+  /** The finished transaction that contains this producer's record, or null. */
   endingAt(producerId: number, offset: number): EndedTransaction | null {
     const found = this.ended.find(
       (each) =>

@@ -17,7 +17,7 @@ interface Replayed {
 export class ProducerReplayCheck implements StateCheck {
   readonly invariants = ['P4'] as const
   readonly #watch: ReplicaWatch
-  /** Log end of each replica at its last comparison: without news there is nothing to compare. */
+  /** Each replica's log end at its last comparison, to skip unchanged logs. */
   readonly #compared = new Map<ReplicaGhost, number>()
 
   constructor(watch: ReplicaWatch) {

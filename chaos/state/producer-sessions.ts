@@ -5,7 +5,7 @@ import type { StateCheck } from './state-check.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 const SEQUENCES = 0x8000_0000
-/** Producers that are silent for less than this are never forgotten in a run that is checked. */
+/** With at least this expiration time, no producer expires during a run. */
 const EXPIRATION_MIN_MS = 3_600_000
 
 interface Session {
@@ -30,7 +30,7 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
 
   onCommitted(ghost: PartitionGhost, fromIndex: number): void {
     if (ghost.isUnclean || !this.#watch.state.budget.holdsDurability) return
-    // Offsets in transactions are written by a coordinator, and every batch of its has sequence 0.
+    // The coordinator writes every transactional offset batch with sequence 0.
     if (ghost.topic === OFFSETS_TOPIC) return
     const sessions = this.#sessions.get(ghost) ?? new Map<number, Session>()
     this.#sessions.set(ghost, sessions)
@@ -70,7 +70,7 @@ export class ProducerSessionsCheck implements StateCheck, ReplicaObserver {
     report.evaluated('P2')
     const expected = (session.lastSequence + 1) % SEQUENCES
     if (firstSequence === expected) return
-    // Half the circle ahead is a gap, half behind was there before.
+    // Sequence numbers wrap: up to half the range ahead is a gap, and the rest is a duplicate.
     const isAhead = (firstSequence - expected + SEQUENCES) % SEQUENCES < SEQUENCES / 2
     const message = `${where}, has sequence ${firstSequence}, expected ${expected}`
     report.violated(isAhead ? 'P2' : 'P1', message)

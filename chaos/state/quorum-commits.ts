@@ -19,7 +19,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
   readonly #metadata: MetadataWatch
   readonly #elections: QuorumElectionsCheck
   readonly #written = new Map<number, number>()
-  /** How far each node's log has been on its disk: a new life learns it again only by its first fsync. */
+  /** Each node's durable end offset, which a restarted node knows only after its first fsync. */
   readonly #durable = new Map<number, number>()
   /** A voter came back without committed entries that had been on its disk. */
   #hasVoterLost = false
@@ -60,7 +60,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     const { batches } = quorum.log
     for (let index = fromIndex; index < batches.length; index += 1) {
       const epoch = batches[index]?.epoch ?? -1
-      // Whoever shows an epoch first has written it; from then on it is copied.
+      // The first node seen with an epoch wrote it, and the others replicate it.
       const leader = this.#elections.leaders.get(epoch)
       if (leader === undefined || this.#written.has(epoch)) continue
       const isLeaderUp = this.#metadata.state.nodes.has(leader)
@@ -183,7 +183,7 @@ export class QuorumCommitsCheck implements StateCheck, MetadataObserver {
     }
   }
 
-  /** What a voter has on disk, for only that it may acknowledge; of a node that is down: as it was at its end. */
+  /** A voter's durable end offset, or its last log end if it is down. */
   #endOf({ nodeId, log }: QuorumGhost): number {
     const quorum = this.#metadata.state.nodes.get(nodeId)?.quorum
     if (quorum === undefined) return log.endOffset

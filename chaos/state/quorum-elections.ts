@@ -5,11 +5,10 @@ import type { NodeEvent } from '../../src/ports/events.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
-/** What is known of a node's votes and epochs. */
 class Voter {
-  /** Votes by epoch that the node must not take back. */
+  /** The candidate voted for in each epoch. */
   readonly votes = new Map<number, number>()
-  /** Those that others have counted: they were on disk, and outlive also a power cut. */
+  /** Votes that a candidate has counted, which must survive a power cut. */
   readonly counted = new Map<number, number>()
   epoch = 0
   votedFor = -1
@@ -34,7 +33,6 @@ export class QuorumElectionsCheck implements StateCheck {
   }
 
   onEvent(event: NodeEvent): void {
-    // Every event of every node comes here, nearly none of them of these two kinds.
     if (event.kind !== 'quorum.elected' && event.kind !== 'quorum.voted') return
     const nodeId = nodeIdOf(event.node)
     const epoch = event.fields['epoch']
@@ -76,7 +74,7 @@ export class QuorumElectionsCheck implements StateCheck {
   #onCounted(voterId: number, epoch: number, candidate: number): void {
     this.#onVote(voterId, epoch, candidate)
     this.#voterOf(voterId).counted.set(epoch, candidate)
-    // A power cut in just this moment is too rare to wait for.
+    // Inspects the disk directly, because a power cut at exactly this moment is too rare.
     if (this.#state.durableValue === undefined) return
     const { leaderEpoch, votedId } = fromStored(this.#state.durableValue(voterId, QUORUM_STATE_KEY))
     if (leaderEpoch > epoch || (leaderEpoch === epoch && votedId === candidate)) return
@@ -98,7 +96,7 @@ export class QuorumElectionsCheck implements StateCheck {
     this.#broken('Q2', `node ${voterId} voted for ${known} and for ${candidate} in epoch ${epoch}`)
   }
 
-  /** What the node shows of its election, against what it has said. */
+  /** Compares the node's current epoch and vote with its earlier ones. */
   #checkStored(node: NodeView, voter: Voter): void {
     const { nodeId } = node
     const { epoch, votedFor } = node.quorum

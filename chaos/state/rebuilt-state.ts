@@ -20,7 +20,7 @@ export class RebuiltStateCheck implements StateCheck {
         const replica = this.#watch.live(ghost, nodeId)
         if (replica === null || replica.log.batches.length === 0) continue
         const { log } = replica.partition
-        // Producers that were forgotten in time are still in the files.
+        // Expired producers are still in the files.
         if (log.config.producerIdExpirationMs < EXPIRATION_MIN_MS) continue
         report.evaluated('D9')
         const [live, rebuilt] = [liveStateOf(log).split('\n'), rebuiltStateOf(log).split('\n')]

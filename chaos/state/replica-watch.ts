@@ -13,7 +13,7 @@ const PROBLEMS = { order: 'R3', match: 'R1', checksum: 'D7' } as const satisfies
 >
 
 interface Looked {
-  /** The node gives another list whenever it hosts something else. */
+  /** The node returns a new array whenever its set of partitions changes. */
   readonly partitions: readonly Partition[]
   readonly replicas: readonly ReplicaGhost[]
 }
@@ -27,14 +27,13 @@ export class ReplicaWatch implements StateCheck {
   readonly invariants = ['R1', 'R3', 'D7'] as const
   readonly state: ClusterState
   readonly report: StateReport
-  /** Of existing and of deleted topics, by topic id and index. */
+  /** By topic ID and partition, including deleted topics. */
   readonly ghosts = new Map<string, PartitionGhost>()
-  /** By `topic-partition`: several when the topic was deleted and made again, the newest last. */
+  /** By `topic-partition`. A re-created topic has several, with the newest last. */
   readonly ghostsByKey = new Map<string, PartitionGhost[]>()
   readonly #observers: ReplicaObserver[] = []
   readonly #replicas = new Map<number, Map<Partition, ReplicaGhost>>()
   readonly #lostPast = new Set<number>()
-  /** By node: what it hosted when it was last looked at, in the order of its list. */
   readonly #looked = new Map<number, Looked>()
 
   constructor(state: ClusterState, report: StateReport) {
@@ -79,7 +78,7 @@ export class ReplicaWatch implements StateCheck {
     replica.log.truncated(to)
   }
 
-  /** The live replica that an event of `kind` names by topic and partition, or null. */
+  /** The live replica that the event refers to, or null. */
   replicaOfEvent(event: NodeEvent): ReplicaGhost | null {
     const nodeId = nodeIdOf(event.node)
     const { topic, partition } = event.fields
@@ -89,7 +88,7 @@ export class ReplicaWatch implements StateCheck {
     return this.#replicas.get(nodeId)?.get(hosted) ?? null
   }
 
-  /** The replica of a node that is up, when it still stands for what the node hosts; else null. */
+  /** Returns null if the node is down or no longer hosts this replica. */
   live(ghost: PartitionGhost, nodeId: number): ReplicaGhost | null {
     const replica = ghost.replicas.get(nodeId)
     if (replica === undefined) return null
@@ -97,7 +96,6 @@ export class ReplicaWatch implements StateCheck {
     return hosted === replica.partition ? replica : null
   }
 
-  /** A leader has had this high watermark. */
   raise(ghost: PartitionGhost, highWatermark: number): void {
     if (highWatermark > ghost.trueHighWatermark) ghost.trueHighWatermark = highWatermark
   }
@@ -134,7 +132,7 @@ export class ReplicaWatch implements StateCheck {
       known: ghost.known,
       compactedTo: () => ghost.compactedTo,
       onProblem: (problem, message) => {
-        // A controller that has lost its past gives out leader epochs a second time.
+        // A controller that lost its metadata reuses leader epochs.
         if (problem === 'match' && this.report.isMetadataLost) return
         this.report.violated(PROBLEMS[problem], message)
       },
@@ -214,7 +212,7 @@ export class ReplicaWatch implements StateCheck {
     for (const observer of this.#observers) observer.onAppended?.(replica, fromIndex)
   }
 
-  /** What a leader holds below its high watermark is committed. */
+  /** Marks the batches below a leader's high watermark as committed. */
   #commit({ isLeader, log, ghost, partition }: ReplicaGhost): void {
     if (!isLeader || !log.isRooted) return
     const { committed } = ghost

@@ -31,7 +31,7 @@ export function partitionsOf({ transactionPartitions }: TransactionLogValue): re
   )
 }
 
-/** The committed records from an offset on, as any running replica has them; null when none has. */
+/** Reads the committed records from any live replica, or returns null if none has them. */
 export function stepsFrom(
   watch: ReplicaWatch,
   ghost: PartitionGhost,
@@ -42,7 +42,7 @@ export function stepsFrom(
   const { end } = last
   for (const nodeId of ghost.replicas.keys()) {
     const replica = watch.live(ghost, nodeId)
-    // A leader that was replaced may have as many records, but others: they are not truncated yet.
+    // A stale leader may still have divergent records at the same offsets.
     if (replica === null || !replica.log.isRooted || !hasBatch(replica.log.batches, last)) continue
     const steps: TransactionStep[] = []
     for (let next = from; next < end;) {
