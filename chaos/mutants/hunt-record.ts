@@ -6,16 +6,15 @@ const FILE = new URL('../../docs/reference/mutants.json', import.meta.url)
 
 interface Entry {
   readonly name: string
-  /** On which it was hunted. */
   readonly commit: string
 }
 
 export type RecordedKill = Entry & Pick<Hunt, 'ending' | 'seeds' | 'seed' | 'invariant'>
 
-/** The latest hunt of each planted bug, of which `docs/reference/mutants.md` is made. */
+/** The latest result for each mutant, from which `docs/reference/mutants.md` is generated. */
 export interface HuntRecord {
   readonly hunts: readonly RecordedKill[]
-  /** Those with `--keep-going`. */
+  /** The results of runs with `--keep-going`. */
   readonly goingOn: readonly (Entry & Pick<Hunt, 'foundBy'>)[]
 }
 
@@ -27,7 +26,7 @@ export function writeHuntRecord(record: HuntRecord): void {
   writeFileSync(FILE, `${JSON.stringify(record, null, 2)}\n`)
 }
 
-/** The record with this hunt in the place of the bug's earlier one; a hunt that was interrupted says nothing. */
+/** Replaces the mutant's previous result, unless this run was interrupted. */
 export function withHunt(
   record: HuntRecord,
   { mutant: { name }, ending, seeds, seed, invariant, foundBy }: Hunt,
@@ -42,7 +41,7 @@ export function withHunt(
       }
 }
 
-/** In the order of the catalogue, without bugs that are no longer in it. */
+/** Sorts the results in catalogue order and drops those of removed mutants. */
 function replacing<T extends Entry>(entries: readonly T[], entry: T): readonly T[] {
   const byName = new Map([...entries, entry].map((each) => [each.name, each]))
   return MUTANTS.flatMap(({ name }) => byName.get(name) ?? [])

@@ -1,7 +1,6 @@
 import { invariantName } from '../../checker/invariants.ts'
 import type { Hunt } from './hunt.ts'
 
-/** One line about a mutant. */
 export function huntLine({ mutant, ending, seeds, seed, ...hunt }: Hunt): string {
   const seconds = (hunt.wallMs / 1000).toFixed(1)
   const name = mutant.name.padEnd(40)
@@ -19,7 +18,7 @@ export function huntLine({ mutant, ending, seeds, seed, ...hunt }: Hunt): string
   return `${name} SURVIVED ${seeds} seeds (${seconds} s)`
 }
 
-/** The last lines: how many were killed, and how fast. */
+/** Summarizes how many mutants were killed, and after how many seeds. */
 export function huntSummary(hunts: readonly Hunt[], wanted: number): readonly string[] {
   const killed = hunts.filter(({ ending }) => ending === 'killed')
   const counts = killed.map(({ seeds }) => seeds).toSorted((a, b) => a - b)

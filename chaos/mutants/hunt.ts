@@ -4,25 +4,24 @@ import { messageOf } from '../../src/base/errors.ts'
 import type { Mutant } from './mutant.ts'
 import { plantedStart } from './planted-process.ts'
 
-/** More of them in a row, and it is the harness that is broken. */
+/** More consecutive failures than this indicate a broken harness. */
 const MAX_HARNESS_ERRORS = 3
 
 export type HuntEnding = 'killed' | 'survived' | 'broken' | 'interrupted'
 
-/** How one mutant fared. */
+/** The result of testing one mutant. */
 export interface Hunt {
   readonly mutant: Mutant
   readonly ending: HuntEnding
-  /** Seeds that were run, the last of which killed it. */
+  /** The number of seeds that were run. */
   readonly seeds: number
   /** The seed that killed it; null when none did. */
   readonly seed: number | null
-  /** The invariant that was broken. */
   readonly invariant: string | null
   /** The first seed in which each invariant was broken. */
   readonly foundBy: Readonly<Record<string, number>>
   readonly reason: string | null
-  /** By an invariant that the mutant names. */
+  /** Whether an invariant that the mutant lists detected it. */
   readonly isAsExpected: boolean
   readonly wallMs: number
 }
@@ -30,25 +29,19 @@ export interface Hunt {
 export interface HuntOptions {
   readonly mutants: readonly Mutant[]
   readonly workers: number
-  /** At most so many seeds a mutant. */
+  /** The maximum number of seeds per mutant. */
   readonly maxSeeds: number
   readonly fromSeed: number
-  /**
-   * Not the first kill ends a hunt, but that of the last check that the mutant names. Runs go on after a broken invariant,
-   * so the workers have to be made for that.
-   */
+  /** Continues until every invariant listed by the mutant has failed. Workers must allow this. */
   readonly keepGoing: boolean
-  /** With this bug planted; with none for null. */
+  /** Starts a worker with this mutant, or with none for null. */
   readonly createWorker: (mutant: Mutant | null) => SeedWorker
   readonly onSeed: (mutant: Mutant, seeds: number) => void
   readonly onHunt: (hunt: Hunt) => void
   readonly signal: AbortSignal
 }
 
-/**
- * Runs seeds against each mutant until one of them fails that passes without it; several mutants at a time, each in its
- * own process.
- */
+/** Tests each mutant in its own process until a seed fails that passes without the mutant. */
 export async function huntMutants(options: HuntOptions): Promise<readonly Hunt[]> {
   const left = [...options.mutants]
   const hunts = new Map<string, Hunt>()
@@ -66,7 +59,6 @@ export async function huntMutants(options: HuntOptions): Promise<readonly Hunt[]
   return options.mutants.flatMap(({ name }) => hunts.get(name) ?? [])
 }
 
-/** A process with the bug of this mutant in it, or with none. */
 export function plantedWorker(
   mutant: Mutant | null,
   options: { readonly wallLimitMs: number; readonly keepGoing: boolean },
@@ -112,7 +104,7 @@ async function huntOne(mutant: Mutant, plain: SeedRun, options: HuntOptions): Pr
   }
 }
 
-/** What the seeds of one mutant broke that holds without it. */
+/** The invariants that fail only with the mutant. */
 class Kills {
   readonly #mutant: Mutant
   readonly #foundBy = new Map<string, number>()
@@ -122,7 +114,7 @@ class Kills {
     this.#mutant = mutant
   }
 
-  /** Every check that the mutant names has found it; an assertion of the node itself is none. */
+  /** Every listed invariant has detected the mutant. Node assertions do not count. */
   get isComplete(): boolean {
     return this.#mutant.invariants.every((id) => id === 'CRASH' || this.#foundBy.has(id))
   }
@@ -131,7 +123,7 @@ class Kills {
     return this.first === null || broken.some((id) => !this.#foundBy.has(id))
   }
 
-  /** `plain` is the same seed without the bug: one that fails as well says nothing about the bug. */
+  /** `plain` is the same seed without the mutant. Failures that it shares are ignored. */
   add(outcome: SeedOutcome, plain: SeedOutcome, seeds: number): void {
     if (isFailure(plain)) return
     this.first ??= { outcome, seeds }
@@ -155,7 +147,7 @@ function isFailure({ verdict }: SeedOutcome): boolean {
   return verdict === 'fail' || verdict === 'stuck'
 }
 
-/** One worker after another, a new one after each death. */
+/** Replaces the worker whenever it exits. */
 class SeedRun {
   readonly #mutant: Mutant | null
   readonly #options: HuntOptions

@@ -1,30 +1,27 @@
 import type { InvariantId } from '../../checker/invariants.ts'
 import type { Profile } from '../../checker/plan/plan.ts'
 
-/**
- * A planted bug: a change of the text of one source file, made while the file is loaded, in a process that
- * was started for it. Production code knows nothing of it.
- */
+/** A deliberate bug, patched into one source file at load time in a dedicated process. */
 export interface Mutant {
   readonly name: string
-  /** What the bug is, and who made it elsewhere. */
+  /** A description of the bug, with any real-world precedent. */
   readonly says: string
-  /** One of these is expected to be broken first; `CRASH` is an assertion of the node itself. */
+  /** One of these is expected to fail first. `CRASH` is an assertion failure in a node. */
   readonly invariants: readonly (InvariantId | 'CRASH')[]
-  /** Whose plans are tried. */
+  /** The profile whose plans are run. */
   readonly profile: Profile
-  /** From the root of the repository. */
+  /** Relative to the repository root. */
   readonly file: string
   /** Occurs exactly once in the file. */
   readonly find: string
   readonly replace: string
-  /** A second change of the same file, where one rule is kept in two places. */
+  /** A second patch, for a rule that the file enforces in two places. */
   readonly also?: Pick<Mutant, 'find' | 'replace'>
-  /** It counts as survived after so many seeds. */
+  /** The mutant survives if this many seeds pass. */
   readonly maxSeeds: number
 }
 
-/** The patched source. Throws when a text to be replaced is not there exactly once: the mutant is stale. */
+/** Returns the patched source. Throws unless each text to replace occurs exactly once. */
 export function plantedSource(mutant: Mutant, source: string): string {
   const changes = mutant.also === undefined ? [mutant] : [mutant, mutant.also]
   return changes.reduce((text, { find, replace }) => {

@@ -5,9 +5,8 @@ import { plantedSource } from './mutant.ts'
 import { MUTANTS } from './mutants.ts'
 import { PLANT_VARIABLE } from './planted-process.ts'
 
-// Imported before all else (`node --import`) by a process that is to have one bug: the source of the mutant's
-// file is changed on its way from the disk to the compiler. Loading it a second way would go unnoticed, so
-// the process ends when the file is asked for and its text is not the expected one.
+// Loaded with `node --import` to patch the mutant's source file as it is imported. The process
+// exits if the file does not contain the expected text.
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 

@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url'
 
-/** Read by plant.ts: which of the planted bugs. */
+/** The environment variable from which plant.ts reads the mutant's name. */
 export const PLANT_VARIABLE = 'KAFKETTE_SIM_MUTANT'
 const PLANT = fileURLToPath(new URL('plant.ts', import.meta.url))
 
-/** What a Node process is started with so that it has the bug of this name. */
+/** The Node arguments and environment that apply this mutant. */
 export interface PlantedStart {
   readonly execArgv: readonly string[]
   readonly env: NodeJS.ProcessEnv
