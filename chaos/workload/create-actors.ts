@@ -28,7 +28,9 @@ export interface CreateActorsContext extends WorkloadContext {
 export function createActors(plan: WorkloadPlan, context: CreateActorsContext): readonly Actor[] {
   if (usesKafkajs(plan)) {
     if (context.createKafkajs === undefined) {
-      throw new ConfigError(`workload "${plan.name}" is of kafkajs, which cannot be made here`)
+      throw new ConfigError(
+        `workload "${plan.name}" uses kafkajs, which is not available in this run`,
+      )
     }
     return context.createKafkajs(plan, context)
   }

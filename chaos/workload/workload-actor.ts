@@ -48,7 +48,7 @@ export class WorkloadActor implements Actor {
   #isStopped = false
 
   constructor(name: string, context: WorkloadContext, begin: (context: LifeContext) => Life) {
-    assert(name !== '', 'an actor has a name')
+    assert(name !== '', 'an actor needs a name')
     this.name = name
     this.#context = context
     this.#begin = begin

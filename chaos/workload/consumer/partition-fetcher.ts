@@ -249,7 +249,7 @@ export class PartitionFetcher {
 
   #take(assigned: Assigned, answer: PartitionData, { records, nextOffset }: Decoded): void {
     const { isolation, history, process, onRecords, onProgress } = this.#options
-    assert(nextOffset >= assigned.position, 'a position does not go back')
+    assert(nextOffset >= assigned.position, 'the fetch position must not decrease')
     // Markers and aborted records are passed over without a word; where to go on is news all the same.
     const isPastLast = nextOffset > (records.at(-1)?.offset ?? assigned.position - 1) + 1
     if (records.length > 0 || assigned.isFirst || isPastLast) {

@@ -51,7 +51,7 @@ export class SentBatch {
   #lastError: Error | null = null
 
   constructor(options: SentBatchOptions, nowMs: number) {
-    assert(options.records.length > 0, 'a batch has records')
+    assert(options.records.length > 0, 'a batch must have records')
     this.options = options
     this.beganMs = nowMs
     this.bytes = encode(options)
@@ -105,7 +105,7 @@ export class SentBatch {
     kind: 'ok' | 'fail' | 'info',
     complete: (operation: Draft<SendOperation>, place: number) => void,
   ): void {
-    assert(!this.#isEnded, 'a batch ends once')
+    assert(!this.#isEnded, 'a batch must complete only once')
     this.#isEnded = true
     const { history, process } = this.options
     for (const [place, { index, operation }] of this.#invoked.entries()) {

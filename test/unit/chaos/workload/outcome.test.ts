@@ -91,7 +91,7 @@ describe('a batch of several attempts', () => {
     const ends = history.entries.slice(2)
     expect(ends).toHaveLength(2)
     for (const end of ends) expect(end).toMatchObject({ kind, operation: { error } })
-    expect(() => batch.giveUp()).toThrow('a batch ends once')
+    expect(() => batch.giveUp()).toThrow('a batch must complete only once')
   })
 
   it('has the offset and the sequence of each record, which wraps', () => {
