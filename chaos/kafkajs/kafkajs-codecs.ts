@@ -1,13 +1,7 @@
 import { compress, decompress } from '../../src/wire/compression/index.ts'
-import type { KafkajsExports } from './kafkajs-life.ts'
+import type { KafkajsCodec, KafkajsExports } from './kafkajs-life.ts'
 
-/** A codec in the form that kafkajs takes from its users. */
-export interface KafkajsCodec {
-  compress(encoder: { readonly buffer: Buffer }): Promise<Buffer>
-  decompress(bytes: Buffer): Promise<Buffer>
-}
-
-/** kafkajs itself knows gzip only; others that a topic may hold have to be given to it. */
+/** Registers the codecs that kafkajs lacks. It includes only gzip. */
 export function addCodecs({ CompressionTypes, CompressionCodecs }: KafkajsExports): void {
   for (const name of ['Snappy', 'LZ4', 'ZSTD'] as const) {
     const codec = codecOf(name)

@@ -14,9 +14,13 @@ import type { KafkajsPlan } from '../../checker/plan/workload-plan.ts'
 import { decodePayload } from '../../checker/history/payload.ts'
 import type { Life, LifeContext } from '../workload/workload-actor.ts'
 import { attempt, nameOf } from './attempt.ts'
-import type { KafkajsCodec } from './kafkajs-codecs.ts'
 import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
 import { KafkajsSessions } from './kafkajs-sessions.ts'
+
+export interface KafkajsCodec {
+  compress(encoder: { readonly buffer: Buffer }): Promise<Buffer>
+  decompress(bytes: Buffer): Promise<Buffer>
+}
 
 /** The part of the package's exports that is used. */
 export interface KafkajsExports {
