@@ -1,5 +1,5 @@
 /**
- * What plugins for Kafka Connect are written with, and what tests of them need besides.
+ * The API for writing Kafka Connect plugins.
  *
  * @module kafkette/connect
  */

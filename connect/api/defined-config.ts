@@ -2,16 +2,19 @@ import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/bas
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 import type { Properties } from './plugin-types.ts'
 
-/** One setting of a plugin. */
+/** The definition of one plugin setting. */
 export interface SettingOptions extends ConfigKeyMetadata {
   readonly type: ConfigType
-  /** Without it a value must be given. Null: it may be left out, and is null then. */
+  /** A setting without a default is required. Use null for an optional one that has no value. */
   readonly default?: ConfigValue
   /** Default: `medium`. */
   readonly importance?: ConfigKey['importance']
-  /** What is allowed, in Kafka's words: `[1,...]`, `[1,...,100]`, `[small, large]`, `non-empty string`, `non-empty list`. */
+  /**
+   * The valid values, as written in Kafka's documentation: `[1,...]`, `[1,...,100]`, `[small,
+   * large]`, `non-empty string` or `non-empty list`.
+   */
   readonly valid?: string
-  /** A rule of your own: what is wrong with a value, as a sentence, or null. */
+  /** A custom validator. Returns an error message, or null if the parsed value is valid. */
   readonly check?: (value: ConfigValue) => string | null
 }
 
@@ -27,16 +30,16 @@ type ValueOf<Options extends SettingOptions> =
           : string)
   | (Options extends { readonly default: null } ? null : never)
 
-/** The values of settings by their names, each with its type. */
+/** The parsed, typed values of a plugin's settings. */
 export type ValuesOf<Settings extends Readonly<Record<string, SettingOptions>>> = {
   readonly [Name in keyof Settings]: ValueOf<Settings[Name]>
 }
 
-/** The settings of a plugin, as `defineConfig` makes them. */
+/** The result of `defineConfig`. */
 export class DefinedConfig<
   Settings extends Readonly<Record<string, SettingOptions>>,
 > extends ConfigDef {
-  /** Checks what was given and fills in the defaults. Throws `ConfigError`. */
+  /** Parses and validates the properties and applies defaults. Throws `ConfigError`. */
   read(properties: Properties): ValuesOf<Settings> {
     const config = this.parse(properties)
     const values = [...this.keys.keys()].map((name) => [name, config.value(name)])
@@ -45,8 +48,8 @@ export class DefinedConfig<
 }
 
 /**
- * Defines the settings of a plugin, in the order in which forms show them. `read` gives their values with the right types;
- * the worker uses the definition to validate connectors and to describe them through its REST API.
+ * Defines a plugin's settings, in display order. Call `read` on the result to get typed values. The
+ * worker uses the definition to validate connectors and to describe them in the REST API.
  */
 export function defineConfig<const Settings extends Readonly<Record<string, SettingOptions>>>(
   settings: Settings,

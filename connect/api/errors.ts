@@ -2,14 +2,14 @@ import { isError, KafketteError } from '../../src/base/errors.ts'
 
 const RETRIABLE = 'CONNECT_RETRIABLE'
 
-/** What a connector, converter or transform reports as wrong (Java's ConnectException). The task fails. */
+/** An error in a connector, converter or transform (Java's ConnectException). */
 export class ConnectError extends KafketteError {
   constructor(message: string, options?: { readonly cause?: unknown }) {
     super('CONNECT', message, options)
   }
 }
 
-/** A connector made more tasks than `tasks.max` (Java's TooManyTasksException): asking it again changes nothing. */
+/** A connector exceeded `tasks.max` (Java's TooManyTasksException). It is not retried. */
 export class TooManyTasksError extends ConnectError {}
 
 /** A failure that the worker retries (Java's RetriableException). */
@@ -28,9 +28,8 @@ export class DataError extends ConnectError {
   override readonly code: string = 'CONNECT_DATA'
 }
 
-/** A request about connectors that cannot be carried out, with the HTTP status that Kafka Connect gives it. */
+/** A failed herder request, with the HTTP status that Kafka Connect returns for it. */
 export class RequestError extends KafketteError {
-  /** 400 wrong, 403 not allowed, 404 not there, 409 there already or a rebalance is going on, 500 failed. */
   readonly status: number
 
   constructor(status: number, message: string, options?: { readonly cause?: unknown }) {
@@ -39,9 +38,9 @@ export class RequestError extends KafketteError {
   }
 }
 
-/** Another worker has to carry out this request (Java's NotLeaderException, NotAssignedException). */
+/** Another worker must handle the request (Java's NotLeaderException, NotAssignedException). */
 export class ForwardError extends KafketteError {
-  /** The REST address of that worker; null: it is not known now. */
+  /** That worker's REST URL, or null if it is currently unknown. */
   readonly url: string | null
 
   constructor(message: string, url: string | null) {

@@ -1,12 +1,12 @@
 import type { ConfigKey, ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import type { ConfigType, ConfigValue } from '../../src/base/config-value.ts'
 
-/** The version that the built-in plugins tell: that of the Apache Kafka whose behaviour they have. */
+/** The version that built-in plugins report: the Apache Kafka release that they match. */
 export const CONNECT_VERSION = '4.3.1'
 
 /**
- * One row of a settings table. `defaultValue` undefined: a value must be given. `valid` is one of the rules of
- * `checkConfigValue`; `about` is what `GET /connector-plugins/X/config` tells of it.
+ * Defines a setting. An undefined `defaultValue` makes it required. `valid` is a rule for
+ * `checkConfigValue`, and `about` is shown by `GET /connector-plugins/NAME/config`.
  */
 export function setting(
   name: string,

@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Schema } from './data/schema.ts'
 import type { SchemaAndValue, Value } from './data/value.ts'
 
-/** Settings by name, as a properties file gives them. */
+/** Unparsed settings by name, as in a properties file. */
 export type Properties = Readonly<Record<string, string>>
 
 export interface Header {
@@ -12,32 +12,35 @@ export interface Header {
   readonly value: Value
 }
 
-/** What sources, sinks and transforms have in common. */
+/** The fields common to source and sink records. A null schema marks schemaless data. */
 export interface ConnectRecord {
   readonly topic: string
-  /** The partition to write to (source; null: by the key) or that it was read from (sink). */
+  /** The partition that a sink read from or a source writes to. Null lets the producer choose. */
   readonly kafkaPartition: number | null
   readonly keySchema: Schema | null
   readonly key: Value
   readonly valueSchema: Schema | null
   readonly value: Value
-  /** Null: the producer's time. */
+  /** Milliseconds since the epoch. If it is null in a source record, the producer sets it. */
   readonly timestampMs: number | null
   readonly headers: readonly Header[]
 }
 
-/** A flat map of strings, numbers, booleans and nulls: which part of a source, or how far in it. */
+/** A source partition or a source offset: a flat map of primitive values. */
 export type SourceMap = Readonly<Record<string, string | number | bigint | boolean | null>>
 
-/** A record on its way to Kafka. */
+/** A record that a source task writes to Kafka. See `sourceRecord`. */
 export interface SourceRecord extends ConnectRecord {
-  /** The part of the source it comes from, such as `{ filename }`. */
+  /** Identifies the input that the record came from, such as `{ filename }`. */
   readonly sourcePartition: SourceMap
-  /** Where to go on after this record, such as `{ position }`. */
+  /** The position in that input to resume from after this record, such as `{ position }`. */
   readonly sourceOffset: SourceMap
 }
 
-/** A record on its way from Kafka. Transforms may change its topic, never where it was read. */
+/**
+ * A record read from Kafka. Transforms may change `topic`, but not `originalTopic`,
+ * `originalPartition` or `offset`.
+ */
 export interface SinkRecord extends ConnectRecord {
   readonly originalTopic: string
   readonly originalPartition: number
@@ -45,7 +48,7 @@ export interface SinkRecord extends ConnectRecord {
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
 }
 
-/** Where a record was stored. */
+/** The position and timestamp of a record that was written to Kafka (Java's RecordMetadata). */
 export interface StoredAt {
   readonly topic: string
   readonly partition: number
@@ -53,125 +56,158 @@ export interface StoredAt {
   readonly timestampMs: number
 }
 
-/** An offset to go on from. */
+/** A consumer position in a partition. */
 export interface TopicOffset extends TopicPartition {
-  /** The next record to be read. */
+  /** The offset of the next record to read. */
   readonly offset: number
 }
 
-/** What a task may ask of its worker. */
+/** The services that the worker provides to every task. */
 export interface TaskContext {
   readonly connector: string
+  /** The zero-based number of the task within its connector. */
   readonly task: number
-  /** Aborted when the task is to stop: `poll` and `put` should return soon. */
+  /** Aborted when the task must stop. `poll` and `put` should then return promptly. */
   readonly signal: AbortSignal
-  /** Wall time. */
+  /** The worker's clock, in milliseconds since the epoch. It is virtual under `startConnector`. */
   nowMs(): number
-  /** Waits, but not beyond the order to stop. */
+  /** Resolves after `ms` milliseconds on the worker's clock, or earlier if `signal` is aborted. */
   sleep(ms: number): Promise<void>
   warn(message: string): void
 }
 
 export interface SourceTaskContext extends TaskContext {
-  /** The offset last committed for a part of the source, or null. */
+  /** Returns the last committed offset of a source partition, or null if there is none. */
   offset(partition: SourceMap): SourceMap | null
-  /** With `transaction.boundary=connector` and an exactly-once worker; null otherwise. */
+  /** Null unless `transaction.boundary=connector` and the worker has exactly-once enabled. */
   readonly transactions: TransactionContext | null
 }
 
-/** Where the transactions of an exactly-once source end, when the connector decides it (KIP-618). */
+/**
+ * Lets an exactly-once source task define its transaction boundaries (KIP-618). Requesting both a
+ * commit and an abort for the same record or batch fails the task.
+ */
 export interface TransactionContext {
-  /** After this record; without one, after the batch of the next poll. */
+  /** Requests a commit after `record` or, by default, after the next batch from `poll`. */
   commit(record?: SourceRecord): void
-  /** As `commit`, but the records are dropped, while their offsets count. */
+  /** Like `commit`, but discards the transaction's records. Their source offsets still advance. */
   abort(record?: SourceRecord): void
 }
 
 export interface SinkTaskContext extends TaskContext {
   assignment(): readonly TopicPartition[]
-  /** Goes to another offset before the next read. */
+  /** Seeks to these offsets before the next poll. Unassigned partitions are ignored. */
   rewind(offsets: readonly TopicOffset[]): void
-  /** How long the next wait for records, or before a batch is tried again, may last. */
+  /**
+   * Limits the next wait for records to `ms` milliseconds. Call it before throwing
+   * `RetriableConnectError` to set the retry backoff.
+   */
   timeout(ms: number): void
+  /** Stops fetching from these partitions until `resume` is called or they are revoked. */
   pause(partitions: readonly TopicPartition[]): void
   resume(partitions: readonly TopicPartition[]): void
-  /** Asks for an offset commit at the next turn. */
+  /** Requests an offset commit without waiting for `offset.flush.interval.ms`. */
   requestCommit(): void
   /** Null unless the connector has a dead letter queue or logs errors (KIP-610). */
   readonly errantRecords: ErrantRecordReporter | null
 }
 
-/** Where a sink leaves records that it took and cannot use. */
+/** Lets a sink task report records that it received but cannot process (KIP-610). */
 export interface ErrantRecordReporter {
   /**
-   * Resolves when the record is in the dead letter queue; offsets are not committed before that. Throws when errors
-   * are not tolerated, which fails the task.
+   * Resolves once the record has been written to the dead letter queue, if there is one. Offset
+   * commits wait for pending reports. Throws, and fails the task, unless `errors.tolerance=all`.
    */
   report(record: SinkRecord, error: Error): Promise<void>
 }
 
-/** Copies one part of a source. Its methods never run at the same time. */
+/** Copies data from an external system to Kafka (Java's SourceTask). */
 export interface SourceTask {
+  /** Called once, with one of the results of `taskConfigs`. An error fails the task. */
   start(properties: Properties, context: SourceTaskContext): void | Promise<void>
-  /** The next records; null or none when there is nothing yet. It should wait a little then (`context.sleep`). */
+  /**
+   * Called in a loop while the task runs. Returns the next records. If there are none, it should
+   * wait briefly with `context.sleep` and return null or an empty array. The worker polls again
+   * after a `RetriableConnectError` or a retriable Kafka error; any other error fails the task.
+   */
   poll(): readonly SourceRecord[] | null | Promise<readonly SourceRecord[] | null>
-  /** After offsets were committed. */
+  /** Called after source offsets have been committed. */
   commit?(): void | Promise<void>
-  /** After a record was stored; null: it was dropped by a transform or by error tolerance. Must return at once. */
+  /**
+   * Called when Kafka has acknowledged a record, or with exactly-once when its transaction has
+   * committed. `stored` is null if a transform or `errors.tolerance` dropped the record. It may be
+   * called while `poll` is pending and must not block. Errors are logged and ignored.
+   */
   commitRecord?(record: SourceRecord, stored: StoredAt | null): void
-  /** After the last poll, also when start or poll failed. */
+  /** Called once after the last `poll` has returned, even if `start` or `poll` failed. */
   stop(): void | Promise<void>
 }
 
-/** Writes records somewhere. Its methods never run at the same time. */
+/** Copies records from Kafka to an external system. Its methods are never called concurrently. */
 export interface SinkTask {
+  /** Called once, with one of the results of `taskConfigs`. An error fails the task. */
   start(properties: Properties, context: SinkTaskContext): void | Promise<void>
+  /** Called when partitions are assigned, before any of their records are delivered. */
   open?(partitions: readonly TopicPartition[]): void | Promise<void>
   /**
-   * Also called without records. After `RetriableConnectError` the same records come again; any other error
-   * ends the task.
+   * Called after every consumer poll, possibly with no records, even while the task is paused.
+   * After a `RetriableConnectError` the same batch is redelivered; any other error fails the task.
    */
   put(records: readonly SinkRecord[]): void | Promise<void>
-  /** Makes everything that was put durable; `offsets` are what may be committed then. */
+  /**
+   * Called before each offset commit, unless `preCommit` is defined. It must make all records up to
+   * `offsets` durable. If it throws, nothing is committed and the records are redelivered.
+   */
   flush?(offsets: readonly TopicOffset[]): void | Promise<void>
-  /** What may be committed. Without it: everything, after `flush`. */
+  /**
+   * Called before each offset commit with the current offsets. Returns the offsets that are safe to
+   * commit. The default calls `flush` and commits all of them.
+   */
   preCommit?(
     offsets: readonly TopicOffset[],
   ): readonly TopicOffset[] | Promise<readonly TopicOffset[]>
+  /** Called when partitions are revoked or lost, and before `stop`. Errors are logged. */
   close?(partitions: readonly TopicPartition[]): void | Promise<void>
+  /** Called once after the last `put` has returned, even if `start` or `put` failed. */
   stop(): void | Promise<void>
 }
 
 export interface ConnectorContext {
   readonly connector: string
-  /** Asks for `taskConfigs` again, because the source or sink has other parts now. */
+  /** Makes the worker call `taskConfigs` again, for example after a new table has appeared. */
   requestTaskReconfiguration(): void
-  /** Fails the connector. */
+  /** Moves the connector to the FAILED state. */
   raiseError(error: Error): void
   warn(message: string): void
 }
 
-/** What a connector says of one of its settings beyond its definition (Java's ConfigValue). */
+/** The result of a connector's own validation of one setting (Java's ConfigValue). */
 export interface SettingReport {
   readonly name: string
   readonly errors?: readonly string[]
   readonly recommendedValues?: readonly string[]
-  /** Default: true. */
+  /** Whether a configuration form should show the setting. Default: true. */
   readonly isVisible?: boolean
 }
 
-/** Splits the work into tasks. The tasks may run on other workers than the connector itself. */
+/** Splits the work into tasks, which may run on other workers than the connector. */
 interface Connector {
-  /** Also called after a pause. */
+  /** Called when the connector starts, and again when it resumes after a pause. */
   start?(properties: Properties, context: ConnectorContext): void | Promise<void>
-  /** At most `maxTasks` settings, one a task. */
+  /**
+   * Returns one configuration per task. Returning more than `maxTasks` fails the connector, unless
+   * `tasks.max.enforce=false`.
+   */
   taskConfigs(maxTasks: number): readonly Properties[] | Promise<readonly Properties[]>
   stop?(): void | Promise<void>
-  /** Called without `start`, for `connector-plugins/X/config/validate` and before a connector is made. */
+  /**
+   * Checks settings beyond the plugin's `config` definition. Called without `start`, for `PUT
+   * /connector-plugins/NAME/config/validate` and before a connector is created.
+   */
   validate?(properties: Properties): readonly SettingReport[] | Promise<readonly SettingReport[]>
 }
 
-/** An offset that a user sets; null forgets it. */
+/** A source offset submitted through the REST API. A null `offset` resets the partition. */
 export interface AlteredSourceOffset {
   readonly partition: SourceMap
   readonly offset: SourceMap | null
@@ -182,13 +218,17 @@ export interface AlteredSinkOffset extends TopicPartition {
 }
 
 export interface SourceConnector extends Connector {
-  /** Whether its tasks can resume without a gap or a repetition (KIP-618); without it nobody knows. */
+  /**
+   * Whether the tasks can resume from their offsets without gaps or duplicates (KIP-618). Null, the
+   * default, means unknown. `exactly.once.support=required` accepts only `supported`.
+   */
   exactlyOnceSupport?(properties: Properties): 'supported' | 'unsupported' | null
-  /** Whether its tasks can use `SourceTaskContext.transactions`. */
+  /** Whether the tasks use `SourceTaskContext.transactions`. Default: false. */
   canDefineTransactionBoundaries?(properties: Properties): boolean
   /**
-   * Called without `start` before offsets are changed through the REST API (KIP-875). False, as without it: whether
-   * they have an effect is not known. Throws to refuse them.
+   * Called without `start` before offsets are altered or reset through the REST API (KIP-875).
+   * Throw to reject the request. Return true to confirm that the change takes effect; with false,
+   * the default, the response says that it may not.
    */
   alterOffsets?(
     properties: Properties,
@@ -197,14 +237,14 @@ export interface SourceConnector extends Connector {
 }
 
 export interface SinkConnector extends Connector {
-  /** As in `SourceConnector`. */
+  /** See `SourceConnector.alterOffsets`. */
   alterOffsets?(
     properties: Properties,
     offsets: readonly AlteredSinkOffset[],
   ): boolean | Promise<boolean>
 }
 
-/** Connect data to Kafka's bytes and back. All methods throw `DataError`. */
+/** Converts keys or values between Connect data and bytes. Throws `DataError` for invalid data. */
 export interface Converter {
   fromConnectData(topic: string, schema: Schema | null, value: Value): Buffer | null
   toConnectData(topic: string, bytes: Buffer | null): SchemaAndValue
@@ -215,7 +255,7 @@ export interface HeaderConverter {
   toConnectHeader(topic: string, key: string, bytes: Buffer | null): SchemaAndValue
 }
 
-/** Changes a record, or drops it by returning null. */
+/** A single message transform. `apply` returns the new record, or null to drop it. */
 export interface Transform {
   apply<R extends ConnectRecord>(record: R): R | null
   close?(): void
@@ -227,22 +267,25 @@ export interface Predicate {
   close?(): void
 }
 
-/** What a config provider has under a path. */
+/** The values that a config provider found at a path. */
 export interface ProvidedConfig {
   readonly values: Readonly<Record<string, string>>
-  /** How long the values hold; null: until somebody restarts the connector. */
+  /** Milliseconds until the values expire (see `config.action.reload`), or null for never. */
   readonly ttlMs: number | null
 }
 
-/** Gives the values of references such as `${file:/run/secrets:password}` (KIP-297). */
+/** Resolves references such as `${file:/run/secrets:password}` in settings (KIP-297). */
 export interface ConfigProvider {
-  /** `keys` null: all that there are. */
+  /** Returns the values of `keys` at `path`, or all values if `keys` is null. */
   get(path: string, keys: readonly string[] | null): ProvidedConfig | Promise<ProvidedConfig>
   close?(): void
 }
 
 interface PluginBase {
-  /** The Java class that it stands for, in full; found by its last part and without its suffix too. */
+  /**
+   * A fully qualified Java-style class name, such as `com.example.FooSinkConnector`. Settings may
+   * also use the simple name, with or without its suffix: `FooSinkConnector` or `FooSink`.
+   */
   readonly className: string
   readonly version: string
   readonly config: ConfigDef
@@ -250,7 +293,10 @@ interface PluginBase {
 
 export interface SourceConnectorPlugin extends PluginBase {
   readonly kind: 'source'
-  /** The Java class of its tasks, for the config topic. Default: `className` with `Task` for `Connector`. */
+  /**
+   * The task class name written to the config topic. Default: `className` with the suffix
+   * `Connector` replaced by `Task`.
+   */
   readonly taskClassName?: string
   create(): SourceConnector
   createTask(): SourceTask
@@ -267,7 +313,7 @@ export type ConverterUse = 'key' | 'value' | 'header'
 
 export interface ConverterPlugin extends PluginBase {
   readonly kind: 'converter'
-  /** Throws `ConfigError`. */
+  /** Receives the settings without their prefix. Throws `ConfigError` if they are invalid. */
   create(properties: Properties, use: ConverterUse): Converter & HeaderConverter
 }
 
@@ -288,7 +334,7 @@ export interface PredicatePlugin extends PluginBase {
 
 export interface ConfigProviderPlugin extends PluginBase {
   readonly kind: 'config-provider'
-  /** The settings of `config.providers.NAME.param.`. */
+  /** Receives the settings under `config.providers.NAME.param.`, without that prefix. */
   create(properties: Properties): ConfigProvider
 }
 

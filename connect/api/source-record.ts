@@ -3,14 +3,17 @@ import type { Schema } from './data/schema.ts'
 import { Struct } from './data/struct.ts'
 import type { Value } from './data/value.ts'
 
-/** What a source has to say of a record; the rest may be left out. */
+/** The argument of `sourceRecord`. */
 export type NewSourceRecord = Pick<
   SourceRecord,
   'topic' | 'value' | 'sourcePartition' | 'sourceOffset'
 > &
   Partial<SourceRecord>
 
-/** A record for `poll` to return: no key, no headers, and the schemas of structs, unless others are given. */
+/**
+ * Creates a record for `poll` to return. By default it has no key, headers, partition or timestamp.
+ * A `Struct` key or value supplies its own schema; other values are schemaless.
+ */
 export function sourceRecord(given: NewSourceRecord): SourceRecord {
   const { key = null, value } = given
   return {

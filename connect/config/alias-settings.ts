@@ -6,7 +6,7 @@ import { setting } from '../api/plugin-facts.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
 
-/** What connectors name by an alias: `transforms=a` brings the settings `transforms.a.`. */
+/** A kind of plugin configured by alias: `transforms=a` enables the prefix `transforms.a.`. */
 interface Aliased {
   readonly list: 'transforms' | 'predicates'
   readonly kind: 'transform' | 'predicate'
@@ -29,7 +29,7 @@ const PREDICATES: Aliased = {
 }
 const IMPORTANCE = ['high', 'medium', 'low']
 
-/** Every transform has these; they hide its own settings of the same names (KIP-585). */
+/** Every transform has these settings. They shadow its own of the same name (KIP-585). */
 const OF_TRANSFORMS: readonly ConfigKey[] = [
   setting('predicate', 'string', null, 'medium', null, {
     documentation: 'The predicate that decides for each record whether the transform is applied.',
@@ -39,7 +39,7 @@ const OF_TRANSFORMS: readonly ConfigKey[] = [
   }),
 ]
 
-/** The settings of the transforms and predicates that a connector's own settings name. */
+/** Defines the settings of the transforms and predicates that a connector lists. */
 export function aliasSettings(given: RawConfigValues, plugins: Plugins): readonly ConfigKey[] {
   return [TRANSFORMS, PREDICATES].flatMap((aliased) => {
     const list = parseConfigValue('list', given[aliased.list] ?? '')
@@ -98,7 +98,7 @@ function settingsOf(
   return [type, version, ...embedded(plugin, prefix, group, 2)]
 }
 
-/** The message for a class that is there but cannot be used so. */
+/** Kafka's message for a class that exists but is the wrong kind of plugin. */
 export function notOfKind(className: string, noun: string): string {
   return `Class class ${className} does not implement the ${noun} interface`
 }
@@ -107,7 +107,7 @@ function lacksPredicate(prefix: string, given: RawConfigValues): boolean {
   return Object.hasOwn(given, `${prefix}negate`) && !Object.hasOwn(given, `${prefix}predicate`)
 }
 
-/** A plugin's settings under a prefix: those that must be given first, then by importance and name. */
+/** Prefixes a plugin's settings, like Java's ConfigDef.embed. */
 function embedded(
   plugin: Plugin,
   prefix: string,
@@ -121,7 +121,7 @@ function embedded(
   return [...own, ...common].sort(compareKeys).map((key, index) => ({
     ...key,
     name: `${prefix}${key.name}`,
-    // The plugin's rules know nothing of the prefix, and so do their messages.
+    // The plugin's validators, and therefore their messages, use the unprefixed name.
     valid: null,
     check: (value) => validateNullableValue(key, value),
     about: {

@@ -4,14 +4,14 @@ import type { ConfigType } from '../../src/base/config-value.ts'
 import type { ConfigInfo } from './config-infos.ts'
 import { definitionOf, textOfValue } from './plugin-settings.ts'
 
-/** Some of the settings, looked at. */
+/** The validation results for a subset of a connector's settings. */
 export interface CheckedPart {
   readonly errorCount: number
   readonly groups: readonly string[]
   readonly configs: readonly ConfigInfo[]
 }
 
-/** Joins definitions and values; names that nothing defines come first, and the last value of a name counts. */
+/** Pairs values with definitions. Undefined settings come first, and the last value wins. */
 export function gather(
   keys: readonly ConfigKey[],
   values: readonly ValidatedConfigValue[],

@@ -8,7 +8,7 @@ import type { WorkerConfig } from './worker-config.ts'
 
 const INT_MAX = '2147483647'
 const LONG_MAX = '9223372036854775807'
-/** Java settings that say nothing to this client, because a Connect client always has bytes. */
+/** Connect's clients always handle raw bytes, so these settings are ignored. */
 const WITHOUT_MEANING = new Set([
   'key.serializer',
   'value.serializer',
@@ -18,9 +18,9 @@ const WITHOUT_MEANING = new Set([
 const OVERRIDES = ['producer.override.', 'consumer.override.', 'admin.override.']
 
 /**
- * A producer of connectors: nothing is given up, and order holds. Unlike in Kafka's worker, `enable.idempotence` is left at the
- * producer's default (true), so a leader that dies after it stored a batch makes no duplicates. That keeps the order of several
- * requests on their way too; without it there is one at a time.
+ * By default the producer retries indefinitely and preserves order. Unlike Kafka's worker, it
+ * leaves `enable.idempotence` on, so a leader failure causes no duplicates and several requests can
+ * be in flight. Without idempotence, only one request is in flight.
  */
 function producerSettings(
   worker: WorkerConfig,
@@ -42,7 +42,7 @@ function producerSettings(
   })
 }
 
-/** Also `acks` may turn it off. */
+/** Any `acks` other than `all` also disables idempotence. */
 function isIdempotent({
   acks = 'all',
   'enable.idempotence': wanted = 'true',
@@ -50,7 +50,7 @@ function isIdempotent({
   return wanted.toLowerCase() === 'true' && (acks === 'all' || acks === '-1')
 }
 
-/** For the records of a source task. `transactionalId`: of an exactly-once source, else null. */
+/** `transactionalId` is null unless the source is exactly-once. */
 export function sourceProducerSettings(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -63,7 +63,6 @@ export function sourceProducerSettings(
   return { ...settings, 'enable.idempotence': 'true', 'transactional.id': transactionalId }
 }
 
-/** For the records that a sink task could not use. */
 export function deadLetterProducerSettings(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -72,7 +71,7 @@ export function deadLetterProducerSettings(
   return producerSettings(worker, connector, `connector-dlq-producer-${connector.name}-${task}`)
 }
 
-/** For offsets that are changed through the REST API or go to a topic of the connector's own. */
+/** For offsets altered through the REST API or written to a connector's own offsets topic. */
 export function offsetProducerSettings(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -80,7 +79,7 @@ export function offsetProducerSettings(
   return producerSettings(worker, connector, `connector-offset-producer-${connector.name}`)
 }
 
-/** A sink task's consumer, in the group `connect-<name>`. Offsets are committed by the task only. */
+/** Auto-commit is off, because the sink task decides which offsets to commit. */
 export function consumerSettings(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -98,7 +97,7 @@ export function consumerSettings(
   })
 }
 
-/** A connector's admin client. The worker's settings without a prefix count for it too. */
+/** A connector's admin client also inherits the worker's unprefixed client settings. */
 export function adminSettings(
   worker: WorkerConfig,
   connector: ConnectorConfig,
@@ -112,7 +111,6 @@ export function adminSettings(
   }
 }
 
-/** The worker's own admin client: its settings without a prefix. */
 export function workerAdminSettings(worker: WorkerConfig): Properties {
   return { 'client.id': 'connect-standalone', ...unprefixed(worker) }
 }
@@ -126,7 +124,7 @@ function unprefixed(worker: WorkerConfig): Properties {
   return Object.fromEntries(given)
 }
 
-/** Throws `ConfigError` when the worker's policy does not let a connector change its clients so. */
+/** Throws `ConfigError` if the worker's policy forbids one of the connector's client overrides. */
 export function checkOverrides(worker: WorkerConfig, connector: ConnectorConfig): void {
   for (const prefix of OVERRIDES) overrides(worker, connector, prefix)
 }

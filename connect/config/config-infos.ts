@@ -1,9 +1,8 @@
-/** How a setting is defined, in the form of the REST API (Java's ConfigKeyInfo). */
+/** A setting's definition in the REST API (Java's ConfigKeyInfo). */
 export interface SettingDefinition {
   readonly name: string
   /** `STRING`, `INT`, ... */
   readonly type: string
-  /** It has no default. */
   readonly required: boolean
   readonly default_value: string | null
   readonly importance: string
@@ -15,7 +14,7 @@ export interface SettingDefinition {
   readonly dependents: readonly string[]
 }
 
-/** What was given for a setting, and what is wrong with it (Java's ConfigValueInfo). */
+/** A setting's value and validation errors (Java's ConfigValueInfo). */
 export interface SettingValue {
   readonly name: string
   readonly value: string | null
@@ -25,21 +24,21 @@ export interface SettingValue {
 }
 
 export interface ConfigInfo {
-  /** Null: a name that nothing defines. */
+  /** Null for an undefined setting. */
   readonly definition: SettingDefinition | null
   readonly value: SettingValue
 }
 
 /** The outcome of a validation (Java's ConfigInfos). */
 export interface ConfigInfos {
-  /** The connector's class as it was given. */
+  /** `connector.class` as submitted. */
   readonly name: string
   readonly error_count: number
   readonly groups: readonly string[]
   readonly configs: readonly ConfigInfo[]
 }
 
-/** A plugin in the list of the REST API. */
+/** An entry of `GET /connector-plugins`. */
 export interface PluginInfo {
   readonly class: string
   readonly type:

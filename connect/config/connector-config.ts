@@ -17,7 +17,7 @@ const FREE_PREFIXES = [
   'consumer.override.',
   'admin.override.',
   'topic.creation.',
-  // Of this worker, not of Kafka's.
+  // This setting is specific to Kafkette.
   'task.isolation',
 ]
 
@@ -32,7 +32,7 @@ export interface ErrorSettings {
   readonly logsMessages: boolean
 }
 
-/** A connector's settings, checked. */
+/** A connector's validated settings. */
 export interface ConnectorConfig {
   readonly name: string
   readonly plugin: ConnectorPlugin
@@ -40,12 +40,12 @@ export interface ConnectorConfig {
   readonly properties: Properties
   readonly maxTasks: number
   readonly errors: ErrorSettings
-  /** Of a sink; empty when it has a pattern. */
+  /** Empty for a source, and for a sink that uses `topics.regex`. */
   readonly topics: readonly string[]
   readonly topicsPattern: JavaPattern | null
 }
 
-/** Checks a connector's settings, and its own plugin's. Throws `ConfigError`, which names the connector. */
+/** Validates common and plugin settings. Throws a `ConfigError` that names the connector. */
 export function parseConnectorConfig(
   properties: Properties,
   plugins: Plugins,

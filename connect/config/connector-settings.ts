@@ -8,7 +8,6 @@ const ERRORS = 'Error Handling'
 const TOPICS = 'Topic Creation'
 const EXACTLY_ONCE = 'Exactly Once Support'
 
-/** Group, place in it, width, name in forms, documentation. */
 function shown(
   group: string,
   order: number,
@@ -203,7 +202,7 @@ const OF_ALL: readonly ConfigKey[] = [
   ),
 ]
 
-/** Of a sink besides (Kafka's SinkConnectorConfig). */
+/** Additional settings of sinks (Kafka's SinkConnectorConfig). */
 const OF_SINKS: readonly ConfigKey[] = [
   {
     ...setting(
@@ -277,7 +276,7 @@ const OF_SINKS: readonly ConfigKey[] = [
   ),
 ]
 
-/** Of a source besides (Kafka's SourceConnectorConfig). */
+/** Additional settings of sources (Kafka's SourceConnectorConfig). */
 const OF_SOURCES: readonly ConfigKey[] = [
   {
     ...setting(
@@ -354,7 +353,7 @@ const OF_SOURCES: readonly ConfigKey[] = [
   ),
 ]
 
-/** What the worker itself knows of the settings of a connector; those of its class come besides. */
+/** The connector settings that the framework defines. Each plugin adds its own. */
 export const connectorSettings = {
   common: new ConfigDef(OF_ALL),
   sink: new ConfigDef([...OF_ALL, ...OF_SINKS]),

@@ -12,7 +12,7 @@ import type { WorkerConfig } from './worker-config.ts'
 
 export type ConverterSettingName = 'key.converter' | 'value.converter' | 'header.converter'
 
-/** The settings of a converter's class and version, with this worker's as default. */
+/** Defines a converter's class and version settings, defaulting to the worker's converter. */
 export function converterKeys(
   name: ConverterSettingName,
   common: readonly ConfigKey[],
@@ -48,7 +48,7 @@ export function converterKeys(
   })
 }
 
-/** The settings of the converters that the connector itself names; the worker's were checked when it started. */
+/** Validates the connector's own converters. The worker's were validated at startup. */
 export function checkConverters(
   checked: ReadonlyMap<string, ValidatedConfigValue>,
   given: RawConfigValues,

@@ -5,7 +5,7 @@ import type { DistributedChecks } from './validation-context.ts'
 
 const GROUP_OVERRIDE = 'consumer.override.group.id'
 
-/** A sink's consumers must not join the group of the workers. */
+/** A sink's consumers must not join the worker group. */
 export function checkSinkGroup(
   checked: Map<string, ValidatedConfigValue>,
   given: RawConfigValues,
@@ -24,7 +24,9 @@ export function checkSinkGroup(
   addError(checked, 'name', name, text)
 }
 
-/** Whether a source can do what `exactly.once.support` and `transaction.boundary` demand (KIP-618). */
+/**
+ * Checks that a source supports its `exactly.once.support` and `transaction.boundary` (KIP-618).
+ */
 export function checkExactlyOnce(
   checked: Map<string, ValidatedConfigValue>,
   properties: Properties,
@@ -51,7 +53,7 @@ export function checkExactlyOnce(
   if (problem !== null) addError(checked, boundary, null, problem)
 }
 
-/** Adds an error to a setting, which is made when nothing defines it. */
+/** Adds an error to a setting's result, creating the result if necessary. */
 export function addError(
   checked: Map<string, ValidatedConfigValue>,
   name: string,

@@ -3,15 +3,15 @@ import { ConfigError } from '../../src/base/errors.ts'
 
 const LISTENER = /^(.*):\/\/\[?([0-9a-zA-Z\-%._:]*)\]?:(-?[0-9]+)$/
 const ACTIONS = ['set', 'add', 'setDate', 'addDate'] as const
-/** Rules stand between commas; one that has a comma itself stands between quotes. */
+/** Rules are comma-separated. A rule that contains a comma is quoted. */
 const RULE = /\s*(?:"([^"]*)"|([^,]+))/g
 
 /** An address that the REST API listens on. */
 export interface Listener {
   readonly protocol: 'http' | 'https'
-  /** Empty: every address of the machine. */
+  /** Empty means all interfaces. */
   readonly host: string
-  /** 0: any that is free. */
+  /** 0 selects a free port. */
   readonly port: number
 }
 
@@ -22,7 +22,7 @@ export interface HeaderRule {
   readonly value: string
 }
 
-/** Throws `ConfigError` with Kafka's words. */
+/** Throws `ConfigError` with Kafka's message. */
 export function parseListener(text: string): Listener {
   const [, scheme, host = '', port] = LISTENER.exec(text) ?? []
   if (scheme === undefined) {
@@ -35,7 +35,7 @@ export function parseListener(text: string): Listener {
   return { protocol, host, port: Number(port) }
 }
 
-/** A rule for `listeners` and `admin.listeners`. */
+/** Returns the validator for `listeners` or `admin.listeners`. */
 export function listenersProblem(name: string): (value: ConfigValue) => string | null {
   const isAdmin = name.startsWith('admin')
   return (value) => {
@@ -56,7 +56,7 @@ export function listenersProblem(name: string): (value: ConfigValue) => string |
   }
 }
 
-/** Throws `ConfigError` with Kafka's words. */
+/** Throws `ConfigError` with Kafka's message. */
 export function parseHeaderRules(text: string): readonly HeaderRule[] {
   return [...text.matchAll(RULE)]
     .map(([, quoted, plain]) => (quoted ?? plain ?? '').trim())

@@ -1,7 +1,7 @@
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf } from './plugin-settings.ts'
 
-/** Kafka Connect's words about a connector's class that this worker does not have; null when it has it. */
+/** Returns Kafka's message for an unknown connector class, or null if the class exists. */
 export function missingConnector(className: string, plugins: Plugins): string | null {
   if (plugins.lookUp(['source', 'sink'], className.trim()) !== null) return null
   const available = [...classesOf(plugins, ['sink']), ...classesOf(plugins, ['source'])].map(

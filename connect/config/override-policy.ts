@@ -4,7 +4,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 const PRINCIPAL_NAMES = new Set(['sasl.jaas.config', 'sasl.mechanism', 'security.protocol'])
 const SUFFIX = 'ConnectorClientConfigOverridePolicy'
 
-/** Which settings of its clients a connector may change (KIP-458). */
+/** Decides which client settings a connector may override (KIP-458). */
 export interface OverridePolicy {
   readonly name: string
   allows(setting: string): boolean
@@ -32,7 +32,7 @@ export function overridePolicy({ config }: { readonly config: Config }): Overrid
   }
 }
 
-/** What a connector's validation says of a setting that the policy forbids. */
+/** Kafka's validation error for a forbidden override. */
 export function forbiddenByPolicy(policy: OverridePolicy, setting: string): string {
   return `The '${policy.name}' policy does not allow '${setting}' to be overridden in the connector configuration.`
 }

@@ -10,8 +10,8 @@ import type { ValidationContext } from './validation-context.ts'
 type Client = 'producer' | 'consumer' | 'admin'
 
 /**
- * What a connector changes of the clients that it uses; of the others nothing is looked at, as in Java. Throws
- * `ConfigError` on a value of the wrong type.
+ * Validates the overrides for the clients that the connector uses and, as in Java, ignores the
+ * rest. Throws `ConfigError` for a value of the wrong type.
  */
 export function checkClientOverrides(
   plugin: ConnectorPlugin,
@@ -38,7 +38,7 @@ export function checkClientOverrides(
   })
 }
 
-/** `isExactlyOnce` null: a worker that is alone, where connectors have no offsets topic of their own. */
+/** `isExactlyOnce` is null in standalone mode, where connectors have no offsets topic. */
 function clientsOf(
   plugin: ConnectorPlugin,
   given: RawConfigValues,

@@ -31,12 +31,12 @@ const ALL_KINDS: readonly Plugin['kind'][] = [
   'config-provider',
 ]
 
-/** Every converter is told by it what it converts. */
+/** Kafka defines this setting for every converter. */
 export const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', null, {
   documentation: 'What is converted: keys, values or headers. The worker sets it.',
 })
 
-/** Every plugin that a connector may name; what converts records converts headers too. */
+/** Lists the plugins for the REST API. Every converter is also a header converter. */
 export function listPlugins(plugins: Plugins): readonly PluginInfo[] {
   return LISTED.flatMap(([kind, type]) =>
     classesOf(plugins, kind === 'header-converter' ? ['converter', kind] : [kind]).map(
@@ -45,17 +45,17 @@ export function listPlugins(plugins: Plugins): readonly PluginInfo[] {
   )
 }
 
-/** The plugins of some kinds, by name. */
+/** Returns the plugins of these kinds, sorted by class name. */
 export function classesOf(plugins: Plugins, kinds: readonly Plugin['kind'][]): readonly Plugin[] {
   return [...plugins.ofKinds(kinds)].sort((a, b) => (a.className < b.className ? -1 : 1))
 }
 
-/** The full name of any plugin's class; null: there is none. */
+/** Resolves a plugin name or alias to its class name, or null. */
 export function classNamed(plugins: Plugins, name: string): string | null {
   return plugins.lookUp(ALL_KINDS, name)?.className ?? null
 }
 
-/** The settings of a plugin; of a connector its own come first. Throws `RequestError`. */
+/** Lists a plugin's settings, a connector's own before the common ones. Throws `RequestError`. */
 export function pluginDefinitions(
   plugins: Plugins,
   name: string,
@@ -84,14 +84,14 @@ export function pluginDefinitions(
   return [...own, ...common].map((key) => definitionOf(key))
 }
 
-/** All settings of a plugin that is no connector. */
+/** Returns a plugin's own settings, plus `converter.type` for a converter. */
 export function ownSettings(plugin: Plugin): readonly ConfigKey[] {
   const own = [...plugin.config.keys.values()]
   const isComplete = plugin.kind !== 'converter' || plugin.config.keys.has(CONVERTER_TYPE.name)
   return isComplete ? own : [CONVERTER_TYPE, ...own]
 }
 
-/** Why this version of a plugin will not do; null when it will. */
+/** Returns Kafka's error message if the plugin's version is out of range, otherwise null. */
 export function versionProblem(plugin: Plugin, wanted: string | null): string | null {
   const range = VersionRange.parse(wanted)
   if (range === null || range.includes(plugin.version)) return null
@@ -117,7 +117,7 @@ export function definitionOf(key: ConfigKey, prefix = ''): SettingDefinition {
   }
 }
 
-/** A parsed value as the REST API tells it (Java's ConfigDef.convertToString). */
+/** Formats a parsed value for the REST API (Java's ConfigDef.convertToString). */
 export function textOfValue(value: ConfigValue, type: ConfigType | null): string | null {
   if (value === null) return null
   if (type === 'password') return '[hidden]'

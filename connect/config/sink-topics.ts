@@ -3,7 +3,10 @@ import { catchPatternError } from '../../src/base/patterns/pattern-error.ts'
 import type { ValidatedConfigValue, RawConfigValues } from '../../src/base/config-validation.ts'
 import { addError } from './distributed-checks.ts'
 
-/** A sink reads a list of topics or a pattern, never its own dead letter queue (Java's SinkConnectorConfig.validate). */
+/**
+ * A sink needs either `topics` or `topics.regex`, and must not consume its own dead letter queue
+ * (Java's SinkConnectorConfig.validate).
+ */
 export function checkSinkTopics(
   checked: Map<string, ValidatedConfigValue>,
   given: RawConfigValues,

@@ -21,9 +21,9 @@ import { checkSinkTopics } from './sink-topics.ts'
 import type { ValidationContext } from './validation-context.ts'
 
 /**
- * Looks at all settings of a connector: the worker's, its class's, its transforms', predicates' and converters', and
- * what it changes of its clients. Same groups, errors and counts as Java's AbstractHerder.validateConnectorConfig.
- * Rejects with `RequestError` when there is no such connector, `ConfigError` on a client's setting that cannot be read.
+ * Validates a connector's common, plugin, transform, predicate, converter and client settings. The
+ * groups, errors and counts match Java's AbstractHerder.validateConnectorConfig. Rejects with
+ * `RequestError` for an unknown class, or `ConfigError` for an unparsable client override.
  */
 export async function validateConnector(
   properties: RawConfigValues,
@@ -63,7 +63,7 @@ function connectorOf(className: string, plugins: Plugins): ConnectorPlugin {
   throw new RequestError(400, missingConnector(className, plugins) ?? '')
 }
 
-/** The definitions with what depends on this worker: defaults, versions and the classes to choose from. */
+/** Adds this worker's defaults, plugin versions and recommended classes to the definitions. */
 function workerKeys(
   def: ConfigDef,
   plugin: ConnectorPlugin,
@@ -110,7 +110,7 @@ function refuseNulls(checked: Map<string, ValidatedConfigValue>, given: RawConfi
   }
 }
 
-/** The settings of the connector's class, and what it says of them itself. */
+/** Validates the plugin's settings and merges in the results of its `validate` method. */
 async function checkOwn(
   plugin: ConnectorPlugin,
   given: RawConfigValues,
@@ -135,7 +135,7 @@ async function checkOwn(
   return [...checked.values()]
 }
 
-/** Of a connector that is not there in the wanted version only the common settings can be looked at. */
+/** Only the common settings can be validated if the requested version is not installed. */
 function wrongVersion(
   className: string,
   plugin: ConnectorPlugin,
@@ -159,7 +159,7 @@ function wrongVersion(
   return { name: className, error_count: errorCount, groups, configs }
 }
 
-/** `{a=1, b=null}`: how Java writes a map. */
+/** Formats a map as Java does: `{a=1, b=null}`. */
 function javaMap(values: RawConfigValues): string {
   return `{${Object.entries(values)
     .map(([name, value]) => `${name}=${value}`)

@@ -6,9 +6,9 @@ import type { WorkerConfig } from './worker-config.ts'
 export interface ValidationContext {
   readonly worker: WorkerConfig
   readonly plugins: Plugins
-  /** Null: the worker is alone. */
+  /** Null in standalone mode. */
   readonly distributed: DistributedChecks | null
-  /** Puts the values of config providers in. */
+  /** Resolves config provider references. */
   readonly resolve?: (properties: RawConfigValues) => RawConfigValues | Promise<RawConfigValues>
   /** Default: `plugin.create()`. */
   readonly create?: (
@@ -17,9 +17,9 @@ export interface ValidationContext {
   ) => Pick<SourceConnector, 'validate'>
 }
 
-/** What a worker in a group knows more of than one that is alone. */
+/** The inputs of the checks that only a distributed worker performs. */
 export interface DistributedChecks {
-  /** `group.id` of the workers: no sink may be in it. */
+  /** The workers' `group.id`, which sinks must not use. */
   readonly workerGroup: string
   /** `exactly.once.source.support=enabled`. */
   readonly isExactlyOnce: boolean

@@ -8,8 +8,8 @@ interface Restriction {
 }
 
 /**
- * Which versions of a plugin will do, written as Maven does: `1.2` (exactly this one), `[1.0,2.0)`, `[1.0,)`,
- * `(,1.0],[1.2,)` (KIP-891).
+ * A range of plugin versions in Maven syntax (KIP-891): `1.2` (an exact version), `[1.0,2.0)`,
+ * `[1.0,)` or `(,1.0],[1.2,)`.
  */
 export class VersionRange {
   readonly #restrictions: readonly Restriction[]
@@ -18,7 +18,7 @@ export class VersionRange {
     this.#restrictions = restrictions
   }
 
-  /** Null: any version, as `latest` or nothing says. */
+  /** Returns null, meaning any version, for `latest` or an empty string. */
   static parse(text: string | null): VersionRange | null {
     const given = text?.trim() ?? ''
     if (given === '' || given.toLowerCase() === 'latest') return null
@@ -51,7 +51,7 @@ export class VersionRange {
   }
 }
 
-/** By their parts: numbers as such, and before words. */
+/** Compares component by component. Missing components count as 0. */
 function compareVersions(a: string, b: string): number {
   const [left, right] = [a, b].map((version) => version.split(/[.-]/))
   const length = Math.max(left?.length ?? 0, right?.length ?? 0)
@@ -66,7 +66,7 @@ function compareParts(a: string, b: string): number {
   const areNumbers = /^\d+$/.test(a) && /^\d+$/.test(b)
   if (areNumbers) return Number(a) - Number(b)
   if (a === b) return 0
-  // A word marks what came before the release: 4.0-rc1 is older than 4.0.
+  // A qualifier marks a pre-release: 4.0-rc1 is older than 4.0.
   if (/^\d+$/.test(a)) return 1
   if (/^\d+$/.test(b)) return -1
   return a < b ? -1 : 1

@@ -8,7 +8,7 @@ import type { WorkerLogger } from '../common/worker-event.ts'
 import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
 
-/** What follows is for a client, a converter, a provider or the REST server. */
+/** Settings with these prefixes are passed to clients, converters, providers or the REST server. */
 const FREE_PREFIXES = [
   'producer.',
   'consumer.',
@@ -29,13 +29,13 @@ const TOPIC_PREFIXES = ['config.storage.', 'offset.storage.', 'status.storage.']
 const REMOVED_PREFIXES = ['internal.key.converter', 'internal.value.converter']
 const STANDALONE_FILE = 'offset.storage.file.filename'
 
-/** A worker's settings, checked. */
+/** A worker's validated settings. */
 export interface WorkerConfig {
   readonly config: Config
   readonly properties: Properties
 }
 
-/** Checks the settings of a standalone worker; warns about names that are none. Throws `ConfigError`. */
+/** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */
 export function parseStandaloneConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
   const worker = parse(STANDALONE_CONFIG, properties)
   warnOfNames(properties, STANDALONE_CONFIG, voice, (name) =>
@@ -46,7 +46,7 @@ export function parseStandaloneConfig(properties: Properties, voice: WorkerLogge
   return worker
 }
 
-/** As `parseStandaloneConfig`, for a worker in a group. */
+/** Like `parseStandaloneConfig`, for a distributed worker. */
 export function parseDistributedConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
   const worker = parse(DISTRIBUTED_CONFIG, properties)
   const { config } = worker
@@ -71,12 +71,12 @@ export function parseDistributedConfig(properties: Properties, voice: WorkerLogg
 
 function parse(def: ConfigDef, properties: Properties): WorkerConfig {
   const worker = { config: def.parse(properties), properties }
-  // A policy that is none stops the worker, not the first connector.
+  // An invalid policy must fail the worker's startup, not its first connector.
   overridePolicy(worker)
   return worker
 }
 
-/** `explain` says what is wrong with a name that others know; empty: nothing; null: nobody knows it. */
+/** `explain` returns why a setting is ignored, '' if it is valid, or null if it is unknown. */
 function warnOfNames(
   properties: Properties,
   def: ConfigDef,

@@ -250,7 +250,7 @@ const OF_ALL: readonly Row[] = [
   ],
 ]
 
-/** Settings of a worker in a group (Kafka's DistributedConfig), but for those of its clients. */
+/** Settings of a distributed worker (Kafka's DistributedConfig), excluding client settings. */
 const OF_DISTRIBUTED: readonly Row[] = [
   ['group.id', 'string', undefined, 'high', 'The group of workers that this one belongs to.'],
   [
@@ -426,7 +426,7 @@ export const STANDALONE_CONFIG = new ConfigDef([...OF_ALL, ...OF_STANDALONE].map
 
 const ownNames = new Set([...OF_ALL, ...OF_DISTRIBUTED].map(([name]) => name))
 
-/** Kafka's DistributedConfig: with the settings of the worker's own clients. */
+/** Kafka's DistributedConfig, including the settings of the worker's own clients. */
 export const DISTRIBUTED_CONFIG = new ConfigDef(
   [
     ...[...OF_ALL, ...OF_DISTRIBUTED].map(keyOf),
@@ -435,7 +435,6 @@ export const DISTRIBUTED_CONFIG = new ConfigDef(
   'worker',
 )
 
-/** Names that only a worker in a group has. */
 export const DISTRIBUTED_ONLY: ReadonlySet<string> = new Set(
   OF_DISTRIBUTED.map(([name]) => name).filter((name) => name !== 'request.timeout.ms'),
 )
@@ -447,7 +446,7 @@ function keyOf([name, type, defaultValue, importance, documentation, rule]: Row)
   return typeof rule === 'function' ? { ...key, check: rule } : key
 }
 
-/** Java classes cannot be loaded, and to leave out one that guards the REST API would be a hole. */
+/** Java extensions cannot be loaded, and skipping one might leave the REST API unprotected. */
 function extensionsProblem(value: ConfigValue): string | null {
   const given = Array.isArray(value) ? value.map(String) : []
   const unknown = given.find((each) => !/(^|\.)BasicAuthSecurityRestExtension$/.test(each))
@@ -475,7 +474,7 @@ function countProblem(name: string, problem: string): (value: ConfigValue) => st
     Number(value) > 0 || value === -1 ? null : invalidValue(name, String(value), problem)
 }
 
-/** Java's names of the keyed hashes that this worker can compute. */
+/** The Java names of the supported HMAC algorithms. */
 export const MAC_ALGORITHMS = [
   'HmacMD5',
   'HmacSHA1',

@@ -8,20 +8,20 @@ import {
 } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 
-/** What the values of one record are drawn from. */
+/** The inputs for generating one record. */
 export interface Draw {
-  /** Number of the record, from 0. */
+  /** The zero-based index of the record. */
   readonly iteration: number
   readonly nowMs: number
-  /** A whole number from 0 to below `limit`. */
+  /** Returns a random integer in [0, limit). */
   readonly below: (limit: number) => number
   readonly pick: <T>(...choices: readonly [T, ...T[]]) => T
 }
 
-/** One kind of made-up records. */
+/** A predefined record generator. */
 export interface Quickstart {
   readonly schema: Schema
-  /** The field that is the key too. */
+  /** The field that is also used as the key. */
   readonly key: string
   readonly make: (draw: Draw) => Struct
 }
@@ -77,7 +77,7 @@ const RATINGS = structSchema(
   { name: 'ksql.ratings' },
 )
 
-/** By the names that users of Confluent's DatagenConnector know, with the same fields. */
+/** The names and fields match Confluent's DatagenConnector. */
 export const QUICKSTARTS = {
   orders: {
     schema: ORDERS,

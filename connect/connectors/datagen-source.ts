@@ -40,8 +40,8 @@ const CONFIG = new ConfigDef([
 ])
 
 /**
- * Made-up records for demos, under the class, settings and `quickstart` names of Confluent's DatagenConnector. Its own
- * schemas (`schema.string`, `schema.filename`) are not read. After a restart it goes on with the next record.
+ * Generates sample records, using the class name and settings of Confluent's DatagenConnector.
+ * Custom schemas (`schema.string`, `schema.filename`) are not supported.
  */
 export const datagenSourcePlugin: SourceConnectorPlugin = {
   kind: 'source',
@@ -125,7 +125,7 @@ class DatagenTask implements SourceTask {
   }
 }
 
-/** Numbers that depend on seed and record only, so that a restart needs no memory (mulberry32). */
+/** A mulberry32 generator seeded per record, so that a restart needs only the iteration. */
 function randomOf(seed: number, iteration: number): (limit: number) => number {
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ Math.imul(iteration + 1, 0x85ebca6b)) >>> 0
   return (limit) => {

@@ -1,7 +1,7 @@
 import type { AlteredSourceOffset } from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
 
-/** Refuses offsets that FileStreamSource could not go on from, in Kafka's words. Throws `ConnectError`. */
+/** Throws `ConnectError`, with Kafka's message, for an offset that a task cannot resume from. */
 export function checkFileOffsets(file: string, offsets: readonly AlteredSourceOffset[]): void {
   if (file === '') {
     throw new ConnectError(
@@ -9,7 +9,7 @@ export function checkFileOffsets(file: string, offsets: readonly AlteredSourceOf
     )
   }
   for (const { partition, offset } of offsets) {
-    // Any offset may be forgotten.
+    // Resetting an offset is always allowed.
     if (offset === null) continue
     if (!('position' in offset)) {
       throw new ConnectError("Offset objects should either be null or contain the key 'position'")

@@ -9,12 +9,12 @@ import { ConnectError } from '../api/errors.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { openOwned } from './owned-file.ts'
 
-/** Characters that are written at once. */
+/** The approximate size of one write. */
 const CHUNK_CHARS = 1_048_576
 
 /**
- * FileStreamSink of Apache Kafka: appends the text of each value and a line end to a file, or to standard output.
- * All tasks write to the same file.
+ * Kafka's FileStreamSink: appends each value as a line to a file or to standard output. All tasks
+ * write to the same file.
  */
 export const fileStreamSinkPlugin: SinkConnectorPlugin = {
   kind: 'sink',
@@ -32,7 +32,7 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
       start: (given) => {
         properties = given
       },
-      // It has no offsets of its own.
+      // The connector stores no offsets outside Kafka.
       alterOffsets: () => true,
       taskConfigs: (maxTasks) => Array.from({ length: maxTasks }, () => properties),
     }
@@ -41,7 +41,7 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
 }
 
 class FileStreamSinkTask implements SinkTask {
-  /** Null: standard output. */
+  /** Null when writing to standard output. */
   #handle: FileHandle | null = null
   #path = 'standard output'
   /** Whether something was written since the last flush. */
@@ -71,7 +71,7 @@ class FileStreamSinkTask implements SinkTask {
     if (text !== '') await this.#write(text)
   }
 
-  /** Durable before the offsets are committed; files that cannot be synced, such as pipes, are left alone. */
+  /** Syncs the file before offsets are committed, unless it cannot be synced, such as a pipe. */
   async flush(): Promise<void> {
     if (!this.#isDirty || this.#handle === null) return
     this.#isDirty = false

@@ -20,9 +20,10 @@ const WAIT_MS = 1000
 const CHUNK_BYTES = 65_536
 
 /**
- * FileStreamSource of Apache Kafka: the lines of a growing text file, or of standard input. Two things differ.
- * `position` counts bytes, where Java counts characters but skips bytes, so a file that is not ASCII is resumed at
- * the right line. And lines that were read beyond `batch.size` come with the next poll, not when the file grows.
+ * Kafka's FileStreamSource: reads lines from a growing file or standard input. Two differences:
+ * - `position` counts bytes, so a non-ASCII file resumes at the right line. Java counts characters
+ *   but skips bytes.
+ * - Lines buffered beyond `batch.size` are returned by the next poll, not when the file grows.
  */
 export const fileStreamSourcePlugin: SourceConnectorPlugin = {
   kind: 'source',
@@ -46,7 +47,7 @@ export const fileStreamSourcePlugin: SourceConnectorPlugin = {
       start: (given) => {
         properties = given
       },
-      // Always one: a file has no parts.
+      // A file is always read by a single task.
       taskConfigs: () => [properties],
       exactlyOnceSupport: (given) => (fileOf(given) === '' ? 'unsupported' : 'supported'),
       alterOffsets: (given, offsets) => {
@@ -62,9 +63,8 @@ function fileOf(properties: Properties): string {
   return fileStreamSourcePlugin.config.parse(properties).nullableString('file') ?? ''
 }
 
-/** Where the bytes come from. */
 interface ByteSource {
-  /** The next bytes from `position` on; null when there are none yet. */
+  /** Returns the bytes at `position`, or null if none are available yet. */
   read(position: number): Promise<Buffer | null>
   close(): Promise<void>
 }
@@ -102,7 +102,7 @@ class FileStreamSourceTask implements SourceTask {
       hasRead = true
       this.#cutter.add(bytes)
     }
-    // Standard input has waited already.
+    // StandardInput.read has already waited.
     if (!hasRead && records.length === 0 && this.#file !== null) await context.sleep(WAIT_MS)
     return records.length === 0 ? null : records
   }
@@ -137,7 +137,7 @@ class FileStreamSourceTask implements SourceTask {
     }
   }
 
-  /** Opens the file at the stored position; a file that is not there is waited for. */
+  /** Opens the file at the stored position. If that fails, waits and returns false. */
   async #isOpen(context: SourceTaskContext): Promise<boolean> {
     if (this.#source !== null || this.#file === null) return true
     try {

@@ -7,7 +7,7 @@ const HTTP = { group: 'HTTP', width: 'medium' } as const
 const BATCHES = { group: 'Batches', width: 'short' } as const
 const RETRIES = { group: 'Retries', width: 'short' } as const
 
-/** The names are those that other HTTP sinks for Kafka Connect have too. */
+/** The setting names follow other HTTP sink connectors. */
 export const HTTP_SINK_CONFIG = new ConfigDef([
   {
     ...setting('http.api.url', 'string', undefined, 'high', 'non-empty string', {
@@ -74,7 +74,7 @@ export const HTTP_SINK_CONFIG = new ConfigDef([
   }),
 ])
 
-/** `name:value|other:value`, by name. */
+/** Parses `name:value|other:value`. */
 export function headersOf(config: Config): Readonly<Record<string, string>> {
   const pairs = config.string('headers').split('|')
   return Object.fromEntries(pairs.filter((pair) => pair.trim() !== '').map(headerOf))

@@ -16,8 +16,8 @@ import { HTTP_SINK_CONFIG } from './http-sink-config.ts'
 import { expandUrl } from './http-sink-url.ts'
 
 /**
- * Sends records to an HTTP server, each at least once and in the order of its partition. Records that the server refuses go to
- * the dead letter queue, when there is one, and fail the task otherwise.
+ * Sends records to an HTTP server, at least once and in order within each partition. A rejected
+ * record goes to the dead letter queue if there is one, and otherwise fails the task.
  */
 export const httpSinkPlugin: SinkConnectorPlugin = {
   kind: 'sink',

@@ -6,20 +6,20 @@ const EMPTY = Buffer.alloc(0)
 const MAX_LINE_BYTES = 256 * 1024 * 1024
 
 /**
- * Cuts bytes into lines that end with `\n`, `\r\n` or `\r`. A `\r` at the very end waits for the byte after it,
- * and a line without an end waits for the rest.
+ * Splits bytes into lines terminated by `\n`, `\r\n` or `\r`. An unterminated line is buffered,
+ * and so is a line ending in `\r` until the next byte arrives.
  */
 export class LineCutter {
-  /** The first byte of `#bytes` in the file. */
+  /** The file position of the start of `#bytes`. */
   #start: number
   #bytes: Buffer = EMPTY
-  /** Where in `#bytes` the next line begins. */
+  /** The index in `#bytes` of the next line. */
   #at = 0
-  /** Up to here no end of a line was found. */
+  /** The search for a line terminator resumes at this index. */
   #searched = 0
-  /** The next `\r` at or after `#searched`; -1: there is none, null: not looked for. */
+  /** The index of the next `\r`: -1 if there is none, or null before the search. */
   #nextCr: number | null = null
-  /** Bytes of an unfinished line, joined when more of them have come: a very long line is not copied each time. */
+  /** Chunks of an unterminated line. Joining them late avoids recopying a long line. */
   #parts: Buffer[] = []
   #partBytes = 0
 
@@ -27,17 +27,17 @@ export class LineCutter {
     this.#start = position
   }
 
-  /** After the last line that was taken, in bytes. */
+  /** The byte position after the last line returned. */
   get position(): number {
     return this.#start + this.#at
   }
 
-  /** Where the bytes that `add` expects begin. */
+  /** The byte position of the next chunk to `add`. */
   get readPosition(): number {
     return this.#start + this.#bytes.length + this.#partBytes
   }
 
-  /** To be called when `next` has nothing more. Throws `ConnectError` for a line of more than 256 MiB. */
+  /** Call after `next` has returned null. Throws `ConnectError` if a line exceeds 256 MiB. */
   add(bytes: Buffer): void {
     const hasEnd = bytes.includes(LF) || bytes.includes(CR) || this.#bytes.at(-1) === CR
     this.#parts.push(bytes)
@@ -50,7 +50,7 @@ export class LineCutter {
     }
   }
 
-  /** The next line without its end; null when no whole line is there. */
+  /** Returns the next complete line without its terminator, or null. */
   next(): string | null {
     const bytes = this.#bytes
     const lf = bytes.indexOf(LF, this.#searched)

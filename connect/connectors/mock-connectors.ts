@@ -21,7 +21,7 @@ const CONFIG = new ConfigDef([
   }),
 ])
 
-/** MockSource of Apache Kafka's tests: no records, and a failure of the connector or of its one task when it is told. */
+/** Kafka's MockSource test connector. It produces no records and fails as `mock_mode` specifies. */
 export const mockSourcePlugin: SourceConnectorPlugin = {
   kind: 'source',
   className: `${PACKAGE}.MockSourceConnector`,
@@ -46,7 +46,7 @@ export const mockSourcePlugin: SourceConnectorPlugin = {
   },
 }
 
-/** MockSink of Apache Kafka's tests. */
+/** Kafka's MockSink test connector. */
 export const mockSinkPlugin: SinkConnectorPlugin = {
   kind: 'sink',
   className: `${PACKAGE}.MockSinkConnector`,
@@ -60,7 +60,7 @@ export const mockSinkPlugin: SinkConnectorPlugin = {
       start: (properties, context) => {
         const check = failureOf(properties, 'task-failure', context.nowMs())
         const waitMs = Math.min(CONFIG.parse(properties).long('delay_ms'), MAX_WAIT_MS)
-        // Without records it would be called only when offsets are committed.
+        // Without records, put() would otherwise be called only once per commit interval.
         const comeAgain = (): void => context.timeout(waitMs)
         put = () => {
           check(context.nowMs())
@@ -74,7 +74,7 @@ export const mockSinkPlugin: SinkConnectorPlugin = {
   },
 }
 
-/** Throws when it is asked later than the delay after `startMs`, if `mode` is what is to fail. */
+/** Returns a check that throws once `delay_ms` has elapsed, if `mock_mode` equals `mode`. */
 function failureOf(properties: Properties, mode: string, startMs: number): (nowMs: number) => void {
   const config: Config = CONFIG.parse(properties)
   const isMine = config.nullableString('mock_mode') === mode
@@ -94,7 +94,7 @@ class MockConnector implements SinkConnector {
     if (config.nullableString('mock_mode') !== 'connector-failure') return
     this.#timer = setTimeout(
       () => context.raiseError(new Error('mock_mode is connector-failure')),
-      // A longer delay would overflow the timer, which then fires at once.
+      // A longer delay would overflow the timer and make it fire immediately.
       Math.min(config.long('delay_ms'), 2 ** 31 - 1),
     )
   }

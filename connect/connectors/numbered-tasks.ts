@@ -1,6 +1,6 @@
 import type { Properties, SinkConnector } from '../api/plugin-types.ts'
 
-/** Starts as many tasks as there may be, each with its number as the setting `id`. */
+/** A connector that creates `tasks.max` tasks and passes each its number as the setting `id`. */
 export class NumberedTasks implements SinkConnector {
   #properties: Properties = {}
 

@@ -1,13 +1,13 @@
 import { open, type FileHandle } from 'node:fs/promises'
 
 const files = new FinalizationRegistry<FileHandle>((file) => {
-  // It may be closed already, and nobody is left who could be told.
+  // The file may already be closed, and there is no owner left to report an error to.
   file.close().catch(() => undefined)
 })
 
 /**
- * Opens a file that is closed at the latest when its owner is gone: a task whose worker was killed never gets to do it, and
- * the test that killed it lives on in the same process. `flags` as in `fs.open`.
+ * Opens a file that is closed, at the latest, when `owner` is garbage collected. A task whose
+ * worker was killed by a test may never close its file, although the process keeps running.
  */
 export async function openOwned(owner: object, path: string, flags: string): Promise<FileHandle> {
   const file = await open(path, flags)

@@ -1,4 +1,4 @@
-/** To standard output, which is what those who verify a worker read. */
+/** The verifiable connectors report on standard output, where system tests read it. */
 export function printLine(line: string): void {
   process.stdout.write(`${line}\n`)
 }

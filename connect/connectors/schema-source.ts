@@ -39,7 +39,7 @@ const SECOND = structSchema(
   { name: 'record', version: 2 },
 )
 
-/** SchemaSource of Apache Kafka: the same struct again and again, numbered, in one version of its schema or in two by turns. */
+/** Kafka's SchemaSource: produces numbered structs, optionally alternating two schema versions. */
 export const schemaSourcePlugin: SourceConnectorPlugin = {
   kind: 'source',
   className: `${PACKAGE}.SchemaSourceConnector`,

@@ -1,10 +1,10 @@
 import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 
 const EMPTY = Buffer.alloc(0)
-/** Bytes kept before the stream is told to wait. */
+/** The stream is paused when this many bytes are buffered. */
 const MAX_HELD_BYTES = 1_048_576
 
-/** The bytes of the process's standard input, for one reader. */
+/** Buffers standard input for a single reader. */
 export class StandardInput {
   readonly #waitMs: number
   readonly #signal: AbortSignal
@@ -18,7 +18,9 @@ export class StandardInput {
     this.#signal = signal
   }
 
-  /** What has come, after a wait of at most `waitMs` that ends at once when the task is to stop. */
+  /**
+   * Returns the buffered bytes. If there are none, waits up to `waitMs` or until the task stops.
+   */
   async read(): Promise<Buffer | null> {
     if (!this.#hasBegun) this.#begin()
     if (this.#heldBytes === 0 && !this.#signal.aborted) await this.#wait()
@@ -30,7 +32,7 @@ export class StandardInput {
     return bytes
   }
 
-  /** Lets the process end although standard input is open. */
+  /** Destroys the stream, which would otherwise keep the process alive. */
   close(): Promise<void> {
     if (this.#hasBegun) process.stdin.destroy()
     return Promise.resolve()

@@ -4,13 +4,13 @@ export class Throughput {
   readonly #startMs: number
   #count = 0
 
-  /** Negative: as fast as possible. */
+  /** A negative rate means no limit. */
   constructor(recordsPerSecond: number, nowMs: number) {
     this.#recordsPerSecond = recordsPerSecond
     this.#startMs = nowMs
   }
 
-  /** How long the next record has to wait; Infinity when there are to be none. */
+  /** Returns the delay before the next record, or Infinity if the rate is 0. */
   nextDelayMs(nowMs: number): number {
     if (this.#recordsPerSecond < 0) return 0
     const dueMs = this.#startMs + (this.#count * 1000) / this.#recordsPerSecond

@@ -46,10 +46,9 @@ const SOURCE = new ConfigDef([
 ])
 const SINK = new ConfigDef([ID])
 
-/** Takes one line. */
 export type Print = (line: string) => void
 
-/** VerifiableSource of Apache Kafka: numbered records, each told as a line of JSON when it is made and when it is stored. */
+/** Kafka's VerifiableSource: prints each numbered record as JSON when produced and when acked. */
 export function verifiableSource(print: Print): SourceConnectorPlugin {
   return {
     kind: 'source',
@@ -62,7 +61,7 @@ export function verifiableSource(print: Print): SourceConnectorPlugin {
   }
 }
 
-/** VerifiableSink of Apache Kafka: tells every record as a line of JSON when it comes and when it is flushed. */
+/** Kafka's VerifiableSink: prints each record as JSON when received and when flushed. */
 export function verifiableSink(print: Print): SinkConnectorPlugin {
   return {
     kind: 'sink',
@@ -194,7 +193,7 @@ class VerifiableSinkTask implements SinkTask {
   }
 }
 
-/** Keys and sequence numbers are numbers or texts. */
+/** Keys and sequence numbers are expected to be primitives. */
 function jsonOf(value: Value): Json {
   return value === null || typeof value !== 'object' ? value : null
 }

@@ -9,16 +9,15 @@ import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
 type Type = 'BYTES' | 'BOOLEAN' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT32' | 'FLOAT64'
 
-/** How one type is written. */
 interface Form {
   readonly type: Type
-  /** The class that a value must have in Java. */
+  /** The Java class that values must have. */
   readonly javaClass: string
-  /** The type in messages. */
+  /** The name of the type in error messages. */
   readonly noun: string
   readonly checksSchema: boolean
   readonly write: (value: never) => Buffer
-  /** Null: these bytes are none. */
+  /** Returns null for invalid bytes. */
   readonly read: (bytes: Buffer) => Value
 }
 
@@ -86,7 +85,7 @@ const FORMS = {
   },
 } as const satisfies Readonly<Record<string, Form>>
 
-/** Kafka's converters for bytes, booleans and numbers, big-endian as its serializers write them. */
+/** Kafka's converters for bytes, booleans and big-endian numbers. */
 export const binaryConverterPlugins: readonly ConverterPlugin[] = Object.entries(FORMS).map(
   ([name, form]) => ({
     kind: 'converter',
@@ -97,7 +96,7 @@ export const binaryConverterPlugins: readonly ConverterPlugin[] = Object.entries
   }),
 )
 
-/** Null stays null both ways; what is read is optional. */
+/** Passes null through in both directions, so its schema is optional. */
 class BinaryConverter implements Converter, HeaderConverter {
   readonly #name: string
   readonly #form: Form
@@ -139,7 +138,7 @@ class BinaryConverter implements Converter, HeaderConverter {
     return this.toConnectData(topic, bytes)
   }
 
-  /** The class must be the very one. A number without a schema has none in JavaScript: it must fit. */
+  /** Requires the exact Java class. A schemaless number has none, so it only has to be in range. */
   #check(schema: Schema | null, value: NonNullable<Value>): void {
     const { javaClass, noun, checksSchema } = this.#form
     const found = javaClassOf(value, schema)

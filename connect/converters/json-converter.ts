@@ -27,7 +27,7 @@ import { JsonWriter } from './json-writer.ts'
 const SCHEMAS = { group: 'Schemas', width: 'medium' } as const
 const SERIALIZATION = { group: 'Serialization', width: 'medium' } as const
 
-/** JsonConverter of Apache Kafka: data as JSON, with its schema in an envelope or without. */
+/** Kafka's JsonConverter: JSON, optionally in an envelope that includes the schema. */
 export const jsonConverterPlugin: ConverterPlugin = {
   kind: 'converter',
   className: 'org.apache.kafka.connect.json.JsonConverter',
@@ -78,7 +78,7 @@ interface ReadEnvelope {
   readonly hasDecimals: boolean
 }
 
-/** Converts to and from JSON text in UTF-8, without spaces. */
+/** Writes compact UTF-8 JSON. */
 export class JsonConverter implements Converter, HeaderConverter {
   readonly #hasSchemas: boolean
   readonly #cacheSize: number
@@ -89,7 +89,7 @@ export class JsonConverter implements Converter, HeaderConverter {
   /** `{"schema":...,"payload":` by schema. */
   readonly #envelopes = new WeakMap<Schema, string>()
   readonly #schemas = new Map<string, Schema | null>()
-  /** The envelope of the last record up to its payload: the next one mostly has the same. */
+  /** The previous record's envelope. Consecutive records usually share a schema. */
   #last: ReadEnvelope | null = null
 
   constructor(config: Config) {
@@ -119,7 +119,7 @@ export class JsonConverter implements Converter, HeaderConverter {
     return this.toConnectData(topic, bytes)
   }
 
-  /** Null without a schema is a tombstone; with one it is a JSON null, or the schema's default. */
+  /** A schemaless null is a tombstone. With a schema, it becomes JSON null or the default. */
   fromConnectData(_topic: string, schema: Schema | null, value: Value): Buffer | null {
     if (schema === null && value === null) return null
     const payload = this.#writer.value(schema, value)
@@ -161,7 +161,7 @@ export class JsonConverter implements Converter, HeaderConverter {
     return jsonToData(schema, payload, this.#replacesNull)
   }
 
-  /** Reads the payload alone behind an envelope that was read before; null: it is another one, or no JSON. */
+  /** Parses only the payload if the envelope repeats. Returns null to request a full parse. */
   #readKnown(text: string): SchemaAndValue | null {
     if (this.#last === null || !text.startsWith(this.#last.prefix) || !text.endsWith('}'))
       return null
@@ -197,7 +197,7 @@ export class JsonConverter implements Converter, HeaderConverter {
   }
 }
 
-/** The text of a schema; only one with a default beyond 53 bits needs the slower way. */
+/** JSON.stringify throws on a bigint default, which needs the slower `jsonText`. */
 function schemaKey(schema: Json): string {
   try {
     return JSON.stringify(schema)

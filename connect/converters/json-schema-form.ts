@@ -12,8 +12,8 @@ const TYPES: ReadonlyMap<string, SchemaType> = new Map(
 const MAX_DEPTH = 100
 
 /**
- * Reads the `schema` member of JsonConverter's envelope; null is no schema. Members of a wrong type are passed over, as
- * Kafka does. Throws `DataError`.
+ * Parses the `schema` member of an envelope. Optional members of the wrong type are ignored, as in
+ * Kafka. Throws `DataError`.
  */
 export function schemaFromJson(json: Json, replacesNull: boolean, depth = 0): Schema | null {
   if (json === null) return null

@@ -3,7 +3,7 @@ import { DataError } from '../api/errors.ts'
 import { messageOf } from '../../src/base/errors.ts'
 import { findJsonLimitViolation } from '../../src/base/json-limits.ts'
 
-/** Parsed JSON; whole numbers beyond the safe range are `bigint`. */
+/** Parsed JSON. Integers outside the safe range are `bigint`. */
 export type Json =
   | null
   | boolean
@@ -13,7 +13,7 @@ export type Json =
   | readonly Json[]
   | { readonly [name: string]: Json }
 
-/** A number with a fraction as it was written, for decimals: `12.50` has two places. */
+/** A non-integer literal as written, which preserves the scale of a decimal such as `12.50`. */
 export class ExactNumber {
   readonly text: string
 
@@ -21,7 +21,6 @@ export class ExactNumber {
     this.text = text
   }
 
-  /** Its own text again. */
   toJSON(): unknown {
     return rawJson(this.text)
   }
@@ -31,14 +30,14 @@ type Reviver = (key: string, value: unknown, context: { readonly source?: string
 
 /** A number that a `number` may not hold exactly. */
 const LONG_NUMBER = /\d{16}/
-/** `1.0`, `1e3`, or a fraction so long that it may round to a whole number. */
+/** Matches `1.0`, `1e3`, or a fraction so long that it may round to an integer. */
 const WHOLE_FLOAT = /(?:\.0+|\d[eE][+-]?\d+)(?:[\s,\]}]|$)|\.(?:0{7}|9{7})|\d{9}\./
 const CONVERSION_FAILED =
   'Converting byte[] to Kafka Connect data failed due to serialization error: '
-/** In Node since 21, not yet in TypeScript's library. */
+/** Available since Node 21, but missing from TypeScript's library. */
 const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
 
-/** Reads one JSON value. Throws `DataError`. */
+/** Throws `DataError` unless the bytes are exactly one JSON value. */
 export function parseJson(bytes: Buffer): Json {
   const text = textOf(bytes)
   // Connectors may have stored offsets with any number of digits.
@@ -52,8 +51,8 @@ export function parseJson(bytes: Buffer): Json {
 }
 
 /**
- * Reads the first JSON value of a record; what follows it is passed over, as Kafka does. When there are decimals, numbers with
- * a fraction are `ExactNumber`. Throws `DataError`.
+ * Parses the first JSON value and ignores the rest, as Kafka does. If the data may contain
+ * decimals, non-integers become `ExactNumber`. Throws `DataError`.
  */
 export function parseData(data: Buffer | string, hasDecimals = false): Json {
   const text = typeof data === 'string' ? data : textOf(data)
@@ -61,7 +60,7 @@ export function parseData(data: Buffer | string, hasDecimals = false): Json {
   try {
     return parseText(text, isExact)
   } catch (error) {
-    // What V8 says of `{"a":1} more`.
+    // This is V8's error for trailing content, as in `{"a":1} more`.
     const end = /after JSON at position (\d+)/.exec(messageOf(error))?.[1]
     if (end !== undefined) return parseText(text.slice(0, Number(end)), isExact)
     throw new DataError(CONVERSION_FAILED, { cause: error })
@@ -79,7 +78,7 @@ export function mayContainWholeFloat(text: string): boolean {
   return WHOLE_FLOAT.test(text)
 }
 
-/** Reads a text that is one JSON value from end to end; undefined when it is not. */
+/** Returns undefined unless the string is exactly one JSON value. */
 export function parseWhole(text: string, hasDecimals: boolean): Json | undefined {
   try {
     return parseText(text, hasDecimals)
@@ -88,13 +87,13 @@ export function parseWhole(text: string, hasDecimals: boolean): Json | undefined
   }
 }
 
-/** Text in UTF-8, without a byte order mark. */
+/** Decodes UTF-8 and strips a byte order mark. */
 export function textOf(bytes: Buffer): string {
   const text = bytes.toString()
   return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text
 }
 
-/** JSON without spaces; a `bigint` keeps all its digits. */
+/** Compact JSON in which a `bigint` keeps all its digits. */
 export function jsonText(value: Json): string {
   return JSON.stringify(value, (_key, item: unknown) =>
     typeof item === 'bigint' ? rawJson(String(item)) : item,

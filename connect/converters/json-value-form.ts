@@ -14,9 +14,9 @@ const BITS: Readonly<Record<'INT8' | 'INT16' | 'INT32' | 'INT64', number>> = {
 }
 
 /**
- * A JSON value as Connect data. Without a schema, objects become maps and bytes stay text. As in Kafka, numbers outside the
- * range of their type wrap, and a value of another kind than its schema says is read as nothing: 0, false, null or an empty
- * list. Throws `DataError`.
+ * Converts JSON to Connect data. Without a schema, objects become maps and base64 stays a string.
+ * As in Kafka, out-of-range integers wrap, and a value of the wrong JSON type becomes 0, false,
+ * null or an empty list. Throws `DataError`.
  */
 export function jsonToValue(schema: Schema | null, json: Json, replacesNull: boolean): Value {
   if (schema === null) return schemaless(json)
@@ -39,7 +39,7 @@ export function jsonToValue(schema: Schema | null, json: Json, replacesNull: boo
   return logical.fromBase(schema, plain(schema, json, replacesNull))
 }
 
-/** As `jsonToValue`, for a whole key, value or header. */
+/** Like `jsonToValue`, for a top-level key, value or header. */
 export function jsonToData(
   schema: Schema | null,
   json: Json,
@@ -179,7 +179,7 @@ function structOf(schema: Schema, json: Json, replacesNull: boolean): Value {
   return struct
 }
 
-/** As Kafka's JSON library names the kinds of values. */
+/** Jackson's JsonNodeType. */
 function nodeType(json: Json): string {
   if (json === null) return 'NULL'
   if (isJsonArray(json)) return 'ARRAY'

@@ -7,7 +7,6 @@ import { sameSchema, Struct } from '../api/data/struct.ts'
 import { isList, isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 
-/** What JsonConverter may be told about writing. */
 export interface JsonWriterOptions {
   /** `decimal.format=NUMERIC`: decimals are numbers, not base64. */
   readonly hasNumericDecimals: boolean
@@ -15,7 +14,7 @@ export interface JsonWriterOptions {
   readonly replacesNull: boolean
 }
 
-/** JsonConverter's names of the types, which are Connect's own but for the floats. */
+/** JsonConverter's type names. */
 export const JSON_TYPES: Readonly<Record<SchemaType, string>> = {
   INT8: 'int8',
   INT16: 'int16',
@@ -31,12 +30,12 @@ export const JSON_TYPES: Readonly<Record<SchemaType, string>> = {
   STRUCT: 'struct',
 }
 
-/** ASCII without quotes, backslashes and control characters: as it is. */
+/** Strings that need no escaping. */
 const PLAIN = /^[ !#-[\]-~]*$/
-/** What Java's JSON library escapes and JavaScript's does not, or otherwise: pairs of surrogates, control characters. */
+/** Surrogates and control characters, which Jackson and JSON.stringify escape differently. */
 const ESCAPED = /\\\\|[\ud800-\udfff]|\\u00[01][0-9a-f]/g
 
-/** Writes data and schemas as Kafka's JsonConverter does, to the byte. Throws `DataError`. */
+/** Writes data and schemas byte for byte like Kafka's JsonConverter. Throws `DataError`. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
 
@@ -59,7 +58,7 @@ export class JsonWriter {
     return this.#plain(schema, logical.toBase(schema, value))
   }
 
-  /** The `schema` member of an envelope, names in Kafka's order; `field` names it within a struct. */
+  /** Writes a schema with its members in Kafka's order. `field` is its name within a struct. */
   schema(schema: Schema, field?: string): string {
     const members = [`"type":"${JSON_TYPES[schema.type]}"`]
     if (schema.type === 'ARRAY') members.push(`"items":${this.schema(schema.valueSchema)}`)
@@ -134,7 +133,7 @@ export class JsonWriter {
     throw new DataError(`Invalid type for ${type}: ${javaClassText(value, null)}`)
   }
 
-  /** A value without a schema; dates and decimals have no form then, as in Kafka. */
+  /** As in Kafka, dates and decimals cannot be written without a schema. */
   #bare(value: NonNullable<Value>): string {
     if (typeof value === 'string') return quoted(value)
     if (typeof value === 'number' && !Number.isSafeInteger(value)) return numberText(value, false)
@@ -155,7 +154,7 @@ export class JsonWriter {
     return `[${texts.join(',')}]`
   }
 
-  /** An object when all keys are texts, else a list of pairs. */
+  /** Writes an object if all keys are strings, otherwise an array of pairs. */
   #map(schema: Schema | null, map: ReadonlyMap<Value, Value>): string {
     const keySchema = schema?.keySchema ?? null
     const valueSchema = schema?.valueSchema ?? null

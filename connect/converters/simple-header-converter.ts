@@ -9,7 +9,7 @@ import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../a
 import { parseHeaderText } from '../api/data/values.ts'
 import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
-/** SimpleHeaderConverter of Apache Kafka, the workers' default: text whose type is guessed when it is read. */
+/** Kafka's default header converter. It writes strings and infers their types when reading. */
 export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {
   kind: 'header-converter',
   className: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
@@ -18,7 +18,6 @@ export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {
   create: () => new SimpleHeaderConverter(),
 }
 
-/** Writes values as text and reads them by `parseHeaderText`. */
 export class SimpleHeaderConverter implements HeaderConverter {
   fromConnectHeader(
     _topic: string,
@@ -35,7 +34,7 @@ export class SimpleHeaderConverter implements HeaderConverter {
   }
 }
 
-/** Texts are quoted inside lists, maps and structs only. */
+/** Strings are quoted only inside lists, maps and structs. */
 function textOf(value: Value, schema: Schema | null, isNested: boolean): string {
   if (value === null) return 'null'
   if (typeof value === 'string') return isNested ? quoted(value) : value

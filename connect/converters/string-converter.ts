@@ -12,7 +12,7 @@ import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 
 const SCHEMA = optionalSchema('STRING')
-/** Java's charset names that Node has too. */
+/** The Java charsets that Node supports. */
 const ENCODINGS: ReadonlyMap<string, BufferEncoding> = new Map([
   ['UTF-8', 'utf8'],
   ['UTF8', 'utf8'],
@@ -22,7 +22,7 @@ const ENCODINGS: ReadonlyMap<string, BufferEncoding> = new Map([
   ['UTF-16LE', 'utf16le'],
 ])
 
-/** StringConverter of Apache Kafka: any value as text. */
+/** Kafka's StringConverter. It writes any value as a string and reads optional strings. */
 export const stringConverterPlugin: ConverterPlugin = {
   kind: 'converter',
   className: 'org.apache.kafka.connect.storage.StringConverter',
@@ -45,7 +45,6 @@ export const stringConverterPlugin: ConverterPlugin = {
   },
 }
 
-/** Writes the text of a value, reads optional strings. */
 export class StringConverter implements Converter, HeaderConverter {
   readonly #encoding: BufferEncoding
 

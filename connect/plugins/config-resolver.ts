@@ -8,15 +8,15 @@ const PLACEHOLDER = /\$\{[^}]*\}?/g
 
 export interface ResolvedProperties {
   readonly properties: Properties
-  /** How long the shortest-lived value holds; null: until a restart. */
+  /** The shortest TTL of the resolved values, or null if none expires. */
   readonly ttlMs: number | null
 }
 
-/** Puts the values of config providers in the place of references to them (KIP-297). */
+/** Replaces config provider references with their values (KIP-297). */
 export class ConfigResolver {
   readonly #providers = new Map<string, ConfigProvider>()
 
-  /** `worker` has `config.providers` and what belongs to it. Throws `ConfigError`. */
+  /** Creates the providers listed in the worker's `config.providers`. Throws `ConfigError`. */
   constructor(worker: Properties, plugins: Plugins) {
     const names = (worker['config.providers'] ?? '').split(',').map((name) => name.trim())
     for (const name of names.filter((each) => each !== '')) {
@@ -32,7 +32,7 @@ export class ConfigResolver {
     }
   }
 
-  /** What no provider knows stays as it is. Rejects with what a provider throws. */
+  /** Leaves unknown references unchanged. Rejects if a provider throws. */
   async resolve(properties: Properties): Promise<ResolvedProperties> {
     const provided = new Map<string, ProvidedConfig>()
     for (const [place, keys] of this.#places(properties)) {
@@ -58,7 +58,7 @@ export class ConfigResolver {
     for (const provider of this.#providers.values()) provider.close?.()
   }
 
-  /** The keys that are asked for, by provider and path. */
+  /** Groups the referenced keys by provider and path. */
   #places(properties: Properties): ReadonlyMap<string, ReadonlySet<string>> {
     const places = new Map<string, Set<string>>()
     for (const text of Object.values(properties)) {
@@ -73,7 +73,7 @@ export class ConfigResolver {
   }
 }
 
-/** The worker's own settings may refer to its providers too; all but `plugin.path`, which is needed to find them. */
+/** Resolves the worker's own settings, except `plugin.path`, which locates the providers. */
 export async function resolveWorkerProperties(
   properties: Properties,
   plugins: Plugins,

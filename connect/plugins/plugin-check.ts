@@ -10,14 +10,13 @@ const KINDS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
   'config-provider': ['create'],
 }
 
-/** What a module has to offer. */
 export interface ModulePlugins {
   readonly plugins: readonly Plugin[]
-  /** What looks like a plugin and is none, one line each. */
+  /** One message for each export that has a `kind` but is not a valid plugin. */
   readonly problems: readonly string[]
 }
 
-/** The plugins among what a module exports, alone or in lists. */
+/** Finds the plugins that a module exports, individually or in arrays. */
 export function pluginsOfModule(exported: Readonly<Record<string, unknown>>): ModulePlugins {
   const plugins = new Set<Plugin>()
   const problems: string[] = []

@@ -4,7 +4,7 @@ import type { Plugin } from '../api/plugin-types.ts'
 
 type Kind = Plugin['kind']
 
-/** What the user wrote the name for, in messages. */
+/** The name of each kind in error messages. */
 const NOUNS: Readonly<Record<string, string>> = {
   source: 'connector',
   sink: 'connector',
@@ -14,7 +14,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   predicate: 'predicate',
   'config-provider': 'config provider',
 }
-/** Ends that Kafka lets a name leave out (its plugin aliases). */
+/** The suffixes that a plugin alias may omit, as in Kafka. */
 const SUFFIXES: Readonly<Record<Kind, readonly string[]>> = {
   source: ['Connector'],
   sink: ['Connector'],
@@ -25,18 +25,18 @@ const SUFFIXES: Readonly<Record<Kind, readonly string[]>> = {
   'config-provider': ['ConfigProvider'],
 }
 
-/** The connectors, converters and transforms of a worker, by their Java names, in full or short. */
+/** A worker's plugins, indexed by Java class name and alias. */
 export class Plugins {
   readonly #plugins: readonly Plugin[]
 
-  /** A later plugin stands before an earlier one of the same name. */
+  /** A later plugin overrides an earlier one with the same class name. */
   constructor(plugins: readonly Plugin[]) {
     this.#plugins = plugins.toReversed()
   }
 
   /**
-   * The plugin of one of these kinds that `name` names: `org.apache.kafka.connect.file.FileStreamSourceConnector`,
-   * `FileStreamSourceConnector` or `FileStreamSource`. Throws `ConfigError` with those that there are.
+   * Finds a plugin by its full class name, its simple name (`FileStreamSourceConnector`) or its
+   * alias (`FileStreamSource`). Throws a `ConfigError` that lists the available plugins.
    */
   find<K extends Kind>(
     kinds: readonly K[],
@@ -61,12 +61,12 @@ export class Plugins {
     )
   }
 
-  /** As `find`, but null when there is none. */
+  /** Like `find`, but returns null if there is no match. */
   lookUp<K extends Kind>(kinds: readonly K[], name: string): Extract<Plugin, { kind: K }> | null {
     return this.ofKinds(kinds).find((plugin) => namesOf(plugin).includes(name)) ?? null
   }
 
-  /** Each class once, also when a later plugin has taken its name. */
+  /** Omits overridden plugins. */
   ofKinds<K extends Kind>(kinds: readonly K[]): readonly Extract<Plugin, { kind: K }>[] {
     const isWanted = (plugin: Plugin): plugin is Extract<Plugin, { kind: K }> =>
       (kinds as readonly string[]).includes(plugin.kind)

@@ -1,5 +1,5 @@
 /**
- * Connectors in a test, without a broker.
+ * Runs connectors in tests, without a broker.
  *
  * @module kafkette/connect/testing
  */

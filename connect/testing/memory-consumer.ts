@@ -6,12 +6,12 @@ import type { ConnectConsumer } from '../runtime/kafka-clients.ts'
 import type { MemoryKafka } from './memory-kafka.ts'
 import { partitionKey } from './partition-key.ts'
 
-/** Whether the process that a client is part of was killed. */
+/** Shared by the clients of one simulated worker process. */
 export interface ClientLife {
   isOver: boolean
 }
 
-/** A group of one member. */
+/** A consumer that is the only member of its group. */
 export class MemoryConsumer implements ConnectConsumer {
   readonly unknownProperties = []
   readonly pausedTopics = new Set<string>()
@@ -101,7 +101,7 @@ export class MemoryConsumer implements ConnectConsumer {
     return Promise.resolve()
   }
 
-  /** Takes partitions away, as a rebalance does, or a lost membership. */
+  /** Simulates a rebalance or, with `isLost`, a lost membership. */
   async revoke(isLost: boolean): Promise<void> {
     const partitions = this.#assigned()
     if (isLost) await this.#listener.onLost?.(partitions)
@@ -128,7 +128,7 @@ export class MemoryConsumer implements ConnectConsumer {
     await this.#listener.onAssigned?.(fresh)
   }
 
-  /** The first partition of every topic that was named, and all others that have records. */
+  /** Partition 0 of each listed topic, plus every subscribed partition that has records. */
   #wanted(): readonly TopicPartition[] {
     const topics = this.#topics
     const named = 'test' in topics ? [] : topics.map((topic) => ({ topic, partition: 0 }))
@@ -171,7 +171,7 @@ export class MemoryConsumer implements ConnectConsumer {
   }
 }
 
-/** What a process that was killed waits for. */
+/** Calls from a killed process never complete. */
 function silence(): Promise<never> {
   return new Promise(() => undefined)
 }

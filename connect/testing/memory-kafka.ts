@@ -10,36 +10,35 @@ type ProduceDone = Parameters<ConnectProducer['produce']>[1]
 type Properties = Readonly<Record<string, string>>
 
 /**
- * A cluster in memory behind the port of Connect's runtime. A topic has as many partitions as were written to, and a test
- * says when sends end, and how. Records of a transaction are in the topic once it was committed.
+ * An in-memory implementation of the runtime's Kafka clients, with hooks that fail or delay
+ * requests. Partitions are created on first write. Transactional records are appended on commit.
  */
 export class MemoryKafka implements KafkaClients {
   /** Records by partition; see `partitionKey`. */
   readonly topics = new Map<string, ConsumerRecord[]>()
-  /** All records, in the order in which they came. */
+  /** All records, in append order. */
   readonly records: ConsumerRecord[] = []
-  /** Offsets of the sinks' group, by partition. */
+  /** Committed offsets by partition, shared by all consumer groups. */
   readonly committed = new Map<string, number>()
   readonly closedProducers: number[] = []
-  /** The settings of the clients that were made, by kind. */
+  /** The type and settings of each client that was created. */
   readonly made: (readonly ['producer' | 'consumer' | 'admin', Properties])[] = []
-  /** Topics that an admin client made. */
   readonly createdTopics: NewTopic[] = []
-  /** Sinks' groups that have members: their offsets cannot be changed. */
+  /** Groups that have active members, so their offsets cannot be altered. */
   readonly busyGroups = new Set<string>()
   /** The newest producer of each transactional id; earlier ones are fenced. */
   readonly owners = new Map<string, object>()
   onCommitTransaction: () => Error | null = () => null
   onCreateTopic: (topic: NewTopic) => Error | null = () => null
-  /** What a send ends with; null: it is stored. `hold`: it does not end until `release`. */
+  /** Decides the result of a send: null stores the record, and `hold` waits for `release`. */
   onSend: (record: Produced) => Error | null | 'hold' = () => null
-  /** `hold`: a commit in the background does not end until `release`. */
+  /** `hold` delays an asynchronous commit until `release`. */
   onCommit: () => Error | null | 'hold' = () => null
   onPoll: () => Error | null = () => null
   readonly held: (() => void)[] = []
   readonly consumers: MemoryConsumer[] = []
   readonly clock: Clock
-  /** Of the process whose clients are made now. */
+  /** The process that new clients belong to. */
   #life: ClientLife = { isOver: false }
 
   constructor(clock: Clock) {
@@ -73,7 +72,7 @@ export class MemoryKafka implements KafkaClients {
     return record
   }
 
-  /** All clients up to now hear nothing any more, and are not heard: their process was killed. */
+  /** Simulates a killed process: existing clients no longer send or receive anything. */
   cutClients(): void {
     this.#life.isOver = true
     this.#life = { isOver: false }

@@ -2,7 +2,6 @@ import type { SourceMap } from '../api/plugin-types.ts'
 import type { OffsetStore } from '../store/offset-store.ts'
 import { sourceKey, type SourceOffset } from '../store/offset-records.ts'
 
-/** Source offsets in memory. */
 export class MemoryOffsets implements OffsetStore {
   readonly stored = new Map<string, SourceOffset>()
   open = (): Promise<void> => Promise.resolve()
@@ -27,7 +26,7 @@ export class MemoryOffsets implements OffsetStore {
     return Promise.resolve()
   }
 
-  /** The same offsets for one worker, whose writes are lost once it `isDead`. */
+  /** Returns a view for one worker. Its writes never complete once `isDead` returns true. */
   of(isDead: () => boolean): OffsetStore {
     return {
       open: this.open,

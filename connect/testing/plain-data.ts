@@ -5,7 +5,7 @@ import { Decimal, Instant } from '../api/data/logical.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isMap, type Value } from '../api/data/value.ts'
 
-/** Data as a test writes it down: objects instead of maps and structs, texts instead of decimals. */
+/** Connect data as plain JavaScript: maps and structs are objects, and decimals are strings. */
 export type Plain =
   | null
   | boolean
@@ -17,7 +17,7 @@ export type Plain =
   | readonly Plain[]
   | { readonly [name: string]: Plain }
 
-/** Settings, of which numbers and booleans may be given as such. */
+/** Settings by name. Numbers and booleans are converted to strings. */
 export type TestSettings = Readonly<Record<string, string | number | boolean>>
 
 export function propertiesOf(settings: TestSettings): Properties {
@@ -39,7 +39,7 @@ export function plainOf(value: Value): Plain {
   return value.map(plainOf)
 }
 
-/** Connect data is taken as it is, so that a struct may be sent too. */
+/** Connect data passes through unchanged, so a test can also send a `Struct`. */
 export function valueOf(plain: Plain | Value): Value {
   if (plain === null || typeof plain !== 'object' || Buffer.isBuffer(plain)) return plain
   if (types.isDate(plain)) return new Instant(plain.getTime())

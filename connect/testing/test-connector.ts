@@ -36,19 +36,19 @@ const WORKER: Properties = {
 }
 
 export interface TestConnectorOptions {
-  /** What is tested. The built-in connectors, converters and transforms are there too. */
+  /** The plugins under test. The built-in plugins are always available. */
   readonly plugins?: readonly Plugin[]
-  /** As in the connector's properties file. Default name: `test`. */
+  /** The connector's settings. `connector.class` is required, and `name` defaults to `test`. */
   readonly config: TestSettings
   /**
-   * Of the worker. Defaults: JSON without schemas for keys and values, `offset.flush.interval.ms` 1000.
+   * Worker settings. Defaults: schemaless JSON keys and values, `offset.flush.interval.ms=1000`.
    */
   readonly worker?: TestSettings
-  /** Wall time at the start, in milliseconds since the epoch. Default: 2024-01-01T00:00Z. */
+  /** The initial virtual time, in milliseconds since the epoch. Default: 2024-01-01T00:00Z. */
   readonly startTimeMs?: number
 }
 
-/** A record for a sink. */
+/** A record to send to a sink connector. */
 export interface SentRecord {
   /** Default: the first of the connector's `topics`. */
   readonly topic?: string
@@ -56,7 +56,7 @@ export interface SentRecord {
   readonly partition?: number
   readonly key?: Plain | Value
   readonly keySchema?: Schema
-  /** Written by the connector's converter. A `Buffer` is sent as it is, to send what no converter can read. */
+  /** Serialized by the connector's converter. A `Buffer` is sent as is, to test invalid input. */
   readonly value: Plain | Value
   readonly valueSchema?: Schema
   readonly headers?: Readonly<Record<string, string>>
@@ -69,14 +69,14 @@ export interface WrittenRecord {
   readonly partition: number
   readonly offset: number
   readonly timestampMs: number
-  /** As the connector's converter reads it; the bytes themselves when it cannot. */
+  /** Key and value are deserialized by the connector's converters, or raw bytes if that fails. */
   readonly key: Plain
   readonly value: Plain
-  /** Their texts. */
+  /** Header values, decoded as UTF-8. */
   readonly headers: Readonly<Record<string, string | null>>
 }
 
-/** One life of a worker process. */
+/** One run of the worker, from `start` to `stop` or `kill`. */
 interface Life {
   readonly herder: StandaloneHerder
   readonly clock: VirtualClock
@@ -84,11 +84,12 @@ interface Life {
 }
 
 /**
- * A connector with its tasks on a real worker, over a Kafka in memory and in virtual time: waiting takes no time. Methods
- * that wait reject with `ConnectError` when a task fails meanwhile, or after a minute of virtual time.
+ * Runs a connector and its tasks on a real worker, with an in-memory Kafka and a virtual clock.
+ * Methods that wait advance the clock. They reject with `ConnectError` if the connector or a task
+ * fails, or after 60 seconds of virtual time.
  */
 export class TestConnector implements AsyncDisposable {
-  /** What the worker said: warnings, failures. */
+  /** The events that the worker has logged, including warnings and failures. */
   readonly events: WorkerEvent[] = []
   readonly #name: string
   readonly #properties: Properties
@@ -103,7 +104,7 @@ export class TestConnector implements AsyncDisposable {
   readonly #sent = new Set<ConsumerRecord>()
   #life: Life | null = null
 
-  /** Throws `ConfigError`. Use `startConnector`. */
+  /** Prefer `startConnector`. Throws `ConfigError` if the settings are invalid. */
   constructor(options: TestConnectorOptions) {
     this.#properties = { name: 'test', ...propertiesOf(options.config) }
     this.#name = this.#properties.name ?? 'test'
@@ -120,7 +121,10 @@ export class TestConnector implements AsyncDisposable {
     this.#kafka = new MemoryKafka(this.#time.clock())
   }
 
-  /** Starts it, again after `stop` or `kill`: it goes on from its offsets. */
+  /**
+   * Starts the connector and waits until all its tasks are running. After `stop` or `kill`, it
+   * resumes from its committed offsets. Rejects if it is already running.
+   */
   async start(): Promise<void> {
     if (this.#life !== null) throw new ConnectError(`connector "${this.#name}" runs already`)
     const life = this.#newLife()
@@ -134,7 +138,7 @@ export class TestConnector implements AsyncDisposable {
     })
   }
 
-  /** Stops it in good order, with a last commit of its offsets. */
+  /** Shuts down cleanly, with a final offset commit. Does nothing if already stopped. */
   async stop(): Promise<void> {
     const life = this.#life
     this.#life = null
@@ -144,8 +148,8 @@ export class TestConnector implements AsyncDisposable {
   }
 
   /**
-   * As if its process was killed: nothing that it still does reaches Kafka, and no offset is committed. The tasks' own
-   * `stop` is called, so that they close what they have open.
+   * Simulates a worker crash: no further records or offsets reach Kafka. Each task's `stop` is
+   * still called, so that it can release its resources.
    */
   kill(): void {
     const life = this.#life
@@ -167,17 +171,23 @@ export class TestConnector implements AsyncDisposable {
     await this.#waitForTasks('RUNNING')
   }
 
-  /** States of the connector and its tasks, with the reason of a failure as `trace`. */
+  /**
+   * Returns the states of the connector and its tasks; `trace` holds the cause of a failure. Throws
+   * `ConnectError` after `stop` or `kill`.
+   */
   status(): ConnectorReport {
     return this.#herder().report(this.#name)
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time by `ms` milliseconds, running the timers that become due. */
   async advance(ms: number): Promise<void> {
     await this.#time.advance(ms)
   }
 
-  /** `what` is for the message when it does not come true within `limitMs` of virtual time. */
+  /**
+   * Waits until `isDone` returns true, for at most `limitMs` of virtual time (default: 60,000).
+   * `description` names the condition in the timeout error.
+   */
   async waitUntil(what: string, isDone: () => boolean, limitMs = LIMIT_MS): Promise<void> {
     const isSettled = await this.#time.until(() => isDone() || this.#failure() !== null, limitMs)
     if (isDone()) return
@@ -186,7 +196,7 @@ export class TestConnector implements AsyncDisposable {
     if (!isSettled) throw new ConnectError(`not true after ${limitMs} ms: ${what}`)
   }
 
-  /** Gives records to a sink; `processed` waits until it has them. */
+  /** Appends records to a sink's input topics. Use `processed` to wait for their delivery. */
   send(...records: readonly SentRecord[]): void {
     for (const record of records) {
       const { partition = 0, headers = {}, timestampMs } = record
@@ -216,7 +226,7 @@ export class TestConnector implements AsyncDisposable {
     }
   }
 
-  /** Waits until the sink has taken everything that was sent, and its offsets are committed. */
+  /** Waits until the sink has committed the offsets of all records sent so far. */
   async processed(): Promise<void> {
     const sent = [...this.#sent]
     const committed = (topic: string, partition: number): number =>
@@ -226,14 +236,14 @@ export class TestConnector implements AsyncDisposable {
     )
   }
 
-  /** What the source has written, in order; of one topic, or of all. */
+  /** Returns the records that the source has written, in order. Default: all topics. */
   records(topic?: string): readonly WrittenRecord[] {
     return this.#written()
       .filter((record) => topic === undefined || record.topic === topic)
       .map((record) => this.#read(record))
   }
 
-  /** Waits until the source has written at least so many records. */
+  /** Waits until the source has written at least `count` records, and returns all of them. */
   async waitForRecords(count: number, topic?: string): Promise<readonly WrittenRecord[]> {
     const where = topic === undefined ? '' : ` in ${topic}`
     const written = (): number => this.records(topic).length
@@ -245,17 +255,20 @@ export class TestConnector implements AsyncDisposable {
     return this.records(topic)
   }
 
-  /** The committed offsets, in the form of the REST API. */
+  /** Returns the committed offsets, in the format of `GET /connectors/NAME/offsets`. */
   async offsets(): Promise<readonly ConnectorOffset[]> {
     return await this.#settled(this.#herder().offsets(this.#name))
   }
 
-  /** The committed offset of one part of a source. */
+  /** Returns the committed offset of a source partition, or null if there is none. */
   sourceOffset(partition: SourceMap): SourceMap | null {
     return this.#offsets.read(this.#name, partition)
   }
 
-  /** Records in the dead letter queue, as they were read, with the reasons in their headers. */
+  /**
+   * Returns the records in the dead letter queue. Their headers describe the error if
+   * `errors.deadletterqueue.context.headers.enable` is true.
+   */
   deadLetters(): readonly WrittenRecord[] {
     return this.#deadLetterRecords().map((record) => this.#read(record))
   }
@@ -304,7 +317,7 @@ export class TestConnector implements AsyncDisposable {
     )
   }
 
-  /** The value of something that takes virtual time. */
+  /** Advances virtual time until the promise settles. */
   async #settled<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false
     const settle = (): void => {
@@ -348,7 +361,10 @@ export class TestConnector implements AsyncDisposable {
   }
 }
 
-/** Starts a connector for a test; resolves when its tasks run. Rejects with `ConfigError` or `ConnectError`. */
+/**
+ * Starts a connector for a test and resolves when all its tasks are running. Rejects with
+ * `ConfigError` if the settings are invalid, or with `ConnectError` if it fails to start.
+ */
 export async function startConnector(options: TestConnectorOptions): Promise<TestConnector> {
   const connector = new TestConnector(options)
   try {

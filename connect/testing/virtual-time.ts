@@ -2,15 +2,15 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
 import { Scheduler, type ScheduledEvent } from '../../src/sim/scheduler.ts'
 
-/** How much faster than real time it may go while a test waits. */
+/** The maximum ratio of virtual time to real time while a test waits. */
 const PACE = 2000
-/** The same while files are read or sockets are open, so that they keep up. */
+/** The ratio while file or socket I/O is active, so that real I/O can keep up. */
 const BUSY_PACE = 20
 const BUSY = /^(FSReq|GetAddrInfo|TCPSocket|TCPConnect|TLS|PipeConnect|UDP)/
-/** May pass without any real time. */
+/** The virtual time that a wait may consume before pacing applies. */
 const FREE_MS = 100
 
-/** Time that passes only while a test waits or says so, with the clocks that show it. */
+/** Time that advances only in `advance` and `until`. */
 export class VirtualTime {
   readonly #scheduler = new Scheduler()
   readonly #epochMs: number
@@ -27,7 +27,7 @@ export class VirtualTime {
     return new VirtualClock(this.#scheduler, this.#epochMs)
   }
 
-  /** Lets so much time pass, at once. */
+  /** Advances time without pacing. */
   async advance(ms: number): Promise<void> {
     const limitUs = this.#scheduler.nowUs + ms * 1000
     do await nextTurn()
@@ -36,7 +36,7 @@ export class VirtualTime {
     await nextTurn()
   }
 
-  /** Lets time pass until `isDone`, or `limitMs` have; says whether it is done. */
+  /** Advances time until `isDone` returns true. Returns false if `limitMs` elapses first. */
   async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const startMs = this.nowMs
     let lastRealMs = monotonicMs()
@@ -73,7 +73,7 @@ class VirtualTimer implements Timer {
   }
 }
 
-/** One clock; once it was stopped, its timers never run, as those of a process that was killed. */
+/** A clock whose timers no longer fire after `stop`, like those of a killed process. */
 export class VirtualClock implements Clock {
   readonly steady: Clock = this
   readonly #scheduler: Scheduler

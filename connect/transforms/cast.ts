@@ -38,7 +38,7 @@ const FLOAT_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
 
 type Target = (typeof OUTPUTS)[number]
 
-/** `Cast`: changes the type of the whole key or value, or of some of its fields. */
+/** `Cast`: changes the type of the entire key or value, or of selected fields. */
 export const castPlugins = sidedPlugins(
   'Cast',
   new ConfigDef([
@@ -102,7 +102,7 @@ class Cast implements Transform {
     return this.#side.replace(record, changed, result)
   }
 
-  /** A changed field loses its name; a value that is changed as a whole keeps it, even that of a logical type. */
+  /** A cast field loses its schema name. A cast key or value keeps it, even for a logical type. */
   #changed(schema: Schema): Schema {
     const { isOptional, defaultValue } = schema
     if (this.#whole !== null) {
@@ -144,7 +144,7 @@ function parseSpec(entries: readonly string[]): Spec {
   const fields = new Map<string, Target>()
   let whole: Target | null = null
   for (const entry of entries) {
-    // As Java's split, which drops what is empty at the end.
+    // Java's String.split drops trailing empty strings.
     const parts = entry.replace(/(?<!:):+$/, '').split(':')
     if (parts.length > 2) {
       const list = `[${entries.join(', ')}]`

@@ -10,7 +10,7 @@ import { REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'field extraction'
 
-/** `ExtractField`: one field takes the place of the whole key or value. */
+/** `ExtractField`: replaces the key or value with one of its fields. */
 export const extractFieldPlugins = sidedPlugins(
   'ExtractField',
   new ConfigDef([

@@ -6,18 +6,18 @@ import { DataError } from '../api/errors.ts'
 import { requireMap } from './requirements.ts'
 
 /**
- * Where a field is (KIP-821). Syntax V1 names a field of the record itself; in V2 dots lead into nested ones, and
- * backticks hold names that have dots.
+ * The path to a field (KIP-821). Syntax V1 names a top-level field. In V2, dots separate nested
+ * fields and backticks quote names that contain dots.
  */
 export class FieldPath {
   readonly steps: readonly string[]
 
-  /** Throws `ConfigError` when a backtick of V2 has no partner. */
+  /** Throws `ConfigError` if a V2 path is empty or has an unmatched backtick. */
   constructor(text: string, syntax: 'V1' | 'V2') {
     this.steps = syntax === 'V1' ? [text] : stepsOf(text)
   }
 
-  /** Null when there is none. Throws `DataError` when a step leads into something without fields. */
+  /** Returns null if the field is missing. Throws `DataError` if a parent is not a struct. */
   fieldIn(schema: Schema): Field | null {
     let found: Field | null = null
     let inside = schema

@@ -14,7 +14,7 @@ import { sidedPlugins, type Side } from './side.ts'
 
 const PURPOSE = 'flattening'
 
-/** `Flatten`: fields of nested structs and maps become fields of the record itself, named `outer.inner`. */
+/** `Flatten`: turns nested fields into top-level fields named `outer.inner`. */
 export const flattenPlugins = sidedPlugins(
   'Flatten',
   new ConfigDef([
@@ -25,7 +25,7 @@ export const flattenPlugins = sidedPlugins(
   (config, side) => new Flatten(config, side),
 )
 
-/** What the fields of a nested struct get from those around it. */
+/** The attributes that nested fields inherit from their enclosing structs. */
 interface Outside {
   readonly prefix: string
   readonly isOptional: boolean

@@ -6,7 +6,7 @@ import { rememberedSchema, structOf } from './schema-changes.ts'
 import { sidedPlugins, type Side } from './side.ts'
 import { required } from './transform-settings.ts'
 
-/** `HoistField`: the whole key or value becomes the one field of a new struct or map. */
+/** `HoistField`: wraps the key or value in a struct or map with a single field. */
 export const hoistFieldPlugins = sidedPlugins(
   'HoistField',
   new ConfigDef([

@@ -14,7 +14,7 @@ import { sidedPlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field insertion'
-/** In the order in which they are appended. */
+/** Listed in insertion order. */
 const KINDS = ['topic', 'partition', 'offset', 'timestamp', 'static'] as const
 
 const MEANINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
@@ -25,7 +25,7 @@ const MEANINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
   static: 'a fixed text',
 }
 
-/** `InsertField`: adds where a record comes from, or a fixed text, as fields. */
+/** `InsertField`: adds record metadata or a static value as fields. */
 export const insertFieldPlugins = sidedPlugins(
   'InsertField',
   new ConfigDef([

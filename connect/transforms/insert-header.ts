@@ -4,7 +4,7 @@ import { parseHeaderText } from '../api/data/values.ts'
 import { transformPlugin } from './side.ts'
 import { nonNull, required } from './transform-settings.ts'
 
-/** `InsertHeader`: appends a header with a fixed value, whose type is guessed from its text. */
+/** `InsertHeader`: appends a header with a literal value, whose type is inferred. */
 export const insertHeaderPlugin = transformPlugin(
   'InsertHeader',
   new ConfigDef([

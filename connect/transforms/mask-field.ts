@@ -21,7 +21,7 @@ const INTEGER_BITS: Readonly<Record<string, 8 | 16 | 32 | 64>> = {
   'java.lang.Long': 64,
 }
 
-/** `MaskField`: fields get an empty value of their type, or a fixed one. */
+/** `MaskField`: replaces fields with the empty value of their type, or with a fixed value. */
 export const maskFieldPlugins = sidedPlugins(
   'MaskField',
   new ConfigDef([
@@ -47,7 +47,7 @@ class MaskField implements Transform {
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
   }
 
-  /** Unlike most transforms it fails for a null value, as Kafka's does. */
+  /** Unlike most transforms, this one fails on a null value, as it does in Kafka. */
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
     if (schema === null) {
@@ -91,7 +91,7 @@ function emptied(value: NonNullable<Value>, schema: Schema | null): Value {
   throw new DataError(`Cannot mask value of type: ${javaClassText(value, schema)}`)
 }
 
-/** Numbers are converted as Kafka's Values does: they lose what their type has no room for. */
+/** Narrows the replacement to the field's numeric type, as Kafka's Values class does. */
 function replaced(value: NonNullable<Value>, schema: Schema | null, text: string): Value {
   if (typeof value === 'string') return text
   const className = javaClassOf(value, schema)

@@ -4,7 +4,7 @@ import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { transformPlugin } from './side.ts'
 import { regex, required } from './transform-settings.ts'
 
-/** `RegexRouter`: renames topics whose whole name matches. */
+/** `RegexRouter`: renames a topic if the pattern matches its entire name. */
 export const regexRouterPlugin = transformPlugin(
   'RegexRouter',
   new ConfigDef([

@@ -13,7 +13,7 @@ import { checked, REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field replacement'
 
-/** `ReplaceField`: leaves out and renames fields. */
+/** `ReplaceField`: filters and renames fields. */
 export const replaceFieldPlugins = sidedPlugins(
   'ReplaceField',
   new ConfigDef([

@@ -4,7 +4,7 @@ import { Struct } from '../api/data/struct.ts'
 import { isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 
-/** The value as a struct; `purpose` is what for, in Kafka's words. Throws `DataError`, also for null. */
+/** Throws `DataError` for any other value, including null. `purpose` appears in the message. */
 export function requireStruct(value: Value, schema: Schema, purpose: string): Struct {
   if (value instanceof Struct) return value
   const found = javaClassOf(value, schema)
@@ -19,7 +19,7 @@ export function requireMap(value: Value, purpose: string): ReadonlyMap<Value, Va
   )
 }
 
-/** How a transform reads fields that are null and have a default (`replace.null.with.default`, KIP-1040). */
+/** Returns a field getter that honours `replace.null.with.default` (KIP-1040). */
 export function fieldReader(replacesNull: boolean): (struct: Struct, name: string) => Value {
   return replacesNull
     ? (struct, name) => struct.get(name)

@@ -2,8 +2,8 @@ import { Schema, type Field } from '../api/data/schema.ts'
 import { DataError } from '../api/errors.ts'
 
 /**
- * A STRUCT with these fields and the name, version, doc and parameters of another schema, but neither optional nor with a
- * default. Throws `DataError` when that is no STRUCT.
+ * Creates a required STRUCT with the name, version, doc and parameters of `origin`, and no default.
+ * Throws `DataError` if `origin` is not a STRUCT.
  */
 export function structLike(origin: Schema, fields: readonly Field[]): Schema {
   if (origin.type !== 'STRUCT') throw new DataError('Cannot list fields on non-struct type')
@@ -11,7 +11,7 @@ export function structLike(origin: Schema, fields: readonly Field[]): Schema {
   return structOf(fields, { name, version, doc, parameters })
 }
 
-/** Throws `DataError` as Kafka's SchemaBuilder does when two fields have one name. */
+/** Throws `DataError` for an empty or duplicate field name, like Kafka's SchemaBuilder. */
 export function structOf(
   fields: readonly Field[],
   options: ConstructorParameters<typeof Schema>[1] = {},
@@ -27,7 +27,7 @@ export function structOf(
   return new Schema('STRUCT', { ...options, fields })
 }
 
-/** Makes each changed schema once: records of one kind share their schema object. */
+/** Caches by identity, because records of the same shape share one schema object. */
 export function rememberedSchema(change: (schema: Schema) => Schema): (schema: Schema) => Schema {
   const known = new WeakMap<Schema, Schema>()
   return (schema) => {

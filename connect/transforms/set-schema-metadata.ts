@@ -9,7 +9,7 @@ import { rememberedSchema } from './schema-changes.ts'
 import { sidedPlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
-/** `SetSchemaMetadata`: gives a schema another name or version. */
+/** `SetSchemaMetadata`: sets a schema's name or version. */
 export const setSchemaMetadataPlugins = sidedPlugins(
   'SetSchemaMetadata',
   new ConfigDef([
@@ -26,7 +26,7 @@ class SetSchemaMetadata implements Transform {
   readonly #name: string | null
   readonly #version: number | null
   readonly #schemaOf = rememberedSchema((schema) => {
-    // Kafka's transform asks every schema for its fields, and so works for structs only.
+    // Kafka's transform always calls fields(), so it works only for structs.
     if (schema.type !== 'STRUCT') throw new DataError('Cannot list fields on non-struct type')
     return schema.with({
       name: this.#name ?? schema.name,

@@ -6,7 +6,7 @@ import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
 export const TRANSFORMS = 'org.apache.kafka.connect.transforms.'
 
-/** The part of a record that a transform works on: `Cast$Key` the key, `Cast$Value` the value. */
+/** Accesses the key for a transform such as `Cast$Key`, or the value for `Cast$Value`. */
 export interface Side {
   readonly name: 'key' | 'value'
   of(record: ConnectRecord): SchemaAndValue
@@ -26,7 +26,7 @@ const SIDES: Readonly<Record<'Key' | 'Value', Side>> = {
   },
 }
 
-/** A transform of Kafka under its Java name, relative to the package of the transforms. */
+/** `name` is relative to Kafka's transforms package. */
 export function transformPlugin(
   name: string,
   config: ConfigDef,
@@ -41,7 +41,7 @@ export function transformPlugin(
   }
 }
 
-/** One for the key and one for the value. */
+/** Creates the `$Key` and `$Value` variants of a transform. */
 export function sidedPlugins(
   name: string,
   config: ConfigDef,

@@ -38,7 +38,7 @@ const NANOS_PER_MS = 1_000_000n
 
 type Form = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp'
 
-/** `TimestampConverter`: a point in time as text, number, Date, Time or Timestamp. */
+/** `TimestampConverter`: converts between strings, Unix time, Date, Time and Timestamp. */
 export const timestampConverterPlugins = sidedPlugins(
   'TimestampConverter',
   new ConfigDef([

@@ -6,7 +6,7 @@ import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { transformPlugin } from './side.ts'
 
-/** `TimestampRouter`: puts the time of a record into the name of its topic. */
+/** `TimestampRouter`: adds a record's timestamp to its topic name. */
 export const timestampRouterPlugin = transformPlugin(
   'TimestampRouter',
   new ConfigDef([
@@ -23,7 +23,7 @@ export const timestampRouterPlugin = transformPlugin(
 class TimestampRouter implements Transform {
   readonly #topicFormat: string
   readonly #patternText: string
-  /** Made at the first record: Kafka's connector starts with a wrong one too. */
+  /** Compiled on first use, because in Kafka an invalid pattern does not prevent startup. */
   #pattern: DatePattern | null = null
 
   constructor(config: Config) {

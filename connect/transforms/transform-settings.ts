@@ -3,7 +3,7 @@ import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { regexProblem } from '../api/regex-problem.ts'
 import { setting } from '../api/plugin-facts.ts'
 
-/** Of all transforms that read fields. */
+/** Shared by the transforms that read fields. */
 export const REPLACE_NULL: ConfigKey = setting(
   'replace.null.with.default',
   'boolean',
@@ -24,7 +24,7 @@ export function required(
   return setting(name, type, undefined, importance, valid, { documentation })
 }
 
-/** `check` says what is wrong with the parsed value, in Kafka's words, or null. */
+/** Adds a validator, which returns Kafka's error message or null. */
 export function checked(key: ConfigKey, check: (value: ConfigValue) => string | null): ConfigKey {
   return { ...key, check }
 }
@@ -45,7 +45,7 @@ export function nonEmpty(key: ConfigKey): ConfigKey {
   })
 }
 
-/** Refuses what is no regular expression of Java, or one that cannot be used here. */
+/** Rejects an invalid or unsupported Java regular expression. */
 export function regex(key: ConfigKey): ConfigKey {
   return checked(key, (value) => regexProblem(key.name, value))
 }

@@ -10,7 +10,7 @@ import { nonEmpty, REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'copying fields from value to key'
 
-/** `ValueToKey`: the new key is made of fields of the value. */
+/** `ValueToKey`: builds a new key from fields of the value. */
 export const valueToKeyPlugin = transformPlugin(
   'ValueToKey',
   new ConfigDef([

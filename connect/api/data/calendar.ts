@@ -1,15 +1,14 @@
 const DAY_MS = 86_400_000
-/** From Sunday on. */
 export const WEEKDAYS: readonly string[] =
   'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ')
 export const MONTHS: readonly string[] =
   'January February March April May June July August September October November December'.split(' ')
-/** Days of the 400 years after which the calendar repeats. */
+/** The Gregorian calendar repeats every 400 years. */
 const ERA_DAYS = 146_097
 /** Days from 0000-03-01 to 1970-01-01. */
 const EPOCH_DAYS = 719_468
 
-/** A point in time by the Gregorian calendar, UTC, in the forms that Connect writes. */
+/** A UTC time in each of the formats that Connect writes. */
 export interface CalendarTexts {
   /** `2024-01-31` */
   readonly date: string
@@ -44,14 +43,14 @@ export function calendarOf(epochMs: number | bigint): CalendarTexts {
   return { date, time, timestamp: `${date}T${time}`, javaDate }
 }
 
-/** How Connect writes a date as text: a time for the first day of the epoch, a date when the time is midnight, else both. */
+/** Formats as Connect does: a time before 1970-01-02, a date at midnight, otherwise a timestamp. */
 export function headerDateText(epochMs: number | bigint): string {
   const texts = calendarOf(epochMs)
   if (epochMs < DAY_MS) return texts.time
   return splitDays(epochMs)[1] === 0 ? texts.date : texts.timestamp
 }
 
-/** Days since 1970-01-01, or null for a day that the calendar does not have. */
+/** Returns the days since 1970-01-01, or null for an invalid date. */
 export function daysOf(year: number, month: number, day: number): number | null {
   const shifted = month <= 2 ? year - 1 : year
   const era = Math.floor(shifted / 400)

@@ -3,11 +3,11 @@ import type { PatternPart } from './date-pattern.ts'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
-/** Years of two digits below this are of this century. */
+/** Two-digit years below this are in the 2000s, and the others in the 1900s. */
 const PIVOT = 50
-/** UTC, GMT and offsets without a colon; after GMT with one. */
+/** Matches `UTC`, `GMT`, `GMT+1:00` and `+0100`. */
 const ZONE = /^(?:(?:UTC|GMT)([+-])(\d\d?):(\d\d)|UTC|GMT|([+-])(\d\d)(\d\d))/
-/** By the number of X. */
+/** The formats of `X`, `XX` and `XXX`. */
 const ISO_ZONES = [
   /^(?:Z|([+-])(\d\d))/,
   /^(?:Z|([+-])(\d\d)(\d\d))/,
@@ -15,7 +15,7 @@ const ISO_ZONES = [
 ] as const
 const NUMBERS = 'yYMLwWDdFuHkKhmsS'
 
-/** Reads one text by the parts of a pattern. */
+/** Parses one string according to a date pattern. */
 export class DatePatternReader {
   readonly #parts: readonly PatternPart[]
   readonly #text: string
@@ -27,7 +27,7 @@ export class DatePatternReader {
     this.#text = text
   }
 
-  /** Milliseconds since the epoch; null when the text does not fit. */
+  /** Returns milliseconds since the epoch, or null if the string does not match. */
   read(): number | null {
     for (const [index, part] of this.#parts.entries()) {
       const isRead =
@@ -53,7 +53,7 @@ export class DatePatternReader {
     if (letter === 'a') return this.#name('a', ['AM', 'PM'], 0)
     if (letter === 'G') return this.#name('G', ['BC', 'AD'], 0)
     if (!NUMBERS.includes(letter)) return this.#zone(letter, count)
-    // Where a number follows without a sign between them, the count says how many digits are whose.
+    // Adjacent numeric fields have no separator, so the letter count limits the digits.
     const isCut = next !== undefined && 'letter' in next && NUMBERS.includes(next.letter)
     const digits = new RegExp(isCut ? `^\\d{1,${count}}` : '^\\d+').exec(this.#text.slice(this.#at))
     if (digits === null) return false
@@ -65,7 +65,7 @@ export class DatePatternReader {
     return true
   }
 
-  /** The longest of the names, in full or with three letters, in any case. */
+  /** Matches a full name or its three-letter abbreviation, ignoring case. */
   #name(field: string, names: readonly string[], first: number): boolean {
     const rest = this.#text.slice(this.#at).toLowerCase()
     for (const isFull of [true, false]) {
@@ -81,7 +81,7 @@ export class DatePatternReader {
     return false
   }
 
-  /** UTC, GMT, Z and offsets; other names of zones are not known. */
+  /** Supports UTC, GMT, Z and numeric offsets, but no other zone names. */
   #zone(letter: string, count: number): boolean {
     const form = letter === 'X' ? (ISO_ZONES[count - 1] ?? ISO_ZONES[2]) : ZONE
     const found = form?.exec(this.#text.slice(this.#at))
@@ -102,7 +102,7 @@ export class DatePatternReader {
     const newYear = daysOf(year, 1, 1) ?? 0
     const [dayOfYear, week] = [this.#fields.get('D'), this.#fields.get('w')]
     const isWeek = week !== undefined && !['M', 'L', 'd'].some((name) => this.#fields.has(name))
-    // The week with 1 January is the first, and begins on Sunday.
+    // Week 1 contains 1 January and begins on Sunday.
     const ofWeek = newYear - ((((newYear + 4) % 7) + 7) % 7) + ((week ?? 1) - 1) * 7 + field('E', 0)
     const ofMonth = firstOfMonth + field('d', 1) - 1
     const days = dayOfYear !== undefined ? newYear + dayOfYear - 1 : isWeek ? ofWeek : ofMonth

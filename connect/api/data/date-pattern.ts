@@ -3,15 +3,15 @@ import { DatePatternReader } from './date-pattern-reader.ts'
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX'
 
-/** A letter with how often it stands there, or text to be taken as it is. */
+/** A run of one pattern letter, or literal text. */
 export type PatternPart =
   | { readonly letter: string; readonly count: number }
   | { readonly literal: string }
 
-/** A pattern that SimpleDateFormat would refuse. */
+/** A pattern that SimpleDateFormat would reject. */
 export class DatePatternError extends Error {}
 
-/** Java's SimpleDateFormat for English texts in UTC: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
+/** Java's SimpleDateFormat, for English and UTC only: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
 export class DatePattern {
   readonly #parts: readonly PatternPart[]
 
@@ -27,8 +27,9 @@ export class DatePattern {
   }
 
   /**
-   * Milliseconds since the epoch, or null when the text does not begin as the pattern says. Lenient as Java's: month 13
-   * is January of the next year. A year of two digits lies between 1950 and 2049 (Java: from 80 years before today).
+   * Returns milliseconds since the epoch, or null if the start of the string does not match.
+   * Parsing is lenient, as in Java: month 13 is January of the next year. Two-digit years fall in
+   * 1950 to 2049, whereas Java's window starts 80 years before today.
    */
   parse(text: string): number | null {
     return new DatePatternReader(this.#parts, text).read()
@@ -133,7 +134,7 @@ function weekday(days: number): string {
   return WEEKDAYS[weekdayIndex(days)] ?? ''
 }
 
-/** Weeks as in the United States: they begin on Sunday, and the one with 1 January is the first. */
+/** US week numbering: weeks begin on Sunday, and week 1 contains 1 January. */
 function weekOf(days: number): { readonly year: number; readonly week: number } {
   const { year } = civilOf(days)
   const firstOf = (of: number): number => {

@@ -12,8 +12,8 @@ const NUMBER_CLASSES: Readonly<Partial<Record<SchemaType, string>>> = {
 }
 
 /**
- * The Java class that a value would have, which is how Kafka's messages name it: `java.lang.Long`, `[B`. Without a
- * schema a whole number is a Long, as JsonConverter reads it.
+ * The Java class that Kafka's messages would name for a value, such as `java.lang.Long` or `[B`. A
+ * schemaless integer is a Long, as in JsonConverter.
  */
 export function javaClassOf(value: Value, schema: Schema | null): string {
   if (value === null) return 'null'
@@ -31,17 +31,17 @@ export function javaClassOf(value: Value, schema: Schema | null): string {
   return isList(value) ? 'java.util.ArrayList' : 'java.lang.Object'
 }
 
-/** As `class X` in messages that print the class itself. */
+/** Java's `Class.toString`. */
 export function javaClassText(value: Value, schema: Schema | null): string {
   return `class ${javaClassOf(value, schema)}`
 }
 
-/** A schemaless number is a whole one when it can be: JSON's `5` and `5.0` cannot be told apart in JavaScript. */
+/** JavaScript cannot distinguish `5` from `5.0`, so both count as integers. */
 export function isWholeNumber(value: number | bigint): boolean {
   return typeof value === 'bigint' || Number.isSafeInteger(value)
 }
 
-/** The type that a schemaless value has (ConnectSchema.schemaType); null for dates and decimals, which have none. */
+/** Java's ConnectSchema.schemaType. Returns null for dates and decimals. */
 export function typeOfBareValue(value: NonNullable<Value>): SchemaType | null {
   if (typeof value === 'string') return 'STRING'
   if (typeof value === 'boolean') return 'BOOLEAN'

@@ -6,8 +6,8 @@ const INT64_LIMIT = 1n << 63n
 const FLOAT_TEXT = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/
 
 /**
- * A number as a Java integer of so many bits. Whole numbers lose their upper bits; floats lose their fraction and
- * stop at the ends of int or long first (`isFloat`).
+ * Java's narrowing conversion. Integers lose their upper bits. Floats are first truncated and
+ * clamped to the range of int or long.
  */
 export function narrowed(
   value: number | bigint | Decimal,
@@ -27,20 +27,20 @@ export function narrowed(
   return Number(BigInt.asIntN(bits, BigInt(int)))
 }
 
-/** As Byte.parseByte and its like; null when the text is no such number. */
+/** Java's Byte.parseByte to Long.parseLong. Returns null for invalid or out-of-range input. */
 export function parseInteger(text: string, bits: 8 | 16 | 32 | 64): number | bigint | null {
   if (!/^[+-]?0*\d{1,19}$/.test(text)) return null
   const exact = BigInt(text.replace(/^\+/, ''))
   return BigInt.asIntN(bits, exact) === exact ? plainInteger(exact) : null
 }
 
-/** As Double.parseDouble; null when the text is no number. Hexadecimal floats are not read. */
+/** Java's Double.parseDouble, without hexadecimal floats. Returns null for invalid input. */
 export function parseFloating(text: string): number | null {
   const trimmed = text.trim()
   return FLOAT_TEXT.test(trimmed) ? Number(trimmed.replace(/[fFdD]$/, '')) : null
 }
 
-/** A `number` when it holds the value exactly: the form of INT64 in `Value`. */
+/** Represents an INT64 as `Value` requires: a `number` if it is safe, otherwise a `bigint`. */
 export function plainInteger(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value

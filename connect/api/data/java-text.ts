@@ -8,8 +8,8 @@ import { isList, isMap, type Value } from './value.ts'
 const FLOATS = new Set(['FLOAT32', 'FLOAT64'])
 
 /**
- * The text of a value as Java's `toString` writes it: `[1, 2]`, `{a=1}`, `Struct{a=1,b=x}` without the nulls.
- * Unlike Java, which prints an array's address, it decodes bytes as UTF-8.
+ * Formats a value like Java's `toString`: `[1, 2]`, `{a=1}` or `Struct{a=1,b=x}`, which omits null
+ * fields. Bytes are decoded as UTF-8, whereas Java prints the array's address.
  */
 export function javaText(value: Value, schema: Schema | null = null): string {
   if (value === null) return 'null'
@@ -48,7 +48,7 @@ function numberText(value: number, schema: Schema | null): string {
   return isFloat ? floatText(value, schema?.type === 'FLOAT32') : String(value)
 }
 
-/** As Double.toString, or Float.toString: `3.0`, `1.0E10`, `NaN`. */
+/** Java's Double.toString or Float.toString: `3.0`, `1.0E10`, `NaN`. */
 export function floatText(value: number, isSingle: boolean): string {
   if (!Number.isFinite(value)) return String(value)
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
@@ -59,7 +59,7 @@ export function floatText(value: number, isSingle: boolean): string {
   return `${mantissa.includes('.') ? mantissa : `${mantissa}.0`}E${Number(exponent)}`
 }
 
-/** As BigDecimal.toString, which turns to exponents for very small and for rounded numbers: `1E-7`, `12E+3`. */
+/** Java's BigDecimal.toString, which uses an exponent for tiny values and negative scales. */
 export function decimalText(decimal: Decimal): string {
   const { unscaled, scale } = decimal
   const sign = unscaled < 0n ? '-' : ''
@@ -70,7 +70,7 @@ export function decimalText(decimal: Decimal): string {
   return `${sign}${mantissa}${exponent === 0 ? '' : `E${exponent > 0 ? '+' : ''}${exponent}`}`
 }
 
-/** The fewest digits that name the same 32-bit float. */
+/** The shortest string that parses back to the same 32-bit float. */
 function shortestFloat(value: number): string {
   for (let precision = 1; precision <= 9; precision += 1) {
     const text = value.toPrecision(precision)

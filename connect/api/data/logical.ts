@@ -15,12 +15,12 @@ export const TIME_NAME = `${PREFIX}Time`
 export const TIMESTAMP_NAME = `${PREFIX}Timestamp`
 export const DECIMAL_NAME = `${PREFIX}Decimal`
 
-/** A point in time: the value of the logical types Date (midnight), Time (on 1970-01-01) and Timestamp. UTC. */
+/** A value of the logical type Timestamp, Date (midnight UTC) or Time (on 1970-01-01 UTC). */
 export class Instant {
   readonly [INSTANT] = true
-  /** Rounded beyond 2^53. */
+  /** Milliseconds since the epoch, rounded beyond 2^53. */
   readonly epochMs: number
-  /** Present only beyond 2^53. */
+  /** The exact value. Present only beyond 2^53. */
   declare readonly exactEpochMs?: bigint
 
   static [Symbol.hasInstance](value: unknown): boolean {
@@ -42,12 +42,12 @@ export function exactMsOf({ epochMs, exactEpochMs }: Instant): number | bigint {
   return exactEpochMs ?? epochMs
 }
 
-/** Midnight of a day, counted from 1970-01-01. */
+/** Midnight UTC, `days` days after 1970-01-01. */
 export function instantOfDay(days: number): Instant {
   return new Instant(BigInt(days) * BigInt(DAY_MS))
 }
 
-/** `unscaled` / 10^`scale` (Java's BigDecimal). */
+/** A value of the logical type Decimal: `unscaled` / 10^`scale` (Java's BigDecimal). */
 export class Decimal {
   readonly [DECIMAL] = true
   readonly unscaled: bigint
@@ -62,7 +62,7 @@ export class Decimal {
     this.scale = scale
   }
 
-  /** Reads `12`, `-1.50`, `2e-3`. Throws `DataError`. */
+  /** Parses a string such as `12`, `-1.50` or `2e-3`. Throws `DataError` if it is invalid. */
   static parse(text: string): Decimal {
     const parts = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,6}))?$/.exec(text)
     const digits = `${parts?.[2] ?? ''}${parts?.[3] ?? ''}`
@@ -86,7 +86,7 @@ export class Decimal {
   }
 }
 
-/** How the values of a logical type look in memory and as their base type. */
+/** Converts the values of a logical type to and from its base type. */
 export interface LogicalType {
   isInstance(schema: Schema, value: Value): boolean
   /** Throws `DataError`. */
@@ -94,7 +94,6 @@ export interface LogicalType {
   fromBase(schema: Schema, value: Value): Value
 }
 
-/** The logical type that a schema's name stands for, or null. */
 export function logicalTypeOf(schema: Schema): LogicalType | null {
   return schema.name === null ? null : (LOGICAL_TYPES[schema.name] ?? null)
 }
@@ -116,7 +115,7 @@ export function decimalSchema(scale: number, options: SchemaOptions = {}): Schem
   return new Schema('BYTES', { ...options, name: DECIMAL_NAME, version: 1, parameters })
 }
 
-/** The scale of a Decimal schema. Throws `DataError` when it has none. */
+/** Throws `DataError` if the Decimal schema has no valid `scale` parameter. */
 export function scaleOf(schema: Schema): number {
   const text = schema.parameters?.scale ?? ''
   if (!/^-?\d{1,9}$/.test(text)) {

@@ -4,12 +4,13 @@ import type { Schema, SchemaType } from './schema.ts'
 import { Struct } from './struct.ts'
 import { isList, isMap, type Value } from './value.ts'
 
-/** A number fits into every type to the right of its own. */
+/** Each numeric type can be promoted to any type after it. */
 const PROMOTIONS: readonly SchemaType[] = ['INT8', 'INT16', 'INT32', 'INT64', 'FLOAT32', 'FLOAT64']
 
 /**
- * A value written with one schema in the form of another (Java's SchemaProjector): numbers may become wider, new fields get
- * their default. Throws `DataError` when the schemas do not go together.
+ * Converts a value from its `source` schema to a compatible `target` schema (Java's
+ * SchemaProjector). Numbers may be widened, and new fields get their defaults. Throws `DataError`
+ * if the schemas are incompatible.
  */
 export function project(source: Schema, value: Value, target: Schema): Value {
   checkCompatible(source, target)

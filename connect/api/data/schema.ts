@@ -1,7 +1,7 @@
 import { DataError } from '../errors.ts'
 import type { Value } from './value.ts'
 
-/** Connect's types, by the names that Java gives them. */
+/** Java's `Schema.Type`. */
 export type SchemaType =
   | 'INT8'
   | 'INT16'
@@ -23,24 +23,24 @@ export interface Field {
 }
 
 export interface SchemaOptions {
-  /** Default false: a value must be given. */
+  /** Whether the value may be null. Default: false. */
   readonly optional?: boolean
-  /** What a missing value means; null is no default. */
+  /** Replaces a null value. Default: null, which means that there is no default. */
   readonly defaultValue?: Value
-  /** Name of a logical type or of a record. */
+  /** The name of a logical type or of a struct. */
   readonly name?: string | null
   readonly version?: number | null
   readonly doc?: string | null
   readonly parameters?: Readonly<Record<string, string>> | null
-  /** STRUCT only, in order. */
+  /** The fields of a STRUCT, in order. */
   readonly fields?: readonly Field[]
-  /** MAP only. */
+  /** Required for a MAP. */
   readonly keySchema?: Schema
-  /** MAP and ARRAY. */
+  /** Required for a MAP or an ARRAY. */
   readonly valueSchema?: Schema
 }
 
-/** The type of a value with its attributes. Immutable; a schemaless value has none (null). */
+/** An immutable description of a value's type. Schemaless values use null instead. */
 export class Schema {
   readonly type: SchemaType
   readonly isOptional: boolean
@@ -54,7 +54,7 @@ export class Schema {
   readonly #keySchema: Schema | null
   readonly #valueSchema: Schema | null
 
-  /** Throws `DataError` when a STRUCT has two fields of one name, or an ARRAY or MAP lacks its element schemas. */
+  /** Throws `DataError` for duplicate field names or a missing key or value schema. */
   constructor(type: SchemaType, options: SchemaOptions = {}) {
     this.type = type
     this.isOptional = options.optional ?? false
@@ -80,24 +80,24 @@ export class Schema {
     }
   }
 
-  /** The field of that name, or null. */
+  /** Returns null if there is no such field. */
   field(name: string): Field | null {
     return this.#fieldsByName.get(name) ?? null
   }
 
-  /** Of a MAP; throws `DataError` for any other type. */
+  /** Throws `DataError` unless this is a MAP. */
   get keySchema(): Schema {
     if (this.#keySchema === null) throw new DataError(`A ${this.type} schema has no key schema`)
     return this.#keySchema
   }
 
-  /** Of a MAP or an ARRAY; throws `DataError` for any other type. */
+  /** Throws `DataError` unless this is a MAP or an ARRAY. */
   get valueSchema(): Schema {
     if (this.#valueSchema === null) throw new DataError(`A ${this.type} schema has no value schema`)
     return this.#valueSchema
   }
 
-  /** The same schema with some attributes changed. */
+  /** Returns a copy with the specified attributes replaced. */
   with(changes: SchemaOptions): Schema {
     return new Schema(this.type, {
       optional: this.isOptional,
@@ -126,7 +126,7 @@ export const BYTES_SCHEMA = new Schema('BYTES')
 
 const OPTIONAL_BY_TYPE = new Map<SchemaType, Schema>()
 
-/** The plain optional schema of a primitive type; always the same object. */
+/** Returns the shared optional schema of a primitive type. */
 export function optionalSchema(type: Exclude<SchemaType, 'ARRAY' | 'MAP' | 'STRUCT'>): Schema {
   const known = OPTIONAL_BY_TYPE.get(type)
   if (known !== undefined) return known
@@ -135,7 +135,7 @@ export function optionalSchema(type: Exclude<SchemaType, 'ARRAY' | 'MAP' | 'STRU
   return made
 }
 
-/** A STRUCT schema from its fields, in their order. */
+/** Creates a STRUCT schema whose fields are in the order of the object's keys. */
 export function structSchema(
   fields: Readonly<Record<string, Schema>>,
   options: Omit<SchemaOptions, 'fields'> = {},

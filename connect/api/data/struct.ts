@@ -10,7 +10,7 @@ const INT64_LIMIT = 1n << 63n
 
 const BRAND = Symbol.for('kafkette.connect.Struct')
 
-/** A record with named fields, as its STRUCT schema says. */
+/** A value of a STRUCT schema. Accessing a field that the schema lacks throws `DataError`. */
 export class Struct {
   readonly [BRAND] = true
   readonly schema: Schema
@@ -20,7 +20,7 @@ export class Struct {
     return hasBrand(value, BRAND)
   }
 
-  /** Throws `DataError` for a schema that is no STRUCT, and for values that do not fit it. */
+  /** Throws `DataError` if the schema is not a STRUCT or a value does not match its field. */
   constructor(schema: Schema, values: Readonly<Record<string, Value>> = {}) {
     if (schema.type !== 'STRUCT') {
       throw new DataError(`Not a struct schema: ${schemaText(schema)}`)
@@ -29,29 +29,32 @@ export class Struct {
     for (const [name, value] of Object.entries(values)) this.put(name, value)
   }
 
-  /** The field's value; its default when it is null and there is one. */
+  /** Returns the field's value, or the field's default if the value is null or unset. */
   get(name: string): Value {
     const { schema } = this.#field(name)
     return this.#values.get(name) ?? schema.defaultValue
   }
 
-  /** The field's value as it was put, null when it was not. */
+  /** Returns the field's value, or null if it is unset. */
   getWithoutDefault(name: string): Value {
     this.#field(name)
     return this.#values.get(name) ?? null
   }
 
-  /** Sets a field. Throws `DataError` when the value does not fit; null needs an optional field, also where there is a default. */
+  /**
+   * Sets a field. Throws `DataError` if the value does not match the field's schema. Null is valid
+   * only for an optional field, even if the field has a default.
+   */
   put(name: string, value: Value): this {
     const { schema } = this.#field(name)
-    // Most values are scalars that fit: no text is made for them.
+    // Avoid building the error location for valid primitives, which are the common case.
     const isPlain = typeof value !== 'object' && hasType(schema, value)
     if (!isPlain) validateValue(schema, value, `field: "${name}"`)
     this.#values.set(name, value)
     return this
   }
 
-  /** Throws `DataError` when a required field has neither value nor default. */
+  /** Throws `DataError` if a required field has neither a value nor a default. */
   validate(): void {
     for (const { name, schema } of this.schema.fields) {
       const value = this.#values.get(name) ?? null
@@ -69,8 +72,8 @@ export class Struct {
 }
 
 /**
- * Throws `DataError` when `value` may not stand where `schema` is (ConnectSchema.validateValue). `place` is where that is,
- * in Kafka's words: `field: "x"`.
+ * Throws `DataError` if the value does not match the schema (Java's ConnectSchema.validateValue).
+ * `location` appears in the message, for example `field: "x"`.
  */
 export function validateValue(schema: Schema, value: Value, place = 'value'): void {
   if (value === null) {
@@ -99,7 +102,7 @@ export function validateValue(schema: Schema, value: Value, place = 'value'): vo
   }
 }
 
-/** Equal in every attribute, also doc, parameters and default (ConnectSchema.equals). */
+/** Compares all attributes, including doc, parameters and default (ConnectSchema.equals). */
 export function sameSchema(a: Schema | null, b: Schema | null): boolean {
   if (a === b) return true
   if (a === null || b === null) return false
@@ -121,7 +124,7 @@ export function sameSchema(a: Schema | null, b: Schema | null): boolean {
   )
 }
 
-/** Deep equality of values; maps in any order. */
+/** Deep equality. The order of map entries is ignored. */
 export function sameValue(a: Value, b: Value): boolean {
   if (Object.is(a, b) || a === b) return true
   if (a === null || b === null || typeof a !== 'object' || typeof b !== 'object') return false
@@ -134,7 +137,7 @@ export function sameValue(a: Value, b: Value): boolean {
   return a.every((item, index) => sameValue(item, b[index] ?? null))
 }
 
-/** What kind of thing a value is, for messages. */
+/** Describes a value's type for error messages. */
 export function kindOf(value: Value): string {
   if (value === null) return 'null'
   if (Buffer.isBuffer(value)) return 'bytes'

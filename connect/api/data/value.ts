@@ -3,8 +3,9 @@ import type { Schema } from './schema.ts'
 import type { Struct } from './struct.ts'
 
 /**
- * A value of Connect. INT64 is a `number` when it is a safe integer and a `bigint` beyond; BYTES is a `Buffer`,
- * ARRAY an array, MAP a `Map`; Date, Time and Timestamp are an `Instant`, Decimal is a `Decimal`.
+ * Connect data. INT64 is a `number` if it is a safe integer and otherwise a `bigint`. BYTES is a
+ * `Buffer`, ARRAY an array, MAP a `Map` and STRUCT a `Struct`. The logical types Date, Time and
+ * Timestamp use `Instant`, and Decimal uses `Decimal`.
  */
 export type Value =
   | null
@@ -19,7 +20,7 @@ export type Value =
   | readonly Value[]
   | ReadonlyMap<Value, Value>
 
-/** A value with the schema that it has; null is a schemaless value. */
+/** A value and its schema, which is null for schemaless data. */
 export interface SchemaAndValue {
   readonly schema: Schema | null
   readonly value: Value
@@ -36,7 +37,7 @@ export function isMap(value: Value): value is ReadonlyMap<Value, Value> {
   )
 }
 
-/** For those whom `Struct` itself needs; others ask `instanceof`. */
+/** For modules that `Struct` itself imports. Others use `instanceof`. */
 export function isStruct(value: Value): value is Struct {
   return typeof value === 'object' && value !== null && 'getWithoutDefault' in value
 }

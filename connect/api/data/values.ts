@@ -14,7 +14,7 @@ import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from './va
 
 const MAX_DEPTH = 1000
 const NUMBER = /^[+-]?(\d+(?:\.\d*)?|\.\d+)([eE][+-]?\d{1,6})?$/
-/** From narrow to wide; a list of several has the widest. */
+/** Ordered by width. A list of mixed numbers takes the widest type. */
 const NUMBER_TYPES: readonly SchemaType[] = [
   'INT8',
   'INT16',
@@ -24,7 +24,7 @@ const NUMBER_TYPES: readonly SchemaType[] = [
   'FLOAT64',
 ]
 const LONG_LIMIT = 1n << 63n
-/** What a text of so many characters may be. */
+/** The date and time formats, by string length. */
 const TEMPORAL: ReadonlyMap<number, { readonly pattern: DatePattern; readonly schema: Schema }> =
   new Map([
     [10, { pattern: new DatePattern('yyyy-MM-dd'), schema: dateSchema() }],
@@ -33,16 +33,16 @@ const TEMPORAL: ReadonlyMap<number, { readonly pattern: DatePattern; readonly sc
   ])
 
 /**
- * Guesses the type of a text by the rules of Kafka's `Values.parseString`: null, booleans, lists and maps in JSON's signs,
- * dates, then the narrowest number that fits, else the text as it is. What follows a complete value after one of the signs
- * `,:[]{}"` is passed over: `1,5` is 1.
+ * Infers a string's type like Kafka's `Values.parseString`. It tries null, booleans, JSON-style
+ * lists and maps, dates and the narrowest numeric type, and falls back to a string. After a
+ * complete value, one of the delimiters `,:[]{}"` ends the input, so `1,5` is 1.
  */
 export function parseHeaderText(text: string): SchemaAndValue {
   const asText = { schema: STRING_SCHEMA, value: text }
   return text === '' ? asText : (new ValueReader(text).readAll() ?? asText)
 }
 
-/** Reads a text token by token: each sign is one, and what stands between two signs is one. */
+/** Each delimiter is a token, and so is the text between two delimiters. */
 class ValueReader {
   readonly #tokens: readonly string[]
   #at = 0
@@ -51,7 +51,7 @@ class ValueReader {
     this.#tokens = text.match(/[:,{}[\]"]|(?:\\[^]?|[^\\:,{}[\]"])+/g) ?? []
   }
 
-  /** Null: it is a plain text. */
+  /** Returns null if the input is a plain string. */
   readAll(): SchemaAndValue | null {
     const literal = this.#literal()
     if (literal !== null && this.#at === this.#tokens.length) return literal
@@ -59,7 +59,7 @@ class ValueReader {
     return this.#value(0, false)
   }
 
-  /** Null for what is none; within a list or map that makes the whole a plain text. */
+  /** Returns null for an unparsable value, which makes the entire input a plain string. */
   #value(depth: number, isInside: boolean): SchemaAndValue | null {
     if (depth > MAX_DEPTH) return null
     if (isInside) {
@@ -82,7 +82,7 @@ class ValueReader {
     return this.#take('false') ? { schema: BOOLEAN_SCHEMA, value: false } : null
   }
 
-  /** A time has colons, so it is five tokens. */
+  /** A time contains two colons, so it spans five tokens. */
   #temporal(token: string): SchemaAndValue | null {
     if (!/^\d/.test(token)) return null
     const more = this.#tokens.slice(this.#at, this.#at + 4)
@@ -119,7 +119,7 @@ class ValueReader {
     return null
   }
 
-  /** Backslashes stay, as Kafka leaves them. A quoted date is a date. */
+  /** Keeps backslashes and parses quoted dates, as Kafka does. */
   #quoted(): SchemaAndValue {
     let content = ''
     while (this.#at < this.#tokens.length && !this.#take('"')) {
@@ -135,7 +135,7 @@ class ValueReader {
     return true
   }
 
-  /** Passes over blanks before the next token. */
+  /** Skips whitespace before the next token. */
   #isNext(token: string): boolean {
     while ((this.#tokens[this.#at] ?? 'x').trim() === '' && this.#at + 1 < this.#tokens.length) {
       this.#at += 1
@@ -152,7 +152,10 @@ function parseTemporal(token: string): SchemaAndValue | null {
   return { schema: form.schema, value: new Instant(epochMs) }
 }
 
-/** Whole values are the narrowest integer, also `1.0`; others a float as soon as its range holds them. */
+/**
+ * Integral values, including `1.0`, get the narrowest integer type. Fractions get the narrowest
+ * float type whose range holds them.
+ */
 function parseNumber(text: string): SchemaAndValue | null {
   if (text.startsWith('.') || !NUMBER.test(text)) return null
   const decimal = Decimal.parse(text)
@@ -180,7 +183,7 @@ function wholeOf({ unscaled, scale }: Decimal): bigint | null {
   return unscaled % unit === 0n ? unscaled / unit : null
 }
 
-/** Without a common type the items stay as they are, under no schema. */
+/** The list is schemaless if its items have no common type. */
 function listOf(items: readonly SchemaAndValue[]): SchemaAndValue | null {
   const common = commonSchema(items)
   if (common === null) return { schema: null, value: items.map((item) => item.value) }
@@ -204,7 +207,7 @@ function mapOf(
   return { schema: new Schema('MAP', { keySchema, valueSchema }), value }
 }
 
-/** The value in the form that the common schema has: a number among dates counts days, or milliseconds. */
+/** Converts a number to the common schema. Among dates, it counts days or milliseconds. */
 function aligned(value: Value, schema: Schema): Value {
   if (typeof value !== 'number' && typeof value !== 'bigint') return value
   if (schema.type === 'FLOAT32') return Math.fround(Number(value))
@@ -212,12 +215,12 @@ function aligned(value: Value, schema: Schema): Value {
   return logicalTypeOf(schema)?.fromBase(schema, value) ?? value
 }
 
-/** The schema that all have, the last or widest one of several; null when there is none. */
+/** Returns the last schema of the items' common type, the widest numeric schema, or null. */
 function commonSchema(items: readonly SchemaAndValue[]): Schema | null {
   let common: Schema | null = null
   for (const { schema, value } of items) {
     if (schema === null) {
-      // Lists of nothing known, and maps, stand for their type all the same.
+      // A schemaless list or map invalidates a common schema of the same type.
       if (isList(value) ? common?.type === 'ARRAY' : isMap(value) && common?.type === 'MAP') {
         common = null
       }

@@ -2,7 +2,6 @@ import type { Config, ConfigDef } from '../../../src/base/config-def.ts'
 import type { Predicate, PredicatePlugin } from '../../api/plugin-types.ts'
 import { CONNECT_VERSION } from '../../api/plugin-facts.ts'
 
-/** A predicate of Kafka under its Java name. */
 export function predicatePlugin(
   name: string,
   config: ConfigDef,

@@ -3,7 +3,7 @@ import { JavaPattern } from '../../../src/base/patterns/java-pattern.ts'
 import { regex, required } from '../transform-settings.ts'
 import { predicatePlugin } from './predicate-plugin.ts'
 
-/** `TopicNameMatches`: true for records of topics whose whole name matches. */
+/** `TopicNameMatches`: true if the pattern matches the record's entire topic name. */
 export const topicNameMatchesPlugin = predicatePlugin(
   'TopicNameMatches',
   new ConfigDef([
