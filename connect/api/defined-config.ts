@@ -55,8 +55,14 @@ export function defineConfig<const Settings extends Readonly<Record<string, Sett
   settings: Settings,
 ): DefinedConfig<Settings> {
   const keys = Object.entries(settings).map(([name, options]): ConfigKey => {
-    const { type, importance = 'medium', valid = null, check, default: given, ...about } = options
-    const defaultValue = given
+    const {
+      type,
+      importance = 'medium',
+      valid = null,
+      check,
+      default: defaultValue,
+      ...about
+    } = options
     return { name, type, defaultValue, valid, importance, isInternal: false, check, about }
   })
   return new DefinedConfig(keys)

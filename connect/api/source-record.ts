@@ -14,16 +14,16 @@ export type NewSourceRecord = Pick<
  * Creates a record for `poll` to return. By default it has no key, headers, partition or timestamp.
  * A `Struct` key or value supplies its own schema; other values are schemaless.
  */
-export function sourceRecord(given: NewSourceRecord): SourceRecord {
-  const { key = null, value } = given
+export function sourceRecord(fields: NewSourceRecord): SourceRecord {
+  const { key = null, value } = fields
   return {
     kafkaPartition: null,
     timestampMs: null,
     headers: [],
-    ...given,
+    ...fields,
     key,
-    keySchema: given.keySchema ?? schemaOf(key),
-    valueSchema: given.valueSchema ?? schemaOf(value),
+    keySchema: fields.keySchema ?? schemaOf(key),
+    valueSchema: fields.valueSchema ?? schemaOf(value),
   }
 }
 

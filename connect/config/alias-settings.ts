@@ -7,75 +7,75 @@ import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
 
 /** A kind of plugin configured by alias: `transforms=a` enables the prefix `transforms.a.`. */
-interface Aliased {
+interface AliasKind {
   readonly list: 'transforms' | 'predicates'
   readonly kind: 'transform' | 'predicate'
   readonly group: string
   /** Java's interface, for messages. */
-  readonly noun: 'Transformation' | 'Predicate'
+  readonly interfaceName: 'Transformation' | 'Predicate'
 }
 
-const TRANSFORMS: Aliased = {
+const TRANSFORMS: AliasKind = {
   list: 'transforms',
   kind: 'transform',
   group: 'Transforms',
-  noun: 'Transformation',
+  interfaceName: 'Transformation',
 }
-const PREDICATES: Aliased = {
+const PREDICATES: AliasKind = {
   list: 'predicates',
   kind: 'predicate',
   group: 'Predicates',
-  noun: 'Predicate',
+  interfaceName: 'Predicate',
 }
 const IMPORTANCE = ['high', 'medium', 'low']
 
 /** Every transform has these settings. They shadow its own of the same name (KIP-585). */
-const OF_TRANSFORMS: readonly ConfigKey[] = [
+const PREDICATE_SETTINGS: readonly ConfigKey[] = [
   setting('predicate', 'string', null, 'medium', null, {
-    documentation: 'The predicate that decides for each record whether the transform is applied.',
+    documentation: 'The alias of the predicate that selects the records to transform.',
   }),
   setting('negate', 'boolean', false, 'medium', null, {
-    documentation: 'Whether the transform is applied when the predicate does not hold.',
+    documentation: 'Whether to apply the transform when the predicate is false instead.',
   }),
 ]
 
 /** Defines the settings of the transforms and predicates that a connector lists. */
-export function aliasSettings(given: RawConfigValues, plugins: Plugins): readonly ConfigKey[] {
-  return [TRANSFORMS, PREDICATES].flatMap((aliased) => {
-    const list = parseConfigValue('list', given[aliased.list] ?? '')
+export function aliasSettings(raw: RawConfigValues, plugins: Plugins): readonly ConfigKey[] {
+  return [TRANSFORMS, PREDICATES].flatMap((aliasKind) => {
+    const list = parseConfigValue('list', raw[aliasKind.list] ?? '')
     const aliases = 'value' in list && Array.isArray(list.value) ? list.value.map(String) : []
-    return [...new Set(aliases)].flatMap((alias) => settingsOf(aliased, alias, given, plugins))
+    return [...new Set(aliases)].flatMap((alias) => settingsOf(aliasKind, alias, raw, plugins))
   })
 }
 
 function settingsOf(
-  aliased: Aliased,
+  aliasKind: AliasKind,
   alias: string,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   plugins: Plugins,
 ): readonly ConfigKey[] {
-  const { list, kind, noun } = aliased
+  const { list, kind, interfaceName } = aliasKind
   const prefix = `${list}.${alias}.`
-  const group = `${aliased.group}: ${alias}`
-  const plugin = plugins.lookUp([kind], (given[`${prefix}type`] ?? '').trim())
-  const wrongVersion =
-    plugin === null ? null : versionProblem(plugin, given[`${prefix}plugin.version`] ?? null)
+  const group = `${aliasKind.group}: ${alias}`
+  const plugin = plugins.lookUp([kind], (raw[`${prefix}type`] ?? '').trim())
+  const versionError =
+    plugin === null ? null : versionProblem(plugin, raw[`${prefix}plugin.version`] ?? null)
   const classes = classesOf(plugins, [kind]).map(({ className }) => className)
   const type: ConfigKey = {
     ...setting(`${prefix}type`, 'class', undefined, 'high', null, {
-      documentation: `The class of the ${noun.toLowerCase()} "${alias}".`,
+      documentation: `The class of the ${interfaceName.toLowerCase()} "${alias}".`,
       group,
       order: 0,
       width: 'long',
-      displayName: `${noun} type for ${alias}`,
+      displayName: `${interfaceName} type for ${alias}`,
       recommender: { validValues: () => classes },
     }),
     check: (value) => {
-      if (kind === 'transform' && lacksPredicate(prefix, given)) {
+      if (kind === 'transform' && lacksPredicate(prefix, raw)) {
         return `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`
       }
-      if (plugin !== null) return wrongVersion
-      return value === null ? null : notOfKind(String(value), noun)
+      if (plugin !== null) return versionError
+      return value === null ? null : wrongKindMessage(String(value), interfaceName)
     },
   }
   const version = setting(
@@ -85,26 +85,26 @@ function settingsOf(
     'high',
     null,
     {
-      documentation: `Which version of the ${noun.toLowerCase()} "${alias}" to use.`,
+      documentation: `The version of the ${interfaceName.toLowerCase()} "${alias}" to use.`,
       group,
       order: 1,
       width: 'long',
-      displayName: `${noun} version for ${alias}`,
+      displayName: `${interfaceName} version for ${alias}`,
       recommender: { validValues: () => (plugin === null ? [] : [plugin.version]) },
     },
   )
   if (plugin === null) return [type, version]
-  if (wrongVersion !== null) return [type, { ...version, check: () => wrongVersion }]
+  if (versionError !== null) return [type, { ...version, check: () => versionError }]
   return [type, version, ...embedded(plugin, prefix, group, 2)]
 }
 
 /** Kafka's message for a class that exists but is the wrong kind of plugin. */
-export function notOfKind(className: string, noun: string): string {
-  return `Class class ${className} does not implement the ${noun} interface`
+export function wrongKindMessage(className: string, interfaceName: string): string {
+  return `Class class ${className} does not implement the ${interfaceName} interface`
 }
 
-function lacksPredicate(prefix: string, given: RawConfigValues): boolean {
-  return Object.hasOwn(given, `${prefix}negate`) && !Object.hasOwn(given, `${prefix}predicate`)
+function lacksPredicate(prefix: string, raw: RawConfigValues): boolean {
+  return Object.hasOwn(raw, `${prefix}negate`) && !Object.hasOwn(raw, `${prefix}predicate`)
 }
 
 /** Prefixes a plugin's settings, like Java's ConfigDef.embed. */
@@ -114,7 +114,7 @@ function embedded(
   group: string,
   firstOrder: number,
 ): readonly ConfigKey[] {
-  const common = plugin.kind === 'transform' ? OF_TRANSFORMS : []
+  const common = plugin.kind === 'transform' ? PREDICATE_SETTINGS : []
   const own = [...plugin.config.keys.values()].filter(
     ({ name }) => !common.some((each) => each.name === name),
   )

@@ -5,22 +5,22 @@ import type { ConfigInfo } from './config-infos.ts'
 import { definitionOf, textOfValue } from './plugin-settings.ts'
 
 /** The validation results for a subset of a connector's settings. */
-export interface CheckedPart {
+export interface ValidationResult {
   readonly errorCount: number
   readonly groups: readonly string[]
   readonly configs: readonly ConfigInfo[]
 }
 
 /** Pairs values with definitions. Undefined settings come first, and the last value wins. */
-export function gather(
+export function buildResult(
   keys: readonly ConfigKey[],
   values: readonly ValidatedConfigValue[],
   prefix = '',
-): CheckedPart {
+): ValidationResult {
   const defined = new Map(keys.map((key) => [key.name, key]))
   const last = new Map(values.map((value) => [value.name, value]))
-  const loose = [...last.values()].filter(({ name }) => !defined.has(name))
-  const configs: ConfigInfo[] = loose.map((value) => ({
+  const undefinedValues = [...last.values()].filter(({ name }) => !defined.has(name))
+  const configs: ConfigInfo[] = undefinedValues.map((value) => ({
     definition: null,
     value: valueOf(value, null, prefix),
   }))

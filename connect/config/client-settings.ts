@@ -9,7 +9,7 @@ import type { WorkerConfig } from './worker-config.ts'
 const INT_MAX = '2147483647'
 const LONG_MAX = '9223372036854775807'
 /** Connect's clients always handle raw bytes, so these settings are ignored. */
-const WITHOUT_MEANING = new Set([
+const SERDE_SETTINGS = new Set([
   'key.serializer',
   'value.serializer',
   'key.deserializer',
@@ -27,18 +27,18 @@ function producerSettings(
   connector: ConnectorConfig,
   clientId: string,
 ): Properties {
-  const given = {
+  const configured = {
     ...withPrefix(worker.properties, 'producer.'),
     ...overrides(worker, connector, 'producer.override.'),
   }
-  return settled({
+  return withoutSerdes({
     'bootstrap.servers': bootstrapOf(worker),
     'client.id': clientId,
     acks: 'all',
-    ...(isIdempotent(given) ? {} : { 'max.in.flight.requests.per.connection': '1' }),
+    ...(isIdempotent(configured) ? {} : { 'max.in.flight.requests.per.connection': '1' }),
     'delivery.timeout.ms': INT_MAX,
     'max.block.ms': LONG_MAX,
-    ...given,
+    ...configured,
   })
 }
 
@@ -86,7 +86,7 @@ export function consumerSettings(
   task: number | null,
 ): Properties {
   const suffix = task === null ? '' : `-${task}`
-  return settled({
+  return withoutSerdes({
     'bootstrap.servers': bootstrapOf(worker),
     'client.id': `connector-consumer-${connector.name}${suffix}`,
     'group.id': `connect-${connector.name}`,
@@ -117,11 +117,11 @@ export function workerAdminSettings(worker: WorkerConfig): Properties {
 
 function unprefixed(worker: WorkerConfig): Properties {
   const names = [...clientConfigDefs.admin.keys.keys()]
-  const given = names.flatMap((name) => {
+  const configured = names.flatMap((name) => {
     const value = worker.properties[name]
     return value === undefined ? [] : [[name, value] as const]
   })
-  return Object.fromEntries(given)
+  return Object.fromEntries(configured)
 }
 
 /** Throws `ConfigError` if the worker's policy forbids one of the connector's client overrides. */
@@ -130,20 +130,20 @@ export function checkOverrides(worker: WorkerConfig, connector: ConnectorConfig)
 }
 
 function overrides(worker: WorkerConfig, connector: ConnectorConfig, prefix: string): Properties {
-  const given = withPrefix(connector.properties, prefix)
+  const configured = withPrefix(connector.properties, prefix)
   const policy = overridePolicy(worker)
-  const refused = Object.keys(given).find((name) => !policy.allows(name))
-  if (refused === undefined) return given
-  const why = forbiddenByPolicy(policy, refused)
-  throw new ConfigError(`connector "${connector.name}": ${prefix}${refused}: ${why}`)
+  const forbidden = Object.keys(configured).find((name) => !policy.allows(name))
+  if (forbidden === undefined) return configured
+  const reason = forbiddenByPolicy(policy, forbidden)
+  throw new ConfigError(`connector "${connector.name}": ${prefix}${forbidden}: ${reason}`)
 }
 
 function bootstrapOf(worker: WorkerConfig): string {
   return worker.config.list('bootstrap.servers').join(',')
 }
 
-function settled(properties: Properties): Properties {
+function withoutSerdes(properties: Properties): Properties {
   return Object.fromEntries(
-    Object.entries(properties).filter(([name]) => !WITHOUT_MEANING.has(name)),
+    Object.entries(properties).filter(([name]) => !SERDE_SETTINGS.has(name)),
   )
 }

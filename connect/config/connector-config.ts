@@ -7,7 +7,7 @@ import type { Plugins } from '../plugins/plugins.ts'
 import type { WorkerLogger } from '../common/worker-event.ts'
 import { connectorSettings } from './connector-settings.ts'
 
-const FREE_PREFIXES = [
+const PASS_THROUGH_PREFIXES = [
   'key.converter.',
   'value.converter.',
   'header.converter.',
@@ -49,21 +49,21 @@ export interface ConnectorConfig {
 export function parseConnectorConfig(
   properties: Properties,
   plugins: Plugins,
-  voice: WorkerLogger,
+  log: WorkerLogger,
 ): ConnectorConfig {
   const name = properties.name?.trim() ?? ''
   try {
-    return parse(properties, plugins, voice)
+    return parse(properties, plugins, log)
   } catch (error) {
     if (!(error instanceof ConfigError) || name === '') throw error
     throw new ConfigError(`connector "${name}": ${error.message}`)
   }
 }
 
-function parse(properties: Properties, plugins: Plugins, voice: WorkerLogger): ConnectorConfig {
+function parse(properties: Properties, plugins: Plugins, log: WorkerLogger): ConnectorConfig {
   for (const name of ['name', 'connector.class']) {
     if ((properties[name] ?? '').trim() === '') {
-      throw new ConfigError(`Connector config lacks "${name}", which has no default`)
+      throw new ConfigError(`Connector config is missing the required setting "${name}"`)
     }
   }
   const className = (properties['connector.class'] ?? '').trim()
@@ -72,7 +72,7 @@ function parse(properties: Properties, plugins: Plugins, voice: WorkerLogger): C
   const config = def.parse(properties)
   const name = config.string('name')
   plugin.config.parse(properties)
-  warnOfNames(properties, [def, plugin.config], voice)
+  warnAboutUnknownSettings(properties, [def, plugin.config], log)
   const sink = plugin.kind === 'sink' ? topicsOf(config) : { topics: [], topicsPattern: null }
   return {
     name,
@@ -110,14 +110,14 @@ function errorSettings(config: Config): ErrorSettings {
   }
 }
 
-function warnOfNames(
+function warnAboutUnknownSettings(
   properties: Properties,
   defs: readonly ConfigDef[],
-  voice: WorkerLogger,
+  log: WorkerLogger,
 ): void {
   const known = new Set(defs.flatMap((def) => [...def.keys.keys()]))
   for (const name of Object.keys(properties)) {
-    if (known.has(name) || FREE_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
-    voice.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
+    if (known.has(name) || PASS_THROUGH_PREFIXES.some((prefix) => name.startsWith(prefix))) continue
+    log.emit('setting.unknown', 'warn', `unknown setting "${name}"${didYouMean(name, known)}`)
   }
 }

@@ -8,7 +8,7 @@ const ERRORS = 'Error Handling'
 const TOPICS = 'Topic Creation'
 const EXACTLY_ONCE = 'Exactly Once Support'
 
-function shown(
+function metadata(
   group: string,
   order: number,
   width: ConfigKeyMetadata['width'],
@@ -19,10 +19,10 @@ function shown(
 }
 
 /** Settings of every connector (Kafka's ConnectorConfig). */
-const OF_ALL: readonly ConfigKey[] = [
+const COMMON_SETTINGS: readonly ConfigKey[] = [
   {
     ...setting('name', 'string', undefined, 'high', null, {
-      ...shown(COMMON, 1, 'medium', 'Connector name', 'Name of the connector, unique among all.'),
+      ...metadata(COMMON, 1, 'medium', 'Connector name', 'The unique name of the connector.'),
     }),
     check: nameProblem,
   },
@@ -32,12 +32,12 @@ const OF_ALL: readonly ConfigKey[] = [
     undefined,
     'high',
     null,
-    shown(
+    metadata(
       COMMON,
       2,
       'long',
       'Connector class',
-      'The connector to run: its class in full, the last part of it, or that without "Connector".',
+      'The full or simple name of the connector class. The suffix "Connector" is optional.',
     ),
   ),
   setting(
@@ -46,7 +46,7 @@ const OF_ALL: readonly ConfigKey[] = [
     null,
     'medium',
     null,
-    shown(COMMON, 3, 'medium', 'Connector version', 'Which version of the connector to run.'),
+    metadata(COMMON, 3, 'medium', 'Connector version', 'The connector version to run.'),
   ),
   setting(
     'tasks.max',
@@ -54,7 +54,7 @@ const OF_ALL: readonly ConfigKey[] = [
     1,
     'high',
     '[1,...]',
-    shown(COMMON, 4, 'short', 'Tasks max', 'Into how many tasks the work may be split.'),
+    metadata(COMMON, 4, 'short', 'Tasks max', 'The maximum number of tasks.'),
   ),
   setting(
     'tasks.max.enforce',
@@ -62,31 +62,31 @@ const OF_ALL: readonly ConfigKey[] = [
     true,
     'low',
     null,
-    shown(
+    metadata(
       COMMON,
       5,
       'short',
       'Enforce tasks max',
-      'Deprecated. Whether a connector fails that makes more tasks than it may; false: it only warns.',
+      'Deprecated. Whether a connector that exceeds tasks.max fails, instead of causing a warning.',
     ),
   ),
   ...converterSettings(
     'key',
     6,
     'Key converter',
-    'Turns keys of records into bytes and back. Without it the worker decides.',
+    "The converter for record keys. Default: the worker's key.converter.",
   ),
   ...converterSettings(
     'value',
     8,
     'Value converter',
-    'Turns values of records into bytes and back. Without it the worker decides.',
+    "The converter for record values. Default: the worker's value.converter.",
   ),
   ...converterSettings(
     'header',
     10,
     'Header converter',
-    'Turns values of headers into bytes and back. Without it the worker decides.',
+    "The converter for header values. Default: the worker's header.converter.",
   ),
   {
     ...setting(
@@ -95,12 +95,12 @@ const OF_ALL: readonly ConfigKey[] = [
       [],
       'low',
       null,
-      shown(
+      metadata(
         'Transforms',
         12,
         'long',
         'Transforms',
-        'Names of the transforms that records go through, in this order.',
+        'Aliases of the transforms to apply, in order.',
       ),
     ),
     check: (value) => duplicateProblem('transforms', value),
@@ -112,12 +112,12 @@ const OF_ALL: readonly ConfigKey[] = [
       [],
       'low',
       null,
-      shown(
+      metadata(
         'Predicates',
         13,
         'long',
         'Predicates',
-        'Names of the conditions that transforms may depend on.',
+        'Aliases of the predicates that transforms can use.',
       ),
     ),
     check: (value) => duplicateProblem('predicates', value),
@@ -128,12 +128,12 @@ const OF_ALL: readonly ConfigKey[] = [
     'restart',
     'low',
     '[none, restart]',
-    shown(
+    metadata(
       COMMON,
       14,
       'medium',
       'Reload Action',
-      'What happens when a value from a config provider runs out: the connector is restarted, or nothing.',
+      'Whether to restart the connector when a value from a config provider expires.',
     ),
   ),
   setting(
@@ -142,12 +142,12 @@ const OF_ALL: readonly ConfigKey[] = [
     0,
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       1,
       'medium',
       'Retry Timeout for Errors',
-      'How long, in milliseconds, a failed step is tried again. 0: never, -1: without end.',
+      'How long to retry a failed operation, in milliseconds. 0 disables retries, and -1 retries forever.',
     ),
   ),
   setting(
@@ -156,12 +156,12 @@ const OF_ALL: readonly ConfigKey[] = [
     60_000,
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       2,
       'medium',
       'Maximum Delay Between Retries for Errors',
-      'The longest wait between two attempts, in milliseconds.',
+      'The maximum delay between retries, in milliseconds.',
     ),
   ),
   setting(
@@ -170,12 +170,12 @@ const OF_ALL: readonly ConfigKey[] = [
     'none',
     'medium',
     '[none, all]',
-    shown(
+    metadata(
       ERRORS,
       3,
       'short',
       'Error Tolerance',
-      'What a record does that cannot be transformed or converted: "none" fails the task, "all" skips the record.',
+      'How to handle a record that cannot be converted or transformed: "none" fails the task, and "all" skips the record.',
     ),
   ),
   setting(
@@ -184,7 +184,7 @@ const OF_ALL: readonly ConfigKey[] = [
     false,
     'medium',
     null,
-    shown(ERRORS, 4, 'short', 'Log Errors', 'Whether every failed step of a record is logged.'),
+    metadata(ERRORS, 4, 'short', 'Log Errors', 'Whether to log each failed operation.'),
   ),
   setting(
     'errors.log.include.messages',
@@ -192,18 +192,18 @@ const OF_ALL: readonly ConfigKey[] = [
     false,
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       5,
       'short',
       'Log Error Details',
-      'Whether the log of errors names the record too, with its key and value in a source.',
+      'Whether error logs identify the record. For a source, this includes its key and value.',
     ),
   ),
 ]
 
 /** Additional settings of sinks (Kafka's SinkConnectorConfig). */
-const OF_SINKS: readonly ConfigKey[] = [
+const SINK_SETTINGS: readonly ConfigKey[] = [
   {
     ...setting(
       'topics',
@@ -211,7 +211,7 @@ const OF_SINKS: readonly ConfigKey[] = [
       [],
       'high',
       null,
-      shown(COMMON, 4, 'long', 'Topics', 'The topics to read, separated by commas.'),
+      metadata(COMMON, 4, 'long', 'Topics', 'A comma-separated list of topics to consume.'),
     ),
     check: (value) => emptyEntryProblem('topics', value),
   },
@@ -222,12 +222,12 @@ const OF_SINKS: readonly ConfigKey[] = [
       '',
       'high',
       null,
-      shown(
+      metadata(
         COMMON,
         4,
         'long',
         'Topics regex',
-        'A regular expression for the names of the topics to read, instead of a list.',
+        'A Java regular expression for the topics to consume. It cannot be combined with topics.',
       ),
     ),
     check: (value) => regexProblem('topics.regex', value),
@@ -238,12 +238,12 @@ const OF_SINKS: readonly ConfigKey[] = [
     '',
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       6,
       'medium',
       'Dead Letter Queue Topic Name',
-      'The topic for records that could not be processed. Empty: there is none.',
+      'The dead letter queue topic for records that cannot be processed. If empty, there is none.',
     ),
   ),
   setting(
@@ -252,12 +252,12 @@ const OF_SINKS: readonly ConfigKey[] = [
     3,
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       7,
       'medium',
       'Dead Letter Queue Topic Replication Factor',
-      'Replicas of that topic when it has to be created.',
+      'The replication factor used to create the dead letter queue topic.',
     ),
   ),
   setting(
@@ -266,18 +266,18 @@ const OF_SINKS: readonly ConfigKey[] = [
     false,
     'medium',
     null,
-    shown(
+    metadata(
       ERRORS,
       8,
       'medium',
       'Enable Error Context Headers',
-      'Whether records there tell in headers (`__connect.errors.`) where they came from and what went wrong.',
+      'Whether to add `__connect.errors.*` headers that describe the origin and error of each dead letter.',
     ),
   ),
 ]
 
 /** Additional settings of sources (Kafka's SourceConnectorConfig). */
-const OF_SOURCES: readonly ConfigKey[] = [
+const SOURCE_SETTINGS: readonly ConfigKey[] = [
   {
     ...setting(
       'topic.creation.groups',
@@ -285,12 +285,12 @@ const OF_SOURCES: readonly ConfigKey[] = [
       [],
       'low',
       null,
-      shown(
+      metadata(
         TOPICS,
         1,
         'long',
         'Topic Creation Groups',
-        'Names of groups of topics that are created with settings of their own.',
+        'Aliases of the topic creation groups, each of which has its own topic settings.',
       ),
     ),
     check: (value) => duplicateProblem('topic.creation.groups', value),
@@ -301,12 +301,12 @@ const OF_SOURCES: readonly ConfigKey[] = [
     'requested',
     'medium',
     '(case insensitive) [REQUIRED, REQUESTED]',
-    shown(
+    metadata(
       EXACTLY_ONCE,
       2,
       'short',
       'Exactly once support',
-      'With "required" the connector is refused unless it and the worker can write each record exactly once.',
+      'With "required", the connector is rejected unless both it and the worker support exactly-once delivery.',
     ),
   ),
   setting(
@@ -315,12 +315,12 @@ const OF_SOURCES: readonly ConfigKey[] = [
     'poll',
     'medium',
     '(case insensitive) [INTERVAL, POLL, CONNECTOR]',
-    shown(
+    metadata(
       EXACTLY_ONCE,
       3,
       'short',
       'Transaction Boundary',
-      'When an exactly-once source commits: after each batch ("poll"), by time ("interval") or as the connector says.',
+      'When an exactly-once source commits a transaction: after each batch ("poll"), periodically ("interval") or when the task requests it ("connector").',
     ),
   ),
   setting(
@@ -329,12 +329,12 @@ const OF_SOURCES: readonly ConfigKey[] = [
     null,
     'low',
     '[0,...]',
-    shown(
+    metadata(
       EXACTLY_ONCE,
       4,
       'short',
       'Transaction boundary interval',
-      'Time between two commits, in milliseconds, with the boundary "interval". Default: offset.flush.interval.ms.',
+      'The commit interval for transaction.boundary=interval, in milliseconds. Default: offset.flush.interval.ms.',
     ),
   ),
   setting(
@@ -343,21 +343,21 @@ const OF_SOURCES: readonly ConfigKey[] = [
     null,
     'low',
     'non-empty string',
-    shown(
+    metadata(
       'offsets.topic',
       1,
       'long',
       'Offsets topic',
-      'A topic of its own for the offsets of this connector. Without effect on a standalone worker.',
+      'A dedicated offsets topic for this connector. It is ignored in standalone mode.',
     ),
   ),
 ]
 
 /** The connector settings that the framework defines. Each plugin adds its own. */
 export const connectorSettings = {
-  common: new ConfigDef(OF_ALL),
-  sink: new ConfigDef([...OF_ALL, ...OF_SINKS]),
-  source: new ConfigDef([...OF_ALL, ...OF_SOURCES]),
+  common: new ConfigDef(COMMON_SETTINGS),
+  sink: new ConfigDef([...COMMON_SETTINGS, ...SINK_SETTINGS]),
+  source: new ConfigDef([...COMMON_SETTINGS, ...SOURCE_SETTINGS]),
 } as const
 
 function converterSettings(
@@ -374,7 +374,7 @@ function converterSettings(
       null,
       'low',
       null,
-      shown(COMMON, order, 'short', `${displayName} class`, documentation),
+      metadata(COMMON, order, 'short', `${displayName} class`, documentation),
     ),
     setting(
       version,
@@ -382,12 +382,12 @@ function converterSettings(
       null,
       'low',
       null,
-      shown(
+      metadata(
         COMMON,
         order + 1,
         'short',
         `${displayName} version`,
-        `Which version of the ${use} converter to use.`,
+        `The ${use} converter version to use.`,
       ),
     ),
   ]

@@ -7,62 +7,62 @@ const GROUP_OVERRIDE = 'consumer.override.group.id'
 
 /** A sink's consumers must not join the worker group. */
 export function checkSinkGroup(
-  checked: Map<string, ValidatedConfigValue>,
-  given: RawConfigValues,
+  results: Map<string, ValidatedConfigValue>,
+  raw: RawConfigValues,
   { workerGroup }: DistributedChecks,
 ): void {
-  const group = given[GROUP_OVERRIDE]
+  const group = raw[GROUP_OVERRIDE]
   if (group !== undefined) {
     if (group !== workerGroup) return
     const text = `Consumer group ${group} conflicts with Connect worker group ${workerGroup}`
-    addError(checked, GROUP_OVERRIDE, group, text)
+    addError(results, GROUP_OVERRIDE, group, text)
     return
   }
-  const name = String(checked.get('name')?.value ?? 'null')
+  const name = String(results.get('name')?.value ?? 'null')
   if (`connect-${name}` !== workerGroup) return
   const text = `Consumer group for sink connector named ${name} conflicts with Connect worker group ${workerGroup}`
-  addError(checked, 'name', name, text)
+  addError(results, 'name', name, text)
 }
 
 /**
  * Checks that a source supports its `exactly.once.support` and `transaction.boundary` (KIP-618).
  */
 export function checkExactlyOnce(
-  checked: Map<string, ValidatedConfigValue>,
+  results: Map<string, ValidatedConfigValue>,
   properties: Properties,
   plugin: SourceConnectorPlugin,
   { isExactlyOnce }: DistributedChecks,
 ): void {
   const support = 'exactly.once.support'
-  if (isChosen(checked, support, 'required')) {
+  if (isChosen(results, support, 'required')) {
     if (!isExactlyOnce) {
       const text = 'This worker does not have exactly-once source support enabled.'
-      addError(checked, support, null, text)
+      addError(results, support, null, text)
     }
-    const problem = answerOf(plugin, (connector) => {
-      const answer = connector.exactlyOnceSupport?.(properties) ?? null
-      return answer === 'supported' ? null : NO_SUPPORT[answer ?? 'unknown']
+    const problem = checkConnector(plugin, (connector) => {
+      const declared = connector.exactlyOnceSupport?.(properties) ?? null
+      return declared === 'supported' ? null : NO_SUPPORT[declared ?? 'unknown']
     })
-    if (problem !== null) addError(checked, support, null, problem)
+    if (problem !== null) addError(results, support, null, problem)
   }
   const boundary = 'transaction.boundary'
-  if (!isChosen(checked, boundary, 'connector')) return
-  const problem = answerOf(plugin, (connector) =>
+  if (!isChosen(results, boundary, 'connector')) return
+  const problem = checkConnector(plugin, (connector) =>
     connector.canDefineTransactionBoundaries?.(properties) === true ? null : NO_BOUNDARIES,
   )
-  if (problem !== null) addError(checked, boundary, null, problem)
+  if (problem !== null) addError(results, boundary, null, problem)
 }
 
 /** Adds an error to a setting's result, creating the result if necessary. */
 export function addError(
-  checked: Map<string, ValidatedConfigValue>,
+  results: Map<string, ValidatedConfigValue>,
   name: string,
   value: string | null,
   error: string,
 ): void {
-  const found = checked.get(name)
+  const found = results.get(name)
   if (found !== undefined) found.errors.push(error)
-  else checked.set(name, { name, value, errors: [error], recommended: [], isVisible: true })
+  else results.set(name, { name, value, errors: [error], recommended: [], isVisible: true })
 }
 
 const NO_SUPPORT = {
@@ -79,21 +79,21 @@ const NO_BOUNDARIES =
   'Please reconfigure it to use a different transaction boundary definition.'
 
 function isChosen(
-  checked: ReadonlyMap<string, ValidatedConfigValue>,
+  results: ReadonlyMap<string, ValidatedConfigValue>,
   name: string,
   choice: string,
 ): boolean {
-  const found = checked.get(name)
+  const found = results.get(name)
   if (found === undefined || found.errors.length > 0) return false
   return String(found.value).toLowerCase() === choice
 }
 
-function answerOf(
+function checkConnector(
   plugin: SourceConnectorPlugin,
-  ask: (connector: SourceConnector) => string | null,
+  check: (connector: SourceConnector) => string | null,
 ): string | null {
   try {
-    return ask(plugin.create())
+    return check(plugin.create())
   } catch (error) {
     return `An unexpected error occurred during validation: ${messageOf(error)}`
   }

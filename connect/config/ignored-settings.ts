@@ -5,11 +5,10 @@ const CONVERTER_SETTING = /^((?:key|value|header)\.converter)\./
 const ALIAS_SETTING = /^(transforms|predicates)\./
 
 /** Warns about settings for a converter, transform or predicate that is not in use. */
-export function warnAboutIgnoredSettings(connector: ConnectorConfig, voice: WorkerLogger): void {
+export function warnAboutIgnoredSettings(connector: ConnectorConfig, log: WorkerLogger): void {
   for (const name of Object.keys(connector.properties)) {
     const reason = findReason(connector, name)
-    if (reason !== null)
-      voice.emit('setting.ignored', 'warn', `${name} is ignored because ${reason}`)
+    if (reason !== null) log.emit('setting.ignored', 'warn', `${name} is ignored because ${reason}`)
   }
 }
 

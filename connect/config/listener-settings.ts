@@ -74,16 +74,16 @@ export function headerRulesProblem(value: ConfigValue): string | null {
 }
 
 function parseHeaderRule(rule: string): HeaderRule {
-  const [, given = '', header] = /^(\S+)\s+(.*)$/s.exec(rule) ?? []
+  const [, actionName = '', header] = /^(\S+)\s+(.*)$/s.exec(rule) ?? []
   if (header === undefined) {
     throw new ConfigError(
       `Invalid format of header config '${rule}'. Expected: '[action] [header name]:[header value]'`,
     )
   }
-  const action = ACTIONS.find((each) => each.toLowerCase() === given.toLowerCase())
+  const action = ACTIONS.find((each) => each.toLowerCase() === actionName.toLowerCase())
   if (action === undefined) {
     throw new ConfigError(
-      `Invalid header config action: '${given}'. Expected one of [${ACTIONS.join(', ')}]`,
+      `Invalid header config action: '${actionName}'. Expected one of [${ACTIONS.join(', ')}]`,
     )
   }
   const colon = header.indexOf(':')

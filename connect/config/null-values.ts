@@ -4,9 +4,9 @@ import type { RawConfigValues } from '../../src/base/config-validation.ts'
 import type { Properties } from '../api/plugin-types.ts'
 import { ConnectError } from '../api/errors.ts'
 
-export function withoutNulls(given: RawConfigValues): Properties {
+export function withoutNulls(raw: RawConfigValues): Properties {
   return Object.fromEntries(
-    Object.entries(given).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+    Object.entries(raw).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
   )
 }
 
@@ -20,16 +20,16 @@ export function withNulls(stored: {
 }
 
 /** Kafka's message about the first null value; null if there is none. */
-export function describeNullValue(given: RawConfigValues): string | null {
-  const name = Object.keys(given).find((key) => given[key] === null)
+export function describeNullValue(raw: RawConfigValues): string | null {
+  const name = Object.keys(raw).find((key) => raw[key] === null)
   return name === undefined
     ? null
     : `Non-string value found in original settings for key ${name}: null`
 }
 
 /** Throws `ConnectError` if a value is null. */
-export function requireNonNull(given: RawConfigValues): Properties {
-  const problem = describeNullValue(given)
+export function requireNonNull(raw: RawConfigValues): Properties {
+  const problem = describeNullValue(raw)
   if (problem !== null) throw new ConnectError(problem)
-  return given as Properties
+  return raw as Properties
 }

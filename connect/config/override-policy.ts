@@ -12,8 +12,8 @@ export interface OverridePolicy {
 
 /** The policy of `connector.client.config.override.policy`. Throws `ConfigError`. */
 export function overridePolicy({ config }: { readonly config: Config }): OverridePolicy {
-  const given = config.string('connector.client.config.override.policy')
-  const name = given.slice(given.lastIndexOf('.') + 1).replace(SUFFIX, '')
+  const className = config.string('connector.client.config.override.policy')
+  const name = className.slice(className.lastIndexOf('.') + 1).replace(SUFFIX, '')
   switch (name) {
     case 'All':
       return { name, allows: () => true }
@@ -27,7 +27,7 @@ export function overridePolicy({ config }: { readonly config: Config }): Overrid
     }
     default:
       throw new ConfigError(
-        `connector.client.config.override.policy is "${given}", expected All, None, Principal or Allowlist`,
+        `connector.client.config.override.policy is "${className}", expected All, None, Principal or Allowlist`,
       )
   }
 }

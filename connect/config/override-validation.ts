@@ -3,7 +3,7 @@ import { invalidValue, parseConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { ConnectorPlugin } from '../api/plugin-types.ts'
-import { gather, type CheckedPart } from './checked-part.ts'
+import { buildResult, type ValidationResult } from './checked-part.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
 import type { ValidationContext } from './validation-context.ts'
 
@@ -15,15 +15,15 @@ type Client = 'producer' | 'consumer' | 'admin'
  */
 export function checkClientOverrides(
   plugin: ConnectorPlugin,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   { worker, distributed }: ValidationContext,
-): readonly CheckedPart[] {
+): readonly ValidationResult[] {
   const policy = overridePolicy(worker)
-  return clientsOf(plugin, given, distributed?.isExactlyOnce ?? null).map((client) => {
+  return clientsOf(plugin, raw, distributed?.isExactlyOnce ?? null).map((client) => {
     const keys = clientConfigDefs[client].keys
     const prefix = `${client}.override.`
     const values: ValidatedConfigValue[] = []
-    for (const [name, text] of Object.entries(given)) {
+    for (const [name, text] of Object.entries(raw)) {
       if (!name.startsWith(prefix) || name === prefix) continue
       const own = name.slice(prefix.length)
       const key = keys.get(own)
@@ -34,17 +34,17 @@ export function checkClientOverrides(
       values.push({ name: own, value: parsed.value, errors, recommended: [], isVisible: true })
     }
     const defined = values.flatMap(({ name }) => keys.get(name) ?? [])
-    return gather(defined, values, prefix)
+    return buildResult(defined, values, prefix)
   })
 }
 
 /** `isExactlyOnce` is null in standalone mode, where connectors have no offsets topic. */
 function clientsOf(
   plugin: ConnectorPlugin,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   isExactlyOnce: boolean | null,
 ): readonly Client[] {
-  const has = (name: string): boolean => (given[name] ?? '').trim() !== ''
+  const has = (name: string): boolean => (raw[name] ?? '').trim() !== ''
   if (plugin.kind === 'sink') {
     const hasDeadLetters = has('errors.deadletterqueue.topic.name')
     return hasDeadLetters ? ['producer', 'admin', 'consumer'] : ['consumer']
@@ -52,6 +52,6 @@ function clientsOf(
   const hasOwnOffsets =
     isExactlyOnce === true || (isExactlyOnce !== null && has('offsets.storage.topic'))
   if (hasOwnOffsets) return ['producer', 'admin', 'consumer']
-  const createsTopics = Object.keys(given).some((name) => name.startsWith('topic.creation.'))
+  const createsTopics = Object.keys(raw).some((name) => name.startsWith('topic.creation.'))
   return createsTopics ? ['producer', 'admin'] : ['producer']
 }

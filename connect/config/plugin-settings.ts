@@ -33,7 +33,7 @@ const ALL_KINDS: readonly Plugin['kind'][] = [
 
 /** Kafka defines this setting for every converter. */
 export const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', null, {
-  documentation: 'What is converted: keys, values or headers. The worker sets it.',
+  documentation: 'Whether keys, values or headers are converted. The worker sets this.',
 })
 
 /** Lists the plugins for the REST API. Every converter is also a header converter. */

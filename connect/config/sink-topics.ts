@@ -8,31 +8,31 @@ import { addError } from './distributed-checks.ts'
  * (Java's SinkConnectorConfig.validate).
  */
 export function checkSinkTopics(
-  checked: Map<string, ValidatedConfigValue>,
-  given: RawConfigValues,
+  results: Map<string, ValidatedConfigValue>,
+  raw: RawConfigValues,
 ): void {
-  const list = given.topics ?? ''
-  const pattern = given['topics.regex'] ?? ''
+  const list = raw.topics ?? ''
+  const pattern = raw['topics.regex'] ?? ''
   const hasList = list.trim() !== ''
   const hasPattern = pattern.trim() !== ''
   if (hasList === hasPattern) {
     const text = hasList
       ? 'topics and topics.regex are mutually exclusive options, but both are set.'
       : 'Must configure one of topics or topics.regex'
-    addError(checked, 'topics', list, text)
-    addError(checked, 'topics.regex', pattern, text)
+    addError(results, 'topics', list, text)
+    addError(results, 'topics.regex', pattern, text)
   }
-  const deadLetters = (given['errors.deadletterqueue.topic.name'] ?? '').trim()
+  const deadLetters = (raw['errors.deadletterqueue.topic.name'] ?? '').trim()
   if (deadLetters === '') return
   const topics = list.split(',').map((topic) => topic.trim())
   if (topics.includes(deadLetters)) {
     const shown = [...new Set(topics)].filter((topic) => topic !== '').join(', ')
     const text = `The DLQ topic '${deadLetters}' may not be included in the list of topics ('topics=[${shown}]') consumed by the connector`
-    addError(checked, 'topics', list, text)
+    addError(results, 'topics', list, text)
   }
   if (hasPattern && matches(pattern, deadLetters)) {
     const text = `The DLQ topic '${deadLetters}' may not be matched by the regex for the topics ('topics.regex=${pattern}') consumed by the connector`
-    addError(checked, 'topics.regex', pattern, text)
+    addError(results, 'topics.regex', pattern, text)
   }
 }
 

@@ -14,6 +14,6 @@ const OWN_STORAGE_SETTINGS = new Set([
 
 /** Returns the topic configs under `TOPIC.storage.`. `cleanup.policy` cannot be overridden. */
 export function storageTopicConfigs(worker: WorkerConfig, topic: StorageTopic): Properties {
-  const given = Object.entries(withPrefix(worker.properties, `${topic}.storage.`))
-  return Object.fromEntries(given.filter(([name]) => !OWN_STORAGE_SETTINGS.has(name)))
+  const entries = Object.entries(withPrefix(worker.properties, `${topic}.storage.`))
+  return Object.fromEntries(entries.filter(([name]) => !OWN_STORAGE_SETTINGS.has(name)))
 }

@@ -8,7 +8,7 @@ import type { ConnectorPlugin } from '../api/plugin-types.ts'
 import { RequestError } from '../api/errors.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { aliasSettings } from './alias-settings.ts'
-import { gather } from './checked-part.ts'
+import { buildResult } from './checked-part.ts'
 import type { ConfigInfos } from './config-infos.ts'
 import { connectorSettings } from './connector-settings.ts'
 import { checkConverters, converterKeys } from './converter-validation.ts'
@@ -29,24 +29,24 @@ export async function validateConnector(
   properties: RawConfigValues,
   context: ValidationContext,
 ): Promise<ConfigInfos> {
-  const given = (await context.resolve?.(properties)) ?? properties
-  const className = given['connector.class'] ?? null
+  const raw = (await context.resolve?.(properties)) ?? properties
+  const className = raw['connector.class'] ?? null
   if (className === null) {
-    throw new RequestError(400, `Connector config ${javaMap(given)} contains no connector type`)
+    throw new RequestError(400, `Connector config ${javaMap(raw)} contains no connector type`)
   }
   const plugin = connectorOf(className, context.plugins)
-  const problem = versionProblem(plugin, given['connector.plugin.version'] ?? null)
-  if (problem !== null) return wrongVersion(className, plugin, problem, given, context)
+  const problem = versionProblem(plugin, raw['connector.plugin.version'] ?? null)
+  if (problem !== null) return reportVersionMismatch(className, plugin, problem, raw, context)
 
-  const keys = workerKeys(connectorSettings[plugin.kind], plugin, given, context)
-  const checked = validateConfigs(keys, given, (name) => classNamed(context.plugins, name))
-  checkKind(checked, given, plugin, context)
-  refuseNulls(checked, given)
-  const own = await checkOwn(plugin, given, context)
-  const converters = checkConverters(checked, given, context.plugins)
+  const keys = workerKeys(connectorSettings[plugin.kind], plugin, raw, context)
+  const results = validateConfigs(keys, raw, (name) => classNamed(context.plugins, name))
+  checkKind(results, raw, plugin, context)
+  rejectNulls(results, raw)
+  const own = await validatePluginSettings(plugin, raw, context)
+  const converters = checkConverters(results, raw, context.plugins)
   const infos = [
-    gather([...keys, ...plugin.config.keys.values()], [...checked.values(), ...own]),
-    ...checkClientOverrides(plugin, given, context),
+    buildResult([...keys, ...plugin.config.keys.values()], [...results.values(), ...own]),
+    ...checkClientOverrides(plugin, raw, context),
     ...converters,
   ]
   return {
@@ -67,13 +67,13 @@ function connectorOf(className: string, plugins: Plugins): ConnectorPlugin {
 function workerKeys(
   def: ConfigDef,
   plugin: ConnectorPlugin,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   { worker, plugins }: ValidationContext,
 ): readonly ConfigKey[] {
   const special = new Map<string, ConfigKey>()
   const common = [...def.keys.values()]
   for (const name of ['key.converter', 'value.converter', 'header.converter'] as const) {
-    for (const key of converterKeys(name, common, given, worker, plugins)) {
+    for (const key of converterKeys(name, common, raw, worker, plugins)) {
       special.set(key.name, key)
     }
   }
@@ -81,7 +81,7 @@ function workerKeys(
     if (key.name === 'connector.plugin.version') return versionKey(key, plugin)
     return special.get(key.name) ?? key
   })
-  return [...all, ...aliasSettings(given, plugins)]
+  return [...all, ...aliasSettings(raw, plugins)]
 }
 
 function versionKey(key: ConfigKey, { version }: ConnectorPlugin): ConfigKey {
@@ -90,57 +90,57 @@ function versionKey(key: ConfigKey, { version }: ConnectorPlugin): ConfigKey {
 }
 
 function checkKind(
-  checked: Map<string, ValidatedConfigValue>,
-  given: RawConfigValues,
+  results: Map<string, ValidatedConfigValue>,
+  raw: RawConfigValues,
   plugin: ConnectorPlugin,
   { distributed }: ValidationContext,
 ): void {
   if (plugin.kind === 'sink') {
-    checkSinkTopics(checked, given)
-    if (distributed !== null) checkSinkGroup(checked, given, distributed)
+    checkSinkTopics(results, raw)
+    if (distributed !== null) checkSinkGroup(results, raw, distributed)
   } else if (distributed !== null) {
-    checkExactlyOnce(checked, withoutNulls(given), plugin, distributed)
+    checkExactlyOnce(results, withoutNulls(raw), plugin, distributed)
   }
 }
 
-function refuseNulls(checked: Map<string, ValidatedConfigValue>, given: RawConfigValues): void {
-  for (const [name, value] of Object.entries(given)) {
+function rejectNulls(results: Map<string, ValidatedConfigValue>, raw: RawConfigValues): void {
+  for (const [name, value] of Object.entries(raw)) {
     if (value !== null) continue
-    addError(checked, name, null, 'Null value can not be supplied as the configuration value.')
+    addError(results, name, null, 'Null value can not be supplied as the configuration value.')
   }
 }
 
 /** Validates the plugin's settings and merges in the results of its `validate` method. */
-async function checkOwn(
+async function validatePluginSettings(
   plugin: ConnectorPlugin,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   { plugins, create }: ValidationContext,
 ): Promise<readonly ValidatedConfigValue[]> {
-  const checked = validateConfigs(plugin.config.keys.values(), given, (name) =>
+  const results = validateConfigs(plugin.config.keys.values(), raw, (name) =>
     classNamed(plugins, name),
   )
-  const properties = withoutNulls(given)
+  const properties = withoutNulls(raw)
   const connector = create?.(plugin, properties) ?? plugin.create()
   const reports = (await connector.validate?.(properties)) ?? []
   for (const { name, errors = [], recommendedValues, isVisible } of reports) {
-    const found = checked.get(name)
-    checked.set(name, {
+    const found = results.get(name)
+    results.set(name, {
       name,
-      value: found?.value ?? given[name] ?? null,
+      value: found?.value ?? raw[name] ?? null,
       errors: [...(found?.errors ?? []), ...errors],
       recommended: recommendedValues ?? found?.recommended ?? [],
       isVisible: isVisible ?? found?.isVisible ?? true,
     })
   }
-  return [...checked.values()]
+  return [...results.values()]
 }
 
 /** Only the common settings can be validated if the requested version is not installed. */
-function wrongVersion(
+function reportVersionMismatch(
   className: string,
   plugin: ConnectorPlugin,
   problem: string,
-  given: RawConfigValues,
+  raw: RawConfigValues,
   context: ValidationContext,
 ): ConfigInfos {
   const keys = [...connectorSettings.common.keys.values()].map((key) => {
@@ -150,12 +150,12 @@ function wrongVersion(
       ? { ...key, about: { ...key.about, recommender } }
       : key
   })
-  const checked = validateConfigs(keys, given, (name) => classNamed(context.plugins, name))
+  const results = validateConfigs(keys, raw, (name) => classNamed(context.plugins, name))
   for (const name of ['connector.class', 'connector.plugin.version']) {
-    addError(checked, name, null, problem)
+    addError(results, name, null, problem)
   }
-  refuseNulls(checked, given)
-  const { errorCount, groups, configs } = gather(keys, [...checked.values()])
+  rejectNulls(results, raw)
+  const { errorCount, groups, configs } = buildResult(keys, [...results.values()])
   return { name: className, error_count: errorCount, groups, configs }
 }
 

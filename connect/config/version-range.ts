@@ -20,15 +20,15 @@ export class VersionRange {
 
   /** Returns null, meaning any version, for `latest` or an empty string. */
   static parse(text: string | null): VersionRange | null {
-    const given = text?.trim() ?? ''
-    if (given === '' || given.toLowerCase() === 'latest') return null
-    const found = [...given.matchAll(RANGE)].map(([, open, low = '', high = low, close]) => ({
+    const spec = text?.trim() ?? ''
+    if (spec === '' || spec.toLowerCase() === 'latest') return null
+    const found = [...spec.matchAll(RANGE)].map(([, open, low = '', high = low, close]) => ({
       low: low.trim(),
       high: high.trim(),
       includesLow: open === '[',
       includesHigh: close === ']',
     }))
-    const exactly = { low: given, high: given, includesLow: true, includesHigh: true }
+    const exactly = { low: spec, high: spec, includesLow: true, includesHigh: true }
     return new VersionRange(found.length === 0 ? [exactly] : found)
   }
 

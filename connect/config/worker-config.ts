@@ -9,7 +9,7 @@ import { overridePolicy } from './override-policy.ts'
 import { DISTRIBUTED_CONFIG, DISTRIBUTED_ONLY, STANDALONE_CONFIG } from './worker-settings.ts'
 
 /** Settings with these prefixes are passed to clients, converters, providers or the REST server. */
-const FREE_PREFIXES = [
+const PASS_THROUGH_PREFIXES = [
   'producer.',
   'consumer.',
   'admin.',
@@ -36,9 +36,9 @@ export interface WorkerConfig {
 }
 
 /** Throws `ConfigError` for invalid settings, and warns about unknown or ignored ones. */
-export function parseStandaloneConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
+export function parseStandaloneConfig(properties: Properties, log: WorkerLogger): WorkerConfig {
   const worker = parse(STANDALONE_CONFIG, properties)
-  warnOfNames(properties, STANDALONE_CONFIG, voice, (name) =>
+  warnAboutUnusedSettings(properties, STANDALONE_CONFIG, log, (name) =>
     DISTRIBUTED_ONLY.has(name) || startsWithAny(name, [...TOPIC_PREFIXES, 'inter.worker.'])
       ? 'is for distributed workers and has no effect'
       : null,
@@ -47,7 +47,7 @@ export function parseStandaloneConfig(properties: Properties, voice: WorkerLogge
 }
 
 /** Like `parseStandaloneConfig`, for a distributed worker. */
-export function parseDistributedConfig(properties: Properties, voice: WorkerLogger): WorkerConfig {
+export function parseDistributedConfig(properties: Properties, log: WorkerLogger): WorkerConfig {
   const worker = parse(DISTRIBUTED_CONFIG, properties)
   const { config } = worker
   const algorithm = config.string('inter.worker.signature.algorithm')
@@ -56,7 +56,7 @@ export function parseDistributedConfig(properties: Properties, voice: WorkerLogg
       'Signature algorithm must be present in inter.worker.verification.algorithms list'
     throw new ConfigError(invalidValue('inter.worker.signature.algorithm', algorithm, problem))
   }
-  warnOfNames(properties, DISTRIBUTED_CONFIG, voice, (name) => {
+  warnAboutUnusedSettings(properties, DISTRIBUTED_CONFIG, log, (name) => {
     if (name === STANDALONE_FILE) return 'is for standalone workers and has no effect'
     if (name === 'config.storage.partitions') {
       return 'has no effect: the config topic has one partition'
@@ -77,26 +77,26 @@ function parse(def: ConfigDef, properties: Properties): WorkerConfig {
 }
 
 /** `explain` returns why a setting is ignored, '' if it is valid, or null if it is unknown. */
-function warnOfNames(
+function warnAboutUnusedSettings(
   properties: Properties,
   def: ConfigDef,
-  voice: WorkerLogger,
+  log: WorkerLogger,
   explain: (name: string) => string | null,
 ): void {
   const known = new Set([...def.keys.keys(), ...clientConfigDefs.admin.keys.keys()])
   for (const name of Object.keys(properties)) {
-    if (known.has(name) || startsWithAny(name, FREE_PREFIXES)) continue
+    if (known.has(name) || startsWithAny(name, PASS_THROUGH_PREFIXES)) continue
     if (startsWithAny(name, REMOVED_PREFIXES)) {
       const text = `${name} has no effect: internal data is always JSON without schemas`
-      voice.emit('setting.ignored', 'warn', text)
+      log.emit('setting.ignored', 'warn', text)
       continue
     }
-    const why = explain(name)
-    if (why === '') continue
-    const near = didYouMean(name, known)
-    if (why !== null && (near === '' || DISTRIBUTED_ONLY.has(name))) {
-      voice.emit('setting.ignored', 'warn', `${name} ${why}`)
-    } else voice.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${near}`)
+    const reason = explain(name)
+    if (reason === '') continue
+    const suggestion = didYouMean(name, known)
+    if (reason !== null && (suggestion === '' || DISTRIBUTED_ONLY.has(name))) {
+      log.emit('setting.ignored', 'warn', `${name} ${reason}`)
+    } else log.emit('setting.unknown', 'warn', `unknown worker setting "${name}"${suggestion}`)
   }
 }
 

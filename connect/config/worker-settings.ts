@@ -14,13 +14,13 @@ type Row = readonly [
 ]
 
 /** Settings of every worker (Kafka's WorkerConfig and RestServerConfig). */
-const OF_ALL: readonly Row[] = [
+const COMMON_SETTINGS: readonly Row[] = [
   [
     'bootstrap.servers',
     'list',
     undefined,
     'high',
-    'Brokers to find the cluster by: `host:port`, separated by commas.',
+    'A comma-separated list of `host:port` pairs for the initial connection to the cluster.',
     'non-empty list',
   ],
   [
@@ -28,7 +28,7 @@ const OF_ALL: readonly Row[] = [
     'string',
     'use_all_dns_ips',
     'medium',
-    'How clients use the addresses of a name.',
+    'How clients resolve broker host names.',
     '[use_all_dns_ips, resolve_canonical_bootstrap_servers_only]',
   ],
   [
@@ -36,56 +36,56 @@ const OF_ALL: readonly Row[] = [
     'class',
     undefined,
     'high',
-    'Converts keys of records, for connectors that name no converter. `key.converter.*` is for it.',
+    'The default converter for record keys. Configure it with `key.converter.*`.',
   ],
   [
     'value.converter',
     'class',
     undefined,
     'high',
-    'Converts values of records, for connectors that name no converter. `value.converter.*` is for it.',
+    'The default converter for record values. Configure it with `value.converter.*`.',
   ],
   [
     'header.converter',
     'class',
     'org.apache.kafka.connect.storage.SimpleHeaderConverter',
     'low',
-    'Converts values of headers, for connectors that name no converter.',
+    'The default converter for header values.',
   ],
   [
     'key.converter.plugin.version',
     'string',
     null,
     'low',
-    'Which versions of the key converter will do; with another the worker does not start.',
+    'The required version range of the key converter. The worker does not start on a mismatch.',
   ],
   [
     'value.converter.plugin.version',
     'string',
     null,
     'low',
-    'Which versions of the value converter will do; with another the worker does not start.',
+    'The required version range of the value converter. The worker does not start on a mismatch.',
   ],
   [
     'header.converter.plugin.version',
     'string',
     null,
     'low',
-    'Which versions of the header converter will do; with another the worker does not start.',
+    'The required version range of the header converter. The worker does not start on a mismatch.',
   ],
   [
     'task.shutdown.graceful.timeout.ms',
     'long',
     5000,
     'low',
-    'How long all tasks together may take to stop, in milliseconds.',
+    'The total time to wait for all tasks to stop, in milliseconds.',
   ],
   [
     'offset.flush.interval.ms',
     'long',
     60_000,
     'low',
-    'Time between two commits of the offsets of a task, in milliseconds.',
+    'The interval between offset commits for a task, in milliseconds.',
     '[1,...]',
   ],
   [
@@ -93,16 +93,16 @@ const OF_ALL: readonly Row[] = [
     'long',
     5000,
     'low',
-    'How long a commit may take before it is given up and tried again later, in milliseconds.',
+    'The timeout of an offset commit, in milliseconds. The offsets are then committed in a later attempt.',
     '[1,...]',
   ],
-  ['plugin.path', 'list', null, 'low', 'Where plugins besides the built-in ones are.'],
+  ['plugin.path', 'list', null, 'low', 'The paths to load additional plugins from.'],
   [
     'task.isolation',
     'string',
     'inline',
     'low',
-    "Where tasks run: in the worker's event loop, or each in a `thread`, which it can block without harm to others. Connectors may set it for themselves. Not a setting of Kafka Connect.",
+    "Whether tasks run on the worker's event loop (`inline`) or each in its own `thread`, where blocking does not affect other tasks. A connector can override this. Specific to Kafkette.",
     '[inline, thread]',
   ],
   [
@@ -110,7 +110,7 @@ const OF_ALL: readonly Row[] = [
     'string',
     'hybrid_warn',
     'low',
-    'How a Java worker looks for plugins; without effect here.',
+    'Ignored. In Apache Kafka, it selects the plugin discovery strategy.',
     '(case insensitive) [ONLY_SCAN, SERVICE_LOAD, HYBRID_WARN, HYBRID_FAIL]',
   ],
   [
@@ -118,58 +118,58 @@ const OF_ALL: readonly Row[] = [
     'list',
     [],
     'low',
-    'Names of config providers; each has `config.providers.NAME.class` and `config.providers.NAME.param.*`.',
+    'Aliases of config providers. Configure each with `config.providers.NAME.class` and `config.providers.NAME.param.*`.',
   ],
   [
     'connector.client.config.override.policy',
     'string',
     'All',
     'medium',
-    'What connectors may change of their clients: `All`, `None`, `Principal` or `Allowlist`.',
+    'The client settings that connectors may override: `All`, `None`, `Principal` or `Allowlist`.',
   ],
   [
     'connector.client.config.override.allowlist',
     'list',
     [],
     'medium',
-    'The settings that the policy `Allowlist` allows.',
+    'The client settings that the `Allowlist` policy permits.',
   ],
   [
     'topic.creation.enable',
     'boolean',
     true,
     'low',
-    'Whether the topics of a source are created by its `topic.creation.*`.',
+    'Whether source connectors may create topics according to their `topic.creation.*` settings.',
   ],
   [
     'topic.tracking.enable',
     'boolean',
     true,
     'low',
-    'Whether the topics that connectors use are remembered.',
+    'Whether to track the topics that each connector uses.',
   ],
   [
     'topic.tracking.allow.reset',
     'boolean',
     true,
     'low',
-    'Whether the REST API may forget those topics.',
+    "Whether a connector's active topics can be reset through the REST API.",
   ],
   [
     'metrics.sample.window.ms',
     'long',
     30_000,
     'low',
-    'Length of one sample of a metric, in milliseconds.',
+    'The length of a metrics sample window, in milliseconds.',
     '[0,...]',
   ],
-  ['metrics.num.samples', 'int', 2, 'low', 'How many samples a metric is made of.', '[1,...]'],
+  ['metrics.num.samples', 'int', 2, 'low', 'The number of samples per metric.', '[1,...]'],
   [
     'metrics.recording.level',
     'string',
     'INFO',
     'low',
-    'Without effect here: all metrics are recorded at both levels.',
+    'Ignored. All metrics are recorded at both levels.',
     '[INFO, DEBUG]',
   ],
   [
@@ -177,14 +177,14 @@ const OF_ALL: readonly Row[] = [
     'list',
     ['org.apache.kafka.common.metrics.JmxReporter'],
     'low',
-    'Java classes that publish metrics; without effect here.',
+    'Ignored. In Apache Kafka, it lists the metrics reporter classes.',
   ],
   [
     'listeners',
     'list',
     ['http://:8083'],
     'low',
-    'Where the REST API listens: `http://host:port` or `https://host:port`, separated by commas. Port 0: any.',
+    'A comma-separated list of REST listeners: `http://host:port` or `https://host:port`. Port 0 selects a free port.',
     listenersProblem('listeners'),
   ],
   [
@@ -192,22 +192,22 @@ const OF_ALL: readonly Row[] = [
     'string',
     null,
     'low',
-    'The host by which other workers reach this one.',
+    'The host name advertised to other workers.',
   ],
-  ['rest.advertised.port', 'int', null, 'low', 'The port by which other workers reach this one.'],
+  ['rest.advertised.port', 'int', null, 'low', 'The port advertised to other workers.'],
   [
     'rest.advertised.listener',
     'string',
     null,
     'low',
-    'Which listener other workers use: `http` or `https`.',
+    'The listener advertised to other workers: `http` or `https`.',
   ],
   [
     'admin.listeners',
     'list',
     null,
     'low',
-    'Where `/admin` is served instead of `listeners`. Empty: nowhere.',
+    'The listeners that serve `/admin`. Default: `listeners`. An empty list disables `/admin`.',
     listenersProblem('admin.listeners'),
   ],
   [
@@ -215,7 +215,7 @@ const OF_ALL: readonly Row[] = [
     'list',
     [],
     'low',
-    'Extensions of the REST API. There is `BasicAuthSecurityRestExtension`.',
+    'REST extensions to enable. Only `BasicAuthSecurityRestExtension` is available.',
     extensionsProblem,
   ],
   [
@@ -223,21 +223,21 @@ const OF_ALL: readonly Row[] = [
     'string',
     '',
     'low',
-    'Origins whose pages may use the REST API (CORS), separated by commas; `*` for all.',
+    'A comma-separated list of origins allowed to call the REST API (CORS), or `*` for all.',
   ],
   [
     'access.control.allow.methods',
     'string',
     '',
     'low',
-    'Methods that those pages may use. Empty: GET, POST and HEAD.',
+    'The methods allowed in cross-origin requests. Default: GET, POST and HEAD.',
   ],
   [
     'response.http.headers.config',
     'string',
     '',
     'low',
-    'Headers of every answer: rules such as `set X-Frame-Options:DENY`, separated by commas.',
+    'Comma-separated rules for response headers, such as `set X-Frame-Options:DENY`.',
     headerRulesProblem,
   ],
   [
@@ -245,35 +245,35 @@ const OF_ALL: readonly Row[] = [
     'string',
     'none',
     'low',
-    'Whether an https listener wants a certificate of its clients.',
+    'Whether HTTPS listeners request or require a client certificate.',
     '[required, requested, none]',
   ],
 ]
 
 /** Settings of a distributed worker (Kafka's DistributedConfig), excluding client settings. */
-const OF_DISTRIBUTED: readonly Row[] = [
-  ['group.id', 'string', undefined, 'high', 'The group of workers that this one belongs to.'],
+const DISTRIBUTED_SETTINGS: readonly Row[] = [
+  ['group.id', 'string', undefined, 'high', 'The ID of the worker group to join.'],
   [
     'session.timeout.ms',
     'int',
     10_000,
     'high',
-    'A worker that is silent for so long is taken for dead, in milliseconds.',
+    'A worker that sends no heartbeat for this many milliseconds is removed from the group.',
   ],
   [
     'rebalance.timeout.ms',
     'int',
     60_000,
     'high',
-    'How long workers have to join again in a rebalance, in milliseconds.',
+    'The maximum time for workers to rejoin during a rebalance, in milliseconds.',
   ],
-  ['heartbeat.interval.ms', 'int', 3000, 'high', 'Time between two heartbeats, in milliseconds.'],
+  ['heartbeat.interval.ms', 'int', 3000, 'high', 'The heartbeat interval, in milliseconds.'],
   [
     'exactly.once.source.support',
     'string',
     'disabled',
     'high',
-    'Whether sources write with transactions. Enabled by way of `preparing` on every worker.',
+    'Whether source connectors write in transactions. In an existing cluster, set `preparing` on every worker before `enabled`.',
     '(case insensitive) [DISABLED, ENABLED, PREPARING]',
   ],
   [
@@ -281,14 +281,14 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'string',
     undefined,
     'high',
-    'The topic of the connectors. `config.storage.*` are settings of it.',
+    'The topic that stores connector and task configurations. Set its topic configs with `config.storage.*`.',
   ],
   [
     'config.storage.replication.factor',
     'short',
     3,
     'low',
-    'Replicas of it when it is created; -1: as the brokers say.',
+    "The replication factor used to create the topic, or -1 for the broker's default.",
     replicationProblem('config.storage.replication.factor'),
   ],
   [
@@ -296,14 +296,14 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'string',
     undefined,
     'high',
-    'The topic of the offsets of sources. `offset.storage.*` are settings of it.',
+    'The topic that stores source offsets. Set its topic configs with `offset.storage.*`.',
   ],
   [
     'offset.storage.partitions',
     'int',
     25,
     'low',
-    'Partitions of it when it is created; -1: as the brokers say.',
+    "The partition count used to create the topic, or -1 for the broker's default.",
     partitionsProblem('offset.storage.partitions'),
   ],
   [
@@ -311,7 +311,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'short',
     3,
     'low',
-    'Replicas of it when it is created; -1: as the brokers say.',
+    "The replication factor used to create the topic, or -1 for the broker's default.",
     replicationProblem('offset.storage.replication.factor'),
   ],
   [
@@ -319,14 +319,14 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'string',
     undefined,
     'high',
-    'The topic of the states of connectors and tasks. `status.storage.*` are settings of it.',
+    'The topic that stores connector and task statuses. Set its topic configs with `status.storage.*`.',
   ],
   [
     'status.storage.partitions',
     'int',
     5,
     'low',
-    'Partitions of it when it is created; -1: as the brokers say.',
+    "The partition count used to create the topic, or -1 for the broker's default.",
     partitionsProblem('status.storage.partitions'),
   ],
   [
@@ -334,7 +334,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'short',
     3,
     'low',
-    'Replicas of it when it is created; -1: as the brokers say.',
+    "The replication factor used to create the topic, or -1 for the broker's default.",
     replicationProblem('status.storage.replication.factor'),
   ],
   [
@@ -342,7 +342,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'string',
     'sessioned',
     'low',
-    'The newest protocol that this worker speaks in its group.',
+    'The newest rebalance protocol that this worker supports.',
     '[eager, compatible, sessioned]',
   ],
   [
@@ -350,7 +350,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'int',
     300_000,
     'low',
-    'How long the work of a lost worker waits for its return, in milliseconds.',
+    'How long to wait for a departed worker before reassigning its connectors and tasks, in milliseconds.',
     '[0,...,2147483647]',
   ],
   [
@@ -358,30 +358,30 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'int',
     3000,
     'medium',
-    'How long a worker that is behind may read before it leaves its group, in milliseconds.',
+    'How long a worker may take to catch up with the config topic before it leaves the group, in milliseconds.',
   ],
   [
     'worker.unsync.backoff.ms',
     'int',
     300_000,
     'medium',
-    'How long a worker stays away that could not catch up, in milliseconds (protocol `eager`).',
+    'How long a worker that failed to catch up waits before rejoining, in milliseconds (`eager` protocol only).',
   ],
   [
     'inter.worker.key.generation.algorithm',
     'string',
     'HmacSHA256',
     'low',
-    'The algorithm of the key that signs requests between workers.',
+    'The algorithm for generating the session key that signs requests between workers.',
     macProblem('inter.worker.key.generation.algorithm'),
   ],
-  ['inter.worker.key.size', 'int', null, 'low', 'Length of that key in bits.'],
+  ['inter.worker.key.size', 'int', null, 'low', 'The session key size, in bits.'],
   [
     'inter.worker.key.ttl.ms',
     'int',
     3_600_000,
     'low',
-    'After this time the key is replaced, in milliseconds. 0: never.',
+    'The lifetime of a session key, in milliseconds. 0 disables rotation.',
     '[0,...,2147483647]',
   ],
   [
@@ -389,7 +389,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'string',
     'HmacSHA256',
     'low',
-    'The algorithm of signatures between workers.',
+    'The algorithm for signing requests to other workers.',
     macProblem('inter.worker.signature.algorithm'),
   ],
   [
@@ -397,7 +397,7 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'list',
     ['HmacSHA256'],
     'low',
-    'Algorithms that are accepted in signatures of others.',
+    'The signature algorithms accepted in requests from other workers.',
     macProblem('inter.worker.verification.algorithms'),
   ],
   [
@@ -405,38 +405,41 @@ const OF_DISTRIBUTED: readonly Row[] = [
     'int',
     40_000,
     'medium',
-    'How long the worker waits for an answer of a broker, in milliseconds.',
+    'The maximum time to wait for a response from a broker, in milliseconds.',
     '[0,...]',
   ],
 ]
 
-const OF_STANDALONE: readonly Row[] = [
+const STANDALONE_SETTINGS: readonly Row[] = [
   [
     'offset.storage.file.filename',
     'string',
     undefined,
     'high',
-    'The file that keeps the offsets of sources.',
+    'The file that stores source offsets.',
     'non-empty string',
   ],
 ]
 
 /** Kafka's StandaloneConfig. */
-export const STANDALONE_CONFIG = new ConfigDef([...OF_ALL, ...OF_STANDALONE].map(keyOf), 'worker')
+export const STANDALONE_CONFIG = new ConfigDef(
+  [...COMMON_SETTINGS, ...STANDALONE_SETTINGS].map(keyOf),
+  'worker',
+)
 
-const ownNames = new Set([...OF_ALL, ...OF_DISTRIBUTED].map(([name]) => name))
+const ownNames = new Set([...COMMON_SETTINGS, ...DISTRIBUTED_SETTINGS].map(([name]) => name))
 
 /** Kafka's DistributedConfig, including the settings of the worker's own clients. */
 export const DISTRIBUTED_CONFIG = new ConfigDef(
   [
-    ...[...OF_ALL, ...OF_DISTRIBUTED].map(keyOf),
+    ...[...COMMON_SETTINGS, ...DISTRIBUTED_SETTINGS].map(keyOf),
     ...[...clientConfigDefs.admin.keys.values()].filter(({ name }) => !ownNames.has(name)),
   ],
   'worker',
 )
 
 export const DISTRIBUTED_ONLY: ReadonlySet<string> = new Set(
-  OF_DISTRIBUTED.map(([name]) => name).filter((name) => name !== 'request.timeout.ms'),
+  DISTRIBUTED_SETTINGS.map(([name]) => name).filter((name) => name !== 'request.timeout.ms'),
 )
 
 function keyOf([name, type, defaultValue, importance, documentation, rule]: Row): ConfigKey {
@@ -448,8 +451,8 @@ function keyOf([name, type, defaultValue, importance, documentation, rule]: Row)
 
 /** Java extensions cannot be loaded, and skipping one might leave the REST API unprotected. */
 function extensionsProblem(value: ConfigValue): string | null {
-  const given = Array.isArray(value) ? value.map(String) : []
-  const unknown = given.find((each) => !/(^|\.)BasicAuthSecurityRestExtension$/.test(each))
+  const names = Array.isArray(value) ? value.map(String) : []
+  const unknown = names.find((each) => !/(^|\.)BasicAuthSecurityRestExtension$/.test(each))
   if (unknown === undefined) return null
   const problem = 'there is no such extension; available: BasicAuthSecurityRestExtension'
   return invalidValue('rest.extension.classes', unknown, problem)
@@ -486,12 +489,12 @@ export const MAC_ALGORITHMS = [
 
 function macProblem(name: string): (value: ConfigValue) => string | null {
   return (value) => {
-    const given = Array.isArray(value) ? value.map(String) : [String(value)]
-    if (given.length === 0) {
+    const names = Array.isArray(value) ? value.map(String) : [String(value)]
+    if (names.length === 0) {
       const problem = 'At least one signature verification algorithm must be provided'
       return invalidValue(name, '[]', problem)
     }
-    const unknown = given.find((each) => !(MAC_ALGORITHMS as readonly string[]).includes(each))
+    const unknown = names.find((each) => !(MAC_ALGORITHMS as readonly string[]).includes(each))
     if (unknown === undefined) return null
     const problem = `the algorithm is not supported; the supported algorithms are: [${MAC_ALGORITHMS.join(', ')}]`
     return invalidValue(name, unknown, problem)

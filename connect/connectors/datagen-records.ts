@@ -9,12 +9,12 @@ import {
 import { Struct } from '../api/data/struct.ts'
 
 /** The inputs for generating one record. */
-export interface Draw {
+export interface GeneratorInput {
   /** The zero-based index of the record. */
   readonly iteration: number
   readonly nowMs: number
   /** Returns a random integer in [0, limit). */
-  readonly below: (limit: number) => number
+  readonly randomInt: (limit: number) => number
   readonly pick: <T>(...choices: readonly [T, ...T[]]) => T
 }
 
@@ -23,7 +23,7 @@ export interface Quickstart {
   readonly schema: Schema
   /** The field that is also used as the key. */
   readonly key: string
-  readonly make: (draw: Draw) => Struct
+  readonly generate: (input: GeneratorInput) => Struct
 }
 
 const ADDRESS = structSchema(
@@ -82,62 +82,62 @@ export const QUICKSTARTS = {
   orders: {
     schema: ORDERS,
     key: 'orderid',
-    make: ({ iteration, nowMs, below }) =>
+    generate: ({ iteration, nowMs, randomInt }) =>
       new Struct(ORDERS, {
         ordertime: nowMs,
         orderid: iteration,
-        itemid: `Item_${below(1000)}`,
-        orderunits: (1 + below(1000)) / 100,
+        itemid: `Item_${randomInt(1000)}`,
+        orderunits: (1 + randomInt(1000)) / 100,
         address: new Struct(ADDRESS, {
-          city: `City_${below(100)}`,
-          state: `State_${below(100)}`,
-          zipcode: 10_000 + below(90_000),
+          city: `City_${randomInt(100)}`,
+          state: `State_${randomInt(100)}`,
+          zipcode: 10_000 + randomInt(90_000),
         }),
       }),
   },
   users: {
     schema: USERS,
     key: 'userid',
-    make: ({ nowMs, below, pick }) =>
+    generate: ({ nowMs, randomInt, pick }) =>
       new Struct(USERS, {
         registertime: nowMs,
-        userid: `User_${1 + below(9)}`,
-        regionid: `Region_${1 + below(9)}`,
+        userid: `User_${1 + randomInt(9)}`,
+        regionid: `Region_${1 + randomInt(9)}`,
         gender: pick('MALE', 'FEMALE', 'OTHER'),
       }),
   },
   pageviews: {
     schema: PAGEVIEWS,
     key: 'viewtime',
-    make: ({ nowMs, below }) =>
+    generate: ({ nowMs, randomInt }) =>
       new Struct(PAGEVIEWS, {
         viewtime: nowMs,
-        userid: `User_${1 + below(9)}`,
-        pageid: `Page_${10 + below(90)}`,
+        userid: `User_${1 + randomInt(9)}`,
+        pageid: `Page_${10 + randomInt(90)}`,
       }),
   },
   stock_trades: {
     schema: STOCK_TRADES,
     key: 'symbol',
-    make: ({ below, pick }) =>
+    generate: ({ randomInt, pick }) =>
       new Struct(STOCK_TRADES, {
         side: pick('BUY', 'SELL'),
-        quantity: 1 + below(5000),
+        quantity: 1 + randomInt(5000),
         symbol: pick('ZBZX', 'ZJZZT', 'ZTEST', 'ZVV', 'ZVZZT', 'ZWZZT', 'ZXZZT'),
-        price: 5 + below(995),
+        price: 5 + randomInt(995),
         account: pick('ABC123', 'LMN456', 'XYZ789'),
-        userid: `User_${1 + below(9)}`,
+        userid: `User_${1 + randomInt(9)}`,
       }),
   },
   ratings: {
     schema: RATINGS,
     key: 'rating_id',
-    make: ({ iteration, nowMs, below, pick }) =>
+    generate: ({ iteration, nowMs, randomInt, pick }) =>
       new Struct(RATINGS, {
         rating_id: iteration + 1,
-        user_id: 1 + below(20),
-        stars: 1 + below(5),
-        route_id: below(10_000),
+        user_id: 1 + randomInt(20),
+        stars: 1 + randomInt(5),
+        route_id: randomInt(10_000),
         rating_time: nowMs,
         channel: pick('web', 'ios', 'android', 'ios-test'),
         message: pick(

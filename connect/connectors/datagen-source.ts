@@ -9,33 +9,33 @@ import type {
 } from '../api/plugin-types.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { sourceRecord } from '../api/source-record.ts'
-import { QUICKSTARTS, type Draw, type Quickstart } from './datagen-records.ts'
-import { NumberedTasks } from './numbered-tasks.ts'
+import { QUICKSTARTS, type GeneratorInput, type Quickstart } from './datagen-records.ts'
+import { NumberedTasksConnector } from './numbered-tasks.ts'
 
 const PACKAGE = 'io.confluent.kafka.connect.datagen'
 const IDLE_MS = 1000
 const UNSUPPORTED = ['schema.string', 'schema.filename'] as const
 const CONFIG = new ConfigDef([
   setting('kafka.topic', 'string', undefined, 'high', 'non-empty string', {
-    documentation: 'Where the records go.',
+    documentation: 'The topic to write to.',
   }),
   setting('quickstart', 'string', undefined, 'high', `[${Object.keys(QUICKSTARTS).join(', ')}]`, {
-    documentation: `Which records are made up: ${Object.keys(QUICKSTARTS).join(', ')}.`,
+    documentation: `The kind of records to generate: ${Object.keys(QUICKSTARTS).join(', ')}.`,
   }),
   setting('max.interval', 'long', 500, 'high', '[0,...]', {
-    documentation: 'The longest time between two records of a task, in milliseconds.',
+    documentation: 'The maximum delay between records from one task, in milliseconds.',
   }),
   setting('iterations', 'long', -1, 'high', null, {
-    documentation: 'How many records each task makes; less than 1: it never ends.',
+    documentation: 'The number of records per task. A value below 1 means no limit.',
   }),
   setting('random.seed', 'long', 0, 'low', '[0,...]', {
-    documentation: 'Another seed gives other records, the same seed the same ones.',
+    documentation: 'The random seed. The same seed produces the same records.',
   }),
   setting('schema.keyfield', 'string', null, 'low', null, {
-    documentation: 'The field of the value that is the key too.',
+    documentation: 'The value field to use as the record key.',
   }),
   setting('id', 'int', 0, 'low', '[0,...]', {
-    documentation: 'The number of the task; the connector sets it.',
+    documentation: 'The task number, which is set by the connector.',
   }),
 ])
 
@@ -53,11 +53,11 @@ export const datagenSourcePlugin: SourceConnectorPlugin = {
   createTask: () => new DatagenTask(),
 }
 
-class DatagenConnector extends NumberedTasks {
+class DatagenConnector extends NumberedTasksConnector {
   override start(properties: Properties): void {
-    const given = UNSUPPORTED.find((name) => (properties[name] ?? '') !== '')
-    if (given !== undefined) {
-      throw new ConfigError(`${given} is not supported; use quickstart`)
+    const unsupported = UNSUPPORTED.find((name) => (properties[name] ?? '') !== '')
+    if (unsupported !== undefined) {
+      throw new ConfigError(`${unsupported} is not supported; use quickstart`)
     }
     super.start(properties)
   }
@@ -76,7 +76,7 @@ class DatagenTask implements SourceTask {
     this.#keyField = config.nullableString('schema.keyfield') ?? this.#quickstart.key
     if (this.#quickstart.schema.field(this.#keyField) === null) {
       throw new ConfigError(
-        `schema.keyfield is "${this.#keyField}", which ${config.string('quickstart')} does not have`,
+        `schema.keyfield is "${this.#keyField}", but the quickstart ${config.string('quickstart')} has no such field`,
       )
     }
     this.#config = config
@@ -94,25 +94,25 @@ class DatagenTask implements SourceTask {
       return null
     }
     const seed = config.long('random.seed') * 1000 + config.int('id')
-    const below = randomOf(seed, this.#iteration)
-    await context.sleep(below(config.long('max.interval') + 1))
+    const randomInt = createRandom(seed, this.#iteration)
+    await context.sleep(randomInt(config.long('max.interval') + 1))
     if (context.signal.aborted) return null
-    const draw: Draw = {
+    const input: GeneratorInput = {
       iteration: this.#iteration,
       nowMs: context.nowMs(),
-      below,
-      pick: (...choices) => choices[below(choices.length)] ?? choices[0],
+      randomInt,
+      pick: (...choices) => choices[randomInt(choices.length)] ?? choices[0],
     }
-    return [this.#record(config, draw)]
+    return [this.#record(config, input)]
   }
 
   stop(): void {
     this.#context = null
   }
 
-  #record(config: Config, draw: Draw): SourceRecord {
-    const { schema, make } = this.#quickstart
-    const value = make(draw)
+  #record(config: Config, input: GeneratorInput): SourceRecord {
+    const { schema, generate } = this.#quickstart
+    const value = generate(input)
     this.#iteration += 1
     return sourceRecord({
       sourcePartition: { 'task.id': config.int('id') },
@@ -126,7 +126,7 @@ class DatagenTask implements SourceTask {
 }
 
 /** A mulberry32 generator seeded per record, so that a restart needs only the iteration. */
-function randomOf(seed: number, iteration: number): (limit: number) => number {
+function createRandom(seed: number, iteration: number): (limit: number) => number {
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ Math.imul(iteration + 1, 0x85ebca6b)) >>> 0
   return (limit) => {
     state = (state + 0x6d2b79f5) >>> 0

@@ -23,14 +23,14 @@ export const fileStreamSinkPlugin: SinkConnectorPlugin = {
   version: CONNECT_VERSION,
   config: new ConfigDef([
     setting('file', 'string', null, 'high', null, {
-      documentation: 'The file to write to. Not set: standard output.',
+      documentation: 'The file to write to. Default: standard output.',
     }),
   ]),
   create: () => {
     let properties: Properties = {}
     return {
-      start: (given) => {
-        properties = given
+      start: (config) => {
+        properties = config
       },
       // The connector stores no offsets outside Kafka.
       alterOffsets: () => true,

@@ -12,7 +12,7 @@ import { STRING_SCHEMA } from '../api/data/schema.ts'
 import { ConnectError } from '../api/errors.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { checkFileOffsets } from './file-stream-offsets.ts'
-import { LineCutter } from './line-cutter.ts'
+import { LineSplitter } from './line-cutter.ts'
 import { openOwned } from './owned-file.ts'
 import { StandardInput } from './standard-input.ts'
 
@@ -32,26 +32,26 @@ export const fileStreamSourcePlugin: SourceConnectorPlugin = {
   version: CONNECT_VERSION,
   config: new ConfigDef([
     setting('file', 'string', null, 'high', null, {
-      documentation: 'The file to read. Not set: standard input.',
+      documentation: 'The file to read. Default: standard input.',
     }),
     setting('topic', 'string', undefined, 'high', 'non-empty string', {
-      documentation: 'Where its lines go.',
+      documentation: 'The topic to write to.',
     }),
     setting('batch.size', 'int', 2000, 'low', null, {
-      documentation: 'How many lines are read at once.',
+      documentation: 'The maximum number of lines per poll.',
     }),
   ]),
   create: () => {
     let properties: Properties = {}
     return {
-      start: (given) => {
-        properties = given
+      start: (settings) => {
+        properties = settings
       },
       // A file is always read by a single task.
       taskConfigs: () => [properties],
-      exactlyOnceSupport: (given) => (fileOf(given) === '' ? 'unsupported' : 'supported'),
-      alterOffsets: (given, offsets) => {
-        checkFileOffsets(fileOf(given), offsets)
+      exactlyOnceSupport: (settings) => (fileOf(settings) === '' ? 'unsupported' : 'supported'),
+      alterOffsets: (settings, offsets) => {
+        checkFileOffsets(fileOf(settings), offsets)
         return true
       },
     }
@@ -75,7 +75,7 @@ class FileStreamSourceTask implements SourceTask {
   #topic = ''
   #batchSize = 0
   #source: ByteSource | null = null
-  #cutter = new LineCutter(0)
+  #splitter = new LineSplitter(0)
   #partition: SourceRecord['sourcePartition'] = { filename: null }
 
   start(properties: Properties, context: SourceTaskContext): void {
@@ -91,16 +91,16 @@ class FileStreamSourceTask implements SourceTask {
 
   async poll(): Promise<readonly SourceRecord[] | null> {
     const context = this.#context
-    if (context === null || !(await this.#isOpen(context))) return null
+    if (context === null || !(await this.#ensureOpen(context))) return null
     const records: SourceRecord[] = []
     let hasRead = false
     while (records.length < this.#batchSize && !context.signal.aborted) {
       this.#take(records, context)
       if (records.length >= this.#batchSize) break
-      const bytes = await this.#source?.read(this.#cutter.readPosition)
+      const bytes = await this.#source?.read(this.#splitter.readPosition)
       if (bytes === null || bytes === undefined) break
       hasRead = true
-      this.#cutter.add(bytes)
+      this.#splitter.add(bytes)
     }
     // StandardInput.read has already waited.
     if (!hasRead && records.length === 0 && this.#file !== null) await context.sleep(WAIT_MS)
@@ -115,8 +115,8 @@ class FileStreamSourceTask implements SourceTask {
   #take(records: SourceRecord[], context: SourceTaskContext): void {
     const nowMs = context.nowMs()
     while (records.length < this.#batchSize) {
-      const isFirstLine = this.#cutter.position === 0
-      const line = this.#cutter.next()
+      const isFirstLine = this.#splitter.position === 0
+      const line = this.#splitter.next()
       if (line === null) return
       if (isFirstLine && line.startsWith('\uFEFF')) {
         const source = this.#file ?? 'standard input'
@@ -124,7 +124,7 @@ class FileStreamSourceTask implements SourceTask {
       }
       records.push({
         sourcePartition: this.#partition,
-        sourceOffset: { position: this.#file === null ? null : this.#cutter.position },
+        sourceOffset: { position: this.#file === null ? null : this.#splitter.position },
         topic: this.#topic,
         kafkaPartition: null,
         keySchema: null,
@@ -138,16 +138,16 @@ class FileStreamSourceTask implements SourceTask {
   }
 
   /** Opens the file at the stored position. If that fails, waits and returns false. */
-  async #isOpen(context: SourceTaskContext): Promise<boolean> {
+  async #ensureOpen(context: SourceTaskContext): Promise<boolean> {
     if (this.#source !== null || this.#file === null) return true
     try {
       this.#source = await FileBytes.open(this, this.#file)
     } catch (error) {
-      context.warn(`couldn't open file ${this.#file}, waiting for it: ${messageOf(error)}`)
+      context.warn(`Couldn't open file ${this.#file}, retrying: ${messageOf(error)}`)
       await context.sleep(WAIT_MS)
       return false
     }
-    this.#cutter = new LineCutter(positionOf(context.offset(this.#partition)))
+    this.#splitter = new LineSplitter(positionOf(context.offset(this.#partition)))
     return true
   }
 }

@@ -61,11 +61,11 @@ export class HttpSinkClient {
       if (attempt >= retries) {
         throw new ConnectError(`${describe(request)} failed ${attempt + 1} times: ${problem}`)
       }
-      context.warn(`${describe(request)}: ${problem}; it is sent again`)
+      context.warn(`${describe(request)}: ${problem}; retrying`)
       await context.sleep(retryAfterMs ?? backoffMs)
       backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)
     }
-    throw new ConnectError('the task was stopped before its records were sent')
+    throw new ConnectError('The task was stopped before its records were sent')
   }
 
   async #attempt(request: HttpRequest, redirects = 0): Promise<RetriableFailure | null> {
@@ -99,7 +99,7 @@ export class HttpSinkClient {
     const { ok, status, headers } = response
     if (ok) return null
     if (status < 400 && headers.has('location')) return this.#redirect(request, response, redirects)
-    const problem = `the server answered ${status} ${this.#redact(text)}`.trim()
+    const problem = `the server returned ${status} ${this.#redact(text)}`.trim()
     if (!RETRIABLE_STATUSES.has(status))
       throw new RejectedRequestError(`${describe(request)}: ${problem}`)
     return { problem, retryAfterMs: parseRetryAfter(headers, this.#context.nowMs()) }

@@ -14,7 +14,7 @@ export const HTTP_SINK_CONFIG = new ConfigDef([
       ...HTTP,
       order: 1,
       displayName: 'URL',
-      documentation: 'Where the records go. ${topic} and ${key} stand for those of a record.',
+      documentation: 'The target URL. It may contain the placeholders ${topic} and ${key}.',
     }),
     check: urlProblem,
   },
@@ -29,7 +29,7 @@ export const HTTP_SINK_CONFIG = new ConfigDef([
       ...HTTP,
       order: 3,
       displayName: 'Headers',
-      documentation: 'Headers of every request, as `name:value`, with `|` between them.',
+      documentation: 'Headers to add to every request, as `name:value` pairs separated by `|`.',
     }),
     check: headersProblem,
   },
@@ -38,39 +38,41 @@ export const HTTP_SINK_CONFIG = new ConfigDef([
     order: 4,
     displayName: 'Body',
     documentation:
-      'json: values as JSON, several as a list. string: the text of each value, several with line ends between them.',
+      '`json` sends values as JSON, and batches as arrays. `string` sends values as text, separated by newlines.',
   }),
   setting('behavior.on.null.values', 'string', 'ignore', 'low', '[ignore, delete, fail]', {
     ...HTTP,
     order: 5,
     displayName: 'Null values',
     documentation:
-      'What happens with tombstones. delete: a DELETE to the URL, which should have ${key}.',
+      'How to handle tombstones. `delete` sends a DELETE request to the URL, which should contain ${key}.',
   }),
   setting('batch.max.size', 'int', 1, 'high', '[1,...]', {
     ...BATCHES,
     order: 1,
-    displayName: 'Records a request',
-    documentation: 'How many records one request has at most. 1: each record alone, not in a list.',
+    displayName: 'Records per request',
+    documentation:
+      'The maximum number of records per request. With 1, a JSON value is not wrapped in an array.',
   }),
   setting('max.retries', 'int', 10, 'medium', '[0,...]', {
     ...RETRIES,
     order: 1,
     displayName: 'Retries',
     documentation:
-      'How often a request is sent again when the server cannot be reached or is busy.',
+      'The maximum number of retries after a network error, a timeout or a retriable HTTP status.',
   }),
   setting('retry.backoff.ms', 'long', 3000, 'medium', '[0,...]', {
     ...RETRIES,
     order: 2,
     displayName: 'Backoff',
-    documentation: 'The wait before the first retry. It doubles each time, up to a minute.',
+    documentation:
+      'The delay before the first retry, in milliseconds. It doubles with each retry, up to one minute.',
   }),
   setting('http.request.timeout.ms', 'long', 30_000, 'low', '[1,...]', {
     ...RETRIES,
     order: 3,
     displayName: 'Timeout',
-    documentation: 'How long an answer may take.',
+    documentation: 'The maximum time to wait for a response, in milliseconds.',
   }),
 ])
 

@@ -27,8 +27,8 @@ export const httpSinkPlugin: SinkConnectorPlugin = {
   create: () => {
     let properties: Properties = {}
     return {
-      start: (given) => {
-        properties = given
+      start: (config) => {
+        properties = config
       },
       taskConfigs: (maxTasks) => Array.from({ length: maxTasks }, () => properties),
     }
@@ -99,7 +99,9 @@ class BatchSender {
     const onNull = this.#config.string('behavior.on.null.values')
     if (record.value === null && onNull === 'ignore') return null
     if (record.value === null && onNull === 'fail') {
-      throw new ConnectError(`${placeOf(record)} has no value, and behavior.on.null.values is fail`)
+      throw new ConnectError(
+        `${describeRecord(record)} has no value, and behavior.on.null.values is fail`,
+      )
     }
     try {
       const url = expandUrl(this.#config.string('http.api.url'), record)
@@ -108,7 +110,7 @@ class BatchSender {
       if (!(error instanceof DataError)) throw error
       const { errantRecords } = this.#context
       if (errantRecords === null)
-        throw new DataError(`${placeOf(record)} cannot be sent: ${error.message}`)
+        throw new DataError(`${describeRecord(record)} cannot be sent: ${error.message}`)
       await errantRecords.report(record, error)
       return null
     }
@@ -146,6 +148,6 @@ class BatchSender {
   }
 }
 
-function placeOf({ originalTopic, originalPartition, offset }: SinkRecord): string {
+function describeRecord({ originalTopic, originalPartition, offset }: SinkRecord): string {
   return `the record at ${originalTopic}-${originalPartition}, offset ${offset},`
 }

@@ -9,7 +9,7 @@ const MAX_LINE_BYTES = 256 * 1024 * 1024
  * Splits bytes into lines terminated by `\n`, `\r\n` or `\r`. An unterminated line is buffered,
  * and so is a line ending in `\r` until the next byte arrives.
  */
-export class LineCutter {
+export class LineSplitter {
   /** The file position of the start of `#bytes`. */
   #start: number
   #bytes: Buffer = EMPTY
@@ -20,8 +20,8 @@ export class LineCutter {
   /** The index of the next `\r`: -1 if there is none, or null before the search. */
   #nextCr: number | null = null
   /** Chunks of an unterminated line. Joining them late avoids recopying a long line. */
-  #parts: Buffer[] = []
-  #partBytes = 0
+  #chunks: Buffer[] = []
+  #chunkBytes = 0
 
   constructor(position: number) {
     this.#start = position
@@ -34,16 +34,16 @@ export class LineCutter {
 
   /** The byte position of the next chunk to `add`. */
   get readPosition(): number {
-    return this.#start + this.#bytes.length + this.#partBytes
+    return this.#start + this.#bytes.length + this.#chunkBytes
   }
 
   /** Call after `next` has returned null. Throws `ConnectError` if a line exceeds 256 MiB. */
   add(bytes: Buffer): void {
     const hasEnd = bytes.includes(LF) || bytes.includes(CR) || this.#bytes.at(-1) === CR
-    this.#parts.push(bytes)
-    this.#partBytes += bytes.length
+    this.#chunks.push(bytes)
+    this.#chunkBytes += bytes.length
     if (hasEnd) this.#join()
-    else if (this.#partBytes > MAX_LINE_BYTES) {
+    else if (this.#chunkBytes > MAX_LINE_BYTES) {
       throw new ConnectError(
         `A line at byte ${this.position} is longer than ${MAX_LINE_BYTES} bytes`,
       )
@@ -73,9 +73,9 @@ export class LineCutter {
     const rest = this.#bytes.subarray(this.#at)
     const searched = Math.max(0, this.#searched - this.#at)
     this.#start += this.#at
-    this.#bytes = Buffer.concat([rest, ...this.#parts])
-    this.#parts = []
-    this.#partBytes = 0
+    this.#bytes = Buffer.concat([rest, ...this.#chunks])
+    this.#chunks = []
+    this.#chunkBytes = 0
     this.#at = 0
     this.#searched = Math.min(searched, rest.length)
     this.#nextCr = null

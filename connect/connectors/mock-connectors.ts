@@ -14,10 +14,10 @@ const IDLE_MS = 100
 const MAX_WAIT_MS = 250
 const CONFIG = new ConfigDef([
   setting('mock_mode', 'string', null, 'high', null, {
-    documentation: 'What fails: connector-failure or task-failure. Not set: nothing does.',
+    documentation: 'The failure to simulate: connector-failure or task-failure. Default: none.',
   }),
   setting('delay_ms', 'long', 15_000, 'medium', '[0,...]', {
-    documentation: 'How long after its start it fails.',
+    documentation: 'The time from startup to the failure, in milliseconds.',
   }),
 ])
 
@@ -33,7 +33,7 @@ export const mockSourcePlugin: SourceConnectorPlugin = {
     let poll = async (): Promise<null> => null
     return {
       start: (properties, context) => {
-        const check = failureOf(properties, 'task-failure', context.nowMs())
+        const check = createFailureCheck(properties, 'task-failure', context.nowMs())
         poll = async () => {
           check(context.nowMs())
           await context.sleep(IDLE_MS)
@@ -58,15 +58,15 @@ export const mockSinkPlugin: SinkConnectorPlugin = {
     let put = (): void => undefined
     return {
       start: (properties, context) => {
-        const check = failureOf(properties, 'task-failure', context.nowMs())
+        const check = createFailureCheck(properties, 'task-failure', context.nowMs())
         const waitMs = Math.min(CONFIG.parse(properties).long('delay_ms'), MAX_WAIT_MS)
         // Without records, put() would otherwise be called only once per commit interval.
-        const comeAgain = (): void => context.timeout(waitMs)
+        const schedulePut = (): void => context.timeout(waitMs)
         put = () => {
           check(context.nowMs())
-          comeAgain()
+          schedulePut()
         }
-        comeAgain()
+        schedulePut()
       },
       put: () => put(),
       stop: () => undefined,
@@ -75,12 +75,16 @@ export const mockSinkPlugin: SinkConnectorPlugin = {
 }
 
 /** Returns a check that throws once `delay_ms` has elapsed, if `mock_mode` equals `mode`. */
-function failureOf(properties: Properties, mode: string, startMs: number): (nowMs: number) => void {
+function createFailureCheck(
+  properties: Properties,
+  mode: string,
+  startMs: number,
+): (nowMs: number) => void {
   const config: Config = CONFIG.parse(properties)
-  const isMine = config.nullableString('mock_mode') === mode
+  const isEnabled = config.nullableString('mock_mode') === mode
   const delayMs = config.long('delay_ms')
   return (nowMs) => {
-    if (isMine && nowMs - startMs > delayMs) throw new Error(`mock_mode is ${mode}`)
+    if (isEnabled && nowMs - startMs > delayMs) throw new Error(`mock_mode is ${mode}`)
   }
 }
 

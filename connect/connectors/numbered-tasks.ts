@@ -1,7 +1,7 @@
 import type { Properties, SinkConnector } from '../api/plugin-types.ts'
 
 /** A connector that creates `tasks.max` tasks and passes each its number as the setting `id`. */
-export class NumberedTasks implements SinkConnector {
+export class NumberedTasksConnector implements SinkConnector {
   #properties: Properties = {}
 
   start(properties: Properties): void {

@@ -19,8 +19,8 @@ import {
 import { Struct } from '../api/data/struct.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { sourceRecord } from '../api/source-record.ts'
-import { NumberedTasks } from './numbered-tasks.ts'
-import { Throughput } from './throughput.ts'
+import { NumberedTasksConnector } from './numbered-tasks.ts'
+import { Throttler } from './throughput.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const IDLE_MS = 1000
@@ -32,10 +32,10 @@ const NUMBERS = {
   double: FLOAT64_SCHEMA,
   partitioning: INT32_SCHEMA,
 }
-const PLACE = { id: INT32_SCHEMA, seqno: INT64_SCHEMA }
-const FIRST = structSchema({ ...NUMBERS, ...PLACE }, { name: 'record', version: 1 })
-const SECOND = structSchema(
-  { ...NUMBERS, string: new Schema('STRING', { defaultValue: 'abc' }), ...PLACE },
+const POSITION_FIELDS = { id: INT32_SCHEMA, seqno: INT64_SCHEMA }
+const SCHEMA_V1 = structSchema({ ...NUMBERS, ...POSITION_FIELDS }, { name: 'record', version: 1 })
+const SCHEMA_V2 = structSchema(
+  { ...NUMBERS, string: new Schema('STRING', { defaultValue: 'abc' }), ...POSITION_FIELDS },
   { name: 'record', version: 2 },
 )
 
@@ -47,32 +47,31 @@ export const schemaSourcePlugin: SourceConnectorPlugin = {
   version: CONNECT_VERSION,
   config: new ConfigDef([
     setting('topic', 'string', undefined, 'high', 'non-empty string', {
-      documentation:
-        'Where the records go: task 0 to partition 0, task 1 to partition 1 and so on.',
+      documentation: 'The topic to write to. Task N writes to partition N.',
     }),
     setting('num.messages', 'long', undefined, 'high', '[0,...]', {
-      documentation: 'How many records each task writes after its start.',
+      documentation: 'The number of records that each task writes after it starts.',
     }),
     setting('throughput', 'long', -1, 'medium', null, {
-      documentation: 'Records a second of each task; negative: as many as possible.',
+      documentation: 'Records per second per task. A negative value means no limit.',
     }),
     setting('multiple.schema', 'boolean', false, 'medium', null, {
-      documentation: 'Whether every other record has the second version of the schema.',
+      documentation: 'Whether to alternate between two versions of the schema.',
     }),
     setting('partition.count', 'int', 1, 'low', '[1,...]', {
-      documentation: 'The field partitioning counts from 0 to below this.',
+      documentation: 'The `partitioning` field is the sequence number modulo this value.',
     }),
     setting('id', 'int', 0, 'low', '[0,...]', {
-      documentation: 'The number of the task; the connector sets it.',
+      documentation: 'The task number, which is set by the connector.',
     }),
   ]),
-  create: () => new NumberedTasks(),
+  create: () => new NumberedTasksConnector(),
   createTask: () => new SchemaSourceTask(),
 }
 
 class SchemaSourceTask implements SourceTask {
   #context: SourceTaskContext | null = null
-  #throughput = new Throughput(0, 0)
+  #throttler = new Throttler(0, 0)
   #config = schemaSourcePlugin.config.parse({ topic: '-', 'num.messages': '0' })
   #seqno = 0
   #count = 0
@@ -80,7 +79,7 @@ class SchemaSourceTask implements SourceTask {
   start(properties: Properties, context: SourceTaskContext): void {
     this.#config = schemaSourcePlugin.config.parse(properties)
     this.#context = context
-    this.#throughput = new Throughput(this.#config.long('throughput'), context.nowMs())
+    this.#throttler = new Throttler(this.#config.long('throughput'), context.nowMs())
     const stored = context.offset({ id: this.#config.int('id') })
     this.#seqno = stored === null ? 0 : Number(stored.seqno) + 1
   }
@@ -92,7 +91,7 @@ class SchemaSourceTask implements SourceTask {
       await context.sleep(IDLE_MS)
       return null
     }
-    const delayMs = this.#throughput.nextDelayMs(context.nowMs())
+    const delayMs = this.#throttler.nextDelayMs(context.nowMs())
     if (delayMs > 0) await context.sleep(delayMs)
     return context.signal.aborted ? null : [this.#next()]
   }
@@ -104,7 +103,7 @@ class SchemaSourceTask implements SourceTask {
   #next(): SourceRecord {
     const [id, seqno] = [this.#config.int('id'), this.#seqno]
     const isSecond = this.#config.boolean('multiple.schema') && this.#count % 2 === 1
-    const valueSchema = isSecond ? SECOND : FIRST
+    const valueSchema = isSecond ? SCHEMA_V2 : SCHEMA_V1
     const value = new Struct(valueSchema, {
       ...{ boolean: true, int: 12, long: 12, float: Math.fround(12.2), double: 12.2 },
       partitioning: seqno % this.#config.int('partition.count'),

@@ -2,14 +2,14 @@ import { clearTimeout, setTimeout } from '../../src/real/system-timers.ts'
 
 const EMPTY = Buffer.alloc(0)
 /** The stream is paused when this many bytes are buffered. */
-const MAX_HELD_BYTES = 1_048_576
+const MAX_BUFFERED_BYTES = 1_048_576
 
 /** Buffers standard input for a single reader. */
 export class StandardInput {
   readonly #waitMs: number
   readonly #signal: AbortSignal
-  #held: Buffer[] = []
-  #heldBytes = 0
+  #chunks: Buffer[] = []
+  #bufferedBytes = 0
   #onBytes: (() => void) | null = null
   #hasBegun = false
 
@@ -23,11 +23,12 @@ export class StandardInput {
    */
   async read(): Promise<Buffer | null> {
     if (!this.#hasBegun) this.#begin()
-    if (this.#heldBytes === 0 && !this.#signal.aborted) await this.#wait()
-    if (this.#heldBytes === 0) return null
-    const bytes = this.#held.length === 1 ? (this.#held[0] ?? EMPTY) : Buffer.concat(this.#held)
-    this.#held = []
-    this.#heldBytes = 0
+    if (this.#bufferedBytes === 0 && !this.#signal.aborted) await this.#wait()
+    if (this.#bufferedBytes === 0) return null
+    const bytes =
+      this.#chunks.length === 1 ? (this.#chunks[0] ?? EMPTY) : Buffer.concat(this.#chunks)
+    this.#chunks = []
+    this.#bufferedBytes = 0
     process.stdin.resume()
     return bytes
   }
@@ -41,9 +42,9 @@ export class StandardInput {
   #begin(): void {
     this.#hasBegun = true
     process.stdin.on('data', (bytes: Buffer) => {
-      this.#held.push(bytes)
-      this.#heldBytes += bytes.length
-      if (this.#heldBytes >= MAX_HELD_BYTES) process.stdin.pause()
+      this.#chunks.push(bytes)
+      this.#bufferedBytes += bytes.length
+      if (this.#bufferedBytes >= MAX_BUFFERED_BYTES) process.stdin.pause()
       this.#onBytes?.()
     })
     process.stdin.on('error', () => this.#onBytes?.())

@@ -1,5 +1,5 @@
 /** Spreads records evenly over time. */
-export class Throughput {
+export class Throttler {
   readonly #recordsPerSecond: number
   readonly #startMs: number
   #count = 0

@@ -18,8 +18,8 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
 import { sourceRecord } from '../api/source-record.ts'
-import { NumberedTasks } from './numbered-tasks.ts'
-import { Throughput } from './throughput.ts'
+import { NumberedTasksConnector } from './numbered-tasks.ts'
+import { Throttler } from './throughput.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const COMPLETE = structSchema({
@@ -30,17 +30,17 @@ const COMPLETE = structSchema({
   seqno: INT64_SCHEMA,
 })
 const ID = setting('id', 'int', 0, 'low', '[0,...]', {
-  documentation: 'The number of the task; the connector sets it.',
+  documentation: 'The task number, which is set by the connector.',
 })
 const SOURCE = new ConfigDef([
   setting('topic', 'string', undefined, 'high', 'non-empty string', {
-    documentation: 'Where the records go.',
+    documentation: 'The topic to write to.',
   }),
   setting('throughput', 'long', -1, 'medium', null, {
-    documentation: 'Records a second of each task; negative: as many as possible.',
+    documentation: 'Records per second per task. A negative value means no limit.',
   }),
   setting('complete.record.data', 'boolean', false, 'low', null, {
-    documentation: 'Whether a value has everything that is printed, or the sequence number only.',
+    documentation: 'Whether values contain all printed fields, or only the sequence number.',
   }),
   ID,
 ])
@@ -56,7 +56,7 @@ export function verifiableSource(print: Print): SourceConnectorPlugin {
     taskClassName: `${PACKAGE}.VerifiableSourceTask`,
     version: CONNECT_VERSION,
     config: SOURCE,
-    create: () => new NumberedTasks(),
+    create: () => new NumberedTasksConnector(),
     createTask: () => new VerifiableSourceTask(print),
   }
 }
@@ -69,7 +69,7 @@ export function verifiableSink(print: Print): SinkConnectorPlugin {
     taskClassName: `${PACKAGE}.VerifiableSinkTask`,
     version: CONNECT_VERSION,
     config: SINK,
-    create: () => new NumberedTasks(),
+    create: () => new NumberedTasksConnector(),
     createTask: () => new VerifiableSinkTask(print),
   }
 }
@@ -77,7 +77,7 @@ export function verifiableSink(print: Print): SinkConnectorPlugin {
 class VerifiableSourceTask implements SourceTask {
   readonly #print: Print
   #context: SourceTaskContext | null = null
-  #throughput = new Throughput(0, 0)
+  #throttler = new Throttler(0, 0)
   #name = ''
   #topic = ''
   #id = 0
@@ -95,7 +95,7 @@ class VerifiableSourceTask implements SourceTask {
     this.#topic = config.string('topic')
     this.#id = config.int('id')
     this.#isComplete = config.boolean('complete.record.data')
-    this.#throughput = new Throughput(config.long('throughput'), context.nowMs())
+    this.#throttler = new Throttler(config.long('throughput'), context.nowMs())
     const stored = context.offset({ id: this.#id })
     this.#seqno = stored === null ? 0 : Number(stored.seqno) + 1
   }
@@ -103,7 +103,7 @@ class VerifiableSourceTask implements SourceTask {
   async poll(): Promise<readonly SourceRecord[] | null> {
     const context = this.#context
     if (context === null) return null
-    const delayMs = this.#throughput.nextDelayMs(context.nowMs())
+    const delayMs = this.#throttler.nextDelayMs(context.nowMs())
     if (delayMs > 0) await context.sleep(delayMs)
     if (context.signal.aborted) return null
     const seqno = this.#seqno

@@ -9,12 +9,12 @@ import { CONNECT_VERSION } from '../api/plugin-facts.ts'
 
 type Type = 'BYTES' | 'BOOLEAN' | 'INT16' | 'INT32' | 'INT64' | 'FLOAT32' | 'FLOAT64'
 
-interface Form {
+interface Codec {
   readonly type: Type
   /** The Java class that values must have. */
   readonly javaClass: string
   /** The name of the type in error messages. */
-  readonly noun: string
+  readonly typeName: string
   readonly checksSchema: boolean
   readonly write: (value: never) => Buffer
   /** Returns null for invalid bytes. */
@@ -23,11 +23,11 @@ interface Form {
 
 const LONG_LIMIT = 1n << 63n
 
-const FORMS = {
+const CODECS = {
   ByteArrayConverter: {
     type: 'BYTES',
     javaClass: '[B',
-    noun: 'bytes',
+    typeName: 'bytes',
     checksSchema: true,
     write: (value: Buffer) => value,
     read: (bytes) => bytes,
@@ -35,7 +35,7 @@ const FORMS = {
   BooleanConverter: {
     type: 'BOOLEAN',
     javaClass: 'java.lang.Boolean',
-    noun: 'boolean',
+    typeName: 'boolean',
     checksSchema: true,
     write: (value: boolean) => Buffer.from([value ? 1 : 0]),
     read: (bytes) => {
@@ -46,70 +46,70 @@ const FORMS = {
   ShortConverter: {
     type: 'INT16',
     javaClass: 'java.lang.Short',
-    noun: 'short',
+    typeName: 'short',
     checksSchema: false,
-    write: (value: number) => filled(2, (bytes) => bytes.writeInt16BE(value)),
+    write: (value: number) => encode(2, (bytes) => bytes.writeInt16BE(value)),
     read: (bytes) => (bytes.length === 2 ? bytes.readInt16BE() : null),
   },
   IntegerConverter: {
     type: 'INT32',
     javaClass: 'java.lang.Integer',
-    noun: 'integer',
+    typeName: 'integer',
     checksSchema: false,
-    write: (value: number) => filled(4, (bytes) => bytes.writeInt32BE(value)),
+    write: (value: number) => encode(4, (bytes) => bytes.writeInt32BE(value)),
     read: (bytes) => (bytes.length === 4 ? bytes.readInt32BE() : null),
   },
   LongConverter: {
     type: 'INT64',
     javaClass: 'java.lang.Long',
-    noun: 'long',
+    typeName: 'long',
     checksSchema: false,
-    write: (value: number | bigint) => filled(8, (bytes) => bytes.writeBigInt64BE(BigInt(value))),
+    write: (value: number | bigint) => encode(8, (bytes) => bytes.writeBigInt64BE(BigInt(value))),
     read: (bytes) => (bytes.length === 8 ? plainInteger(bytes.readBigInt64BE()) : null),
   },
   FloatConverter: {
     type: 'FLOAT32',
     javaClass: 'java.lang.Float',
-    noun: 'float',
+    typeName: 'float',
     checksSchema: false,
-    write: (value: number) => filled(4, (bytes) => bytes.writeFloatBE(value)),
+    write: (value: number) => encode(4, (bytes) => bytes.writeFloatBE(value)),
     read: (bytes) => (bytes.length === 4 ? bytes.readFloatBE() : null),
   },
   DoubleConverter: {
     type: 'FLOAT64',
     javaClass: 'java.lang.Double',
-    noun: 'double',
+    typeName: 'double',
     checksSchema: false,
-    write: (value: number) => filled(8, (bytes) => bytes.writeDoubleBE(value)),
+    write: (value: number) => encode(8, (bytes) => bytes.writeDoubleBE(value)),
     read: (bytes) => (bytes.length === 8 ? bytes.readDoubleBE() : null),
   },
-} as const satisfies Readonly<Record<string, Form>>
+} as const satisfies Readonly<Record<string, Codec>>
 
 /** Kafka's converters for bytes, booleans and big-endian numbers. */
-export const binaryConverterPlugins: readonly ConverterPlugin[] = Object.entries(FORMS).map(
-  ([name, form]) => ({
+export const binaryConverterPlugins: readonly ConverterPlugin[] = Object.entries(CODECS).map(
+  ([name, codec]) => ({
     kind: 'converter',
     className: `org.apache.kafka.connect.converters.${name}`,
     version: CONNECT_VERSION,
     config: new ConfigDef([]),
-    create: () => new BinaryConverter(name, form),
+    create: () => new BinaryConverter(name, codec),
   }),
 )
 
 /** Passes null through in both directions, so its schema is optional. */
 class BinaryConverter implements Converter, HeaderConverter {
   readonly #name: string
-  readonly #form: Form
+  readonly #codec: Codec
   readonly #schema: Schema
 
-  constructor(name: string, form: Form) {
+  constructor(name: string, codec: Codec) {
     this.#name = name
-    this.#form = form
-    this.#schema = optionalSchema(form.type)
+    this.#codec = codec
+    this.#schema = optionalSchema(codec.type)
   }
 
   fromConnectData(_topic: string, schema: Schema | null, value: Value): Buffer | null {
-    const { type, checksSchema, write } = this.#form
+    const { type, checksSchema, write } = this.#codec
     if (checksSchema && schema !== null && schema.type !== type) {
       throw new DataError(`Invalid schema type for ${this.#name}: ${schema.type}`)
     }
@@ -120,8 +120,8 @@ class BinaryConverter implements Converter, HeaderConverter {
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return { schema: this.#schema, value: null }
-    const value = this.#form.read(bytes)
-    if (value === null) throw new DataError(`Failed to deserialize ${this.#form.noun}: `)
+    const value = this.#codec.read(bytes)
+    if (value === null) throw new DataError(`Failed to deserialize ${this.#codec.typeName}: `)
     return { schema: this.#schema, value }
   }
 
@@ -140,23 +140,23 @@ class BinaryConverter implements Converter, HeaderConverter {
 
   /** Requires the exact Java class. A schemaless number has none, so it only has to be in range. */
   #check(schema: Schema | null, value: NonNullable<Value>): void {
-    const { javaClass, noun, checksSchema } = this.#form
+    const { javaClass, typeName, checksSchema } = this.#codec
     const found = javaClassOf(value, schema)
     const isNumber = typeof value === 'number' || typeof value === 'bigint'
     if (schema === null && isNumber ? this.#fits(value) : found === javaClass) return
     throw new DataError(
       checksSchema
         ? `${this.#name} is not compatible with objects of type class ${found}`
-        : `Failed to serialize to ${noun} (was class ${found}): `,
+        : `Failed to serialize to ${typeName} (was class ${found}): `,
     )
   }
 
   #fits(value: number | bigint): boolean {
-    switch (this.#form.type) {
+    switch (this.#codec.type) {
       case 'INT16':
-        return isWhole(value, 16)
+        return fitsInBits(value, 16)
       case 'INT32':
-        return isWhole(value, 32)
+        return fitsInBits(value, 32)
       case 'INT64':
         return typeof value === 'bigint'
           ? value >= -LONG_LIMIT && value < LONG_LIMIT
@@ -171,12 +171,12 @@ class BinaryConverter implements Converter, HeaderConverter {
   }
 }
 
-function isWhole(value: number | bigint, bits: number): boolean {
+function fitsInBits(value: number | bigint, bits: number): boolean {
   const limit = 2 ** (bits - 1)
   return Number.isInteger(value) && Number(value) >= -limit && Number(value) < limit
 }
 
-function filled(sizeBytes: number, fill: (bytes: Buffer) => unknown): Buffer {
+function encode(sizeBytes: number, fill: (bytes: Buffer) => unknown): Buffer {
   const bytes = Buffer.alloc(sizeBytes)
   fill(bytes)
   return bytes

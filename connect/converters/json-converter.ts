@@ -15,10 +15,10 @@ import {
   checkLimits,
   isJsonObject,
   jsonText,
-  mayContainWholeFloat,
+  mayContainIntegralFloat,
   parseData,
-  parseWhole,
-  textOf,
+  tryParse,
+  decodeUtf8,
   type Json,
 } from './json-text.ts'
 import { jsonToData } from './json-value-form.ts'
@@ -37,41 +37,42 @@ export const jsonConverterPlugin: ConverterPlugin = {
       ...SCHEMAS,
       order: 0,
       displayName: 'Enable Schemas',
-      documentation: 'Whether every key and value comes with its schema, in an envelope.',
+      documentation:
+        'Whether each key or value is wrapped in an envelope that includes its schema.',
     }),
     setting('schemas.cache.size', 'int', 1000, 'high', null, {
       ...SCHEMAS,
       order: 1,
       displayName: 'Schema Cache Size',
-      documentation: 'How many schemas this converter remembers.',
+      documentation: 'The maximum number of parsed schemas to cache.',
     }),
     setting('schema.content', 'string', null, 'high', null, {
       ...SCHEMAS,
       order: 2,
       displayName: 'Schema Content',
       documentation:
-        'A schema for all messages that are read, which then hold the bare data. It takes schemas.enable, and has an effect ' +
-        'for sinks only.',
+        'The schema of all messages read, which then contain only the payload. Requires schemas.enable and applies only to sinks.',
     }),
     setting('decimal.format', 'string', 'BASE64', 'low', '(case insensitive) [NUMERIC, BASE64]', {
       ...SERIALIZATION,
       order: 0,
       displayName: 'Decimal Format',
-      documentation: 'How decimals are written: BASE64 or NUMERIC. Both can be read.',
+      documentation:
+        'The format for writing decimals: BASE64 or NUMERIC. Both are accepted when reading.',
     }),
     setting('replace.null.with.default', 'boolean', true, 'low', null, {
       ...SERIALIZATION,
       order: 1,
       displayName: 'Replace null with default',
       documentation:
-        'Whether a null is written and read as the default of its schema, when it has one.',
+        'Whether to replace null with the default value of its schema, if there is one.',
     }),
   ]),
   create: (properties: Properties) =>
     new JsonConverter(jsonConverterPlugin.config.parse(properties)),
 }
 
-interface ReadEnvelope {
+interface ParsedEnvelope {
   /** `{"schema":...,"payload":` */
   readonly prefix: string
   readonly schema: Schema | null
@@ -90,7 +91,7 @@ export class JsonConverter implements Converter, HeaderConverter {
   readonly #envelopes = new WeakMap<Schema, string>()
   readonly #schemas = new Map<string, Schema | null>()
   /** The previous record's envelope. Consecutive records usually share a schema. */
-  #last: ReadEnvelope | null = null
+  #lastEnvelope: ParsedEnvelope | null = null
 
   constructor(config: Config) {
     this.#hasSchemas = config.boolean('schemas.enable')
@@ -128,13 +129,13 @@ export class JsonConverter implements Converter, HeaderConverter {
 
   toConnectData(_topic: string, bytes: Buffer | null): SchemaAndValue {
     if (bytes === null) return NULL_VALUE
-    const text = textOf(bytes)
+    const text = decodeUtf8(bytes)
     checkLimits(text)
     if (!this.#hasSchemas) {
       if (bytes.length === 0) return NULL_VALUE
-      return jsonToData(null, parseData(text, mayContainWholeFloat(text)), false)
+      return jsonToData(null, parseData(text, mayContainIntegralFloat(text)), false)
     }
-    const known = this.#readKnown(text)
+    const known = this.#readWithLastEnvelope(text)
     if (known !== null) return known
     // Empty text is not a JSON value, so it is not an envelope either.
     const json = text === '' ? null : parseData(text, this.#hasFixedDecimals)
@@ -154,20 +155,24 @@ export class JsonConverter implements Converter, HeaderConverter {
     const schema = this.#schemaOf(json.schema ?? null)
     const prefix = `{"schema":${schemaKey(json.schema ?? null)},"payload":`
     if (text.startsWith(prefix)) {
-      this.#last = { prefix, schema, hasDecimals: prefix.includes(DECIMAL_NAME) }
+      this.#lastEnvelope = { prefix, schema, hasDecimals: prefix.includes(DECIMAL_NAME) }
     }
-    const needsExact = schema === null && mayContainWholeFloat(text)
+    const needsExact = schema === null && mayContainIntegralFloat(text)
     const { payload = null } = needsExact ? (parseData(text, true) as typeof json) : json
     return jsonToData(schema, payload, this.#replacesNull)
   }
 
   /** Parses only the payload if the envelope repeats. Returns null to request a full parse. */
-  #readKnown(text: string): SchemaAndValue | null {
-    if (this.#last === null || !text.startsWith(this.#last.prefix) || !text.endsWith('}'))
+  #readWithLastEnvelope(text: string): SchemaAndValue | null {
+    if (
+      this.#lastEnvelope === null ||
+      !text.startsWith(this.#lastEnvelope.prefix) ||
+      !text.endsWith('}')
+    )
       return null
-    const { prefix, schema, hasDecimals } = this.#last
-    const isExact = schema === null ? mayContainWholeFloat(text) : hasDecimals
-    const payload = parseWhole(text.slice(prefix.length, -1), isExact)
+    const { prefix, schema, hasDecimals } = this.#lastEnvelope
+    const isExact = schema === null ? mayContainIntegralFloat(text) : hasDecimals
+    const payload = tryParse(text.slice(prefix.length, -1), isExact)
     if (payload === undefined) return null
     return jsonToData(schema, payload, this.#replacesNull)
   }
@@ -176,9 +181,9 @@ export class JsonConverter implements Converter, HeaderConverter {
     if (schema === null) return '{"schema":null,"payload":'
     const known = this.#envelopes.get(schema)
     if (known !== undefined) return known
-    const made = `{"schema":${this.#writer.schema(schema)},"payload":`
-    this.#envelopes.set(schema, made)
-    return made
+    const prefix = `{"schema":${this.#writer.schema(schema)},"payload":`
+    this.#envelopes.set(schema, prefix)
+    return prefix
   }
 
   #schemaOf(json: Json): Schema | null {

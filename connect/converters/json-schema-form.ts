@@ -45,11 +45,11 @@ export function schemaFromJson(json: Json, replacesNull: boolean, depth = 0): Sc
     doc: typeof json.doc === 'string' ? json.doc : null,
     parameters: parametersOf(json.parameters),
   })
-  const given = json.default
-  if (given === undefined || given === null) return schema
+  const defaultJson = json.default
+  if (defaultJson === undefined || defaultJson === null) return schema
   // Kafka cannot read the default of a struct that it has written itself.
   if (type === 'STRUCT') throw new DataError('Invalid default value')
-  return schema.with({ defaultValue: jsonToValue(schema, given, replacesNull) })
+  return schema.with({ defaultValue: jsonToValue(schema, defaultJson, replacesNull) })
 }
 
 function fieldsOf(json: JsonObject, replacesNull: boolean, depth: number): readonly Field[] {

@@ -31,7 +31,7 @@ type Reviver = (key: string, value: unknown, context: { readonly source?: string
 /** A number that a `number` may not hold exactly. */
 const LONG_NUMBER = /\d{16}/
 /** Matches `1.0`, `1e3`, or a fraction so long that it may round to an integer. */
-const WHOLE_FLOAT = /(?:\.0+|\d[eE][+-]?\d+)(?:[\s,\]}]|$)|\.(?:0{7}|9{7})|\d{9}\./
+const INTEGRAL_FLOAT = /(?:\.0+|\d[eE][+-]?\d+)(?:[\s,\]}]|$)|\.(?:0{7}|9{7})|\d{9}\./
 const CONVERSION_FAILED =
   'Converting byte[] to Kafka Connect data failed due to serialization error: '
 /** Available since Node 21, but missing from TypeScript's library. */
@@ -39,7 +39,7 @@ const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJ
 
 /** Throws `DataError` unless the bytes are exactly one JSON value. */
 export function parseJson(bytes: Buffer): Json {
-  const text = textOf(bytes)
+  const text = decodeUtf8(bytes)
   // Connectors may have stored offsets with any number of digits.
   const violation = findJsonLimitViolation(text, Infinity)
   if (violation !== null) throw new DataError(violation)
@@ -55,7 +55,7 @@ export function parseJson(bytes: Buffer): Json {
  * decimals, non-integers become `ExactNumber`. Throws `DataError`.
  */
 export function parseData(data: Buffer | string, hasDecimals = false): Json {
-  const text = typeof data === 'string' ? data : textOf(data)
+  const text = typeof data === 'string' ? data : decodeUtf8(data)
   const isExact = hasDecimals || text.includes(DECIMAL_NAME)
   try {
     return parseText(text, isExact)
@@ -74,12 +74,12 @@ export function checkLimits(text: string): void {
 }
 
 /** Whether the slower exact parse is needed to tell the text's floats from integers. */
-export function mayContainWholeFloat(text: string): boolean {
-  return WHOLE_FLOAT.test(text)
+export function mayContainIntegralFloat(text: string): boolean {
+  return INTEGRAL_FLOAT.test(text)
 }
 
 /** Returns undefined unless the string is exactly one JSON value. */
-export function parseWhole(text: string, hasDecimals: boolean): Json | undefined {
+export function tryParse(text: string, hasDecimals: boolean): Json | undefined {
   try {
     return parseText(text, hasDecimals)
   } catch {
@@ -88,7 +88,7 @@ export function parseWhole(text: string, hasDecimals: boolean): Json | undefined
 }
 
 /** Decodes UTF-8 and strips a byte order mark. */
-export function textOf(bytes: Buffer): string {
+export function decodeUtf8(bytes: Buffer): string {
   const text = bytes.toString()
   return text.charCodeAt(0) === 0xfeff ? text.slice(1) : text
 }

@@ -26,17 +26,17 @@ export function jsonToValue(schema: Schema | null, json: Json, replacesNull: boo
     throw new DataError(`Invalid null value for required ${schema.type} field`)
   }
   const logical = logicalTypeOf(schema)
-  if (logical === null) return plain(schema, json, replacesNull)
+  if (logical === null) return toBaseValue(schema, json, replacesNull)
   if (schema.name === DECIMAL_NAME) return decimalOf(schema, json)
-  const isWhole = typeof json === 'bigint' || Number.isInteger(json)
-  if (!isWhole) {
+  const isIntegral = typeof json === 'bigint' || Number.isInteger(json)
+  if (!isIntegral) {
     const name = (schema.name ?? '').split('.').at(-1) ?? ''
     const expected = schema.type === 'INT64' ? 'integral' : 'integer'
     throw new DataError(
       `Invalid type for ${name}, underlying representation should be ${expected} but was ${nodeType(json)}`,
     )
   }
-  return logical.fromBase(schema, plain(schema, json, replacesNull))
+  return logical.fromBase(schema, toBaseValue(schema, json, replacesNull))
 }
 
 /** Like `jsonToValue`, for a top-level key, value or header. */
@@ -46,7 +46,7 @@ export function jsonToData(
   replacesNull: boolean,
 ): SchemaAndValue {
   const data = { schema, value: jsonToValue(schema, json, replacesNull) }
-  if (schema === null) noteFloat(data, 'value', json)
+  if (schema === null) recordFloatHint(data, 'value', json)
   return data
 }
 
@@ -68,32 +68,32 @@ function decimalOf(schema: Schema, json: Json): Value {
 function schemaless(json: Json): Value {
   // Kafka reads floats through BigDecimal, which has no negative zero.
   if (json instanceof ExactNumber) return Number(json.text) || 0
-  if (typeof json === 'bigint') return whole(64, json)
+  if (typeof json === 'bigint') return toInteger(64, json)
   if (isJsonArray(json)) {
     const items = json.map(schemaless)
-    for (let at = 0; at < json.length; at += 1) noteFloat(items, at, json[at])
+    for (let at = 0; at < json.length; at += 1) recordFloatHint(items, at, json[at])
     return items
   }
   if (!isJsonObject(json)) return json
   const map = new Map<Value, Value>()
   for (const [key, item] of Object.entries(json)) {
     map.set(key, schemaless(item))
-    noteFloat(map, key, item)
+    recordFloatHint(map, key, item)
   }
   return map
 }
 
-function noteFloat(holder: object, slot: Value, json: Json | undefined): void {
+function recordFloatHint(holder: object, slot: Value, json: Json | undefined): void {
   if (json instanceof ExactNumber) setFloatHint(holder, slot, FLOAT64_SCHEMA)
 }
 
-function plain(schema: Schema, json: Json, replacesNull: boolean): Value {
+function toBaseValue(schema: Schema, json: Json, replacesNull: boolean): Value {
   switch (schema.type) {
     case 'INT8':
     case 'INT16':
     case 'INT32':
     case 'INT64':
-      return whole(BITS[schema.type], json)
+      return toInteger(BITS[schema.type], json)
     case 'FLOAT32':
       return Math.fround(float(json))
     case 'FLOAT64':
@@ -115,7 +115,7 @@ function plain(schema: Schema, json: Json, replacesNull: boolean): Value {
   }
 }
 
-function whole(bits: number, json: Json): Value {
+function toInteger(bits: number, json: Json): Value {
   if (Number.isSafeInteger(json) && Math.abs(Number(json)) < 2 ** (bits - 1)) return Number(json)
   const number = float(json)
   const exact =

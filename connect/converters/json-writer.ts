@@ -45,9 +45,9 @@ export class JsonWriter {
 
   value(schema: Schema | null, value: Value): string {
     if (value === null) return this.#null(schema)
-    if (schema === null) return this.#bare(value)
+    if (schema === null) return this.#schemaless(value)
     const logical = logicalTypeOf(schema)
-    if (logical === null) return this.#plain(schema, value)
+    if (logical === null) return this.#baseValue(schema, value)
     if (!logical.isInstance(schema, value)) {
       const expected = schema.name === DECIMAL_NAME ? 'BigDecimal' : 'Date'
       throw new DataError(
@@ -55,7 +55,7 @@ export class JsonWriter {
       )
     }
     if (value instanceof Decimal && this.#options.hasNumericDecimals) return decimalText(value)
-    return this.#plain(schema, logical.toBase(schema, value))
+    return this.#baseValue(schema, logical.toBase(schema, value))
   }
 
   /** Writes a schema with its members in Kafka's order. `field` is its name within a struct. */
@@ -97,7 +97,7 @@ export class JsonWriter {
     )
   }
 
-  #plain(schema: Schema, value: Value): string {
+  #baseValue(schema: Schema, value: Value): string {
     const { type } = schema
     switch (type) {
       case 'INT8':
@@ -134,7 +134,7 @@ export class JsonWriter {
   }
 
   /** As in Kafka, dates and decimals cannot be written without a schema. */
-  #bare(value: NonNullable<Value>): string {
+  #schemaless(value: NonNullable<Value>): string {
     if (typeof value === 'string') return quoted(value)
     if (typeof value === 'number' && !Number.isSafeInteger(value)) return numberText(value, false)
     if (typeof value !== 'object') return String(value)
@@ -183,9 +183,9 @@ export class JsonWriter {
 
 function quoted(text: string): string {
   if (PLAIN.test(text)) return `"${text}"`
-  return JSON.stringify(text).replace(ESCAPED, (sign) => {
-    if (sign === '\\\\') return sign
-    const code = sign.length === 1 ? sign.charCodeAt(0) : parseInt(sign.slice(2), 16)
+  return JSON.stringify(text).replace(ESCAPED, (match) => {
+    if (match === '\\\\') return match
+    const code = match.length === 1 ? match.charCodeAt(0) : parseInt(match.slice(2), 16)
     return `\\u${code.toString(16).toUpperCase().padStart(4, '0')}`
   })
 }

@@ -1,6 +1,6 @@
 import { ConfigDef } from '../../src/base/config-def.ts'
 import type { HeaderConverter, HeaderConverterPlugin } from '../api/plugin-types.ts'
-import { headerDateText } from '../api/data/calendar.ts'
+import { formatConnectDate } from '../api/data/calendar.ts'
 import { decimalText, javaText } from '../api/data/java-text.ts'
 import { Decimal, exactMsOf, Instant } from '../api/data/logical.ts'
 import type { Schema } from '../api/data/schema.ts'
@@ -25,7 +25,7 @@ export class SimpleHeaderConverter implements HeaderConverter {
     schema: Schema | null,
     value: Value,
   ): Buffer | null {
-    return value === null ? null : Buffer.from(textOf(value, schema, false))
+    return value === null ? null : Buffer.from(formatValue(value, schema, false))
   }
 
   toConnectHeader(_topic: string, _key: string, bytes: Buffer | null): SchemaAndValue {
@@ -35,17 +35,17 @@ export class SimpleHeaderConverter implements HeaderConverter {
 }
 
 /** Strings are quoted only inside lists, maps and structs. */
-function textOf(value: Value, schema: Schema | null, isNested: boolean): string {
+function formatValue(value: Value, schema: Schema | null, isNested: boolean): string {
   if (value === null) return 'null'
   if (typeof value === 'string') return isNested ? quoted(value) : value
   if (typeof value !== 'object') return javaText(value, schema)
   if (Buffer.isBuffer(value))
     return isNested ? quoted(value.toString('base64')) : value.toString('base64')
-  if (value instanceof Instant) return headerDateText(exactMsOf(value))
+  if (value instanceof Instant) return formatConnectDate(exactMsOf(value))
   if (value instanceof Decimal) return decimalText(value)
   if (value instanceof Struct) {
     const entries = value.schema.fields.map(
-      (field) => `${quoted(field.name)}:${textOf(value.get(field.name), field.schema, true)}`,
+      (field) => `${quoted(field.name)}:${formatValue(value.get(field.name), field.schema, true)}`,
     )
     return `{${entries.join(',')}}`
   }
@@ -53,14 +53,17 @@ function textOf(value: Value, schema: Schema | null, isNested: boolean): string 
     const keySchema = schema?.type === 'MAP' ? schema.keySchema : null
     const valueSchema = schema?.type === 'MAP' ? schema.valueSchema : null
     const entries = [...value].map(
-      ([key, item]) => `${textOf(key, keySchema, true)}:${textOf(item, valueSchema, true)}`,
+      ([key, item]) =>
+        `${formatValue(key, keySchema, true)}:${formatValue(item, valueSchema, true)}`,
     )
     return `{${entries.join(',')}}`
   }
   const itemSchema = schema?.type === 'ARRAY' ? schema.valueSchema : null
-  return isList(value) ? `[${value.map((item) => textOf(item, itemSchema, true)).join(',')}]` : ''
+  return isList(value)
+    ? `[${value.map((item) => formatValue(item, itemSchema, true)).join(',')}]`
+    : ''
 }
 
 function quoted(text: string): string {
-  return `"${text.replace(/[\\"]/g, (sign) => `\\${sign}`)}"`
+  return `"${text.replace(/[\\"]/g, (char) => `\\${char}`)}"`
 }

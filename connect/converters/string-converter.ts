@@ -31,7 +31,7 @@ export const stringConverterPlugin: ConverterPlugin = {
     setting('converter.encoding', 'string', 'UTF-8', 'high', null, {
       width: 'medium',
       displayName: 'Encoding',
-      documentation: "The character set of the texts, by Java's name.",
+      documentation: 'The Java name of the character set, such as UTF-8.',
     }),
   ]),
   create: (properties: Properties) => {

@@ -23,7 +23,7 @@ export class ConfigResolver {
       const setting = `config.providers.${name}.class`
       const className = (worker[setting] ?? '').trim()
       if (className === '') {
-        throw new ConfigError(`config.providers has "${name}", but ${setting} is missing`)
+        throw new ConfigError(`config.providers lists "${name}", but ${setting} is missing`)
       }
       const plugin = plugins.find(['config-provider'], className, setting)
       const parameters = withPrefix(worker, `config.providers.${name}.param.`)
@@ -35,16 +35,18 @@ export class ConfigResolver {
   /** Leaves unknown references unchanged. Rejects if a provider throws. */
   async resolve(properties: Properties): Promise<ResolvedProperties> {
     const provided = new Map<string, ProvidedConfig>()
-    for (const [place, keys] of this.#places(properties)) {
-      const [provider = '', path = ''] = JSON.parse(place) as readonly string[]
+    for (const [location, keys] of this.#keysByLocation(properties)) {
+      const [provider = '', path = ''] = JSON.parse(location) as readonly string[]
       const found = await this.#providers.get(provider)?.get(path, [...keys])
-      if (found !== undefined) provided.set(place, found)
+      if (found !== undefined) provided.set(location, found)
     }
     if (provided.size === 0) return { properties, ttlMs: null }
     const replace = (text: string): string =>
-      text.replace(PLACEHOLDER, (whole) => {
-        const reference = parseReference(whole)
-        return (reference && provided.get(placeOf(reference))?.values[reference.key]) ?? whole
+      text.replace(PLACEHOLDER, (placeholder) => {
+        const reference = parseReference(placeholder)
+        return (
+          (reference && provided.get(locationOf(reference))?.values[reference.key]) ?? placeholder
+        )
       })
     const entries = Object.entries(properties).map(([name, text]) => [name, replace(text)] as const)
     const ttls = [...provided.values()].flatMap(({ ttlMs }) => ttlMs ?? [])
@@ -59,17 +61,17 @@ export class ConfigResolver {
   }
 
   /** Groups the referenced keys by provider and path. */
-  #places(properties: Properties): ReadonlyMap<string, ReadonlySet<string>> {
-    const places = new Map<string, Set<string>>()
+  #keysByLocation(properties: Properties): ReadonlyMap<string, ReadonlySet<string>> {
+    const locations = new Map<string, Set<string>>()
     for (const text of Object.values(properties)) {
       for (const [placeholder] of text.matchAll(PLACEHOLDER)) {
         const reference = parseReference(placeholder)
         if (reference === null || !this.#providers.has(reference.provider)) continue
-        const place = placeOf(reference)
-        places.set(place, (places.get(place) ?? new Set()).add(reference.key))
+        const location = locationOf(reference)
+        locations.set(location, (locations.get(location) ?? new Set()).add(reference.key))
       }
     }
-    return places
+    return locations
   }
 }
 
@@ -104,6 +106,6 @@ function parseReference(placeholder: string): Reference | null {
     : { provider, path: second, key: rest.join(':') }
 }
 
-function placeOf({ provider, path }: Reference): string {
+function locationOf({ provider, path }: Reference): string {
   return JSON.stringify([provider, path])
 }

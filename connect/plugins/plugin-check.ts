@@ -1,6 +1,6 @@
 import type { Plugin } from '../api/plugin-types.ts'
 
-const KINDS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
+const REQUIRED_METHODS: Readonly<Record<Plugin['kind'], readonly string[]>> = {
   source: ['create', 'createTask'],
   sink: ['create', 'createTask'],
   converter: ['create'],
@@ -23,7 +23,7 @@ export function pluginsOfModule(exported: Readonly<Record<string, unknown>>): Mo
   for (const [name, value] of Object.entries(exported)) {
     for (const item of Array.isArray(value) ? (value as readonly unknown[]) : [value]) {
       if (typeof item !== 'object' || item === null || !('kind' in item)) continue
-      const problem = problemWith(item)
+      const problem = findProblem(item)
       if (problem === null) plugins.add(item as Plugin)
       else problems.push(`its export ${name} ${problem}`)
     }
@@ -31,17 +31,20 @@ export function pluginsOfModule(exported: Readonly<Record<string, unknown>>): Mo
   return { plugins: [...plugins], problems }
 }
 
-function problemWith(given: Readonly<Record<string, unknown>>): string | null {
-  const { kind, className, version, config } = given
-  const methods = typeof kind === 'string' && kind in KINDS ? KINDS[kind as Plugin['kind']] : null
+function findProblem(candidate: Readonly<Record<string, unknown>>): string | null {
+  const { kind, className, version, config } = candidate
+  const methods =
+    typeof kind === 'string' && kind in REQUIRED_METHODS
+      ? REQUIRED_METHODS[kind as Plugin['kind']]
+      : null
   if (methods === null) {
-    return `has kind ${JSON.stringify(kind)}, expected one of ${Object.keys(KINDS).join(', ')}`
+    return `has kind ${JSON.stringify(kind)}, expected one of ${Object.keys(REQUIRED_METHODS).join(', ')}`
   }
   if (typeof className !== 'string' || className === '') return 'has no className'
-  if (typeof version !== 'string') return `(${className}) has no version, a text`
+  if (typeof version !== 'string') return `(${className}) has no version string`
   const isDef =
     typeof config === 'object' && config !== null && 'keys' in config && 'parse' in config
-  if (!isDef) return `(${className}) has no config, which defineConfig makes`
-  const missing = methods.find((method) => typeof given[method] !== 'function')
+  if (!isDef) return `(${className}) has no config; create one with defineConfig`
+  const missing = methods.find((method) => typeof candidate[method] !== 'function')
   return missing === undefined ? null : `(${className}) has no method ${missing}`
 }

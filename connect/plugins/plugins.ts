@@ -5,7 +5,7 @@ import type { Plugin } from '../api/plugin-types.ts'
 type Kind = Plugin['kind']
 
 /** The name of each kind in error messages. */
-const NOUNS: Readonly<Record<string, string>> = {
+const KIND_NAMES: Readonly<Record<string, string>> = {
   source: 'connector',
   sink: 'connector',
   converter: 'converter',
@@ -46,18 +46,18 @@ export class Plugins {
     const found = this.lookUp(kinds, name)
     if (found !== null) return found
     const ofKind = this.ofKinds(kinds)
-    const noun = NOUNS[kinds[0] ?? ''] ?? 'plugin'
+    const noun = KIND_NAMES[kinds[0] ?? ''] ?? 'plugin'
     if (ofKind.length === 0) {
-      throw new ConfigError(`${settingName} is "${name}", but this version has no ${noun}s yet`)
+      throw new ConfigError(`${settingName} is "${name}", but no ${noun}s are installed`)
     }
-    const shorts = ofKind.map((plugin) => simpleName(plugin.className)).sort()
-    const halves = shorts.filter((short) => short.startsWith(`${simpleName(name)}$`))
-    const near =
-      halves.length > 0
-        ? ` (did you mean ${halves.join(' or ')}?)`
+    const simpleNames = ofKind.map((plugin) => simpleName(plugin.className)).sort()
+    const variants = simpleNames.filter((short) => short.startsWith(`${simpleName(name)}$`))
+    const suggestion =
+      variants.length > 0
+        ? ` (did you mean ${variants.join(' or ')}?)`
         : didYouMean(name, ofKind.flatMap(namesOf))
     throw new ConfigError(
-      `${settingName} is "${name}": there is no such ${noun}${near}; available: ${shorts.join(', ')}`,
+      `${settingName} is "${name}": there is no such ${noun}${suggestion}; available: ${simpleNames.join(', ')}`,
     )
   }
 

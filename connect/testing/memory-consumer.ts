@@ -1,32 +1,45 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import type { ConsumerRecord, RebalanceListener } from '../../src/client/index.ts'
-import type { Timer } from '../../src/ports/clock.ts'
+import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { TopicOffset } from '../api/plugin-types.ts'
 import type { ConnectConsumer } from '../runtime/kafka-clients.ts'
-import type { MemoryKafka } from './memory-kafka.ts'
-import { partitionKey } from './partition-key.ts'
 
 /** Shared by the clients of one simulated worker process. */
-export interface ClientLife {
-  isOver: boolean
+export interface ClientProcess {
+  isKilled: boolean
+}
+
+/** The members of `MemoryKafka` that its consumers use. */
+interface ConsumerBackend {
+  readonly clock: Clock
+  readonly topics: ReadonlyMap<string, readonly ConsumerRecord[]>
+  readonly committed: Map<string, number>
+  readonly held: (() => void)[]
+  onPoll(): Error | null
+  onCommit(): Error | null | 'hold'
+}
+
+/** Partition 0 is keyed by the topic name alone, and the others by `t-1`, `t-2` and so on. */
+export function partitionKey(topic: string, partition: number): string {
+  return partition === 0 ? topic : `${topic}-${partition}`
 }
 
 /** A consumer that is the only member of its group. */
 export class MemoryConsumer implements ConnectConsumer {
   readonly unknownProperties = []
-  readonly pausedTopics = new Set<string>()
+  readonly pausedPartitions = new Set<string>()
   isClosed = false
-  readonly #kafka: MemoryKafka
-  readonly #life: ClientLife
+  readonly #kafka: ConsumerBackend
+  readonly #process: ClientProcess
   #topics: readonly string[] | Pick<RegExp, 'test'> = []
   #listener: RebalanceListener = {}
   readonly #positions = new Map<string, TopicOffset>()
   #wake: (() => void) | null = null
   #isWoken = false
 
-  constructor(kafka: MemoryKafka, life: ClientLife) {
+  constructor(kafka: ConsumerBackend, owner: ClientProcess) {
     this.#kafka = kafka
-    this.#life = life
+    this.#process = owner
   }
 
   subscribe(to: readonly string[] | Pick<RegExp, 'test'>, listener: RebalanceListener = {}): void {
@@ -35,14 +48,14 @@ export class MemoryConsumer implements ConnectConsumer {
   }
 
   async poll(maxWaitMs: number): Promise<readonly ConsumerRecord[]> {
-    if (this.#life.isOver) return await silence()
+    if (this.#process.isKilled) return await hangForever()
     const problem = this.#kafka.onPoll()
     if (problem !== null) throw problem
     await this.#assign()
     const now = this.#take()
     if (now.length > 0) return now
     await this.#wait(maxWaitMs)
-    return this.#life.isOver ? await silence() : this.#take()
+    return this.#process.isKilled ? await hangForever() : this.#take()
   }
 
   wakeup(): void {
@@ -60,13 +73,13 @@ export class MemoryConsumer implements ConnectConsumer {
 
   pause(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) {
-      this.pausedTopics.add(partitionKey(topic, partition))
+      this.pausedPartitions.add(partitionKey(topic, partition))
     }
   }
 
   resume(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) {
-      this.pausedTopics.delete(partitionKey(topic, partition))
+      this.pausedPartitions.delete(partitionKey(topic, partition))
     }
   }
 
@@ -75,7 +88,7 @@ export class MemoryConsumer implements ConnectConsumer {
   }
 
   commitSync: ConnectConsumer['commitSync'] = (offsets = []) => {
-    if (this.#life.isOver) return silence()
+    if (this.#process.isKilled) return hangForever()
     const problem = this.#kafka.onCommit()
     if (problem instanceof Error) return Promise.reject(problem)
     this.#store(offsets)
@@ -84,7 +97,7 @@ export class MemoryConsumer implements ConnectConsumer {
 
   commitAsync: ConnectConsumer['commitAsync'] = (offsets = [], done) => {
     this.#kafka.clock.after(1, 'memory.commit', () => {
-      if (this.#life.isOver) return
+      if (this.#process.isKilled) return
       const outcome = this.#kafka.onCommit()
       const end = (): void => {
         if (outcome instanceof Error) return done?.(outcome)
@@ -116,7 +129,7 @@ export class MemoryConsumer implements ConnectConsumer {
   }
 
   async #assign(): Promise<void> {
-    const fresh = this.#wanted().filter(
+    const fresh = this.#subscribedPartitions().filter(
       ({ topic, partition }) => !this.#positions.has(partitionKey(topic, partition)),
     )
     if (fresh.length === 0) return
@@ -129,7 +142,7 @@ export class MemoryConsumer implements ConnectConsumer {
   }
 
   /** Partition 0 of each listed topic, plus every subscribed partition that has records. */
-  #wanted(): readonly TopicPartition[] {
+  #subscribedPartitions(): readonly TopicPartition[] {
     const topics = this.#topics
     const named = 'test' in topics ? [] : topics.map((topic) => ({ topic, partition: 0 }))
     const written = [...this.#kafka.topics.values()]
@@ -145,7 +158,7 @@ export class MemoryConsumer implements ConnectConsumer {
 
   #take(): readonly ConsumerRecord[] {
     for (const [key, position] of this.#positions) {
-      if (this.pausedTopics.has(key)) continue
+      if (this.pausedPartitions.has(key)) continue
       const { offset } = position
       const records = (this.#kafka.topics.get(key) ?? []).slice(offset, offset + 500)
       if (records.length === 0) continue
@@ -172,6 +185,6 @@ export class MemoryConsumer implements ConnectConsumer {
 }
 
 /** Calls from a killed process never complete. */
-function silence(): Promise<never> {
+function hangForever(): Promise<never> {
   return new Promise(() => undefined)
 }

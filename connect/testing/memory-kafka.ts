@@ -2,8 +2,7 @@ import { KafkaError, type ConsumerRecord, type NewTopic } from '../../src/client
 import type { Clock } from '../../src/ports/clock.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import type { ConnectAdmin, ConnectProducer, KafkaClients } from '../runtime/kafka-clients.ts'
-import { MemoryConsumer, type ClientLife } from './memory-consumer.ts'
-import { partitionKey } from './partition-key.ts'
+import { MemoryConsumer, partitionKey, type ClientProcess } from './memory-consumer.ts'
 
 type Produced = Parameters<ConnectProducer['produce']>[0]
 type ProduceDone = Parameters<ConnectProducer['produce']>[1]
@@ -22,10 +21,10 @@ export class MemoryKafka implements KafkaClients {
   readonly committed = new Map<string, number>()
   readonly closedProducers: number[] = []
   /** The type and settings of each client that was created. */
-  readonly made: (readonly ['producer' | 'consumer' | 'admin', Properties])[] = []
+  readonly createdClients: (readonly ['producer' | 'consumer' | 'admin', Properties])[] = []
   readonly createdTopics: NewTopic[] = []
   /** Groups that have active members, so their offsets cannot be altered. */
-  readonly busyGroups = new Set<string>()
+  readonly activeGroups = new Set<string>()
   /** The newest producer of each transactional id; earlier ones are fenced. */
   readonly owners = new Map<string, object>()
   onCommitTransaction: () => Error | null = () => null
@@ -39,7 +38,7 @@ export class MemoryKafka implements KafkaClients {
   readonly consumers: MemoryConsumer[] = []
   readonly clock: Clock
   /** The process that new clients belong to. */
-  #life: ClientLife = { isOver: false }
+  #process: ClientProcess = { isKilled: false }
 
   constructor(clock: Clock) {
     this.clock = clock
@@ -73,9 +72,9 @@ export class MemoryKafka implements KafkaClients {
   }
 
   /** Simulates a killed process: existing clients no longer send or receive anything. */
-  cutClients(): void {
-    this.#life.isOver = true
-    this.#life = { isOver: false }
+  killClients(): void {
+    this.#process.isKilled = true
+    this.#process = { isKilled: false }
   }
 
   release(): void {
@@ -87,14 +86,14 @@ export class MemoryKafka implements KafkaClients {
   }
 
   producer(properties: Properties = {}): ConnectProducer {
-    this.made.push(['producer', properties])
-    const life = this.#life
+    this.createdClients.push(['producer', properties])
+    const owner = this.#process
     const plain: ConnectProducer = {
       unknownProperties: [],
       produce: (record, done) => {
-        if (life.isOver) return
+        if (owner.isKilled) return
         this.#produce(record, (error, stored) => {
-          if (!life.isOver) done(error, stored)
+          if (!owner.isKilled) done(error, stored)
         })
       },
       close: (options) => {
@@ -111,7 +110,7 @@ export class MemoryKafka implements KafkaClients {
   }
 
   admin(properties: Properties = {}): ConnectAdmin {
-    this.made.push(['admin', properties])
+    this.createdClients.push(['admin', properties])
     return {
       createTopics: async (topics) => {
         for (const topic of topics) {
@@ -141,7 +140,7 @@ export class MemoryKafka implements KafkaClients {
           return new Map(offsets.map((each) => [`${each.topic}-0`, each]))
         },
         alterOffsets: async (groupId, offsets) => {
-          if (this.busyGroups.has(groupId)) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
+          if (this.activeGroups.has(groupId)) throw new KafkaError(ErrorCode.UNKNOWN_MEMBER_ID)
           for (const { topic, offset } of offsets) this.committed.set(topic, offset)
         },
         deleteOffsets: async (_groupId, partitions) => {
@@ -149,7 +148,7 @@ export class MemoryKafka implements KafkaClients {
         },
         removeMember: () => Promise.resolve(),
         delete: async (groupId) => {
-          if (this.busyGroups.has(groupId)) throw new KafkaError(ErrorCode.NON_EMPTY_GROUP)
+          if (this.activeGroups.has(groupId)) throw new KafkaError(ErrorCode.NON_EMPTY_GROUP)
           if (this.committed.size === 0) throw new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND)
           this.committed.clear()
         },
@@ -163,17 +162,17 @@ export class MemoryKafka implements KafkaClients {
   }
 
   consumer(properties: Properties = {}): MemoryConsumer {
-    this.made.push(['consumer', properties])
-    const consumer = new MemoryConsumer(this, this.#life)
+    this.createdClients.push(['consumer', properties])
+    const consumer = new MemoryConsumer(this, this.#process)
     this.consumers.push(consumer)
     return consumer
   }
 
   #transactional(id: string, plain: ConnectProducer): ConnectProducer {
-    const me = {}
+    const token = {}
     let open: Produced[] | null = null
     const fenced = (): Error | null =>
-      this.owners.get(id) === me ? null : new KafkaError(ErrorCode.PRODUCER_FENCED)
+      this.owners.get(id) === token ? null : new KafkaError(ErrorCode.PRODUCER_FENCED)
     const end = async (isCommitted: boolean): Promise<void> => {
       const records = open ?? []
       open = null
@@ -185,7 +184,7 @@ export class MemoryKafka implements KafkaClients {
     return {
       ...plain,
       initTransactions: async () => {
-        this.owners.set(id, me)
+        this.owners.set(id, token)
       },
       beginTransaction: () => {
         if (open !== null) throw new Error('a transaction is open')
@@ -219,8 +218,8 @@ export class MemoryKafka implements KafkaClients {
   }
 
   #store({ topic, partition, key, value, headers, timestampMs }: Produced): ConsumerRecord {
-    const bytes = (given: Produced['value'] | undefined): Buffer | null =>
-      typeof given === 'string' ? Buffer.from(given) : (given ?? null)
+    const bytes = (data: Produced['value'] | undefined): Buffer | null =>
+      typeof data === 'string' ? Buffer.from(data) : (data ?? null)
     return this.append(topic, null, {
       key: bytes(key),
       value: bytes(value),

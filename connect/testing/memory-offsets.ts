@@ -27,7 +27,7 @@ export class MemoryOffsets implements OffsetStore {
   }
 
   /** Returns a view for one worker. Its writes never complete once `isDead` returns true. */
-  of(isDead: () => boolean): OffsetStore {
+  forWorker(isDead: () => boolean): OffsetStore {
     return {
       open: this.open,
       refresh: this.refresh,

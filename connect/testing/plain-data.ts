@@ -20,27 +20,27 @@ export type Plain =
 /** Settings by name. Numbers and booleans are converted to strings. */
 export type TestSettings = Readonly<Record<string, string | number | boolean>>
 
-export function propertiesOf(settings: TestSettings): Properties {
+export function toProperties(settings: TestSettings): Properties {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]))
 }
 
-export function plainOf(value: Value): Plain {
+export function toPlain(value: Value): Plain {
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return value
   if (value instanceof Instant) return new Date(value.epochMs)
   if (value instanceof Decimal) return decimalText(value)
   if (value instanceof Struct) {
     return Object.fromEntries(
-      value.schema.fields.map(({ name }) => [name, plainOf(value.get(name))]),
+      value.schema.fields.map(({ name }) => [name, toPlain(value.get(name))]),
     )
   }
   if (isMap(value)) {
-    return Object.fromEntries([...value].map(([key, item]) => [javaText(key), plainOf(item)]))
+    return Object.fromEntries([...value].map(([key, item]) => [javaText(key), toPlain(item)]))
   }
-  return value.map(plainOf)
+  return value.map(toPlain)
 }
 
 /** Connect data passes through unchanged, so a test can also send a `Struct`. */
-export function valueOf(plain: Plain | Value): Value {
+export function toConnectValue(plain: Plain | Value): Value {
   if (plain === null || typeof plain !== 'object' || Buffer.isBuffer(plain)) return plain
   if (types.isDate(plain)) return new Instant(plain.getTime())
   const isConnect =
@@ -49,8 +49,8 @@ export function valueOf(plain: Plain | Value): Value {
     plain instanceof Struct ||
     types.isMap(plain)
   if (isConnect) return plain
-  if (Array.isArray(plain)) return (plain as readonly Plain[]).map(valueOf)
+  if (Array.isArray(plain)) return (plain as readonly Plain[]).map(toConnectValue)
   return new Map(
-    Object.entries(plain as object).map(([key, item]) => [key, valueOf(item as Plain)]),
+    Object.entries(plain as object).map(([key, item]) => [key, toConnectValue(item as Plain)]),
   )
 }

@@ -16,10 +16,16 @@ import { causesOf } from '../runtime/errors/failure-trace.ts'
 import { MemoryConfigStore } from '../store/memory-config-store.ts'
 import { MemoryStatusStore } from '../store/memory-status-store.ts'
 import { createWorkerLogger, type WorkerEvent } from '../common/worker-event.ts'
+import { partitionKey } from './memory-consumer.ts'
 import { MemoryKafka } from './memory-kafka.ts'
 import { MemoryOffsets } from './memory-offsets.ts'
-import { partitionKey } from './partition-key.ts'
-import { plainOf, propertiesOf, valueOf, type Plain, type TestSettings } from './plain-data.ts'
+import {
+  toPlain,
+  toProperties,
+  toConnectValue,
+  type Plain,
+  type TestSettings,
+} from './plain-data.ts'
 import { VirtualTime, type VirtualClock } from './virtual-time.ts'
 import type { ConnectorOffset } from '../store/offset-records.ts'
 
@@ -77,10 +83,10 @@ export interface WrittenRecord {
 }
 
 /** One run of the worker, from `start` to `stop` or `kill`. */
-interface Life {
+interface WorkerRun {
   readonly herder: StandaloneHerder
   readonly clock: VirtualClock
-  isOver: boolean
+  hasEnded: boolean
 }
 
 /**
@@ -95,28 +101,25 @@ export class TestConnector implements AsyncDisposable {
   readonly #properties: Properties
   readonly #worker: WorkerConfig
   readonly #plugins: Plugins
-  readonly #parts: TaskPlugins
+  readonly #taskPlugins: TaskPlugins
   readonly #time: VirtualTime
   readonly #kafka: MemoryKafka
   readonly #offsets = new MemoryOffsets()
   readonly #random = SimRandom.ofSeed(1)
   /** Records that the test itself sent. */
   readonly #sent = new Set<ConsumerRecord>()
-  #life: Life | null = null
+  #run: WorkerRun | null = null
 
   /** Prefer `startConnector`. Throws `ConfigError` if the settings are invalid. */
   constructor(options: TestConnectorOptions) {
-    this.#properties = { name: 'test', ...propertiesOf(options.config) }
+    this.#properties = { name: 'test', ...toProperties(options.config) }
     this.#name = this.#properties.name ?? 'test'
     this.#plugins = new Plugins([...builtinPlugins, ...(options.plugins ?? [])])
-    const voice = createWorkerLogger((event) => this.events.push(event), null)
-    this.#worker = parseStandaloneConfig(
-      { ...WORKER, ...propertiesOf(options.worker ?? {}) },
-      voice,
-    )
+    const log = createWorkerLogger((event) => this.events.push(event), null)
+    this.#worker = parseStandaloneConfig({ ...WORKER, ...toProperties(options.worker ?? {}) }, log)
     const quiet = createWorkerLogger(() => undefined, null)
     const config = parseConnectorConfig(this.#properties, this.#plugins, quiet)
-    this.#parts = createTaskPlugins(this.#worker, config, this.#plugins)
+    this.#taskPlugins = createTaskPlugins(this.#worker, config, this.#plugins)
     this.#time = new VirtualTime(options.startTimeMs ?? Date.UTC(2024, 0))
     this.#kafka = new MemoryKafka(this.#time.clock())
   }
@@ -126,13 +129,13 @@ export class TestConnector implements AsyncDisposable {
    * resumes from its committed offsets. Rejects if it is already running.
    */
   async start(): Promise<void> {
-    if (this.#life !== null) throw new ConnectError(`connector "${this.#name}" runs already`)
-    const life = this.#newLife()
-    this.#life = life
-    await this.#settled(life.herder.connect())
-    await this.#settled(life.herder.start())
-    await this.#settled(life.herder.add(this.#properties, null))
-    await this.waitUntil('all tasks run', () => {
+    if (this.#run !== null) throw new ConnectError(`Connector "${this.#name}" is already running`)
+    const run = this.#createRun()
+    this.#run = run
+    await this.#runUntilSettled(run.herder.connect())
+    await this.#runUntilSettled(run.herder.start())
+    await this.#runUntilSettled(run.herder.add(this.#properties, null))
+    await this.waitUntil('all tasks are RUNNING', () => {
       const { tasks } = this.status()
       return tasks.length > 0 && tasks.every(({ state }) => state === 'RUNNING')
     })
@@ -140,11 +143,11 @@ export class TestConnector implements AsyncDisposable {
 
   /** Shuts down cleanly, with a final offset commit. Does nothing if already stopped. */
   async stop(): Promise<void> {
-    const life = this.#life
-    this.#life = null
-    if (life === null) return
-    await this.#settled(life.herder.stop())
-    life.isOver = true
+    const run = this.#run
+    this.#run = null
+    if (run === null) return
+    await this.#runUntilSettled(run.herder.stop())
+    run.hasEnded = true
   }
 
   /**
@@ -152,22 +155,22 @@ export class TestConnector implements AsyncDisposable {
    * still called, so that it can release its resources.
    */
   kill(): void {
-    const life = this.#life
-    this.#life = null
-    if (life === null) return
-    life.isOver = true
-    life.clock.stop()
-    this.#kafka.cutClients()
-    void life.herder.stop().catch(() => undefined)
+    const run = this.#run
+    this.#run = null
+    if (run === null) return
+    run.hasEnded = true
+    run.clock.stop()
+    this.#kafka.killClients()
+    void run.herder.stop().catch(() => undefined)
   }
 
   async pause(): Promise<void> {
-    await this.#settled(this.#herder().setTarget(this.#name, 'PAUSED'))
+    await this.#runUntilSettled(this.#herder().setTarget(this.#name, 'PAUSED'))
     await this.#waitForTasks('PAUSED')
   }
 
   async resume(): Promise<void> {
-    await this.#settled(this.#herder().setTarget(this.#name, 'STARTED'))
+    await this.#runUntilSettled(this.#herder().setTarget(this.#name, 'STARTED'))
     await this.#waitForTasks('RUNNING')
   }
 
@@ -188,12 +191,13 @@ export class TestConnector implements AsyncDisposable {
    * Waits until `isDone` returns true, for at most `limitMs` of virtual time (default: 60,000).
    * `description` names the condition in the timeout error.
    */
-  async waitUntil(what: string, isDone: () => boolean, limitMs = LIMIT_MS): Promise<void> {
+  async waitUntil(description: string, isDone: () => boolean, limitMs = LIMIT_MS): Promise<void> {
     const isSettled = await this.#time.until(() => isDone() || this.#failure() !== null, limitMs)
     if (isDone()) return
     const failure = this.#failure()
-    if (failure !== null) throw new ConnectError(`${this.#name} failed while waiting: ${failure}`)
-    if (!isSettled) throw new ConnectError(`not true after ${limitMs} ms: ${what}`)
+    if (failure !== null) throw new ConnectError(`Connector "${this.#name}" failed: ${failure}`)
+    if (!isSettled)
+      throw new ConnectError(`Timed out after ${limitMs} ms waiting until ${description}`)
   }
 
   /** Appends records to a sink's input topics. Use `processed` to wait for their delivery. */
@@ -202,8 +206,8 @@ export class TestConnector implements AsyncDisposable {
       const { partition = 0, headers = {}, timestampMs } = record
       const topic = record.topic ?? (this.#properties.topics ?? '').split(',')[0]?.trim() ?? ''
       if (topic === '')
-        throw new ConnectError('the record has no topic, and the connector no topics')
-      const { keyConverter, valueConverter } = this.#parts
+        throw new ConnectError('The record has no topic, and the connector does not set "topics"')
+      const { keyConverter, valueConverter } = this.#taskPlugins
       const bytesOf = (
         converter: typeof keyConverter,
         schema: Schema | undefined,
@@ -211,7 +215,7 @@ export class TestConnector implements AsyncDisposable {
       ): Buffer | null =>
         Buffer.isBuffer(value)
           ? value
-          : converter.instance.fromConnectData(topic, schema ?? null, valueOf(value))
+          : converter.instance.fromConnectData(topic, schema ?? null, toConnectValue(value))
       const sent = this.#kafka.append(topic, null, {
         partition,
         key: bytesOf(keyConverter, record.keySchema, record.key ?? null),
@@ -249,7 +253,7 @@ export class TestConnector implements AsyncDisposable {
     const written = (): number => this.records(topic).length
     await this.waitUntil(`there are ${count} records${where}`, () => written() >= count).catch(
       (error: unknown) => {
-        throw new ConnectError(`${(error as Error).message} (there are ${written()})`)
+        throw new ConnectError(`${(error as Error).message} (found ${written()})`)
       },
     )
     return this.records(topic)
@@ -257,7 +261,7 @@ export class TestConnector implements AsyncDisposable {
 
   /** Returns the committed offsets, in the format of `GET /connectors/NAME/offsets`. */
   async offsets(): Promise<readonly ConnectorOffset[]> {
-    return await this.#settled(this.#herder().offsets(this.#name))
+    return await this.#runUntilSettled(this.#herder().offsets(this.#name))
   }
 
   /** Returns the committed offset of a source partition, or null if there is none. */
@@ -277,7 +281,7 @@ export class TestConnector implements AsyncDisposable {
     await this.stop()
   }
 
-  #newLife(): Life {
+  #createRun(): WorkerRun {
     const clock = this.#time.clock()
     const loggers = new Loggers(clock)
     const herder = new StandaloneHerder({
@@ -288,25 +292,25 @@ export class TestConnector implements AsyncDisposable {
       loggers,
       workerId: 'test:8083',
       clients: this.#kafka,
-      offsets: this.#offsets.of(() => life.isOver),
+      offsets: this.#offsets.forWorker(() => run.hasEnded),
       clock,
       random: this.#random,
       emit: (event) => {
-        if (!life.isOver) this.events.push(event)
+        if (!run.hasEnded) this.events.push(event)
       },
       traceOf: causesOf,
     })
-    const life: Life = { herder, clock, isOver: false }
-    return life
+    const run: WorkerRun = { herder, clock, hasEnded: false }
+    return run
   }
 
   #herder(): StandaloneHerder {
-    if (this.#life === null) throw new ConnectError(`connector "${this.#name}" does not run`)
-    return this.#life.herder
+    if (this.#run === null) throw new ConnectError(`Connector "${this.#name}" is not running`)
+    return this.#run.herder
   }
 
   #failure(): string | null {
-    if (this.#life === null || !this.#life.herder.connectors().includes(this.#name)) return null
+    if (this.#run === null || !this.#run.herder.connectors().includes(this.#name)) return null
     const { connector, tasks } = this.status()
     return [connector, ...tasks].find(({ state }) => state === 'FAILED')?.trace ?? null
   }
@@ -318,34 +322,36 @@ export class TestConnector implements AsyncDisposable {
   }
 
   /** Advances virtual time until the promise settles. */
-  async #settled<T>(promise: Promise<T>): Promise<T> {
+  async #runUntilSettled<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false
     const settle = (): void => {
       isSettled = true
     }
     promise.then(settle, settle)
     if (await this.#time.until(() => isSettled, LIMIT_MS)) return await promise
-    throw new ConnectError(`"${this.#name}" gave no answer within ${LIMIT_MS} ms`)
+    throw new ConnectError(`Connector "${this.#name}" did not respond within ${LIMIT_MS} ms`)
   }
 
   #written(): readonly ConsumerRecord[] {
-    return this.#kafka.records.filter((record) => !this.#sent.has(record) && !this.#isDead(record))
+    return this.#kafka.records.filter(
+      (record) => !this.#sent.has(record) && !this.#isDeadLetter(record),
+    )
   }
 
   #deadLetterRecords(): readonly ConsumerRecord[] {
-    return this.#kafka.records.filter((record) => this.#isDead(record))
+    return this.#kafka.records.filter((record) => this.#isDeadLetter(record))
   }
 
-  #isDead({ topic }: ConsumerRecord): boolean {
+  #isDeadLetter({ topic }: ConsumerRecord): boolean {
     return topic === this.#properties['errors.deadletterqueue.topic.name']
   }
 
   #read(record: ConsumerRecord): WrittenRecord {
     const { topic, partition, offset, timestampMs } = record
-    const { keyConverter, valueConverter } = this.#parts
+    const { keyConverter, valueConverter } = this.#taskPlugins
     const read = (converter: typeof keyConverter, bytes: Buffer | null): Plain => {
       try {
-        return plainOf(converter.instance.toConnectData(topic, bytes).value)
+        return toPlain(converter.instance.toConnectData(topic, bytes).value)
       } catch {
         return bytes
       }

@@ -8,7 +8,7 @@ const PACE = 2000
 const BUSY_PACE = 20
 const BUSY = /^(FSReq|GetAddrInfo|TCPSocket|TCPConnect|TLS|PipeConnect|UDP)/
 /** The virtual time that a wait may consume before pacing applies. */
-const FREE_MS = 100
+const UNPACED_MS = 100
 
 /** Time that advances only in `advance` and `until`. */
 export class VirtualTime {
@@ -40,17 +40,17 @@ export class VirtualTime {
   async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     const startMs = this.nowMs
     let lastRealMs = monotonicMs()
-    let passedMs = FREE_MS
+    let allowedMs = UNPACED_MS
     for (;;) {
       await nextTurn()
       if (isDone()) return true
       const realMs = monotonicMs()
-      passedMs += (realMs - lastRealMs) * (isBusy() ? BUSY_PACE : PACE)
+      allowedMs += (realMs - lastRealMs) * (isBusy() ? BUSY_PACE : PACE)
       lastRealMs = realMs
-      const mayGoUs = (startMs + Math.min(passedMs, limitMs)) * 1000
-      if (this.#scheduler.step(mayGoUs)) continue
-      if (passedMs >= limitMs) {
-        this.#scheduler.runUntilUs(Math.max(mayGoUs, this.#scheduler.nowUs))
+      const limitUs = (startMs + Math.min(allowedMs, limitMs)) * 1000
+      if (this.#scheduler.step(limitUs)) continue
+      if (allowedMs >= limitMs) {
+        this.#scheduler.runUntilUs(Math.max(limitUs, this.#scheduler.nowUs))
         await nextTurn()
         return isDone()
       }

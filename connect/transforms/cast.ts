@@ -2,10 +2,10 @@ import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError, messageOf } from '../../src/base/errors.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
-import { headerDateText } from '../api/data/calendar.ts'
+import { formatConnectDate } from '../api/data/calendar.ts'
 import { getFloatHint, setFloatHint } from '../api/data/float-hints.ts'
-import { isWholeNumber, javaClassText, typeOfBareValue } from '../api/data/java-class.ts'
-import { narrowed, parseFloating, parseInteger } from '../api/data/java-number.ts'
+import { isIntegral, javaClassText, inferSchemaType } from '../api/data/java-class.ts'
+import { narrowInteger, parseFloating, parseInteger } from '../api/data/java-number.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { Decimal, exactMsOf, Instant, logicalTypeOf } from '../api/data/logical.ts'
 import { FLOAT32_SCHEMA, FLOAT64_SCHEMA, Schema, type SchemaType } from '../api/data/schema.ts'
@@ -13,9 +13,9 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
-import { checked, REPLACE_NULL, required } from './transform-settings.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
+import { withValidator, REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'cast types'
 const OUTPUTS = [
@@ -39,18 +39,17 @@ const FLOAT_HINTS: Readonly<Partial<Record<Target, Schema>>> = {
 type Target = (typeof OUTPUTS)[number]
 
 /** `Cast`: changes the type of the entire key or value, or of selected fields. */
-export const castPlugins = sidedPlugins(
+export const castPlugins = keyValuePlugins(
   'Cast',
   new ConfigDef([
-    checked(
+    withValidator(
       required(
         'spec',
         'list',
         'high',
-        'Fields and their new types as `field:type`, or one type for the whole. Types: int8, int16, int32, int64, ' +
-          'float32, float64, boolean and string. Bytes can become a string only.',
+        'A list of `field:type` pairs, or a single type for the entire key or value. The types are int8, int16, int32, int64, float32, float64, boolean and string. Bytes can only be cast to string.',
       ),
-      problemOfSpec,
+      validateSpec,
     ),
     REPLACE_NULL,
   ]),
@@ -60,26 +59,27 @@ export const castPlugins = sidedPlugins(
 class Cast implements Transform {
   readonly #side: Side
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #whole: Target | null
+  readonly #valueTarget: Target | null
   readonly #fields: ReadonlyMap<string, Target>
-  readonly #schemaOf = rememberedSchema((schema) => this.#changed(schema))
+  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side
     this.#read = fieldReader(config.boolean('replace.null.with.default'))
-    const { whole, fields } = parseSpec(config.list('spec'))
-    this.#whole = whole
+    const { valueTarget, fields } = parseSpec(config.list('spec'))
+    this.#valueTarget = valueTarget
     this.#fields = fields
   }
 
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
     if (value === null) return record
-    if (this.#whole !== null) {
+    if (this.#valueTarget !== null) {
       const changed = schema === null ? null : this.#schemaOf(schema)
       const from = schema ?? getFloatHint(record, this.#side.name)
-      const result = this.#side.replace(record, changed, cast(from, value, this.#whole))
-      if (schema === null) setFloatHint(result, this.#side.name, FLOAT_HINTS[this.#whole] ?? null)
+      const result = this.#side.replace(record, changed, cast(from, value, this.#valueTarget))
+      if (schema === null)
+        setFloatHint(result, this.#side.name, FLOAT_HINTS[this.#valueTarget] ?? null)
       return result
     }
     if (schema === null) {
@@ -103,13 +103,13 @@ class Cast implements Transform {
   }
 
   /** A cast field loses its schema name. A cast key or value keeps it, even for a logical type. */
-  #changed(schema: Schema): Schema {
+  #updateSchema(schema: Schema): Schema {
     const { isOptional, defaultValue } = schema
-    if (this.#whole !== null) {
+    if (this.#valueTarget !== null) {
       const { name, version, doc, parameters } = schema
-      return new Schema(this.#whole, {
+      return new Schema(this.#valueTarget, {
         ...{ name, version, doc, parameters, optional: isOptional },
-        defaultValue: cast(schema, defaultValue, this.#whole),
+        defaultValue: cast(schema, defaultValue, this.#valueTarget),
       })
     }
     const fields = schema.fields.map((field) => {
@@ -126,11 +126,11 @@ class Cast implements Transform {
 }
 
 interface Spec {
-  readonly whole: Target | null
+  readonly valueTarget: Target | null
   readonly fields: ReadonlyMap<string, Target>
 }
 
-function problemOfSpec(value: ConfigValue): string | null {
+function validateSpec(value: ConfigValue): string | null {
   try {
     parseSpec(Array.isArray(value) ? value : [])
     return null
@@ -142,7 +142,7 @@ function problemOfSpec(value: ConfigValue): string | null {
 function parseSpec(entries: readonly string[]): Spec {
   if (entries.length === 0) throw new ConfigError('Must specify at least one field to cast.')
   const fields = new Map<string, Target>()
-  let whole: Target | null = null
+  let valueTarget: Target | null = null
   for (const entry of entries) {
     // Java's String.split drops trailing empty strings.
     const parts = entry.replace(/(?<!:):+$/, '').split(':')
@@ -153,15 +153,15 @@ function parseSpec(entries: readonly string[]): Spec {
       )
     }
     const [name = '', type] = parts
-    if (type === undefined) whole = targetOf(name.trim())
+    if (type === undefined) valueTarget = targetOf(name.trim())
     else fields.set(name.trim(), targetOf(type.trim()))
   }
-  if (whole !== null && entries.length > 1) {
+  if (valueTarget !== null && entries.length > 1) {
     throw new ConfigError(
       'Cast transformations that specify a type to cast the entire value to may only specify a single cast in their spec',
     )
   }
-  return { whole, fields }
+  return { valueTarget, fields }
 }
 
 function targetOf(text: string): Target {
@@ -181,7 +181,7 @@ function targetOf(text: string): Target {
 
 function cast(schema: Schema | null, value: Value, target: Target): Value {
   if (value === null) return null
-  const type = schema === null ? typeOfBareValue(value) : schema.type
+  const type = schema === null ? inferSchemaType(value) : schema.type
   if (type === null) {
     throw new DataError(
       `Cast transformation was passed a value of type ${javaClassText(value, schema)} which is not supported by Connect's data API`,
@@ -199,7 +199,7 @@ function cast(schema: Schema | null, value: Value, target: Target): Value {
 }
 
 function textOf(value: NonNullable<Value>, schema: Schema | null): string {
-  if (value instanceof Instant) return headerDateText(exactMsOf(value))
+  if (value instanceof Instant) return formatConnectDate(exactMsOf(value))
   return Buffer.isBuffer(value) ? value.toString('base64') : javaText(value, schema)
 }
 
@@ -221,7 +221,7 @@ function numberOf(
   if (typeof value !== 'number' && typeof value !== 'bigint' && !(value instanceof Decimal)) {
     throw new DataError(`Unexpected type in Cast transformation: ${javaClassText(value, schema)}`)
   }
-  if (!isFloat) return narrowed(value, isFloatValue(value, schema), BITS[target])
+  if (!isFloat) return narrowInteger(value, isFloatValue(value, schema), BITS[target])
   const number = Number(value instanceof Decimal ? `${value.unscaled}e${-value.scale}` : value)
   return target === 'FLOAT32' ? Math.fround(number) : number
 }
@@ -232,11 +232,11 @@ function booleanOf(value: Value, schema: Schema | null): boolean {
   if (typeof value !== 'number' && typeof value !== 'bigint' && !(value instanceof Decimal)) {
     throw new DataError(`Unexpected type in Cast transformation: ${javaClassText(value, schema)}`)
   }
-  return Number(narrowed(value, isFloatValue(value, schema), 64)) !== 0
+  return Number(narrowInteger(value, isFloatValue(value, schema), 64)) !== 0
 }
 
 function isFloatValue(value: number | bigint | Decimal, schema: Schema | null): boolean {
   if (value instanceof Decimal) return false
   if (schema !== null) return schema.type === 'FLOAT32' || schema.type === 'FLOAT64'
-  return !isWholeNumber(value)
+  return !isIntegral(value)
 }

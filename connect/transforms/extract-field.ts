@@ -5,21 +5,20 @@ import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { FieldPath } from './field-path.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'field extraction'
 
 /** `ExtractField`: replaces the key or value with one of its fields. */
-export const extractFieldPlugins = sidedPlugins(
+export const extractFieldPlugins = keyValuePlugins(
   'ExtractField',
   new ConfigDef([
-    required('field', 'string', 'medium', 'The field to take out.'),
+    required('field', 'string', 'medium', 'The name of the field to extract.'),
     REPLACE_NULL,
     setting('field.syntax.version', 'string', 'V1', 'high', '(case insensitive) [V1, V2]', {
       documentation:
-        'V1 reaches the fields of the record itself. V2 reaches nested ones too, by a path with dots, in which ' +
-        'backticks hold names that have dots themselves.',
+        'V1 accesses only top-level fields. V2 also accepts dotted paths to nested fields, in which backticks quote names that contain dots.',
     }),
   ]),
   (config, side) => new ExtractField(config, side),

@@ -1,7 +1,7 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
-import { javaClassText, typeOfBareValue } from '../api/data/java-class.ts'
+import { javaClassText, inferSchemaType } from '../api/data/java-class.ts'
 import { javaText } from '../api/data/java-text.ts'
 import type { Field, Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
@@ -9,24 +9,24 @@ import { isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 
 const PURPOSE = 'flattening'
 
 /** `Flatten`: turns nested fields into top-level fields named `outer.inner`. */
-export const flattenPlugins = sidedPlugins(
+export const flattenPlugins = keyValuePlugins(
   'Flatten',
   new ConfigDef([
     setting('delimiter', 'string', '.', 'medium', null, {
-      documentation: 'What stands between the outer and the inner name in the new name of a field.',
+      documentation: 'The delimiter between the outer and inner names in a flattened field name.',
     }),
   ]),
   (config, side) => new Flatten(config, side),
 )
 
 /** The attributes that nested fields inherit from their enclosing structs. */
-interface Outside {
+interface Inherited {
   readonly prefix: string
   readonly isOptional: boolean
   readonly defaults: Struct | null
@@ -35,7 +35,7 @@ interface Outside {
 class Flatten implements Transform {
   readonly #side: Side
   readonly #delimiter: string
-  readonly #schemaOf = rememberedSchema((schema) => this.#changed(schema))
+  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side
@@ -57,22 +57,22 @@ class Flatten implements Transform {
     return this.#side.replace(record, changed, flat)
   }
 
-  #named(prefix: string, name: string): string {
+  #qualify(prefix: string, name: string): string {
     return prefix === '' ? name : `${prefix}${this.#delimiter}${name}`
   }
 
-  #changed(schema: Schema): Schema {
+  #updateSchema(schema: Schema): Schema {
     const { defaultValue } = schema
     const defaults = defaultValue instanceof Struct ? defaultValue : null
-    const outside = { prefix: '', isOptional: schema.isOptional, defaults }
-    return structLike(schema, this.#fieldsOf(schema, outside))
+    const inherited = { prefix: '', isOptional: schema.isOptional, defaults }
+    return structLike(schema, this.#fieldsOf(schema, inherited))
   }
 
-  #fieldsOf(schema: Schema, outside: Outside): readonly Field[] {
+  #fieldsOf(schema: Schema, inherited: Inherited): readonly Field[] {
     return schema.fields.flatMap((field) => {
-      const name = this.#named(outside.prefix, field.name)
-      const isOptional = outside.isOptional || field.schema.isOptional
-      const defaultValue = field.schema.defaultValue ?? outside.defaults?.get(field.name) ?? null
+      const name = this.#qualify(inherited.prefix, field.name)
+      const isOptional = inherited.isOptional || field.schema.isOptional
+      const defaultValue = field.schema.defaultValue ?? inherited.defaults?.get(field.name) ?? null
       if (field.schema.type === 'MAP') {
         throw new DataError(
           `Flatten transformation does not support MAP for record with schemas (for field ${name}).`,
@@ -88,7 +88,7 @@ class Flatten implements Transform {
 
   #flattenStruct(struct: Struct, prefix: string, flat: Struct): void {
     for (const field of struct.schema.fields) {
-      const name = this.#named(prefix, field.name)
+      const name = this.#qualify(prefix, field.name)
       const value = struct.get(field.name)
       if (field.schema.type !== 'STRUCT') flat.put(name, value)
       else if (value instanceof Struct) this.#flattenStruct(value, name, flat)
@@ -97,12 +97,12 @@ class Flatten implements Transform {
 
   #flattenMap(map: ReadonlyMap<Value, Value>, prefix: string, flat: Map<Value, Value>): void {
     for (const [key, value] of map) {
-      const name = this.#named(prefix, javaText(key))
+      const name = this.#qualify(prefix, javaText(key))
       if (isMap(value)) {
         this.#flattenMap(value, name, flat)
         continue
       }
-      const type = value === null ? 'BYTES' : typeOfBareValue(value)
+      const type = value === null ? 'BYTES' : inferSchemaType(value)
       if (type === null) {
         throw new DataError(
           `Flatten transformation was passed a value of type ${javaClassText(value, null)} which is not supported by Connect's data API`,

@@ -6,12 +6,12 @@ import { schemaText } from '../api/data/java-class.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
-import { checked, REPLACE_NULL, required } from './transform-settings.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
+import { withValidator, REPLACE_NULL, required } from './transform-settings.ts'
 
 /** `HeaderFrom`: copies or moves fields to headers. */
-export const headerFromPlugins = sidedPlugins(
+export const headerFromPlugins = keyValuePlugins(
   'HeaderFrom',
   new ConfigDef([
     names('fields', 'The fields whose values become headers.'),
@@ -20,7 +20,7 @@ export const headerFromPlugins = sidedPlugins(
       'operation',
       'string',
       'high',
-      'Whether the fields are taken out of the key or value (move) or stay there too (copy).',
+      '`move` removes the fields from the key or value, and `copy` keeps them.',
       '[move, copy]',
     ),
     REPLACE_NULL,
@@ -29,7 +29,7 @@ export const headerFromPlugins = sidedPlugins(
 )
 
 function names(name: string, documentation: string): ConfigKey {
-  return checked(required(name, 'list', 'high', documentation), (value) => {
+  return withValidator(required(name, 'list', 'high', documentation), (value) => {
     if (value === null) return invalidValue(name, 'null', 'Empty list')
     return Array.isArray(value) && value.length === 0
       ? invalidValue(name, '[]', 'Empty list')
@@ -43,7 +43,7 @@ class HeaderFrom implements Transform {
   readonly #headers: readonly string[]
   readonly #moves: boolean
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaWithout = rememberedSchema((schema) =>
+  readonly #schemaWithout = cacheBySchema((schema) =>
     structLike(
       schema,
       schema.fields.filter(({ name }) => !this.#fields.includes(name)),
@@ -68,12 +68,12 @@ class HeaderFrom implements Transform {
     const { schema, value } = this.#side.of(record)
     if (schema === null) {
       const map = requireMap(value, purpose)
-      const made = this.#named((name) => ({ schema: null, value: map.get(name) ?? null }))
+      const headers = this.#buildHeaders((name) => ({ schema: null, value: map.get(name) ?? null }))
       const rest = new Map([...map].filter(([name]) => !this.#isMoved(name)))
-      return this.#side.replace(withHeaders(record, made), null, rest)
+      return this.#side.replace(withHeaders(record, headers), null, rest)
     }
     const struct = requireStruct(value, schema, purpose)
-    const made = this.#named((name) => {
+    const headers = this.#buildHeaders((name) => {
       const field = schema.field(name)
       if (field === null) throw new DataError(`Unknown field: ${name}`)
       const item = this.#read(struct, name)
@@ -83,17 +83,17 @@ class HeaderFrom implements Transform {
       }
       return { schema: field.schema, value: item }
     })
-    if (!this.#moves) return withHeaders(record, made)
+    if (!this.#moves) return withHeaders(record, headers)
     const rest = new Struct(this.#schemaWithout(schema))
     for (const { name } of rest.schema.fields) rest.put(name, this.#read(struct, name))
-    return this.#side.replace(withHeaders(record, made), rest.schema, rest)
+    return this.#side.replace(withHeaders(record, headers), rest.schema, rest)
   }
 
   #isMoved(name: unknown): boolean {
     return this.#moves && typeof name === 'string' && this.#fields.includes(name)
   }
 
-  #named(read: (field: string) => Omit<Header, 'key'>): readonly Header[] {
+  #buildHeaders(read: (field: string) => Omit<Header, 'key'>): readonly Header[] {
     return this.#fields.map((field, index) => ({ key: this.#headers[index] ?? '', ...read(field) }))
   }
 }

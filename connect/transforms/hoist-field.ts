@@ -2,15 +2,15 @@ import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
-import { rememberedSchema, structOf } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { cacheBySchema, structOf } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { required } from './transform-settings.ts'
 
 /** `HoistField`: wraps the key or value in a struct or map with a single field. */
-export const hoistFieldPlugins = sidedPlugins(
+export const hoistFieldPlugins = keyValuePlugins(
   'HoistField',
   new ConfigDef([
-    required('field', 'string', 'medium', 'Name of the one field of the new struct or map.'),
+    required('field', 'string', 'medium', 'The name of the field that wraps the key or value.'),
   ]),
   (config, side) => new HoistField(config, side),
 )
@@ -18,7 +18,7 @@ export const hoistFieldPlugins = sidedPlugins(
 class HoistField implements Transform {
   readonly #side: Side
   readonly #field: string
-  readonly #schemaOf = rememberedSchema((schema) => structOf([{ name: this.#field, schema }]))
+  readonly #schemaOf = cacheBySchema((schema) => structOf([{ name: this.#field, schema }]))
 
   constructor(config: Config, side: Side) {
     this.#side = side

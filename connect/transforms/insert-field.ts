@@ -9,33 +9,33 @@ import type { Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field insertion'
 /** Listed in insertion order. */
 const KINDS = ['topic', 'partition', 'offset', 'timestamp', 'static'] as const
 
-const MEANINGS: Readonly<Record<(typeof KINDS)[number], string>> = {
+const DESCRIPTIONS: Readonly<Record<(typeof KINDS)[number], string>> = {
   topic: 'the topic',
   partition: 'the partition',
-  offset: 'the offset, which only records of sink connectors have',
-  timestamp: "the record's time",
-  static: 'a fixed text',
+  offset: 'the offset (sink connectors only)',
+  timestamp: 'the record timestamp',
+  static: 'a static value',
 }
 
 /** `InsertField`: adds record metadata or a static value as fields. */
-export const insertFieldPlugins = sidedPlugins(
+export const insertFieldPlugins = keyValuePlugins(
   'InsertField',
   new ConfigDef([
     ...KINDS.map((kind) =>
       setting(`${kind}.field`, 'string', null, 'medium', null, {
-        documentation: `Name of a new field for ${MEANINGS[kind]}. It is optional, unless the name ends in \`!\`.`,
+        documentation: `The field to insert for ${DESCRIPTIONS[kind]}. It is optional unless the name ends in \`!\`.`,
       }),
     ),
     setting('static.value', 'string', null, 'medium', null, {
-      documentation: 'The text for static.field.',
+      documentation: 'The value of the field named by static.field.',
     }),
     REPLACE_NULL,
   ]),
@@ -53,7 +53,7 @@ class InsertField implements Transform {
   readonly #insertions: readonly Insertion[]
   readonly #staticValue: string | null
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = rememberedSchema((schema) =>
+  readonly #schemaOf = cacheBySchema((schema) =>
     structLike(schema, [...schema.fields, ...this.#insertions]),
   )
 

@@ -1,8 +1,8 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { getFloatHint, setFloatHint } from '../api/data/float-hints.ts'
-import { isWholeNumber, javaClassOf, javaClassText } from '../api/data/java-class.ts'
-import { narrowed } from '../api/data/java-number.ts'
+import { isIntegral, javaClassOf, javaClassText } from '../api/data/java-class.ts'
+import { narrowInteger } from '../api/data/java-number.ts'
 import { Decimal, Instant } from '../api/data/logical.ts'
 import { FLOAT64_SCHEMA, type Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
@@ -10,7 +10,7 @@ import { isList, isMap, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { nonEmpty, REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'mask fields'
@@ -22,12 +22,13 @@ const INTEGER_BITS: Readonly<Record<string, 8 | 16 | 32 | 64>> = {
 }
 
 /** `MaskField`: replaces fields with the empty value of their type, or with a fixed value. */
-export const maskFieldPlugins = sidedPlugins(
+export const maskFieldPlugins = keyValuePlugins(
   'MaskField',
   new ConfigDef([
     nonEmpty(required('fields', 'list', 'high', 'The fields to mask.')),
     setting('replacement', 'string', null, 'low', 'non-empty string', {
-      documentation: 'What masked numbers and texts become, instead of 0 and the empty text.',
+      documentation:
+        'The replacement for masked numbers and strings, instead of 0 or an empty string.',
     }),
     REPLACE_NULL,
   ]),
@@ -55,7 +56,7 @@ class MaskField implements Transform {
       const map = new Map(source)
       for (const name of this.#fields) {
         const item = source.get(name) ?? null
-        const isFloat = typeof item === 'number' && !isWholeNumber(item)
+        const isFloat = typeof item === 'number' && !isIntegral(item)
         const hint = getFloatHint(source, name) ?? (isFloat ? FLOAT64_SCHEMA : null)
         map.set(name, this.#masked(item, hint))
         if (hint !== null) setFloatHint(map, name, hint)
@@ -75,12 +76,12 @@ class MaskField implements Transform {
   #masked(value: Value, schema: Schema | null): Value {
     if (value === null) return null
     return this.#replacement === null
-      ? emptied(value, schema)
-      : replaced(value, schema, this.#replacement)
+      ? emptyValue(value, schema)
+      : replacementValue(value, schema, this.#replacement)
   }
 }
 
-function emptied(value: NonNullable<Value>, schema: Schema | null): Value {
+function emptyValue(value: NonNullable<Value>, schema: Schema | null): Value {
   if (typeof value === 'string') return ''
   if (typeof value === 'boolean') return false
   if (typeof value === 'number' || typeof value === 'bigint') return 0
@@ -92,7 +93,7 @@ function emptied(value: NonNullable<Value>, schema: Schema | null): Value {
 }
 
 /** Narrows the replacement to the field's numeric type, as Kafka's Values class does. */
-function replaced(value: NonNullable<Value>, schema: Schema | null, text: string): Value {
+function replacementValue(value: NonNullable<Value>, schema: Schema | null, text: string): Value {
   if (typeof value === 'string') return text
   const className = javaClassOf(value, schema)
   const isNumber = typeof value === 'number' || typeof value === 'bigint'
@@ -102,7 +103,7 @@ function replaced(value: NonNullable<Value>, schema: Schema | null, text: string
   if (value instanceof Decimal) return decimalOf(text, 'number')
   const decimal = decimalOf(text, 'a number')
   const bits = INTEGER_BITS[className]
-  if (bits !== undefined) return narrowed(decimal, false, bits)
+  if (bits !== undefined) return narrowInteger(decimal, false, bits)
   return className === 'java.lang.Float' ? Math.fround(Number(text)) : Number(text)
 }
 

@@ -8,8 +8,10 @@ import { regex, required } from './transform-settings.ts'
 export const regexRouterPlugin = transformPlugin(
   'RegexRouter',
   new ConfigDef([
-    regex(required('regex', 'string', 'high', 'What the whole name of the topic has to match.')),
-    required('replacement', 'string', 'high', 'The new name; `$1` is the first group.'),
+    regex(
+      required('regex', 'string', 'high', 'A regular expression that must match the entire topic.'),
+    ),
+    required('replacement', 'string', 'high', 'The new topic name; `$1` is the first group.'),
   ]),
   (config) => new RegexRouter(config),
 )

@@ -7,19 +7,19 @@ import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
-import { checked, REPLACE_NULL } from './transform-settings.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
+import { withValidator, REPLACE_NULL } from './transform-settings.ts'
 
 const PURPOSE = 'field replacement'
 
 /** `ReplaceField`: filters and renames fields. */
-export const replaceFieldPlugins = sidedPlugins(
+export const replaceFieldPlugins = keyValuePlugins(
   'ReplaceField',
   new ConfigDef([
-    fields('exclude', 'Fields to leave out, also when they are included.'),
-    fields('include', 'The only fields to keep; none: all.'),
-    checked(fields('renames', 'New names of fields, as `old:new`.'), problemOfRenames),
+    fields('exclude', 'The fields to drop. This takes precedence over include.'),
+    fields('include', 'The fields to keep. If empty, all fields are kept.'),
+    withValidator(fields('renames', 'Field renames, as `old:new` pairs.'), validateRenames),
     REPLACE_NULL,
   ]),
   (config, side) => new ReplaceField(config, side),
@@ -29,11 +29,11 @@ function fields(name: string, documentation: string): ConfigKey {
   return setting(name, 'list', [], 'medium', null, { documentation })
 }
 
-function problemOfRenames(value: ConfigValue): string | null {
+function validateRenames(value: ConfigValue): string | null {
   const pairs: readonly string[] = Array.isArray(value) ? value : []
-  const wrong = pairs.find((pair) => pair.replace(/(?<!:):+$/, '').split(':').length !== 2)
-  if (wrong === undefined) return null
-  return invalidValue('renames', `[${pairs.join(', ')}]`, `Invalid rename mapping: ${wrong}`)
+  const invalid = pairs.find((pair) => pair.replace(/(?<!:):+$/, '').split(':').length !== 2)
+  if (invalid === undefined) return null
+  return invalidValue('renames', `[${pairs.join(', ')}]`, `Invalid rename mapping: ${invalid}`)
 }
 
 class ReplaceField implements Transform {
@@ -42,7 +42,7 @@ class ReplaceField implements Transform {
   readonly #include: ReadonlySet<string>
   readonly #renames: ReadonlyMap<string, string>
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = rememberedSchema((schema) =>
+  readonly #schemaOf = cacheBySchema((schema) =>
     structLike(
       schema,
       schema.fields

@@ -28,13 +28,13 @@ export function structOf(
 }
 
 /** Caches by identity, because records of the same shape share one schema object. */
-export function rememberedSchema(change: (schema: Schema) => Schema): (schema: Schema) => Schema {
-  const known = new WeakMap<Schema, Schema>()
+export function cacheBySchema(change: (schema: Schema) => Schema): (schema: Schema) => Schema {
+  const cache = new WeakMap<Schema, Schema>()
   return (schema) => {
-    const made = known.get(schema)
-    if (made !== undefined) return made
+    const cached = cache.get(schema)
+    if (cached !== undefined) return cached
     const changed = change(schema)
-    known.set(schema, changed)
+    cache.set(schema, changed)
     return changed
   }
 }

@@ -5,12 +5,12 @@ import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { fieldReader } from './requirements.ts'
-import { rememberedSchema } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { cacheBySchema } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL } from './transform-settings.ts'
 
 /** `SetSchemaMetadata`: sets a schema's name or version. */
-export const setSchemaMetadataPlugins = sidedPlugins(
+export const setSchemaMetadataPlugins = keyValuePlugins(
   'SetSchemaMetadata',
   new ConfigDef([
     setting('schema.name', 'string', null, 'high', null, { documentation: 'The new name.' }),
@@ -25,7 +25,7 @@ class SetSchemaMetadata implements Transform {
   readonly #read: ReturnType<typeof fieldReader>
   readonly #name: string | null
   readonly #version: number | null
-  readonly #schemaOf = rememberedSchema((schema) => {
+  readonly #schemaOf = cacheBySchema((schema) => {
     // Kafka's transform always calls fields(), so it works only for structs.
     if (schema.type !== 'STRUCT') throw new DataError('Cannot list fields on non-struct type')
     return schema.with({

@@ -42,7 +42,7 @@ export function transformPlugin(
 }
 
 /** Creates the `$Key` and `$Value` variants of a transform. */
-export function sidedPlugins(
+export function keyValuePlugins(
   name: string,
   config: ConfigDef,
   create: (config: Config, side: Side) => Transform,

@@ -4,7 +4,7 @@ import { isInt64, toBigInt64 } from '../../src/base/int64.ts'
 import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { splitDays } from '../api/data/calendar.ts'
 import { DatePattern } from '../api/data/date-pattern.ts'
-import { isWholeNumber, javaClassText, schemaText } from '../api/data/java-class.ts'
+import { isIntegral, javaClassText, schemaText } from '../api/data/java-class.ts'
 import { plainInteger } from '../api/data/java-number.ts'
 import {
   DATE_NAME,
@@ -23,8 +23,8 @@ import type { Value } from '../api/data/value.ts'
 import { ConnectError, DataError } from '../api/errors.ts'
 import { setting } from '../api/plugin-facts.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structLike } from './schema-changes.ts'
-import { sidedPlugins, type Side } from './side.ts'
+import { cacheBySchema, structLike } from './schema-changes.ts'
+import { keyValuePlugins, type Side } from './side.ts'
 import { REPLACE_NULL, required } from './transform-settings.ts'
 
 const PURPOSE = 'converting timestamp formats'
@@ -36,25 +36,24 @@ const NANOS_PER_UNIT: Readonly<Record<string, bigint>> = {
 }
 const NANOS_PER_MS = 1_000_000n
 
-type Form = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp'
+type TimestampType = 'string' | 'unix' | 'Date' | 'Time' | 'Timestamp'
 
 /** `TimestampConverter`: converts between strings, Unix time, Date, Time and Timestamp. */
-export const timestampConverterPlugins = sidedPlugins(
+export const timestampConverterPlugins = keyValuePlugins(
   'TimestampConverter',
   new ConfigDef([
     setting('field', 'string', '', 'high', null, {
-      documentation: 'The field with the time. Empty: the whole key or value is the time.',
+      documentation: 'The timestamp field. If empty, the entire key or value is converted.',
     }),
     required(
       'target.type',
       'string',
       'high',
-      'What the time becomes: string, unix, Date, Time or Timestamp.',
+      'The target representation: string, unix, Date, Time or Timestamp.',
       '[string, unix, Date, Time, Timestamp]',
     ),
     setting('format', 'string', '', 'medium', null, {
-      documentation:
-        "How texts with a time look, to write and to read them, in the letters of Java's SimpleDateFormat.",
+      documentation: 'The SimpleDateFormat pattern for parsing and formatting string timestamps.',
     }),
     setting(
       'unix.precision',
@@ -64,7 +63,7 @@ export const timestampConverterPlugins = sidedPlugins(
       '[nanoseconds, microseconds, milliseconds, seconds]',
       {
         documentation:
-          'The unit of numbers that are a time, to write and to read them. What is smaller than a millisecond is lost.',
+          'The unit for reading and writing Unix timestamps. Sub-millisecond precision is lost.',
       },
     ),
     REPLACE_NULL,
@@ -75,17 +74,17 @@ export const timestampConverterPlugins = sidedPlugins(
 class TimestampConverter implements Transform {
   readonly #side: Side
   readonly #field: string
-  readonly #target: Form
+  readonly #target: TimestampType
   readonly #patternText: string
   readonly #pattern: DatePattern | null
   readonly #nanosPerUnit: bigint
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = rememberedSchema((schema) => this.#changed(schema))
+  readonly #schemaOf = cacheBySchema((schema) => this.#updateSchema(schema))
 
   constructor(config: Config, side: Side) {
     this.#side = side
     this.#field = config.string('field')
-    this.#target = config.string('target.type') as Form
+    this.#target = config.string('target.type') as TimestampType
     this.#patternText = config.string('format')
     this.#pattern = patternOf(this.#patternText, this.#target)
     this.#nanosPerUnit = NANOS_PER_UNIT[config.string('unix.precision')] ?? NANOS_PER_MS
@@ -94,9 +93,9 @@ class TimestampConverter implements Transform {
 
   apply<R extends ConnectRecord>(record: R): R {
     const { schema, value } = this.#side.of(record)
-    if (schema === null) return this.#applyToBare(record, value)
+    if (schema === null) return this.#applySchemaless(record, value)
     if (this.#field === '') {
-      const converted = this.#convert(value, formOfSchema(schema))
+      const converted = this.#convert(value, typeFromSchema(schema))
       return this.#side.replace(record, targetSchema(this.#target, schema.isOptional), converted)
     }
     const struct = value === null ? null : requireStruct(value, schema, PURPOSE)
@@ -105,18 +104,18 @@ class TimestampConverter implements Transform {
     return this.#side.replace(record, changed, result)
   }
 
-  #applyToBare<R extends ConnectRecord>(record: R, value: Value): R {
+  #applySchemaless<R extends ConnectRecord>(record: R, value: Value): R {
     if (value === null) return record
     if (this.#field === '') {
-      return this.#side.replace(record, null, this.#convert(value, formOfBare(value)))
+      return this.#side.replace(record, null, this.#convert(value, inferType(value)))
     }
     const map = new Map(requireMap(value, PURPOSE))
     const item = map.get(this.#field) ?? null
-    map.set(this.#field, item === null ? null : this.#convert(item, formOfBare(item)))
+    map.set(this.#field, item === null ? null : this.#convert(item, inferType(item)))
     return this.#side.replace(record, null, map)
   }
 
-  #changed(schema: Schema): Schema {
+  #updateSchema(schema: Schema): Schema {
     const fields = schema.fields.map((field) =>
       field.name === this.#field
         ? { name: field.name, schema: targetSchema(this.#target, field.schema.isOptional) }
@@ -134,14 +133,14 @@ class TimestampConverter implements Transform {
     for (const field of struct.schema.fields) {
       const item = this.#read(struct, field.name)
       const isTarget = field.name === this.#field
-      result.put(field.name, isTarget ? this.#convert(item, formOfSchema(field.schema)) : item)
+      result.put(field.name, isTarget ? this.#convert(item, typeFromSchema(field.schema)) : item)
     }
     return result
   }
 
-  #convert(value: Value, form: Form): Value {
+  #convert(value: Value, type: TimestampType): Value {
     if (value === null) return null
-    const epochMs = this.#epochMsOf(value, form)
+    const epochMs = this.#epochMsOf(value, type)
     switch (this.#target) {
       case 'string':
         return this.#pattern?.format(epochMs) ?? null
@@ -156,7 +155,7 @@ class TimestampConverter implements Transform {
     }
   }
 
-  #epochMsOf(value: NonNullable<Value>, form: Form): number | bigint {
+  #epochMsOf(value: NonNullable<Value>, type: TimestampType): number | bigint {
     if (value instanceof Instant) return exactMsOf(value)
     if (typeof value === 'string') {
       if (this.#pattern === null) {
@@ -170,7 +169,7 @@ class TimestampConverter implements Transform {
         `Could not parse timestamp: value (${value}) does not match pattern (${this.#patternText})`,
       )
     }
-    if (form === 'unix' && (typeof value === 'number' || typeof value === 'bigint')) {
+    if (type === 'unix' && (typeof value === 'number' || typeof value === 'bigint')) {
       return convertUnit(value, this.#nanosPerUnit, NANOS_PER_MS)
     }
     throw new DataError(`Expected a timestamp, but found a ${javaClassText(value, null)}`)
@@ -183,7 +182,7 @@ function convertUnit(time: number | bigint, fromNanos: bigint, toNanos: bigint):
   return isInt64(converted) ? plainInteger(converted) : toBigInt64(time > 0 ? Infinity : -Infinity)
 }
 
-function patternOf(text: string, target: Form): DatePattern | null {
+function patternOf(text: string, target: TimestampType): DatePattern | null {
   if (text === '') {
     if (target !== 'string') return null
     throw new ConfigError(
@@ -200,7 +199,7 @@ function patternOf(text: string, target: Form): DatePattern | null {
   }
 }
 
-function targetSchema(target: Form, optional: boolean): Schema {
+function targetSchema(target: TimestampType, optional: boolean): Schema {
   switch (target) {
     case 'string':
       return optional ? optionalSchema('STRING') : new Schema('STRING')
@@ -215,7 +214,7 @@ function targetSchema(target: Form, optional: boolean): Schema {
   }
 }
 
-function formOfSchema(schema: Schema): Form {
+function typeFromSchema(schema: Schema): TimestampType {
   if (schema.name === TIMESTAMP_NAME) return 'Timestamp'
   if (schema.name === DATE_NAME) return 'Date'
   if (schema.name === TIME_NAME) return 'Time'
@@ -226,11 +225,11 @@ function formOfSchema(schema: Schema): Form {
   )
 }
 
-function formOfBare(value: NonNullable<Value>): Form {
+function inferType(value: NonNullable<Value>): TimestampType {
   if (value instanceof Instant) return 'Timestamp'
   if (typeof value === 'string') return 'string'
   const isNumber = typeof value === 'number' || typeof value === 'bigint'
-  if (isNumber && isWholeNumber(value)) return 'unix'
+  if (isNumber && isIntegral(value)) return 'unix'
   throw new DataError(
     `TimestampConverter does not support ${javaClassText(value, null)} objects as timestamps`,
   )

@@ -11,10 +11,10 @@ export const timestampRouterPlugin = transformPlugin(
   'TimestampRouter',
   new ConfigDef([
     setting('topic.format', 'string', '${topic}-${timestamp}', 'high', null, {
-      documentation: 'The new name, in which ${topic} is the old one and ${timestamp} the time.',
+      documentation: 'The new topic name, with the placeholders ${topic} and ${timestamp}.',
     }),
     setting('timestamp.format', 'string', 'yyyyMMdd', 'high', null, {
-      documentation: "How the time is written, in the letters of Java's SimpleDateFormat.",
+      documentation: 'The SimpleDateFormat pattern for ${timestamp}.',
     }),
   ]),
   (config) => new TimestampRouter(config),
@@ -34,7 +34,7 @@ class TimestampRouter implements Transform {
   apply<R extends ConnectRecord>(record: R): R {
     const { timestampMs } = record
     if (timestampMs === null) {
-      throw new DataError(`Timestamp missing on record: one of topic ${record.topic}`)
+      throw new DataError(`Timestamp missing on record: topic=${record.topic}`)
     }
     const pattern = (this.#pattern ??= new DatePattern(this.#patternText))
     const topic = this.#topicFormat

@@ -10,7 +10,7 @@ export const REPLACE_NULL: ConfigKey = setting(
   true,
   'medium',
   null,
-  { documentation: 'Whether a field that is null is read as its default, when it has one.' },
+  { documentation: 'Whether to replace a null field with its default value, if it has one.' },
 )
 
 /** A setting with no default. */
@@ -25,19 +25,22 @@ export function required(
 }
 
 /** Adds a validator, which returns Kafka's error message or null. */
-export function checked(key: ConfigKey, check: (value: ConfigValue) => string | null): ConfigKey {
+export function withValidator(
+  key: ConfigKey,
+  check: (value: ConfigValue) => string | null,
+): ConfigKey {
   return { ...key, check }
 }
 
 export function nonNull(key: ConfigKey): ConfigKey {
-  return checked(key, (value) =>
+  return withValidator(key, (value) =>
     value === null ? invalidValue(key.name, 'null', 'entry must be non null') : null,
   )
 }
 
 /** Rejects a missing or empty list. */
 export function nonEmpty(key: ConfigKey): ConfigKey {
-  return checked(key, (value) => {
+  return withValidator(key, (value) => {
     if (value === null) return `Configuration '${key.name}' values must not be null.`
     return Array.isArray(value) && value.length === 0
       ? `Configuration '${key.name}' must not be empty. Valid values include: any non-empty value`
@@ -47,5 +50,5 @@ export function nonEmpty(key: ConfigKey): ConfigKey {
 
 /** Rejects an invalid or unsupported Java regular expression. */
 export function regex(key: ConfigKey): ConfigKey {
-  return checked(key, (value) => regexProblem(key.name, value))
+  return withValidator(key, (value) => regexProblem(key.name, value))
 }

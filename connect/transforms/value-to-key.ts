@@ -4,7 +4,7 @@ import { copyFloatHint } from '../api/data/float-hints.ts'
 import { Struct } from '../api/data/struct.ts'
 import { DataError } from '../api/errors.ts'
 import { fieldReader, requireMap, requireStruct } from './requirements.ts'
-import { rememberedSchema, structOf } from './schema-changes.ts'
+import { cacheBySchema, structOf } from './schema-changes.ts'
 import { transformPlugin } from './side.ts'
 import { nonEmpty, REPLACE_NULL, required } from './transform-settings.ts'
 
@@ -23,7 +23,7 @@ export const valueToKeyPlugin = transformPlugin(
 class ValueToKey implements Transform {
   readonly #fields: readonly string[]
   readonly #read: ReturnType<typeof fieldReader>
-  readonly #schemaOf = rememberedSchema((schema) =>
+  readonly #schemaOf = cacheBySchema((schema) =>
     structOf(
       this.#fields.map((name) => {
         const field = schema.field(name)

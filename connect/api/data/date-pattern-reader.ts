@@ -1,5 +1,4 @@
-import { daysOf, MONTHS, WEEKDAYS } from './calendar.ts'
-import type { PatternPart } from './date-pattern.ts'
+import { daysFromCivil, MONTHS, WEEKDAYS } from './calendar.ts'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
@@ -14,6 +13,11 @@ const ISO_ZONES = [
   /^(?:Z|([+-])(\d\d):(\d\d))/,
 ] as const
 const NUMBERS = 'yYMLwWDdFuHkKhmsS'
+
+/** A run of one pattern letter, or literal text. */
+export type PatternPart =
+  | { readonly letter: string; readonly count: number }
+  | { readonly literal: string }
 
 /** Parses one string according to a date pattern. */
 export class DatePatternReader {
@@ -34,7 +38,7 @@ export class DatePatternReader {
         'literal' in part ? this.#literal(part.literal) : this.#field(part, this.#parts[index + 1])
       if (!isRead) return null
     }
-    return this.#total()
+    return this.#toEpochMs()
   }
 
   #literal(literal: string): boolean {
@@ -54,8 +58,10 @@ export class DatePatternReader {
     if (letter === 'G') return this.#name('G', ['BC', 'AD'], 0)
     if (!NUMBERS.includes(letter)) return this.#zone(letter, count)
     // Adjacent numeric fields have no separator, so the letter count limits the digits.
-    const isCut = next !== undefined && 'letter' in next && NUMBERS.includes(next.letter)
-    const digits = new RegExp(isCut ? `^\\d{1,${count}}` : '^\\d+').exec(this.#text.slice(this.#at))
+    const isAdjacent = next !== undefined && 'letter' in next && NUMBERS.includes(next.letter)
+    const digits = new RegExp(isAdjacent ? `^\\d{1,${count}}` : '^\\d+').exec(
+      this.#text.slice(this.#at),
+    )
     if (digits === null) return false
     const [text] = digits
     this.#at += text.length
@@ -93,22 +99,25 @@ export class DatePatternReader {
     return true
   }
 
-  #total(): number {
-    const field = (name: string, otherwise: number): number => this.#fields.get(name) ?? otherwise
-    const given = field('y', field('Y', 1970))
-    const year = this.#fields.get('G') === 0 ? 1 - given : given
+  #toEpochMs(): number {
+    const field = (name: string, fallback: number): number => this.#fields.get(name) ?? fallback
+    const yearOfEra = field('y', field('Y', 1970))
+    const year = this.#fields.get('G') === 0 ? 1 - yearOfEra : yearOfEra
     const months = year * 12 + field('M', field('L', 1)) - 1
-    const firstOfMonth = daysOf(Math.floor(months / 12), (((months % 12) + 12) % 12) + 1, 1) ?? 0
-    const newYear = daysOf(year, 1, 1) ?? 0
+    const firstOfMonth =
+      daysFromCivil(Math.floor(months / 12), (((months % 12) + 12) % 12) + 1, 1) ?? 0
+    const newYear = daysFromCivil(year, 1, 1) ?? 0
     const [dayOfYear, week] = [this.#fields.get('D'), this.#fields.get('w')]
     const isWeek = week !== undefined && !['M', 'L', 'd'].some((name) => this.#fields.has(name))
     // Week 1 contains 1 January and begins on Sunday.
-    const ofWeek = newYear - ((((newYear + 4) % 7) + 7) % 7) + ((week ?? 1) - 1) * 7 + field('E', 0)
-    const ofMonth = firstOfMonth + field('d', 1) - 1
-    const days = dayOfYear !== undefined ? newYear + dayOfYear - 1 : isWeek ? ofWeek : ofMonth
-    const ofDayMs =
+    const daysByWeek =
+      newYear - ((((newYear + 4) % 7) + 7) % 7) + ((week ?? 1) - 1) * 7 + field('E', 0)
+    const daysByMonth = firstOfMonth + field('d', 1) - 1
+    const days =
+      dayOfYear !== undefined ? newYear + dayOfYear - 1 : isWeek ? daysByWeek : daysByMonth
+    const msOfDay =
       this.#hours() * HOUR_MS + field('m', 0) * 60_000 + field('s', 0) * 1000 + field('S', 0)
-    return days * DAY_MS + ofDayMs - field('z', 0) * 60_000
+    return days * DAY_MS + msOfDay - field('z', 0) * 60_000
   }
 
   #hours(): number {
@@ -116,7 +125,7 @@ export class DatePatternReader {
     const [from0, from1] = [this.#fields.get('H'), this.#fields.get('k')]
     if (from0 !== undefined) return from0
     if (from1 !== undefined) return from1 === 24 ? 0 : from1
-    const ofHalf = this.#fields.get('K') ?? this.#fields.get('h') ?? 0
-    return (ofHalf === 12 && !this.#fields.has('K') ? 0 : ofHalf) + half
+    const hourOfHalfDay = this.#fields.get('K') ?? this.#fields.get('h') ?? 0
+    return (hourOfHalfDay === 12 && !this.#fields.has('K') ? 0 : hourOfHalfDay) + half
   }
 }

@@ -1,12 +1,7 @@
-import { civilOf, daysOf, MONTHS, splitDays, WEEKDAYS } from './calendar.ts'
-import { DatePatternReader } from './date-pattern-reader.ts'
+import { civilFromDays, daysFromCivil, MONTHS, splitDays, WEEKDAYS } from './calendar.ts'
+import { DatePatternReader, type PatternPart } from './date-pattern-reader.ts'
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX'
-
-/** A run of one pattern letter, or literal text. */
-export type PatternPart =
-  | { readonly letter: string; readonly count: number }
-  | { readonly literal: string }
 
 /** A pattern that SimpleDateFormat would reject. */
 export class DatePatternError extends Error {}
@@ -17,12 +12,12 @@ export class DatePattern {
 
   /** Throws `DatePatternError`. */
   constructor(pattern: string) {
-    this.#parts = partsOf(pattern)
+    this.#parts = parsePattern(pattern)
   }
 
   format(epochMs: number | bigint): string {
     return this.#parts
-      .map((part) => ('literal' in part ? part.literal : fieldText(part, epochMs)))
+      .map((part) => ('literal' in part ? part.literal : formatField(part, epochMs)))
       .join('')
   }
 
@@ -36,13 +31,13 @@ export class DatePattern {
   }
 }
 
-function partsOf(pattern: string): readonly PatternPart[] {
+function parsePattern(pattern: string): readonly PatternPart[] {
   const parts: PatternPart[] = []
   const tokens = /'((?:[^']|'')*)'|([A-Za-z])\2*|'|[^A-Za-z']+/g
   for (const token of pattern.matchAll(tokens)) {
     const [text, quoted, letter] = token
     if (text === "'") throw new DatePatternError('Unterminated quote')
-    if (quoted !== undefined) parts.push({ literal: text === "''" ? "'" : plain(quoted) })
+    if (quoted !== undefined) parts.push({ literal: text === "''" ? "'" : unescapeQuotes(quoted) })
     else if (letter === undefined) parts.push({ literal: text })
     else if (LETTERS.includes(letter)) parts.push({ letter, count: text.length })
     else throw new DatePatternError(`Illegal pattern character '${letter}'`)
@@ -50,25 +45,25 @@ function partsOf(pattern: string): readonly PatternPart[] {
   return parts
 }
 
-function plain(quoted: string): string {
+function unescapeQuotes(quoted: string): string {
   return quoted.replaceAll("''", "'")
 }
 
-function fieldText(
+function formatField(
   { letter, count }: { letter: string; count: number },
   epochMs: number | bigint,
 ): string {
-  const [days, ofDayMs] = splitDays(epochMs)
-  const hour = Math.floor(ofDayMs / 3_600_000)
-  const { year, month, day } = civilOf(days)
+  const [days, msOfDay] = splitDays(epochMs)
+  const hour = Math.floor(msOfDay / 3_600_000)
+  const { year, month, day } = civilFromDays(days)
   const padded = (value: number): string => String(value).padStart(count, '0')
   switch (letter) {
     case 'G':
       return year > 0 ? 'AD' : 'BC'
     case 'y':
-      return yearText(year, count)
+      return formatYear(year, count)
     case 'Y':
-      return yearText(weekOf(days).year, count)
+      return formatYear(weekOf(days).year, count)
     case 'M':
     case 'L':
       if (count < 3) return padded(month)
@@ -78,7 +73,7 @@ function fieldText(
     case 'W':
       return padded(weekOfMonth(days, day))
     case 'D':
-      return padded(days - (daysOf(year, 1, 1) ?? 0) + 1)
+      return padded(days - (daysFromCivil(year, 1, 1) ?? 0) + 1)
     case 'd':
       return padded(day)
     case 'F':
@@ -96,11 +91,11 @@ function fieldText(
     case 'X':
       return 'Z'
     default:
-      return padded(clockField(letter, hour, ofDayMs))
+      return padded(clockField(letter, hour, msOfDay))
   }
 }
 
-function clockField(letter: string, hour: number, ofDayMs: number): number {
+function clockField(letter: string, hour: number, msOfDay: number): number {
   switch (letter) {
     case 'H':
       return hour
@@ -111,18 +106,18 @@ function clockField(letter: string, hour: number, ofDayMs: number): number {
     case 'h':
       return hour % 12 === 0 ? 12 : hour % 12
     case 'm':
-      return Math.floor(ofDayMs / 60_000) % 60
+      return Math.floor(msOfDay / 60_000) % 60
     case 's':
-      return Math.floor(ofDayMs / 1000) % 60
+      return Math.floor(msOfDay / 1000) % 60
     default:
-      return ofDayMs % 1000
+      return msOfDay % 1000
   }
 }
 
-function yearText(year: number, count: number): string {
-  const ofEra = year > 0 ? year : 1 - year
-  if (count === 2) return String(ofEra % 100).padStart(2, '0')
-  return String(ofEra).padStart(count, '0')
+function formatYear(year: number, count: number): string {
+  const yearOfEra = year > 0 ? year : 1 - year
+  if (count === 2) return String(yearOfEra % 100).padStart(2, '0')
+  return String(yearOfEra).padStart(count, '0')
 }
 
 /** 0 is Sunday. */
@@ -136,13 +131,13 @@ function weekday(days: number): string {
 
 /** US week numbering: weeks begin on Sunday, and week 1 contains 1 January. */
 function weekOf(days: number): { readonly year: number; readonly week: number } {
-  const { year } = civilOf(days)
-  const firstOf = (of: number): number => {
-    const newYear = daysOf(of, 1, 1) ?? 0
+  const { year } = civilFromDays(days)
+  const firstWeekStart = (weekYear: number): number => {
+    const newYear = daysFromCivil(weekYear, 1, 1) ?? 0
     return newYear - weekdayIndex(newYear)
   }
-  const isNext = days >= firstOf(year + 1)
-  const first = firstOf(isNext ? year + 1 : year)
+  const isNext = days >= firstWeekStart(year + 1)
+  const first = firstWeekStart(isNext ? year + 1 : year)
   return { year: isNext ? year + 1 : year, week: Math.floor((days - first) / 7) + 1 }
 }
 

@@ -21,7 +21,7 @@ export function javaClassOf(value: Value, schema: Schema | null): string {
   if (typeof value === 'boolean') return 'java.lang.Boolean'
   if (typeof value === 'bigint' || typeof value === 'number') {
     const known = schema === null ? undefined : NUMBER_CLASSES[schema.type]
-    return known ?? (isWholeNumber(value) ? 'java.lang.Long' : 'java.lang.Double')
+    return known ?? (isIntegral(value) ? 'java.lang.Long' : 'java.lang.Double')
   }
   if (Buffer.isBuffer(value)) return '[B'
   if (isStruct(value)) return 'org.apache.kafka.connect.data.Struct'
@@ -37,16 +37,16 @@ export function javaClassText(value: Value, schema: Schema | null): string {
 }
 
 /** JavaScript cannot distinguish `5` from `5.0`, so both count as integers. */
-export function isWholeNumber(value: number | bigint): boolean {
+export function isIntegral(value: number | bigint): boolean {
   return typeof value === 'bigint' || Number.isSafeInteger(value)
 }
 
 /** Java's ConnectSchema.schemaType. Returns null for dates and decimals. */
-export function typeOfBareValue(value: NonNullable<Value>): SchemaType | null {
+export function inferSchemaType(value: NonNullable<Value>): SchemaType | null {
   if (typeof value === 'string') return 'STRING'
   if (typeof value === 'boolean') return 'BOOLEAN'
   if (typeof value === 'bigint' || typeof value === 'number') {
-    return isWholeNumber(value) ? 'INT64' : 'FLOAT64'
+    return isIntegral(value) ? 'INT64' : 'FLOAT64'
   }
   if (Buffer.isBuffer(value)) return 'BYTES'
   if (isStruct(value)) return 'STRUCT'

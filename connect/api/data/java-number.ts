@@ -9,21 +9,21 @@ const FLOAT_TEXT = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+
  * Java's narrowing conversion. Integers lose their upper bits. Floats are first truncated and
  * clamped to the range of int or long.
  */
-export function narrowed(
+export function narrowInteger(
   value: number | bigint | Decimal,
   isFloat: boolean,
   bits: 8 | 16 | 32 | 64,
 ): number | bigint {
-  if (value instanceof Decimal) return plainInteger(BigInt.asIntN(bits, wholePart(value)))
+  if (value instanceof Decimal) return plainInteger(BigInt.asIntN(bits, integerPart(value)))
   if (typeof value === 'bigint') return plainInteger(BigInt.asIntN(bits, value))
   if (!isFloat) return plainInteger(BigInt.asIntN(bits, BigInt(value)))
   if (Number.isNaN(value)) return 0
-  const whole = Math.trunc(value)
+  const truncated = Math.trunc(value)
   if (bits === 64) {
-    if (whole >= Number(INT64_LIMIT)) return INT64_LIMIT - 1n
-    return whole <= -Number(INT64_LIMIT) ? -INT64_LIMIT : plainInteger(BigInt(whole))
+    if (truncated >= Number(INT64_LIMIT)) return INT64_LIMIT - 1n
+    return truncated <= -Number(INT64_LIMIT) ? -INT64_LIMIT : plainInteger(BigInt(truncated))
   }
-  const int = Math.min(Math.max(whole, -INT32_LIMIT), INT32_LIMIT - 1)
+  const int = Math.min(Math.max(truncated, -INT32_LIMIT), INT32_LIMIT - 1)
   return Number(BigInt.asIntN(bits, BigInt(int)))
 }
 
@@ -52,7 +52,7 @@ export function exactInteger(int64: number): number | bigint {
 }
 
 /** Exact in the low 64 bits. The scale comes from the record, so the power must be bounded. */
-function wholePart({ unscaled, scale }: Decimal): bigint {
+function integerPart({ unscaled, scale }: Decimal): bigint {
   if (scale <= 0) return unscaled * 10n ** BigInt(Math.min(-scale, 64))
   const maxDigits = 2 * unscaled.toString(16).length
   return scale > maxDigits ? 0n : unscaled / 10n ** BigInt(scale)

@@ -32,7 +32,9 @@ export class Instant {
     this.epochMs = Number(epochMs)
     if (Number.isSafeInteger(this.epochMs)) return
     if (typeof epochMs !== 'bigint' || !isInt64(epochMs)) {
-      throw new DataError(`${epochMs} is no time in milliseconds`)
+      throw new DataError(
+        `Invalid timestamp ${epochMs}: expected a safe integer or an int64 bigint`,
+      )
     }
     this.exactEpochMs = epochMs
   }
@@ -66,7 +68,7 @@ export class Decimal {
   static parse(text: string): Decimal {
     const parts = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,6}))?$/.exec(text)
     const digits = `${parts?.[2] ?? ''}${parts?.[3] ?? ''}`
-    if (parts === null || digits === '') throw new DataError(`"${text}" is no decimal number`)
+    if (parts === null || digits === '') throw new DataError(`Invalid decimal "${text}"`)
     const unscaled = BigInt(digits) * (parts[1] === '-' ? -1n : 1n)
     return new Decimal(unscaled, (parts[3] ?? '').length - Number(parts[4] ?? 0))
   }
@@ -130,8 +132,8 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
   [DATE_NAME]: {
     isInstance: (_schema, value) => value instanceof Instant,
     toBase: (_schema, value) => {
-      const [days, ofDayMs] = splitDays(exactMsOf(instant(value, 'Date')))
-      if (ofDayMs !== 0)
+      const [days, msOfDay] = splitDays(exactMsOf(instant(value, 'Date')))
+      if (msOfDay !== 0)
         throw new DataError(
           'Kafka Connect Date type should not have any time fields set to non-zero values.',
         )
@@ -150,13 +152,13 @@ const LOGICAL_TYPES: Readonly<Record<string, LogicalType>> = {
       return epochMs
     },
     fromBase: (_schema, value) => {
-      const ofDayMs = integer(value, 'Time')
-      if (ofDayMs < 0 || ofDayMs > DAY_MS) {
+      const msOfDay = integer(value, 'Time')
+      if (msOfDay < 0 || msOfDay > DAY_MS) {
         throw new DataError(
           'Time values must use number of milliseconds greater than 0 and less than 86400000',
         )
       }
-      return new Instant(ofDayMs)
+      return new Instant(msOfDay)
     },
   },
   [TIMESTAMP_NAME]: {
@@ -205,7 +207,7 @@ function instant(value: Value, name: string): Instant {
 function integer(value: Value, name: string): number {
   const number = Number(value)
   if (typeof value === 'boolean' || !Number.isSafeInteger(number) || typeof value === 'string') {
-    throw new DataError(`A ${name} must be stored as a whole number, found ${typeof value}`)
+    throw new DataError(`A ${name} must be stored as an integer, found ${typeof value}`)
   }
   return number
 }

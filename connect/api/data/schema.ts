@@ -69,7 +69,7 @@ export class Schema {
     this.#valueSchema = type === 'MAP' || type === 'ARRAY' ? (options.valueSchema ?? null) : null
     if (this.#fieldsByName.size !== this.fields.length) {
       throw new DataError(
-        `A struct has two fields of one name: ${this.fields.map((field) => field.name).join(', ')}`,
+        `A struct has two fields with the same name: ${this.fields.map((field) => field.name).join(', ')}`,
       )
     }
     if (type === 'MAP' && (this.#keySchema === null || this.#valueSchema === null)) {
@@ -128,11 +128,11 @@ const OPTIONAL_BY_TYPE = new Map<SchemaType, Schema>()
 
 /** Returns the shared optional schema of a primitive type. */
 export function optionalSchema(type: Exclude<SchemaType, 'ARRAY' | 'MAP' | 'STRUCT'>): Schema {
-  const known = OPTIONAL_BY_TYPE.get(type)
-  if (known !== undefined) return known
-  const made = new Schema(type, { optional: true })
-  OPTIONAL_BY_TYPE.set(type, made)
-  return made
+  const cached = OPTIONAL_BY_TYPE.get(type)
+  if (cached !== undefined) return cached
+  const schema = new Schema(type, { optional: true })
+  OPTIONAL_BY_TYPE.set(type, schema)
+  return schema
 }
 
 /** Creates a STRUCT schema whose fields are in the order of the object's keys. */

@@ -75,26 +75,26 @@ export class Struct {
  * Throws `DataError` if the value does not match the schema (Java's ConnectSchema.validateValue).
  * `location` appears in the message, for example `field: "x"`.
  */
-export function validateValue(schema: Schema, value: Value, place = 'value'): void {
+export function validateValue(schema: Schema, value: Value, location = 'value'): void {
   if (value === null) {
     if (schema.isOptional) return
     throw new DataError(
-      `Invalid value: null used for required ${place}, schema type: ${schema.type}`,
+      `Invalid value: null used for required ${location}, schema type: ${schema.type}`,
     )
   }
   if (!hasType(schema, value)) {
     const name = schema.name === null ? '' : ` "${schema.name}"`
-    const found = `${javaClassText(value, null)} for ${place}`
+    const found = `${javaClassText(value, null)} for ${location}`
     throw new DataError(`Invalid Java object for schema${name} with type ${schema.type}: ${found}`)
   }
   if (Array.isArray(value)) {
     for (const item of value as readonly Value[]) {
-      validateValue(schema.valueSchema, item, `element of array ${place}`)
+      validateValue(schema.valueSchema, item, `element of array ${location}`)
     }
   } else if (isMap(value)) {
     for (const [key, item] of value) {
-      validateValue(schema.keySchema, key, `key of map ${place}`)
-      validateValue(schema.valueSchema, item, `value of map ${place}`)
+      validateValue(schema.keySchema, key, `key of map ${location}`)
+      validateValue(schema.valueSchema, item, `value of map ${location}`)
     }
   } else if (value instanceof Struct) {
     if (!sameSchema(value.schema, schema)) throw new DataError('Struct schemas do not match.')
@@ -135,18 +135,6 @@ export function sameValue(a: Value, b: Value): boolean {
   if (isMap(a)) return isMap(b) && sameMap(a, b)
   if (!isList(a) || !isList(b) || a.length !== b.length) return false
   return a.every((item, index) => sameValue(item, b[index] ?? null))
-}
-
-/** Describes a value's type for error messages. */
-export function kindOf(value: Value): string {
-  if (value === null) return 'null'
-  if (Buffer.isBuffer(value)) return 'bytes'
-  if (isMap(value)) return 'a map'
-  if (isList(value)) return 'a list'
-  if (value instanceof Struct) return 'a struct'
-  if (value instanceof Instant) return 'a date'
-  if (value instanceof Decimal) return 'a decimal'
-  return `a ${typeof value}`
 }
 
 function hasType(schema: Schema, value: Value): boolean {
@@ -199,8 +187,8 @@ function sameMap(a: ReadonlyMap<Value, Value>, b: ReadonlyMap<Value, Value>): bo
   if (a.size !== b.size) return false
   for (const [key, value] of a) {
     const isPlain = typeof key !== 'object' || key === null
-    const twin = isPlain ? b.get(key) : [...b].find(([other]) => sameValue(other, key))?.[1]
-    if (twin === undefined || !sameValue(value, twin)) return false
+    const counterpart = isPlain ? b.get(key) : [...b].find(([other]) => sameValue(other, key))?.[1]
+    if (counterpart === undefined || !sameValue(value, counterpart)) return false
   }
   return true
 }

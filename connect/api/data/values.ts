@@ -38,8 +38,8 @@ const TEMPORAL: ReadonlyMap<number, { readonly pattern: DatePattern; readonly sc
  * complete value, one of the delimiters `,:[]{}"` ends the input, so `1,5` is 1.
  */
 export function parseHeaderText(text: string): SchemaAndValue {
-  const asText = { schema: STRING_SCHEMA, value: text }
-  return text === '' ? asText : (new ValueReader(text).readAll() ?? asText)
+  const asString = { schema: STRING_SCHEMA, value: text }
+  return text === '' ? asString : (new ValueReader(text).readAll() ?? asString)
 }
 
 /** Each delimiter is a token, and so is the text between two delimiters. */
@@ -60,9 +60,9 @@ class ValueReader {
   }
 
   /** Returns null for an unparsable value, which makes the entire input a plain string. */
-  #value(depth: number, isInside: boolean): SchemaAndValue | null {
+  #value(depth: number, isNested: boolean): SchemaAndValue | null {
     if (depth > MAX_DEPTH) return null
-    if (isInside) {
+    if (isNested) {
       if (this.#take('"')) return this.#quoted()
       const literal = this.#literal()
       if (literal !== null) return literal
@@ -159,7 +159,7 @@ function parseTemporal(token: string): SchemaAndValue | null {
 function parseNumber(text: string): SchemaAndValue | null {
   if (text.startsWith('.') || !NUMBER.test(text)) return null
   const decimal = Decimal.parse(text)
-  const exact = wholeOf(decimal)
+  const exact = toExactInteger(decimal)
   if (exact !== null && exact >= -LONG_LIMIT && exact < LONG_LIMIT) {
     const type = ([8, 16, 32] as const).find((bits) => BigInt.asIntN(bits, exact) === exact)
     const number = Number(exact)
@@ -176,7 +176,7 @@ function parseNumber(text: string): SchemaAndValue | null {
   return { schema: decimalSchema(decimal.scale), value: decimal }
 }
 
-function wholeOf({ unscaled, scale }: Decimal): bigint | null {
+function toExactInteger({ unscaled, scale }: Decimal): bigint | null {
   if (scale < -40 || scale > 400) return null
   if (scale <= 0) return unscaled * 10n ** BigInt(-scale)
   const unit = 10n ** BigInt(scale)
@@ -188,7 +188,7 @@ function listOf(items: readonly SchemaAndValue[]): SchemaAndValue | null {
   const common = commonSchema(items)
   if (common === null) return { schema: null, value: items.map((item) => item.value) }
   if (items.some((item) => item.value === null)) return null
-  const value = items.map((item) => aligned(item.value, common))
+  const value = items.map((item) => coerce(item.value, common))
   return { schema: new Schema('ARRAY', { valueSchema: common }), value }
 }
 
@@ -202,13 +202,13 @@ function mapOf(
   }
   if (entries.some(([, item]) => item.value === null)) return null
   const value = new Map(
-    entries.map(([key, item]) => [aligned(key.value, keySchema), aligned(item.value, valueSchema)]),
+    entries.map(([key, item]) => [coerce(key.value, keySchema), coerce(item.value, valueSchema)]),
   )
   return { schema: new Schema('MAP', { keySchema, valueSchema }), value }
 }
 
 /** Converts a number to the common schema. Among dates, it counts days or milliseconds. */
-function aligned(value: Value, schema: Schema): Value {
+function coerce(value: Value, schema: Schema): Value {
   if (typeof value !== 'number' && typeof value !== 'bigint') return value
   if (schema.type === 'FLOAT32') return Math.fround(Number(value))
   if (schema.type === 'FLOAT64') return Number(value)

@@ -12,7 +12,7 @@ export const topicNameMatchesPlugin = predicatePlugin(
         'pattern',
         'string',
         'medium',
-        'A regular expression of Java that the whole name of the topic has to match.',
+        'A Java regular expression that must match the entire topic name.',
         'non-empty string',
       ),
     ),

@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { jsonConverterPlugin } from '../../../connect/converters/json-converter.ts'
-import { narrowed, parseFloating } from '../../../connect/api/data/java-number.ts'
+import { narrowInteger, parseFloating } from '../../../connect/api/data/java-number.ts'
 import { Decimal, decimalSchema } from '../../../connect/api/data/logical.ts'
 import type { Value } from '../../../connect/api/data/value.ts'
 import { parseHeaderText } from '../../../connect/api/data/values.ts'
@@ -48,7 +48,7 @@ it('huge numbers and scales do not hang the worker', () => {
   expect(parseHeaderText(almostNumber).schema?.type).toBe('STRING')
   expect(parseFloating(almostNumber)).toBeNull()
   for (const scale of [999_999_999, -999_999_999])
-    expect(narrowed(new Decimal(7n, scale), false, 64)).toBe(0)
+    expect(narrowInteger(new Decimal(7n, scale), false, 64)).toBe(0)
   const decimal = new Decimal(1n << 4_799_998n, 0)
   expect(json.fromConnectData('t', decimalSchema(0), decimal)?.length).toBe(800_002)
 })

@@ -102,7 +102,7 @@ describe('HttpSink', () => {
     sink.send({ value: 1 })
     await sink.processed()
     expect(requests).toHaveLength(4)
-    expect(sink.events.map(({ message }) => message).join()).toContain('503 no thanks; it is sent')
+    expect(sink.events.map(({ message }) => message).join()).toContain('503 no thanks; retrying')
   })
 
   it('fails when the server stays away', async () => {
@@ -110,7 +110,7 @@ describe('HttpSink', () => {
     const more = { 'max.retries': 2, 'retry.backoff.ms': 10 }
     const sink = await startConnector({ config: config(more) })
     sink.send({ value: 1 })
-    await expect(sink.processed()).rejects.toThrow('failed 3 times: the server answered 500')
+    await expect(sink.processed()).rejects.toThrow('failed 3 times: the server returned 500')
     await sink.stop()
   })
 
@@ -135,7 +135,7 @@ describe('HttpSink', () => {
     const [dead, ...others] = sink.deadLetters()
     expect(others).toEqual([])
     expect(dead!.value).toBe('bad')
-    expect(dead!.headers['__connect.errors.exception.message']).toContain('answered 400 no thanks')
+    expect(dead!.headers['__connect.errors.exception.message']).toContain('returned 400 no thanks')
   })
 
   it('says what is wrong with its settings, and never what a header holds', async () => {

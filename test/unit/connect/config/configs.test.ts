@@ -159,8 +159,8 @@ describe('the settings of a connector', () => {
   it('refuse what is wrong or missing, and name the connector', () => {
     const { topics: _topics, ...noTopics } = SINK
     for (const [properties, why] of [
-      [{ 'connector.class': 'FileStreamSource' }, 'lacks "name"'],
-      [{ name: 'x' }, 'lacks "connector.class"'],
+      [{ 'connector.class': 'FileStreamSource' }, 'is missing the required setting "name"'],
+      [{ name: 'x' }, 'is missing the required setting "connector.class"'],
       [{ ...SOURCE, 'tasks.max': '0' }, 'connector "s": Invalid value 0'],
       [{ ...SOURCE, topic: '' }, 'connector "s"'],
       [{ ...SOURCE, name: 'a\u0007b' }, 'may not contain control sequences'],

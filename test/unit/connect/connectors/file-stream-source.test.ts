@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { SourceMap, SourceRecord, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { fileStreamSourcePlugin } from '../../../../connect/connectors/file-stream-source.ts'
-import { LineCutter } from '../../../../connect/connectors/line-cutter.ts'
+import { LineSplitter } from '../../../../connect/connectors/line-cutter.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-file-source-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -141,7 +141,7 @@ describe('FileStreamSource', () => {
     const file = newFile()
     const driver = await started({ file })
     expect(await driver.lines()).toBeNull()
-    expect(driver.warnings[0]).toContain(`couldn't open file ${file}`)
+    expect(driver.warnings[0]).toContain(`Couldn't open file ${file}`)
     expect(driver.waits).toBe(1)
     writeFileSync(file, 'here\n')
     expect(await driver.lines()).toEqual(['here'])
@@ -196,7 +196,7 @@ describe('cutting lines', () => {
         fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1 }),
         (parts, cuts) => {
           const bytes = Buffer.from(parts.join(''))
-          const cutter = new LineCutter(10)
+          const cutter = new LineSplitter(10)
           const lines: string[] = []
           const ends: number[] = []
           for (let at = 0, turn = 0; at < bytes.length; turn += 1) {
@@ -230,7 +230,7 @@ describe('cutting lines', () => {
   })
 
   it('takes a long line in time that grows with its length only', () => {
-    const cutter = new LineCutter(0)
+    const cutter = new LineSplitter(0)
     const chunk = Buffer.alloc(65_536, 'x')
     for (let turn = 0; turn < 500; turn += 1) {
       cutter.add(chunk)

@@ -72,7 +72,7 @@ describe('plugin.path', () => {
     expect(names(loaded)).toEqual(['a.Good'])
     expect(lines).toEqual([
       expect.stringMatching(/cannot load .*broken.mjs: .*no-such-package/),
-      expect.stringContaining('its export x (a.Half) has no config, which defineConfig makes'),
+      expect.stringContaining('its export x (a.Half) has no config; create one with defineConfig'),
       expect.stringContaining('its export y has kind "conector", expected one of source, sink'),
       expect.stringContaining('empty.mjs exports no plugin'),
       expect.stringContaining('is not a file, a directory or an installed package'),

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { calendarOf, daysOf } from '../../../../../connect/api/data/calendar.ts'
+import { calendarOf, daysFromCivil } from '../../../../../connect/api/data/calendar.ts'
 import { javaText } from '../../../../../connect/api/data/java-text.ts'
 import {
   Decimal,
@@ -164,11 +164,11 @@ describe('the calendar', () => {
         const iso = new Date(ms).toISOString()
         expect(calendarOf(ms).timestamp).toBe(iso)
         const [year, month, date] = iso.slice(0, 10).split('-').map(Number)
-        expect(daysOf(year!, month!, date!)).toBe(day)
+        expect(daysFromCivil(year!, month!, date!)).toBe(day)
       }),
     )
-    expect(daysOf(2023, 2, 29)).toBeNull()
-    expect(daysOf(2024, 13, 1)).toBeNull()
+    expect(daysFromCivil(2023, 2, 29)).toBeNull()
+    expect(daysFromCivil(2024, 13, 1)).toBeNull()
     expect(calendarOf(0).javaDate).toBe('Thu Jan 01 00:00:00 UTC 1970')
   })
 })

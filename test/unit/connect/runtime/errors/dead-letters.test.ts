@@ -53,7 +53,9 @@ describe('a dead letter queue', () => {
       '__connect.errors.exception.class.name': 'org.apache.kafka.connect.errors.DataException',
     })
     expect(Object.keys(headersOf(fixture, 0)).length).toBe(11)
-    expect(fixture.kafka.made.map(([kind, { 'client.id': id }]) => `${kind} ${id}`)).toEqual([
+    expect(
+      fixture.kafka.createdClients.map(([kind, { 'client.id': id }]) => `${kind} ${id}`),
+    ).toEqual([
       'producer connector-dlq-producer-c-0',
       'consumer connector-consumer-c-0',
       'admin connector-dlq-adminclient-',

@@ -102,7 +102,7 @@ describe('the offsets of a sink', () => {
     const fixture = new WorkerFixture([scriptedSink(() => undefined)])
     const { worker, kafka } = fixture
     kafka.committed.set('t', 7)
-    kafka.busyGroups.add('connect-c')
+    kafka.activeGroups.add('connect-c')
     const altered = await fixture.failure(worker.alterOffsets('c', SINK, [offset('t', 3)]))
     expect(altered.message).toMatch(
       /^Failed to alter consumer group offsets for connector c either because its tasks haven't stopped/,

@@ -224,11 +224,11 @@ describe('a sink task', () => {
     }
     fixture.kafka.append('t', 'a')
     await fixture.run(100)
-    expect([...fixture.kafka.consumers[0]!.pausedTopics]).toEqual(['t'])
+    expect([...fixture.kafka.consumers[0]!.pausedPartitions]).toEqual(['t'])
     fixture.kafka.append('t', 'b')
     await fixture.run(2000)
     expect(fixture.put).toEqual(['a', 'b'])
-    expect(fixture.kafka.consumers[0]!.pausedTopics.size).toBe(0)
+    expect(fixture.kafka.consumers[0]!.pausedPartitions.size).toBe(0)
     await fixture.stop()
     expect(fixture.kafka.committed.get('t')).toBe(2)
   })

@@ -51,7 +51,7 @@ describe('an exactly-once source', () => {
     expect(fixture.kafka.values('t')).toEqual(['v1', 'v2', 'v3'])
     expect(offsetsIn(fixture)).toEqual([2, 3])
     expect(told).toEqual([[1, 0], [2, 1], 'commit', [3, 2], 'commit'])
-    const [, settings] = fixture.kafka.made[0]!
+    const [, settings] = fixture.kafka.createdClients[0]!
     expect(settings).toMatchObject({ 'transactional.id': 'g-c-0', 'enable.idempotence': 'true' })
   })
 
