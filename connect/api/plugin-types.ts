@@ -131,7 +131,7 @@ export interface SourceTask {
    * after a `RetriableConnectError` or a retriable Kafka error; any other error fails the task.
    */
   poll(): readonly SourceRecord[] | null | Promise<readonly SourceRecord[] | null>
-  /** Called after source offsets have been committed. */
+  /** Called after source offsets have been committed, possibly while `poll` is pending. */
   commit?(): void | Promise<void>
   /**
    * Called when Kafka has acknowledged a record, or with exactly-once when its transaction has

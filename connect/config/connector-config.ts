@@ -63,7 +63,7 @@ export function parseConnectorConfig(
 function parse(properties: Properties, plugins: Plugins, log: WorkerLogger): ConnectorConfig {
   for (const name of ['name', 'connector.class']) {
     if ((properties[name] ?? '').trim() === '') {
-      throw new ConfigError(`Connector config is missing the required setting "${name}"`)
+      throw new ConfigError(`Connector config lacks "${name}", which has no default`)
     }
   }
   const className = (properties['connector.class'] ?? '').trim()

@@ -40,9 +40,6 @@ it('connect-standalone names a connector file that has no connector name', async
   const connector = join(folder.path, 'source.properties')
   writeFileSync(connector, 'connector.class=FileStreamSource')
   await using worker = kafkette('connect-standalone', file, connector)
-  await worker.text(
-    /source\.properties: Connector config is missing the required setting "name"/,
-    'stderr',
-  )
+  await worker.text(/source\.properties: Connector config lacks "name"/, 'stderr')
   expect((await worker.end()).code).toBe(3)
 })

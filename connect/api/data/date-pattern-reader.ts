@@ -6,7 +6,7 @@ const HOUR_MS = 3_600_000
 const PIVOT = 50
 /** Matches `UTC`, `GMT`, `GMT+1:00` and `+0100`. */
 const ZONE = /^(?:(?:UTC|GMT)([+-])(\d\d?):(\d\d)|UTC|GMT|([+-])(\d\d)(\d\d))/
-/** The formats of `X`, `XX` and `XXX`. */
+/** Indexed by the number of `X` letters, minus one. */
 const ISO_ZONES = [
   /^(?:Z|([+-])(\d\d))/,
   /^(?:Z|([+-])(\d\d)(\d\d))/,

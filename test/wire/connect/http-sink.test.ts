@@ -69,7 +69,7 @@ describe('HttpSink', () => {
     })
   })
 
-  it('sends several at once, as a list or as lines', async () => {
+  it('sends batches as an array or as lines', async () => {
     const sent = [1, 2, 3, 4, 5].map((id) => ({ value: { id } }))
     for (const [format, bodies] of [
       ['json', ['[{"id":1},{"id":2},{"id":3}]', '[{"id":4},{"id":5}]']],
@@ -93,7 +93,7 @@ describe('HttpSink', () => {
     expect(seen).toEqual(['POST /o/a%2Fb', 'DELETE /o/a%2Fb'])
   })
 
-  it('tries again while the server is busy, and waits as long as it says', async () => {
+  it('retries while the server is busy and honours Retry-After', async () => {
     answer = () => {
       if (requests.length > 3) return null
       return requests.length === 1 ? [429, { 'retry-after': '5' }] : [503, {}]
@@ -105,7 +105,7 @@ describe('HttpSink', () => {
     expect(sink.events.map(({ message }) => message).join()).toContain('503 no thanks; retrying')
   })
 
-  it('fails when the server stays away', async () => {
+  it('fails when the retries are exhausted', async () => {
     answer = () => [500, {}]
     const more = { 'max.retries': 2, 'retry.backoff.ms': 10 }
     const sink = await startConnector({ config: config(more) })
@@ -114,7 +114,7 @@ describe('HttpSink', () => {
     await sink.stop()
   })
 
-  it('finds the record that is refused in a batch and leaves it in the dead letter queue', async () => {
+  it('finds the rejected record in a batch and sends it to the dead letter queue', async () => {
     answer = ({ body }) => (body.includes('bad') ? [400, {}] : null)
     await using sink = await startConnector({
       config: config({
@@ -138,7 +138,7 @@ describe('HttpSink', () => {
     expect(dead!.headers['__connect.errors.exception.message']).toContain('returned 400 no thanks')
   })
 
-  it('says what is wrong with its settings, and never what a header holds', async () => {
+  it('reports invalid settings', async () => {
     const wrong = async (more: TestSettings): Promise<string> => {
       const failure: unknown = await startConnector({ config: config(more) }).catch(
         (error: unknown) => error,

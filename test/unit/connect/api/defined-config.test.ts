@@ -24,7 +24,7 @@ describe('defineConfig', () => {
     expectTypeOf(values.file).toEqualTypeOf<string | null>()
   })
 
-  it('says what is wrong', () => {
+  it('reports invalid settings', () => {
     const wrong = (properties: Readonly<Record<string, string>>): (() => unknown) => {
       return () => config.read(properties)
     }

@@ -40,7 +40,7 @@ function connector(properties: Properties): ConnectorConfig {
 }
 
 describe('the settings of a task’s clients', () => {
-  it('are Kafka’s own, then the worker’s, then the connector’s', () => {
+  it('apply Kafka’s defaults, then the worker’s settings, then the connector’s overrides', () => {
     const given = worker({ 'producer.linger.ms': '7', 'producer.acks': '1' })
     const properties = { ...SOURCE, 'producer.override.linger.ms': '9' }
     expect(sourceProducerSettings(given, connector(properties), 2, null)).toMatchObject({
@@ -63,7 +63,7 @@ describe('the settings of a task’s clients', () => {
     })
   })
 
-  it('let one request be on its way, unless the producer is idempotent and keeps their order', () => {
+  it('allow one in-flight request unless the producer is idempotent', () => {
     const inFlight = (properties: Properties): string | undefined =>
       sourceProducerSettings(worker(properties), connector(SOURCE), 0, null)[
         'max.in.flight.requests.per.connection'
@@ -73,7 +73,7 @@ describe('the settings of a task’s clients', () => {
     expect(inFlight({ 'producer.acks': '0' })).toBe('1')
   })
 
-  it('have a transactional id, whatever the user says, when the source is exactly-once', () => {
+  it('always use the worker’s transactional ID for an exactly-once source', () => {
     const properties = { ...SOURCE, 'producer.override.transactional.id': 'mine' }
     expect(sourceProducerSettings(worker(), connector(properties), 0, 'g-s-0')).toMatchObject({
       'transactional.id': 'g-s-0',
@@ -81,7 +81,7 @@ describe('the settings of a task’s clients', () => {
     })
   })
 
-  it('take the worker’s own settings for the admin client of a connector, but no others', () => {
+  it('inherit unprefixed worker settings only for the admin client', () => {
     const given = worker({
       'retry.backoff.ms': '5',
       'admin.client.id': 'a',
@@ -95,7 +95,7 @@ describe('the settings of a task’s clients', () => {
     })
   })
 
-  it('may be overridden as far as the policy goes', () => {
+  it('can be overridden only if the policy allows it', () => {
     const check = (policy: string, name: string): void =>
       checkOverrides(
         worker({

@@ -52,7 +52,7 @@ function connector(properties: Properties): ConnectorConfig {
 }
 
 describe('the settings of a worker', () => {
-  it('take the sample file of Apache Kafka without a word', () => {
+  it('accept Apache Kafka’s sample file without warnings', () => {
     const messages = told((voice) => parseStandaloneConfig(KAFKAS_WORKER, voice))
     expect(messages).toEqual([])
     const { config } = worker()
@@ -61,7 +61,7 @@ describe('the settings of a worker', () => {
     expect(config.string('header.converter')).toContain('SimpleHeaderConverter')
   })
 
-  it('take settings of clients', () => {
+  it('accept client settings', () => {
     const more = {
       'producer.linger.ms': '1',
       'consumer.fetch.min.bytes': '1',
@@ -72,7 +72,7 @@ describe('the settings of a worker', () => {
     expect(told((voice) => parseStandaloneConfig({ ...KAFKAS_WORKER, ...more }, voice))).toEqual([])
   })
 
-  it('warn of unknown names with the nearest, and of names without effect', () => {
+  it('warn about unknown names, with a suggestion, and about ignored settings', () => {
     const warn = (name: string, value: string): string =>
       told((voice) => parseStandaloneConfig({ ...KAFKAS_WORKER, [name]: value }, voice)).join()
     expect(warn('offset.flush.intervall.ms', '1')).toBe(
@@ -84,7 +84,7 @@ describe('the settings of a worker', () => {
     expect(warn('internal.key.converter', JSON_CONVERTER)).toContain('always JSON without schemas')
   })
 
-  it('refuse values that cannot be used, in one line that names the setting', () => {
+  it('reject invalid values with a one-line message that names the setting', () => {
     for (const [name, value] of [
       ['offset.flush.interval.ms', '0'],
       ['offset.flush.interval.ms', 'soon'],
@@ -111,7 +111,7 @@ describe('the settings of a worker', () => {
     ).toThrow('Missing required configuration "value.converter"')
   })
 
-  it('name the converters that there are when one is wrong', () => {
+  it('list the available converters when one is unknown', () => {
     const wrong = worker({ 'key.converter': 'org.apache.kafka.connect.json.JsonConvertor' })
     expect(() => checkConverters(wrong, plugins)).toThrow(`did you mean "${JSON_CONVERTER}"?`)
     expect(() => checkConverters(worker({ 'key.converter.schemas.enable': 'x' }), plugins)).toThrow(
@@ -134,7 +134,7 @@ describe('plugins', () => {
     expect(plugins.find(['header-converter'], 'Simple', 'x').kind).toBe('header-converter')
   })
 
-  it('that are unknown are answered with the nearest and with all', () => {
+  it('report an unknown name with a suggestion and the available plugins', () => {
     expect(() => connector({ ...SOURCE, 'connector.class': 'FileStreamSourse' })).toThrow(
       'there is no such connector (did you mean "FileStreamSource"?); available: DatagenConnector, FileStreamSinkConnector',
     )
@@ -145,22 +145,22 @@ describe('plugins', () => {
 })
 
 describe('the settings of a connector', () => {
-  it('take the sample files of Apache Kafka', () => {
+  it('accept Apache Kafka’s sample files', () => {
     expect(connector({ ...SOURCE, 'tasks.max': '1' })).toMatchObject({ name: 's', maxTasks: 1 })
     expect(connector(SINK)).toMatchObject({ topics: ['t', 'u'], topicsPattern: null })
   })
 
-  it('match the whole name of a topic with topics.regex', () => {
+  it('match topics.regex against the entire topic name', () => {
     const { topics: _topics, ...rest } = SINK
     const { topicsPattern } = connector({ ...rest, 'topics.regex': 'a|b.*' })
     expect(['a', 'bc', 'xa', 'ab'].filter((each) => topicsPattern!.test(each))).toEqual(['a', 'bc'])
   })
 
-  it('refuse what is wrong or missing, and name the connector', () => {
+  it('reject invalid or missing settings and name the connector', () => {
     const { topics: _topics, ...noTopics } = SINK
     for (const [properties, why] of [
-      [{ 'connector.class': 'FileStreamSource' }, 'is missing the required setting "name"'],
-      [{ name: 'x' }, 'is missing the required setting "connector.class"'],
+      [{ 'connector.class': 'FileStreamSource' }, 'lacks "name"'],
+      [{ name: 'x' }, 'lacks "connector.class"'],
       [{ ...SOURCE, 'tasks.max': '0' }, 'connector "s": Invalid value 0'],
       [{ ...SOURCE, topic: '' }, 'connector "s"'],
       [{ ...SOURCE, name: 'a\u0007b' }, 'may not contain control sequences'],
@@ -180,14 +180,14 @@ describe('the settings of a connector', () => {
     ])
   })
 
-  it('read errors.retry.timeout -1 as for ever', () => {
+  it('treat errors.retry.timeout=-1 as unlimited', () => {
     const { errors } = connector({ ...SOURCE, 'errors.retry.timeout': '-1' })
     expect(errors.retryTimeoutMs).toBe(Infinity)
   })
 })
 
-describe('the parts of a connector', () => {
-  it('are the worker’s converters, or its own with only its own settings', () => {
+describe('a connector’s converters and transforms', () => {
+  it('use the worker’s converters, or the connector’s without inheriting settings', () => {
     const own = { ...SOURCE, 'value.converter': 'StringConverter' }
     expect(createTaskPlugins(worker(), connector(SOURCE), plugins).valueConverter.className).toBe(
       JSON_CONVERTER,
@@ -205,7 +205,7 @@ describe('the parts of a connector', () => {
     expect(write(json)).toBe('{"schema":null,"payload":"x"}')
   })
 
-  it('refuse transforms that are unknown, twice there or without a type', () => {
+  it('reject unknown, duplicate or untyped transforms', () => {
     const make = (more: Properties, known = plugins): unknown =>
       createTaskPlugins(worker(), connector({ ...SOURCE, ...more }), known)
     const type = 'InsertFeld$Value'

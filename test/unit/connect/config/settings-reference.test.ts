@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { connectSettings } from '../../../../tools/connect-settings.ts'
 
-it('the reference page of settings tells what the definitions say; npm run generate rewrites it', () => {
+it('the settings reference matches the definitions (run npm run generate to update it)', () => {
   const file = new URL('../../../../docs/reference/connect-settings.md', import.meta.url)
   expect(readFileSync(file, 'utf8')).toBe(connectSettings())
 })

@@ -67,7 +67,7 @@ describe('a validation', () => {
     expect(await errorsOf({ ...SINK, 'consumer.override.group.id': 'g' }, GROUP)).toEqual([])
   })
 
-  it('demands what exactly-once sources need', async () => {
+  it('checks the requirements of exactly-once sources', async () => {
     const required = { ...SOURCE, 'exactly.once.support': 'REQUIRED' }
     const supported: Partial<SourceConnector> = { exactlyOnceSupport: () => 'supported' }
     expect(await errorsOf(required, GROUP, { source: supported })).toEqual([])
@@ -101,14 +101,14 @@ describe('a validation', () => {
     )
   })
 
-  it('refuses what the policy does not let connectors change', async () => {
+  it('rejects client overrides that the policy forbids', async () => {
     const properties = { ...SINK, 'consumer.override.max.poll.records': '5' }
     expect(await errorsOf(properties, null, { policy: 'None' })).toEqual([
       "consumer.override.max.poll.records: The 'None' policy does not allow 'max.poll.records' to be overridden in the connector configuration.",
     ])
   })
 
-  it('tells what the connector itself says of its settings', async () => {
+  it('includes the connector’s own validation results', async () => {
     const source: Partial<SourceConnector> = {
       validate: () => [{ name: 'url', errors: ['is gone'], recommendedValues: ['http://a'] }],
     }
@@ -116,7 +116,7 @@ describe('a validation', () => {
   })
 })
 
-it('ranges of versions are read as Maven does', () => {
+it('version ranges use Maven syntax', () => {
   const includes = (range: string, version: string): boolean =>
     VersionRange.parse(range)?.includes(version) ?? true
   expect(

@@ -25,7 +25,7 @@ describe('DatagenConnector', () => {
     expect(source.records()).toHaveLength(20)
   })
 
-  it('makes the same records again from the same seed, and the next ones after a restart', async () => {
+  it('generates the same records from the same seed and resumes after a restart', async () => {
     const run = async (stopsAt: number | null): Promise<readonly unknown[]> => {
       const config = { ...CONFIG, quickstart: 'stock_trades', 'random.seed': 7 }
       const source = await startConnector({ config })
@@ -41,7 +41,7 @@ describe('DatagenConnector', () => {
     expect(await run(11)).toEqual(await run(null))
   })
 
-  it('refuses what it does not have', async () => {
+  it('rejects unknown quickstarts and custom schemas', async () => {
     await expect(startConnector({ config: { ...CONFIG, quickstart: 'shoes' } })).rejects.toThrow(
       'String must be one of: orders, users',
     )

@@ -38,7 +38,7 @@ async function startedTask(file: string): Promise<SinkTask> {
 }
 
 describe('FileStreamSink', () => {
-  it('appends a line a record, as text', async () => {
+  it('appends one line per record', async () => {
     const file = join(directory, 'a.txt')
     writeFileSync(file, 'kept\n')
     const task = await startedTask(file)

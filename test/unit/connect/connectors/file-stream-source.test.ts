@@ -67,7 +67,7 @@ async function started(
 }
 
 describe('FileStreamSource', () => {
-  it('makes a record of each line, with the position after it', async () => {
+  it('produces one record per line, with the position after it', async () => {
     const file = newFile()
     writeFileSync(file, 'one\n\nthree\r\nfour\rfive')
     const driver = await started({ file })
@@ -86,7 +86,7 @@ describe('FileStreamSource', () => {
     await driver.task.stop()
   })
 
-  it('gives a last line only once its end is there', async () => {
+  it('returns the last line only once it is terminated', async () => {
     const file = newFile()
     writeFileSync(file, 'begun')
     const driver = await started({ file })
@@ -113,7 +113,7 @@ describe('FileStreamSource', () => {
     await driver.task.stop()
   })
 
-  it('goes on at the stored byte, whatever the letters', async () => {
+  it('resumes at the stored byte position in a non-ASCII file', async () => {
     const file = newFile()
     const lines = ['grün', '日本語', '🙂 and more', 'end']
     writeFileSync(file, `${lines.join('\n')}\n`)
@@ -125,7 +125,7 @@ describe('FileStreamSource', () => {
     await second.task.stop()
   })
 
-  it('gives no more than batch.size records a poll and keeps none back', async () => {
+  it('returns at most batch.size records per poll, and the rest in later polls', async () => {
     const file = newFile()
     writeFileSync(file, Array.from({ length: 5000 }, (_each, at) => `${at}\n`).join(''))
     const driver = await started({ file, 'batch.size': '2000' })
@@ -137,7 +137,7 @@ describe('FileStreamSource', () => {
     await driver.task.stop()
   })
 
-  it('waits for a file that is not there, and says so', async () => {
+  it('warns about a missing file and waits for it', async () => {
     const file = newFile()
     const driver = await started({ file })
     expect(await driver.lines()).toBeNull()
@@ -151,7 +151,7 @@ describe('FileStreamSource', () => {
     expect(onDirectory.warnings[0]).toContain('directory')
   })
 
-  it('refuses a stored position that is no number', async () => {
+  it('rejects a non-numeric stored position', async () => {
     const file = newFile()
     writeFileSync(file, 'x\n')
     for (const position of ['7', -1, 1.5, true]) {
@@ -172,7 +172,7 @@ describe('FileStreamSource', () => {
     await driver.task.stop()
   })
 
-  it('makes one task, whatever tasks.max says', async () => {
+  it('creates one task regardless of tasks.max', async () => {
     const connector = fileStreamSourcePlugin.create()
     await connector.start!({ file: 'f', topic: 't' }, null!)
     expect(connector.taskConfigs(5)).toEqual([{ file: 'f', topic: 't' }])
@@ -184,12 +184,12 @@ describe('FileStreamSource', () => {
   })
 })
 
-describe('cutting lines', () => {
+describe('LineSplitter', () => {
   const text = fc.array(fc.constantFrom('a', 'ü', '\n', '\r', '\r\n', '🙂', 'bc'), {
     maxLength: 60,
   })
 
-  it('does not depend on where the bytes were cut', () => {
+  it('does not depend on chunk boundaries', () => {
     fc.assert(
       fc.property(
         text,
@@ -229,7 +229,7 @@ describe('cutting lines', () => {
     )
   })
 
-  it('takes a long line in time that grows with its length only', () => {
+  it('splits a long line in linear time', () => {
     const cutter = new LineSplitter(0)
     const chunk = Buffer.alloc(65_536, 'x')
     for (let turn = 0; turn < 500; turn += 1) {

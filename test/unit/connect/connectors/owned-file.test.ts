@@ -15,7 +15,7 @@ async function openAndForget(): Promise<number> {
   return fd
 }
 
-it('a file whose owner is gone is closed, without a warning of Node', async () => {
+it('a file is closed without a Node warning when its owner is garbage collected', async () => {
   const warnings: Error[] = []
   const note = (warning: Error): void => void warnings.push(warning)
   process.on('warning', note)

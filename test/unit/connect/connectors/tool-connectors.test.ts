@@ -9,7 +9,7 @@ import { startConnector } from '../../../../connect/testing/index.ts'
 const WITH_SCHEMAS = { 'value.converter.schemas.enable': true }
 
 describe('VerifiableSource', () => {
-  it('numbers its records, tells each as JSON when it is made and when it is stored, and goes on after a restart', async () => {
+  it('prints each numbered record when produced and when acked, and resumes after a restart', async () => {
     const lines: Record<string, unknown>[] = []
     const source = await startConnector({
       plugins: [
@@ -29,7 +29,7 @@ describe('VerifiableSource', () => {
     await source.stop()
   })
 
-  it('has complete records when it is told, and a task for each of tasks.max', async () => {
+  it('supports complete.record.data and creates tasks.max tasks', async () => {
     await using source = await startConnector({
       plugins: [verifiableSource(() => undefined)],
       config: {
@@ -44,7 +44,7 @@ describe('VerifiableSource', () => {
 })
 
 describe('VerifiableSink', () => {
-  it('tells each record when it comes and when it is flushed', async () => {
+  it('prints each record when received and when flushed', async () => {
     const lines: Record<string, unknown>[] = []
     await using sink = await startConnector({
       plugins: [verifiableSink((line) => lines.push(JSON.parse(line) as Record<string, unknown>))],
@@ -59,7 +59,7 @@ describe('VerifiableSink', () => {
 })
 
 describe('SchemaSource', () => {
-  it('writes as many structs as it is told, with two versions of their schema by turns', async () => {
+  it('writes num.messages structs, alternating two schema versions', async () => {
     await using source = await startConnector({
       config: {
         ...{ 'connector.class': 'SchemaSource', topic: 't', 'num.messages': 4 },
@@ -92,7 +92,7 @@ describe('the mock connectors', () => {
     await connector.stop()
   })
 
-  it('its connector fails, while the task goes on', async () => {
+  it('the connector fails while its task keeps running', async () => {
     const config = { 'connector.class': 'MockSource', mock_mode: 'connector-failure', delay_ms: 1 }
     const connector = await startConnector({ config })
     await expect(connector.waitUntil('something else', () => false)).rejects.toThrow(

@@ -25,7 +25,7 @@ function read(it: Converter, text: string): { schema: Schema | null; value: Valu
 }
 
 describe('JsonConverter with schemas', () => {
-  it('gives back every value with its schema', () => {
+  it('round-trips every value with its schema', () => {
     const it = converter()
     fc.assert(
       fc.property(connectData, ({ schema, value }) => {
@@ -37,7 +37,7 @@ describe('JsonConverter with schemas', () => {
     )
   })
 
-  it('writes the envelope of Apache Kafka, letter by letter', () => {
+  it('writes Apache Kafka’s envelope byte for byte', () => {
     const schema = structSchema({ id: INT32_SCHEMA, s: optionalSchema('STRING') }, { name: 'r' })
     expect(write(converter(), schema, new Struct(schema, { id: 1 }))).toBe(
       '{"schema":{"type":"struct","fields":[{"type":"int32","optional":false,"field":"id"},' +
@@ -57,7 +57,7 @@ describe('JsonConverter with schemas', () => {
     expect(read(converter(), text!).value).toBe(9_007_199_254_740_993n)
   })
 
-  it('makes a tombstone only of a null without a schema', () => {
+  it('writes a tombstone only for a schemaless null', () => {
     const withDefault = new Schema('STRING', { defaultValue: 'd' })
     expect(write(converter(), null, null)).toBeNull()
     expect(write(converter(), optionalSchema('STRING'), null)).toContain('"payload":null')
@@ -69,7 +69,7 @@ describe('JsonConverter with schemas', () => {
     expect(converter().toConnectData('t', null)).toEqual({ schema: null, value: null })
   })
 
-  it('refuses what is no envelope, and says what to do', () => {
+  it('rejects JSON without an envelope and suggests a fix', () => {
     for (const text of [
       '{"a":1}',
       '"text"',
@@ -81,7 +81,7 @@ describe('JsonConverter with schemas', () => {
     expect(() => read(converter(), '{"schema":')).toThrow('serialization error')
   })
 
-  it('refuses schemas that say nothing sensible', () => {
+  it('rejects invalid schemas', () => {
     for (const schema of [
       '{}',
       '{"type":"int33"}',
@@ -96,7 +96,7 @@ describe('JsonConverter with schemas', () => {
     }
   })
 
-  it('refuses a payload that does not fit its schema', () => {
+  it('rejects a payload that does not fit its schema', () => {
     for (const [type, payload] of [
       ['"bytes"', '"*"'],
       ['"map","keys":{"type":"string"},"values":{"type":"string"}', '[]'],
@@ -108,7 +108,7 @@ describe('JsonConverter with schemas', () => {
     }
   })
 
-  it('wraps whole numbers that are too large, as Java does', () => {
+  it('wraps out-of-range integers, as Java does', () => {
     expect(read(converter(), '{"schema":{"type":"int8"},"payload":300}').value).toBe(44)
     expect(read(converter(), '{"schema":{"type":"int32"},"payload":4294967297}').value).toBe(1)
   })
@@ -129,7 +129,7 @@ describe('JsonConverter with schemas', () => {
     expect(read(it, '7')).toEqual({ schema: new Schema('INT32'), value: 7 })
   })
 
-  it('refuses a struct of another schema', () => {
+  it('rejects a struct of another schema', () => {
     const a = structSchema({ x: INT32_SCHEMA })
     const b = structSchema({ y: INT32_SCHEMA })
     expect(() => write(converter(), a, new Struct(b, { y: 1 }))).toThrow('Mismatching schema')
@@ -150,12 +150,12 @@ describe('JsonConverter without schemas', () => {
     expect(write(plain, null, null)).toBeNull()
   })
 
-  it('writes maps without text keys as pairs', () => {
+  it('writes maps with non-string keys as pairs', () => {
     expect(write(plain, null, new Map<Value, Value>([[1, 'a']]))).toBe('[[1,"a"]]')
     expect(write(plain, null, new Map([['k', 'a']]))).toBe('{"k":"a"}')
   })
 
-  it('gives back any JSON', () => {
+  it('round-trips any JSON', () => {
     fc.assert(
       // Whole numbers beyond 64 bits wrap.
       fc.property(
@@ -178,8 +178,8 @@ describe('the settings of JsonConverter', () => {
   })
 })
 
-describe('JsonConverter reads records of one kind', () => {
-  it('each by its own payload, and other envelopes in between', () => {
+describe('JsonConverter’s envelope cache', () => {
+  it('reads each payload, even when other envelopes are interleaved', () => {
     const it = converter()
     const text = (schema: string, payload: string): string =>
       `{"schema":{"type":"${schema}","optional":false},"payload":${payload}}`

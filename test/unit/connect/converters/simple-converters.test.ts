@@ -17,7 +17,7 @@ function binary(name: string): Converter {
 }
 
 describe('StringConverter', () => {
-  it('gives back any text, and null', () => {
+  it('round-trips any string, and null', () => {
     const it = stringConverterPlugin.create({}, 'value')
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
@@ -33,7 +33,7 @@ describe('StringConverter', () => {
     expect(it.fromConnectData('t', null, [1, true])!.toString()).toBe('[1, true]')
   })
 
-  it('takes other encodings and refuses unknown ones', () => {
+  it('takes other encodings and rejects unknown ones', () => {
     const latin = stringConverterPlugin.create({ 'converter.encoding': 'ISO-8859-1' }, 'value')
     expect(latin.fromConnectData('t', null, 'ü')).toEqual(Buffer.from([0xfc]))
     expect(() => stringConverterPlugin.create({ 'converter.encoding': 'EBCDIC' }, 'value')).toThrow(
@@ -63,7 +63,7 @@ describe('converters of one type', () => {
     }
   })
 
-  it('refuse the wrong type, range, length or schema', () => {
+  it('reject the wrong type, range, length or schema', () => {
     for (const [name, value] of [
       ['ByteArrayConverter', 'text'],
       ['BooleanConverter', 1],
@@ -87,7 +87,7 @@ describe('SimpleHeaderConverter', () => {
   const written = (value: Value, schema: Schema | null = null): string | undefined =>
     it_.fromConnectHeader('t', 'h', schema, value)?.toString()
 
-  it('guesses the type of a text by the rules of Kafka', () => {
+  it('infers the type of a string as Kafka does', () => {
     for (const [text, type, value] of [
       ['', 'STRING', ''],
       ['null', undefined, null],
@@ -135,7 +135,7 @@ describe('SimpleHeaderConverter', () => {
     expect(map.schema!.keySchema.type).toBe('STRING')
   })
 
-  it('writes texts bare, and quoted inside of lists and maps', () => {
+  it('quotes strings only inside lists and maps', () => {
     expect(written('a"b')).toBe('a"b')
     expect(written(['a"b', 1, null])).toBe('["a\\"b",1,null]')
     expect(written(new Map([['k', [true]]]))).toBe('{"k":[true]}')
@@ -144,7 +144,7 @@ describe('SimpleHeaderConverter', () => {
     expect(written(null)).toBeUndefined()
   })
 
-  it('never fails on what it reads', () => {
+  it('never throws when reading', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         it_.toConnectHeader('t', 'h', Buffer.from(text))

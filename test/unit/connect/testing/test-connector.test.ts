@@ -66,14 +66,14 @@ const SOURCE = { plugins: [counter], config: { 'connector.class': 'Counter' } }
 const SINK = { 'connector.class': 'Keeper', topics: 'in' }
 
 describe('a source under test', () => {
-  it('writes records, for which no real time passes', async () => {
+  it('writes records in virtual time', async () => {
     await using source = await startConnector(SOURCE)
     const records = await source.waitForRecords(30, 'numbers')
     expect(records.slice(0, 2)).toMatchObject([{ value: { n: 1 } }, { value: { n: 2 } }])
     expect(records[1]!.timestampMs - records[0]!.timestampMs).toBeGreaterThanOrEqual(1000)
   })
 
-  it('goes on from its committed offsets after it was killed: some records come twice', async () => {
+  it('resumes from its committed offsets after a kill, duplicating some records', async () => {
     const source = await startConnector({
       ...SOURCE,
       worker: { 'offset.flush.interval.ms': 10_000 },
@@ -91,7 +91,7 @@ describe('a source under test', () => {
     await source.stop()
   })
 
-  it('loses nothing and repeats nothing when it is stopped in good order', async () => {
+  it('neither loses nor duplicates records after a clean stop', async () => {
     const source = await startConnector(SOURCE)
     await source.waitForRecords(3)
     await source.stop()
@@ -111,12 +111,12 @@ describe('a source under test', () => {
     await source.waitForRecords(before + 3)
   })
 
-  it('has a minute for what is waited for', async () => {
+  it('times out after a minute of virtual time', async () => {
     await using source = await startConnector(SOURCE)
     await expect(source.waitForRecords(100)).rejects.toThrow('there are 100 records')
   })
 
-  it('is told at once when its settings are wrong', async () => {
+  it('rejects invalid settings at startup', async () => {
     await expect(startConnector({ config: { 'connector.class': 'Nothing' } })).rejects.toThrow(
       'there is no such connector',
     )
@@ -124,7 +124,7 @@ describe('a source under test', () => {
 })
 
 describe('a sink under test', () => {
-  it('gets records through its converter, and again what was not committed', async () => {
+  it('receives converted records, and uncommitted ones again after a restart', async () => {
     const kept: SinkRecord[] = []
     await using sink = await startConnector({ plugins: [keeper(kept)], config: SINK })
     sink.send({ key: 1, value: { a: [1, 'x', null] }, headers: { h: 'v' } }, { value: null })
@@ -143,7 +143,7 @@ describe('a sink under test', () => {
     expect(places.sort()).toEqual(['0:0', '2:0', '2:1'])
   })
 
-  it('leaves what cannot be read in the dead letter queue', async () => {
+  it('sends unreadable records to the dead letter queue', async () => {
     const kept: SinkRecord[] = []
     await using sink = await startConnector({
       plugins: [keeper(kept)],
@@ -162,7 +162,7 @@ describe('a sink under test', () => {
     expect(dead!.headers['__connect.errors.stage']).toBe('VALUE_CONVERTER')
   })
 
-  it('tells why a task failed while it is waited for', async () => {
+  it('reports a task failure during a wait', async () => {
     const sink = await startConnector({ plugins: [keeper([])], config: SINK })
     sink.send({ value: 'crash' })
     await expect(sink.processed()).rejects.toThrow('it said crash')

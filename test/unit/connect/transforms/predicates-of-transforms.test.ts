@@ -54,7 +54,7 @@ describe('a transform with a predicate', () => {
     expect(left({ ...CHAIN, 'transforms.drop.negate': 'false' })).toEqual(['living'])
   })
 
-  it('says what is wrong with its predicate', () => {
+  it('reports an invalid predicate', () => {
     const wrong = (changes: Properties): (() => unknown) => {
       return () => left({ ...CHAIN, ...changes })
     }

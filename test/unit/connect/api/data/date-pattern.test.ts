@@ -17,7 +17,7 @@ interface Vectors {
 const GREGORIAN_MS = Date.UTC(1582, 9, 15)
 const { times, patterns } = readVectors<Vectors>('dates')
 
-describe('a pattern of dates', () => {
+describe('DatePattern', () => {
   it.each(patterns.map((each) => [each.pattern, each] as const))('%s', (pattern, theirs) => {
     // Older dates are Julian in Java, and Gregorian here.
     const parsed = Object.entries(theirs.parsed ?? {}).filter(

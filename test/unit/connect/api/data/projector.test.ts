@@ -18,7 +18,7 @@ import type { Value } from '../../../../../connect/api/data/value.ts'
 
 const OLD = structSchema({ a: INT32_SCHEMA }, { name: 'o' })
 
-describe('a value is projected to another schema', () => {
+describe('project', () => {
   it.each<[string, Schema, Value, Schema, Value]>([
     ['numbers widen', INT32_SCHEMA, 5, FLOAT64_SCHEMA, 5],
     ['and may become optional', INT32_SCHEMA, 1, optionalSchema('INT64'), 1],
@@ -47,7 +47,7 @@ describe('a value is projected to another schema', () => {
     expect(project(source, value, target)).toEqual(expected)
   })
 
-  it('new fields of structs get their default, or nothing', () => {
+  it('fills new struct fields with their default or null', () => {
     const target = structSchema(
       {
         a: INT64_SCHEMA,

@@ -30,14 +30,14 @@ const PERSON = structSchema(
 )
 
 describe('a struct', () => {
-  it('gives the default of a field that is null, unless asked without', () => {
+  it('returns the default of a null field, except from getWithoutDefault', () => {
     const person = new Struct(PERSON, { id: 1 })
     expect(person.get('city')).toBe('Bern')
     expect(person.getWithoutDefault('city')).toBeNull()
     expect(person.get('name')).toBeNull()
   })
 
-  it('refuses values of the wrong type, unknown fields and null in a required field', () => {
+  it('rejects values of the wrong type, unknown fields and null in a required field', () => {
     const person = new Struct(PERSON)
     expect(() => person.put('id', 'one')).toThrow(
       'Invalid Java object for schema with type INT32: class java.lang.String for field: "id"',
@@ -71,7 +71,7 @@ describe('schemas', () => {
     expect(sameSchema(PERSON, null)).toBe(false)
   })
 
-  it('refuse elements without a schema and two fields of one name', () => {
+  it('reject elements without a schema and two fields of one name', () => {
     const field = { name: 'a', schema: STRING_SCHEMA }
     expect(() => new Schema('ARRAY')).toThrow(DataError)
     expect(() => new Schema('MAP', { keySchema: STRING_SCHEMA })).toThrow(DataError)
@@ -79,7 +79,7 @@ describe('schemas', () => {
     expect(() => STRING_SCHEMA.valueSchema).toThrow(DataError)
   })
 
-  it('accept every value that is made for them', () => {
+  it('accept every value generated for them', () => {
     fc.assert(
       fc.property(connectData, ({ schema, value }) => {
         validateValue(schema!, value)
@@ -96,7 +96,7 @@ describe('schemas', () => {
     expect(() => validateValue(map, new Map([[1, 1]]))).toThrow('key of map value')
   })
 
-  it('know the ranges of the integers', () => {
+  it('enforce integer ranges', () => {
     for (const [type, bits] of [
       ['INT8', 8],
       ['INT16', 16],
@@ -117,7 +117,7 @@ describe('schemas', () => {
 })
 
 describe('logical types', () => {
-  it('are stored as their base types and come back', () => {
+  it('round-trip through their base types', () => {
     for (const [schema, value, base] of [
       [dateSchema(), new Instant(86_400_000 * 3), 3],
       [timeSchema(), new Instant(1234), 1234],
@@ -131,7 +131,7 @@ describe('logical types', () => {
     }
   })
 
-  it('refuse a date with a time of day, a time outside the day and another scale', () => {
+  it('reject a date with a time of day, a time outside the day and another scale', () => {
     const refuse = (schema: Schema, value: Instant | Decimal): void => {
       expect(() => logicalTypeOf(schema)!.toBase(schema, value)).toThrow(DataError)
     }
@@ -156,7 +156,7 @@ describe('logical types', () => {
 })
 
 describe('the calendar', () => {
-  it('agrees with the machine about every day', () => {
+  it('matches Date for every day', () => {
     const days = fc.integer({ min: -700_000, max: 2_900_000 })
     fc.assert(
       fc.property(days, fc.nat(86_399_999), (day, ofDay) => {
@@ -173,8 +173,8 @@ describe('the calendar', () => {
   })
 })
 
-describe('the text of values', () => {
-  it('is that of Java', () => {
+describe('javaText', () => {
+  it('matches Java’s toString', () => {
     const float = new Schema('FLOAT64')
     expect(javaText([1, null, 'a'])).toBe('[1, null, a]')
     expect(javaText(new Map([['a', new Map([['b', true]])]]))).toBe('{a={b=true}}')
