@@ -1,5 +1,4 @@
-// A test of a Connect pipeline: lines of a file become records, and each record a request to a shop. All that is configured is what
-// would be sent to a worker in production.
+// Tests a Connect pipeline that turns each line of a file into a record, then into an HTTP request.
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -23,7 +22,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true })
 })
 
-test('orders reach the shop although a worker dies', async ({ k }) => {
+test('delivers orders after a worker is killed', async ({ k }) => {
   appendFileSync(file, 'two books\n')
   await k.connect.run({
     name: 'orders-from-file',

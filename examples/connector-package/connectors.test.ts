@@ -1,5 +1,4 @@
-// Tests of connectors without a broker: each starts a real worker in this process, over a Kafka in memory, and its clock
-// runs ahead while the test waits.
+// Each test starts a real worker in this process, with an in-memory Kafka and a virtual clock.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,7 +12,7 @@ describe('the weather source', () => {
     config: { 'connector.class': 'WeatherSource', stations: 'Ulm,Bern', 'tasks.max': 5 },
   }
 
-  it('writes one reading a second of each station', async () => {
+  it('produces one reading per second for each station', async () => {
     const source = await startConnector(options)
     onTestFinished(() => source.stop())
     const readings = await source.waitForRecords(20, 'weather')
@@ -28,8 +27,8 @@ describe('the weather source', () => {
     await source.start()
     const readings = await source.waitForRecords(40)
     await source.stop()
-    const ofUlm = readings.filter(({ key }) => key === 'Ulm')
-    const numbers = new Set(ofUlm.map(({ value }) => (value as { number: number }).number))
+    const ulm = readings.filter(({ key }) => key === 'Ulm')
+    const numbers = new Set(ulm.map(({ value }) => (value as { number: number }).number))
     expect([...numbers]).toEqual(Array.from({ length: numbers.size }, (_, index) => index + 1))
   })
 })
@@ -39,12 +38,12 @@ describe('the warning sink', () => {
   const file = join(folder, 'warnings.txt')
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it('writes what is too hot, and leaves what is no reading in the dead letter queue', async () => {
+  it('writes warnings, and sends invalid readings to the dead letter queue', async () => {
     const sink = await startConnector({
       plugins: [warningSink],
       config: {
         ...{ 'connector.class': 'WarningSink', topics: 'weather', file, 'max.celsius': 25 },
-        ...{ 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'no-readings' },
+        ...{ 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'weather-dlq' },
       },
     })
     onTestFinished(() => sink.stop())

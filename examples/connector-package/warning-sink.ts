@@ -1,4 +1,4 @@
-// A sink connector: writes a line to a file for every reading that is too hot.
+// A sink connector that appends a line to a file for each reading above a temperature limit.
 import { appendFile } from 'node:fs/promises'
 import {
   DataError,
@@ -13,11 +13,11 @@ import {
 } from 'kafkette/connect'
 
 const config = defineConfig({
-  file: { type: 'string', importance: 'high', documentation: 'Where the warnings go.' },
+  file: { type: 'string', importance: 'high', documentation: 'The file to append warnings to.' },
   'max.celsius': {
     type: 'double',
     default: 30,
-    documentation: 'What is still no reason for a warning.',
+    documentation: 'The highest temperature that causes no warning.',
   },
 })
 
@@ -29,8 +29,8 @@ export const warningSink: SinkConnectorPlugin = {
   create: () => {
     let properties: Properties = {}
     return {
-      start: (given) => {
-        properties = given
+      start: (connectorProperties) => {
+        properties = connectorProperties
       },
       taskConfigs: (maxTasks) => Array.from({ length: maxTasks }, () => properties),
     }
@@ -50,12 +50,12 @@ class WarningTask implements SinkTask {
     this.#maxCelsius = maxCelsius
   }
 
-  /** Offsets are committed after this has resolved: after a crash, some records come twice and none is lost. */
+  /** Offsets are committed after this resolves, so delivery is at least once. */
   async put(records: readonly SinkRecord[]): Promise<void> {
     let lines = ''
     for (const record of records) {
       const [station, celsius] = ['station', 'celsius'].map((name) => field(record.value, name))
-      if (typeof station !== 'string' || typeof celsius !== 'number') await this.#refuse(record)
+      if (typeof station !== 'string' || typeof celsius !== 'number') await this.#reject(record)
       else if (celsius > this.#maxCelsius) lines += `${station}: ${celsius.toFixed(1)}\n`
     }
     if (lines !== '') await appendFile(this.#file, lines)
@@ -65,16 +65,16 @@ class WarningTask implements SinkTask {
     this.#context = null
   }
 
-  /** To the dead letter queue if the connector has one, else the task fails. */
-  async #refuse(record: SinkRecord): Promise<void> {
-    const error = new DataError('a reading needs a station and a number in celsius')
+  /** Reports the record as errant, or fails the task if the connector has no error reporter. */
+  async #reject(record: SinkRecord): Promise<void> {
+    const error = new DataError('A reading needs a string "station" and a number "celsius"')
     const errantRecords = this.#context?.errantRecords ?? null
     if (errantRecords === null) throw error
     await errantRecords.report(record, error)
   }
 }
 
-/** Values with a schema are structs, those without are maps. */
+/** A value is a Struct if it has a schema, and a Map otherwise. */
 function field(value: Value, name: string): Value {
   if (value instanceof Struct) return value.get(name)
   return value instanceof Map ? ((value.get(name) as Value | undefined) ?? null) : null

@@ -1,4 +1,4 @@
-// A source connector: one reading a second of each weather station.
+// A source connector that generates one reading per second for each weather station.
 import {
   defineConfig,
   FLOAT64_SCHEMA,
@@ -20,9 +20,9 @@ const config = defineConfig({
     type: 'list',
     valid: 'non-empty list',
     importance: 'high',
-    documentation: 'Names of the stations, with commas between them.',
+    documentation: 'A comma-separated list of station names.',
   },
-  topic: { type: 'string', default: 'weather', documentation: 'Where the readings go.' },
+  topic: { type: 'string', default: 'weather', documentation: 'The topic to write to.' },
 })
 const READING = structSchema(
   { station: STRING_SCHEMA, number: INT64_SCHEMA, celsius: FLOAT64_SCHEMA },
@@ -38,7 +38,7 @@ export const weatherSource: SourceConnectorPlugin = {
   createTask: () => new WeatherTask(),
 }
 
-/** Deals the stations out to the tasks, which may run on other workers. */
+/** Distributes the stations among the tasks, which may run on other workers. */
 class WeatherConnector implements SourceConnector {
   #properties: Properties = {}
 
@@ -59,10 +59,10 @@ class WeatherConnector implements SourceConnector {
 class WeatherTask implements SourceTask {
   #context: SourceTaskContext | null = null
   #topic = ''
-  /** The next reading, by station. */
+  /** The number of each station's next reading. */
   readonly #next = new Map<string, number>()
 
-  /** The worker knows how far each station was read, and tells it here: also after a crash, and on another worker. */
+  /** Resumes from each station's committed offset, even after a crash or on another worker. */
   start(properties: Properties, context: SourceTaskContext): void {
     const { stations, topic } = config.read(properties)
     this.#context = context

@@ -1,7 +1,7 @@
-// A test of code that uses Kafka, with jest and kafkajs. The test environment of jest.config.json brings the cluster `k`.
+// The test environment in jest.config.json provides the cluster as the global `k`.
 const { Kafka } = require('kafkajs')
 
-test('a consumer gets the orders that it missed while it was away', async () => {
+test('a consumer receives orders produced before it started', async () => {
   await k.produce('orders', ['two books'])
   const consumer = new Kafka(k.clientConfig('kafkajs')).consumer({
     groupId: 'shipping',
@@ -21,6 +21,6 @@ test('a consumer gets the orders that it missed while it was away', async () => 
   await consumer.disconnect()
 })
 
-test('the next test finds no orders', async () => {
+test('the next test starts with an empty topic', async () => {
   expect(await k.read('orders')).toEqual([])
 })

@@ -1,5 +1,5 @@
-// A test of code that uses Kafka, with jest and @platformatic/kafka. The test environment of jest.config.json brings the cluster `k`.
-// That client is an ES module, for which jest needs a flag: NODE_OPTIONS=--experimental-vm-modules npx jest
+// The test environment in jest.config.json provides the cluster as the global `k`.
+// This client is an ES module, so run: NODE_OPTIONS=--experimental-vm-modules npx jest
 import { Producer, stringSerializers } from '@platformatic/kafka'
 
 let producer
@@ -9,7 +9,7 @@ beforeEach(() => {
 })
 afterEach(() => producer.close())
 
-test('an order is written again when its leader has moved', async () => {
+test('retries an order after a leader change', async () => {
   const moved = k.fault({ api: 'Produce', topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' })
   await producer.send({ messages: [{ topic: 'orders', key: 'order-1', value: 'two books' }] })
 
@@ -17,6 +17,6 @@ test('an order is written again when its leader has moved', async () => {
   expect(await k.read('orders')).toMatchObject([{ key: 'order-1', value: 'two books' }])
 })
 
-test('each test finds the topics of the configuration, and nothing in them', async () => {
+test('the next test starts with an empty topic', async () => {
   expect(await k.read('orders')).toEqual([])
 })

@@ -1,4 +1,4 @@
-// A test of code that uses Kafka, with Node's own test runner and kafkajs: node --test
+// Run with: node --test
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Kafka } from 'kafkajs'
@@ -29,6 +29,6 @@ test('an order is shipped', async () => {
   await Promise.all([producer.disconnect(), consumer.disconnect()])
 })
 
-test('the next test finds no orders', async () => {
+test('the next test starts with an empty topic', async () => {
   assert.deepEqual(await k.read('orders'), [])
 })

@@ -1,4 +1,4 @@
-"""Run by: npx kafkette start --brokers 3 --control-port 0 -- python -m unittest"""
+"""Run with: npx kafkette start --brokers 3 --control-port 0 -- python -m unittest"""
 
 import json
 import os
@@ -10,7 +10,7 @@ from confluent_kafka import Producer
 
 
 def control(call, body=None):
-    """Does something to the cluster: `control("POST /brokers/1/kill")`."""
+    """Calls the control API: `control("POST /brokers/1/kill")`."""
     method, path = call.split(" ")
     request = urllib.request.Request(
         os.environ["KAFKETTE_CONTROL_URL"] + path,
@@ -36,18 +36,18 @@ class OrdersTest(unittest.TestCase):
             }
         )
 
-    def test_an_order_is_written_once_although_its_answer_is_lost(self):
+    def test_writes_an_order_once_when_the_response_is_lost(self):
         fault = control("POST /faults?api=Produce&disconnect=true&applied=true")
 
         self.producer.produce("orders", "two books")
         self.producer.flush()
 
-        # An error if the fault has never happened.
+        # Removing the fault fails if it never fired.
         control(f"DELETE /faults/{fault['id']}")
         orders = control("GET /topics/orders/records")
         self.assertEqual([order["value"] for order in orders], ["two books"])
 
-    def test_orders_go_on_when_their_leader_dies(self):
+    def test_writes_an_order_after_the_leader_is_killed(self):
         leader = control("POST /until/leader?topic=orders&partition=0")
         control(f"POST /brokers/{leader}/kill")
 

@@ -1,11 +1,11 @@
-// A test of code that uses Kafka, with vitest and kafkajs. All tests of the file share a cluster; each finds it as it was after its start.
+// The tests in this file share a cluster, which is reset between them.
 import { Kafka } from 'kafkajs'
 import { expect } from 'vitest'
 import { clusterTest } from 'kafkette/vitest'
 
 const test = clusterTest({ brokers: 3, topics: { orders: { partitions: 1 } } })
 
-test('keeps an order that was acked although a broker dies', async ({ k }) => {
+test('keeps an acknowledged order when the leader is killed', async ({ k }) => {
   const producer = new Kafka(k.clientConfig('kafkajs')).producer()
   await producer.connect()
   await producer.send({ topic: 'orders', messages: [{ key: 'order-1', value: 'two books' }] })

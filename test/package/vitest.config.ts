@@ -1,5 +1,5 @@
-// Tests of the packed tarball. They install packages from the npm registry, and the `languages` mode
-// also needs Java, Maven and Python, so they are not part of `npm test`.
+// Tests of the packed tarball. They install packages from the npm registry, and the `languages`
+// mode also needs Java, Maven and Python, so they are not part of `npm test`.
 import { defineConfig } from 'vitest/config'
 
 const LANGUAGES = ['test/package/languages.test.ts']

@@ -1,6 +1,6 @@
 // Runs the code of a guide. Blocks that name a file are written to the project, and test files are
-// run by the runner that they import. `sh` blocks run in order. Every other `ts` block becomes a test,
-// which starts with the lines of the closest preceding `<!-- blocks begin with ... -->` comment.
+// run by the runner that they import. `sh` blocks run in order. Every other `ts` block becomes a
+// test that starts with the closest preceding `<!-- blocks begin with ... -->` comment.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../../tools/build/manifest.ts'

@@ -12,7 +12,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Run by: npx kafkette start --brokers 3 --control-port 0 -- mvn test */
+/** Run with: npx kafkette start --brokers 3 --control-port 0 -- mvn test */
 class OrdersTest {
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -23,7 +23,7 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderIsAckedAlthoughItsLeaderDies() throws Exception {
+  void writesAnOrderAfterTheLeaderIsKilled() throws Exception {
     String leader = control("POST", "/until/leader?topic=orders&partition=0");
     try (var producer = new KafkaProducer<String, String>(clientConfig())) {
       producer.send(new ProducerRecord<>("orders", "two books")).get();
@@ -40,7 +40,7 @@ class OrdersTest {
         "value.serializer", StringSerializer.class);
   }
 
-  /** Does something to the cluster and gives the answer as JSON. */
+  /** Calls the control API and returns the JSON response. */
   private String control(String method, String path) throws Exception {
     var uri = URI.create(System.getenv("KAFKETTE_CONTROL_URL") + path);
     var request = HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build();
