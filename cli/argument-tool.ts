@@ -14,8 +14,8 @@ import { executionMessage } from './tool-errors.ts'
 const FAILED = 1
 
 /**
- * Carries out one command line of a tool with subcommands. `helpCode`: kafka-cluster.sh ends with 1 after its help, as
- * it does after a mistake.
+ * Runs a tool that has subcommands and returns its exit code. `helpCode` is the exit code of
+ * `--help`, which is 1 in some of Kafka's tools.
  */
 export async function runArgumentTool(
   tool: ArgumentTool,
@@ -45,7 +45,6 @@ export async function runArgumentTool(
   }
 }
 
-/** The nodes that `--bootstrap-server` or `--bootstrap-controller` names. */
 export function connectionOf(
   { values }: ParsedArguments,
   properties: Connection['properties'],
@@ -57,13 +56,11 @@ export function connectionOf(
     : { to: 'controllers', servers: controllers, properties }
 }
 
-/** The value of an option, null when it was not given. */
 export function textOf(values: ParsedArguments['values'], name: string): string | null {
   const value = values.get(name)
   return typeof value === 'string' ? value : null
 }
 
-/** An admin client for one action. */
 export async function withAdmin(
   connection: Connection,
   io: ToolIo,

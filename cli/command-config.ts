@@ -6,10 +6,7 @@ import type { ParsedOptions } from './options/option-parser.ts'
 import type { Connection } from './tool-admin.ts'
 import { ToolError } from './tool-errors.ts'
 
-/**
- * A properties file, read as Kafka's tools read it. Throws `ToolError` with the path as its message when there is no
- * such file.
- */
+/** Throws a `ToolError` that mirrors Java's exception if the file cannot be read. */
 export function readProperties(path: string): Properties {
   let text: string
   try {
@@ -24,7 +21,7 @@ export function readProperties(path: string): Properties {
   return parsePropertiesText(text)
 }
 
-/** `--bootstrap-server` and `--command-config`, which nearly every tool has. */
+/** Reads `--bootstrap-server` and `--command-config`. */
 export function brokersOf(options: ParsedOptions): Connection {
   const file = options.value('command-config')
   return {
@@ -34,7 +31,7 @@ export function brokersOf(options: ParsedOptions): Connection {
   }
 }
 
-/** A file's text without its byte order mark. Throws `ToolError` with Kafka's message. */
+/** Strips any byte order mark. Throws `ToolError` with Kafka's message. */
 export function readTextFile(path: string): string {
   try {
     return decodeConfigText(readFileSync(path))

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 
 type Load = () => Promise<Command>
 
-/** In the order of the help. Each is loaded when it is asked for: a tool needs no broker, and a worker no tools. */
+/** Commands in help order. Each is loaded on demand, so a tool does not load the broker. */
 export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   'Clusters and workers:': {
     start: async () => (await import('./commands/start.ts')).startCommand(),

@@ -11,7 +11,7 @@ export function connectionWarnings(print: (line: string) => void): EventSink {
   return new RetryWarnings((message) => print(`warning: ${message}`))
 }
 
-/** Reports only connection failures, for a Connect worker, which explains its other retries itself. */
+/** Reports only connection failures, because a Connect worker logs its other retries itself. */
 export function unreachableBrokerWarnings(warn: (message: string) => void): EventSink {
   const warnings = new RetryWarnings(warn)
   return {

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 
-/** Version of this package, from its package.json. */
 export const VERSION: string = readVersion()
 
 function readVersion(): string {
@@ -9,7 +8,7 @@ function readVersion(): string {
       const text = readFileSync(new URL(path, import.meta.url), 'utf8')
       return (JSON.parse(text) as { version: string }).version
     } catch {
-      // In dist this file lies one folder deeper than in the sources.
+      // In dist/, this file is one directory deeper than in the source tree.
     }
   }
   return 'unknown'

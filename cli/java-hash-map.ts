@@ -5,8 +5,8 @@ const DEFAULT_CAPACITY = 16
 const LOAD_FACTOR = 0.75
 
 /**
- * The order in which Java's `HashMap` gives its keys: by bucket, inside a bucket by time of insertion. Kafka's tools
- * print some lists in it, and whoever compares their output with ours compares lines.
+ * Sorts keys in the iteration order of Java's `HashMap`: by bucket, then by insertion. Kafka's
+ * tools print some lists in this order, and our output must match line by line.
  */
 export function hashMapOrder<T>(
   keys: readonly T[],
@@ -25,7 +25,6 @@ export function hashMapOrder<T>(
   return [...buckets].sort(([a], [b]) => a - b).flatMap(([, bucket]) => bucket)
 }
 
-/** Names in the order of a `HashMap` that has them as keys. */
 export function namesInHashOrder(
   names: readonly string[],
   initialCapacity?: number,
@@ -33,7 +32,6 @@ export function namesInHashOrder(
   return hashMapOrder(names, javaHash, initialCapacity)
 }
 
-/** Partitions in the order of a `HashMap` that has them as keys. */
 export function partitionsInHashOrder<T extends TopicPartition>(
   partitions: readonly T[],
 ): readonly T[] {

@@ -5,14 +5,14 @@ const INT_MAX = 0x7fff_ffff
 const UUID_BYTES = 16
 const MAX_UUID_TEXT = 24
 
-/** `Integer.parseInt`. Throws `ToolError` with Java's words. */
+/** Java's `Integer.parseInt`. Throws `ToolError` with Java's message. */
 export function parseInteger(text: string): number {
   const number = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN
   if (number >= -INT_MAX - 1 && number <= INT_MAX) return number
   throw new ToolError(`For input string: "${text}"`, 'java.lang.NumberFormatException')
 }
 
-/** The text form of a topic or directory id. Throws `ToolError` with the words of Kafka's Uuid.fromString. */
+/** Kafka's `Uuid.fromString`. Throws `ToolError` with Kafka's messages. */
 export function parseUuid(text: string): Uuid {
   if (text.length > MAX_UUID_TEXT) {
     const prefix = text.slice(0, MAX_UUID_TEXT)
@@ -40,7 +40,7 @@ export function javaList(items: readonly (string | number)[]): string {
   return `[${items.join(', ')}]`
 }
 
-/** The items that are there more than once, each named once. */
+/** Each item that occurs more than once. */
 export function duplicates<T>(items: readonly T[]): readonly T[] {
   const seen = new Set<T>()
   const repeated = new Set<T>()

@@ -6,7 +6,7 @@ const INT_MAX = 0x7fff_ffff
 const MAX_SHOWN_LENGTH = 200
 const MAPPING = 'com.fasterxml.jackson.databind.JsonMappingException'
 
-/** Parsed JSON of a file that a person wrote. Wrong shapes are `ToolError`s with the words of Kafka's tools. */
+/** A JSON value from a user's file. Accessors throw `ToolError` with Kafka's messages. */
 export class JsonInput {
   readonly #value: unknown
 
@@ -14,13 +14,12 @@ export class JsonInput {
     this.#value = value
   }
 
-  /** A member of an object; null when there is none. */
   get(name: string): JsonInput | null {
     const fields = this.#fields()
     return Object.hasOwn(fields, name) ? new JsonInput(fields[name]) : null
   }
 
-  /** A member that must be there. */
+  /** Like `get`, but throws if the field is missing. */
   field(name: string): JsonInput {
     const found = this.get(name)
     if (found === null) throw new ToolError(`No such field exists: \`${name}\``, MAPPING)
@@ -89,7 +88,7 @@ export function parseJson(text: string, message: string): JsonInput {
   }
 }
 
-/** The `version` of a file, 1 when it has none. Throws `ToolError` on another. */
+/** Throws `ToolError` unless `version` is 1 or absent. */
 export function checkJsonVersion(input: JsonInput): void {
   const version = input.get('version')?.int() ?? 1
   if (version !== 1) throw new ToolError(`Not supported version field value ${version}`)

@@ -7,7 +7,7 @@ import { flag, parseOptions, type OptionSpec, type ParsedOptions } from './optio
 import { openAdmin, useAdmin, type Connection } from './tool-admin.ts'
 import { executionMessage, OptionError, UsageError } from './tool-errors.ts'
 
-/** Where a tool writes, a line each. */
+/** Each call writes one line. */
 export interface ToolIo {
   readonly out: (line: string) => void
   readonly err: (line: string) => void
@@ -15,34 +15,34 @@ export interface ToolIo {
 
 interface ToolFacts {
   readonly name: string
-  /** One line for the help of `kafkette`. */
+  /** The tool's line in `kafkette --help`. */
   readonly summary: string
-  /** First line of the help. */
+  /** The first line of the tool's help, which matches Kafka's. */
   readonly about: string
-  /** First line when there are no arguments at all; `about` when left out. */
+  /** Replaces `about` when the tool is run without arguments. */
   readonly aboutWithoutArguments?: string
   readonly options: readonly OptionSpec[]
-  /** Some of Kafka's tools print their help after the message about an option that they cannot read. */
+  /** Some of Kafka's tools print their help after an option error. */
   readonly isHelpAfterWrongOption?: boolean
 }
 
-/** One of Kafka's tools that makes its own clients, or none at all. */
+/** A tool that creates its own clients, or needs none. */
 export interface PlainTool extends ToolFacts {
-  /** Gives the exit code. Throws `UsageError` for options that do not go together, and others. */
+  /** Returns the exit code. A `UsageError` is printed with the help. */
   readonly run: (options: ParsedOptions, io: ToolIo) => Promise<number>
 }
 
-/** One of Kafka's tools that asks a cluster by its admin client. */
+/** A tool that works through an admin client. */
 export interface KafkaTool extends ToolFacts {
-  /** Looks at the options as a whole. Throws `UsageError` and others. */
+  /** Validates the options before connecting. */
   readonly check: (options: ParsedOptions, io: ToolIo) => void
   readonly connection: (options: ParsedOptions) => Connection
   readonly run: (admin: Admin, options: ParsedOptions, io: ToolIo) => Promise<void>
-  /** How a failure is told; default: its message on standard error. */
+  /** Prints a failure. By default, its message goes to standard error. */
   readonly report?: (error: Error, phase: ToolPhase, io: ToolIo, args: readonly string[]) => void
 }
 
-/** How far a tool had come when it failed: reading the command line and making its client, or doing what it says. */
+/** The `options` phase covers parsing the command line and creating the client. */
 export type ToolPhase = 'options' | 'action'
 
 const COMMON = [
@@ -52,7 +52,7 @@ const COMMON = [
 
 const FAILED = 1
 
-/** A tool as a command of `kafkette`. `toolOptions` are its flags, for shell completion. */
+/** Adapts a tool to Commander. `toolOptions` lists its flags for shell completion. */
 export class ToolCommand extends Command {
   readonly toolOptions: readonly string[]
   readonly #help: (() => string) | null
@@ -67,7 +67,7 @@ export class ToolCommand extends Command {
     super(name)
     this.toolOptions = toolOptions
     this.#help = help
-    // Kafka's tools have rules of their own for options, and exit codes too: all words go to the tool as they are.
+    // Kafka's tools have their own option syntax and exit codes, so pass all arguments through.
     this.description(summary)
       .argument('[args...]')
       .allowUnknownOption()
@@ -78,7 +78,7 @@ export class ToolCommand extends Command {
       })
   }
 
-  /** What `kafkette help NAME` prints. */
+  /** The output of `kafkette help NAME`. */
   override helpInformation(): string {
     return this.#help === null ? super.helpInformation() : `${this.#help()}\n`
   }
@@ -111,7 +111,7 @@ function commandOf(
   return new ToolCommand(tool.name, tool.summary, names, run, help)
 }
 
-/** Carries out one command line and gives its exit code: 0, or 1 for everything that Kafka's tools end with 1. */
+/** Returns the exit code, which is 0 or 1 as in Kafka's tools. */
 export function runTool(tool: KafkaTool, args: readonly string[], io: ToolIo): Promise<number> {
   let phase: ToolPhase = 'options'
   const run = async (options: ParsedOptions): Promise<number> => {
@@ -126,7 +126,6 @@ export function runTool(tool: KafkaTool, args: readonly string[], io: ToolIo): P
   return carryOut({ ...tool, run }, args, io, (error) => report(error, phase, io, args))
 }
 
-/** The same for a tool that needs no admin client. */
 export function runPlainTool(
   tool: PlainTool,
   args: readonly string[],
@@ -145,7 +144,7 @@ async function carryOut(
   try {
     if (args.length === 0) throw new UsageError(tool.aboutWithoutArguments ?? tool.about)
     const options = parseOptions(specs, args)
-    // Kafka's tools take a help that was asked for as a mistake too: standard error, 1.
+    // Kafka's tools treat --help as a usage error: they print to standard error and exit with 1.
     if (options.has('help')) throw new UsageError(tool.about)
     if (options.has('version')) {
       io.out(VERSION)
@@ -167,12 +166,11 @@ async function carryOut(
   }
 }
 
-/** The message, as most of Kafka's tools tell it. */
 export function reportOnStderr(error: Error, _phase: ToolPhase, io: ToolIo): void {
   io.err(executionMessage(error))
 }
 
-/** What Kafka's client would have logged beside the message: why no broker could be asked, why a setting is wrong. */
+/** Prints a spelling hint, or the cause that Kafka's client would have logged. */
 export function explain(error: Error, io: ToolIo): void {
   if (error instanceof OptionError && error.hint !== null) io.err(error.hint)
   const { cause } = error

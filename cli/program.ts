@@ -3,11 +3,11 @@ import { KafketteError, messageOf } from '../src/base/errors.ts'
 import { COMMANDS } from './commands.ts'
 import { VERSION } from './environment.ts'
 
-/** Exit codes: 0 done, 1 something failed, 2 the command line was wrong. Kafka's own tools have Kafka's codes. */
+/** Commands that mirror Kafka's tools use Kafka's exit codes instead of these. */
 const FAILED = 1
 const USAGE = 2
 
-/** Carries out one command line; the exit code is left in `process.exitCode`. */
+/** Runs a command line and sets `process.exitCode`. */
 export async function run(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', ignoreClosedPipe)
   const program = new Command('kafkette')
@@ -31,7 +31,7 @@ export async function run(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** What is no command, such as `--help` or a typo, is answered with all of them; so are scripts for the shell. */
+/** Only `--help`, an unknown command and shell completion need every command to be loaded. */
 function isNeeded(name: string, wanted: string): boolean {
   if (wanted === '--version' || wanted === '-V') return false
   return !isCommand(wanted) || wanted === 'completion' || name === wanted
@@ -47,12 +47,12 @@ function withoutUnknownHelp(argv: readonly string[]): readonly string[] {
   return first === 'help' && name !== undefined && !isCommand(name) ? argv.toSpliced(2, 1) : argv
 }
 
-/** Behind `| head` nobody reads the rest, and that is no mistake. */
+/** A closed pipe, as with `| head`, is not an error. */
 function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') throw error
 }
 
-/** One line for the user's mistakes and the world's; a stack only for our own. */
+/** Prints one line for an expected error, and a stack trace for a bug. */
 function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : USAGE
   if (error instanceof KafketteError) {

@@ -6,7 +6,6 @@ import { NodeRandom } from '../src/real/node-random.ts'
 import { connectionWarnings } from './connection-warnings.ts'
 import { named, ToolError } from './tool-errors.ts'
 
-/** Where a tool's client begins, at brokers or at the quorum's controllers themselves, and its settings. */
 export interface Connection {
   readonly to: 'brokers' | 'controllers'
   /** `host:port,host:port`. */
@@ -15,14 +14,14 @@ export interface Connection {
 }
 
 /**
- * An admin client. Settings that no client knows are ignored, as by Kafka's tools. `warn` hears of nodes that cannot be
- * reached. Throws `ToolError` when it cannot be made.
+ * Creates an admin client, or throws `ToolError`. Unknown configs are ignored, as in Kafka's tools.
+ * Unreachable nodes are reported to `warn`.
  */
 export async function openAdmin(
   { servers, properties }: Connection,
   warn: (line: string) => void,
 ): Promise<Admin> {
-  // Loaded only now: a mistake on the command line and --help answer at once.
+  // Imported lazily to keep --help and usage errors fast.
   const client = await import('../src/client/index.ts')
   const ports = {
     clock: new NodeClock(),
@@ -42,7 +41,7 @@ export async function openAdmin(
   }
 }
 
-/** Carries out one action with an admin client, and closes it. */
+/** Runs an action, then closes the client. */
 export async function useAdmin<T>(
   admin: Admin,
   { to }: Connection,

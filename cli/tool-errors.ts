@@ -2,9 +2,9 @@ import { KafketteError, TimeoutError } from '../src/base/errors.ts'
 import { nearestName } from '../src/base/nearest-name.ts'
 import { KafkaError } from '../src/client/index.ts'
 
-/** A command line that an option parser cannot take; the message is the one that Kafka's tools print. */
+/** A command line that cannot be parsed. The message matches Kafka's. */
 export class OptionError extends KafketteError {
-  /** What may have been meant. */
+  /** A spelling suggestion. */
   readonly hint: string | null
 
   constructor(message: string, hint: string | null = null) {
@@ -13,20 +13,20 @@ export class OptionError extends KafketteError {
   }
 }
 
-/** A line for who mistyped a name; null when none of the names is near. */
+/** Suggests the closest name for a typo, or returns null if none is close. */
 export function nearestHint(given: string, names: Iterable<string>): string | null {
   const nearest = nearestName(given, names)
   return nearest === null ? null : `Did you mean: ${nearest}?`
 }
 
-/** Options that do not go together: the tool prints the message and its help, and ends with 1. */
+/** An invalid combination of options. The tool prints the message and its help, and exits 1. */
 export class UsageError extends KafketteError {
   constructor(message: string) {
     super('USAGE', message)
   }
 }
 
-/** What a tool refuses or finds failed. `javaClass` is the exception that Kafka's tool would name. */
+/** A tool's own failure. `javaClass` is the exception that Kafka's tool would throw. */
 export class ToolError extends KafketteError {
   readonly javaClass: string
 
@@ -80,7 +80,7 @@ export function javaClassOf(error: KafkaError | TimeoutError): string {
   return `${PACKAGE}.${JAVA_CLASSES.get(error.code) ?? `${camelCase(error.code)}Exception`}`
 }
 
-/** True for what a cluster answered or did not answer, as opposed to what a tool itself refuses. */
+/** True for an error response or a timeout, as opposed to the tool's own errors. */
 export function isFromCluster(error: unknown): error is KafkaError | TimeoutError {
   return error instanceof KafkaError || error instanceof TimeoutError
 }
@@ -90,15 +90,12 @@ export function causeText(error: KafkaError | TimeoutError): string {
   return `${javaClassOf(error)}: ${error.message}`
 }
 
-/** The message of an error as Kafka's tools see it: a failed request is wrapped, so its class comes before the text. */
+/** Kafka's tools wrap a failed request in an ExecutionException, which adds the class name. */
 export function executionMessage(error: Error): string {
   return isFromCluster(error) ? causeText(error) : error.message
 }
 
-/**
- * Names a request as Kafka's admin client does when no broker could be asked in time; the reason goes along as the
- * cause.
- */
+/** Gives a timeout the message of Kafka's admin client, and keeps the original as its cause. */
 export async function named<T>(call: string, answer: Promise<T>): Promise<T> {
   try {
     return await answer

@@ -14,8 +14,8 @@ export function isInternalTopic(name: string): boolean {
 }
 
 /**
- * Which topics an include list means: a regular expression for the whole name, where a comma stands for "or"
- * (TopicFilter.IncludeList). Throws `ToolError`.
+ * Kafka's TopicFilter.IncludeList: a pattern that must match the entire name, in which a comma
+ * means "or". Throws `ToolError`.
  */
 export function topicFilter(list: string): (name: string, excludeInternal: boolean) => boolean {
   const pattern = list
@@ -33,7 +33,7 @@ export function topicFilter(list: string): (name: string, excludeInternal: boole
   return (name, excludeInternal) => whole.test(name) && !(excludeInternal && isInternalTopic(name))
 }
 
-/** Throws `ToolError` for a name that no topic can have (Topic.validate). */
+/** Kafka's Topic.validate. Throws `ToolError` for an invalid name. */
 export function checkTopicName(name: string): void {
   const problem = problemWith(name)
   if (problem === null) return

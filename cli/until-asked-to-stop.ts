@@ -2,11 +2,11 @@ import { fstatSync } from 'node:fs'
 import { isatty } from 'node:tty'
 
 export interface StopRequest {
-  /** Resolves with what asked this process to end. */
+  /** Resolves with the reason, such as the signal name. */
   readonly asked: Promise<string>
-  /** Aborted at the same moment. */
+  /** Aborted when shutdown is requested. */
   readonly signal: AbortSignal
-  /** Stops listening, so that nothing of this keeps the process alive. */
+  /** Removes the listeners so that they do not keep the process alive. */
   readonly release: () => void
 }
 
@@ -14,8 +14,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
 const INTERRUPTED = 130
 
 /**
- * Listens for what may ask this process to end: Ctrl-C, SIGTERM, a closed terminal, or (if wanted) the end
- * of standard input. A second signal ends it at once with exit code 130.
+ * Listens for Ctrl-C, SIGTERM, a closed terminal and, optionally, the end of standard input. A
+ * second signal exits immediately with code 130.
  */
 export function untilAskedToStop(options: { readonly endsWithStdin: boolean }): StopRequest {
   const { promise, resolve } = Promise.withResolvers<string>()

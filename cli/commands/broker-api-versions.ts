@@ -6,7 +6,6 @@ import { option } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { named } from '../tool-errors.ts'
 
-/** kafka-broker-api-versions.sh. */
 export const brokerApiVersionsTool: KafkaTool = {
   name: 'broker-api-versions',
   summary: 'Show which APIs brokers serve (kafka-broker-api-versions.sh).',
@@ -27,7 +26,6 @@ export const brokerApiVersionsTool: KafkaTool = {
   },
 }
 
-/** `kafkette broker-api-versions`. */
 export function brokerApiVersionsCommand(): ToolCommand {
   return toolCommand(brokerApiVersionsTool)
 }

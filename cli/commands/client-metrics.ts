@@ -9,14 +9,13 @@ import { named, ToolError, UsageError } from '../tool-errors.ts'
 
 const ACTIONS = ['alter', 'delete', 'describe', 'list']
 const TYPE = ConfigResourceType.CLIENT_METRICS
-/** The setting of each flag. */
+/** Maps each flag to its config name. */
 const SETTINGS = [
   ['interval', 'interval.ms'],
   ['match', 'match'],
   ['metrics', 'metrics'],
 ] as const
 
-/** kafka-client-metrics.sh. */
 export const clientMetricsTool: KafkaTool = {
   name: 'client-metrics',
   summary: 'Say which metrics clients are to send to brokers (kafka-client-metrics.sh).',
@@ -51,7 +50,6 @@ export const clientMetricsTool: KafkaTool = {
   },
 }
 
-/** `kafkette client-metrics`. */
 export function clientMetricsCommand(): ToolCommand {
   return toolCommand(clientMetricsTool)
 }
@@ -97,7 +95,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   }
 }
 
-/** DYNAMIC_CLIENT_METRICS_CONFIG. */
+/** The config source DYNAMIC_CLIENT_METRICS_CONFIG. */
 const OWN_SOURCE = 7
 
 async function describe(admin: Admin, name: string | null, io: ToolIo): Promise<void> {
@@ -130,7 +128,7 @@ async function alter(
   io.out(`Altered client metrics config for ${name}.`)
 }
 
-/** Sets settings; an empty value brings the default back. */
+/** An empty value resets a config to its default. */
 async function change(
   admin: Admin,
   name: string,

@@ -53,7 +53,6 @@ const INCLUDE_FENCED: ArgumentSpec = {
   description: 'List fenced brokers too.',
 }
 
-/** kafka-cluster.sh. */
 export const CLUSTER_TOOL: ArgumentTool = {
   name: 'cluster',
   about: 'The Kafka cluster tool.',
@@ -76,14 +75,12 @@ export const CLUSTER_TOOL: ArgumentTool = {
   ],
 }
 
-/** `kafkette cluster`. */
 export function clusterCommand(): ToolCommand {
   const summary = "Show a cluster's id and nodes, unregister a broker (kafka-cluster.sh)."
   const words = argumentWords(CLUSTER_TOOL)
   return new ToolCommand('cluster', summary, words, runCluster, () => toolHelp(CLUSTER_TOOL))
 }
 
-/** Gives the exit code. */
 export function runCluster(args: readonly string[], io: ToolIo): Promise<number> {
   return runArgumentTool(CLUSTER_TOOL, args, io, (parsed) => run(parsed, io), 1)
 }
@@ -141,7 +138,7 @@ async function unregister(admin: Admin, id: number, io: ToolIo): Promise<void> {
 const COLUMN = 10
 const LAST_COLUMN = 15
 
-/** The lines of `list-endpoints`; controllers are never fenced, so they have no column for it. */
+/** The output of `list-endpoints`. Controllers are never fenced, so they have no STATE column. */
 export function endpointTable(
   endpoints: readonly EndpointDescription[],
   isController: boolean,

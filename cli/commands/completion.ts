@@ -3,7 +3,6 @@ import { commandWords } from '../completion/command-words.ts'
 import { completionScript, SHELLS, type Shell } from '../completion/shell-scripts.ts'
 import { parseChoice } from '../log-flags.ts'
 
-/** `kafkette completion`: a script for the shell, made of the commands that there are. */
 export function completionCommand(): Command {
   return new Command('completion')
     .description('Print a completion script for bash, zsh or fish.')

@@ -11,10 +11,9 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import type { Connection } from '../tool-admin.ts'
 import { causeText, isFromCluster, ToolError } from '../tool-errors.ts'
 
-/** Errors of these classes are told with the command line, the others by their message alone. */
+/** Kafka's tool also prints the command line for exceptions of these classes. */
 const UNEXPECTED = /^(?:java\.nio|java\.io|org\.apache\.kafka\.common\.KafkaException)/
 
-/** kafka-configs.sh. */
 export const configsTool: KafkaTool = {
   name: 'configs',
   summary: 'Describe and alter settings, quotas and SCRAM credentials (kafka-configs.sh).',
@@ -28,7 +27,6 @@ export const configsTool: KafkaTool = {
   report,
 }
 
-/** `kafkette configs`. */
 export function configsCommand(): ToolCommand {
   return toolCommand(configsTool)
 }
@@ -53,7 +51,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   if (type === 'ips') await describeQuotas(admin, types, names, io)
   else if (type === 'users' || type === 'clients') {
     await describeQuotas(admin, types, names, io)
-    // Credentials belong to users, and to no default.
+    // Only named users have SCRAM credentials.
     if (!types.includes('clients') && !names.includes('')) await describeScram(admin, names, io)
   } else {
     const isController = options.has('bootstrap-controller')

@@ -19,14 +19,13 @@ import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import { printError } from '../print-problem.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 
-/** Kafka's exit codes of its connect-distributed. */
+/** The exit codes of Kafka's connect-distributed.sh. */
 const USAGE = 1
 const GROUP_FAILED = 1
 const STARTUP_FAILED = 2
 
 const USAGE_TEXT = 'usage: kafkette connect-distributed worker.properties'
 
-/** `kafkette connect-distributed`: one worker of a Connect group with Apache Kafka's properties file, until Ctrl-C. */
 export function connectDistributedCommand(): Command {
   return new Command('connect-distributed')
     .description('Run one worker of a Kafka Connect group, until Ctrl-C.')
@@ -69,11 +68,11 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()
   process.stdout.write('stopped\n')
-  // A task that was given up may still hold something open.
+  // A task that did not stop in time may still hold open handles.
   process.exit()
 }
 
-/** Null: it was not started, and the reason was printed. */
+/** Prints the error and returns null if the worker fails to start. */
 async function startOrExplain(
   workerFile: string,
   flags: LogFlags,
@@ -81,7 +80,7 @@ async function startOrExplain(
 ): Promise<DistributedWorker | null> {
   let phase: DistributedPhase = 'worker'
   let isReady = false
-  // Asked to stop before there is anything to stop.
+  // A signal during startup exits immediately.
   void stop.asked.then(() => (isReady ? undefined : process.exit()))
   try {
     const workerProperties = readPropertiesFile(workerFile)

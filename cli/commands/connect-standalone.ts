@@ -20,7 +20,7 @@ import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import { printError } from '../print-problem.ts'
 import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
 
-/** Kafka's exit codes of its connect-standalone. */
+/** The exit codes of Kafka's connect-standalone.sh. */
 const USAGE = 1
 const STARTUP_FAILED = 2
 const CONNECTORS_FAILED = 3
@@ -28,7 +28,6 @@ const CONNECTORS_FAILED = 3
 const USAGE_TEXT =
   'usage: kafkette connect-standalone worker.properties [connector1.properties connector2.json ...]'
 
-/** `kafkette connect-standalone`: a Connect worker with the properties files of Apache Kafka, until Ctrl-C. */
 export function connectStandaloneCommand(): Command {
   return new Command('connect-standalone')
     .description('Run a Kafka Connect worker that is alone, with its connectors, until Ctrl-C.')
@@ -67,11 +66,11 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()
   process.stdout.write('stopped\n')
-  // A task that was given up may still hold something open.
+  // A task that did not stop in time may still hold open handles.
   process.exit()
 }
 
-/** Null: it was not started, and the reason was printed. */
+/** Prints the error and returns null if the worker or a connector fails to start. */
 async function startOrExplain(
   workerFile: string,
   connectorFiles: readonly string[],
@@ -79,7 +78,7 @@ async function startOrExplain(
   stop: StopRequest,
 ): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
-  // Asked to stop before there is anything to stop.
+  // A signal before the connectors are started exits immediately.
   void stop.asked.then(() => (phase === 'worker' ? process.exit() : undefined))
   try {
     const workerProperties = readPropertiesFile(workerFile)

@@ -2,7 +2,6 @@ import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
 import { PRODUCER_OPTIONS, producerPlan } from '../console/producer-options.ts'
 import type { ToolCommand } from '../kafka-tool.ts'
 
-/** kafka-console-producer.sh. */
 export const consoleProducerTool: PlainTool = {
   name: 'console-producer',
   summary: 'Send each line of standard input as a record (kafka-console-producer.sh).',
@@ -15,7 +14,6 @@ export const consoleProducerTool: PlainTool = {
   },
 }
 
-/** `kafkette console-producer`. */
 export function consoleProducerCommand(): ToolCommand {
   return plainToolCommand(consoleProducerTool)
 }

@@ -12,7 +12,6 @@ import { groupAction } from '../groups/group-action.ts'
 import { plainToolCommand, type PlainTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
-/** kafka-consumer-groups.sh. */
 export const consumerGroupsTool: PlainTool = {
   name: 'consumer-groups',
   summary: 'Show groups and their lag, reset and delete offsets (kafka-consumer-groups.sh).',
@@ -33,7 +32,6 @@ export const consumerGroupsTool: PlainTool = {
   },
 }
 
-/** `kafkette consumer-groups`. */
 export function consumerGroupsCommand(): ToolCommand {
   return plainToolCommand(consumerGroupsTool)
 }

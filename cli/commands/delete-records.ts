@@ -9,7 +9,6 @@ import { option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { executionMessage, isFromCluster, ToolError } from '../tool-errors.ts'
 
-/** kafka-delete-records.sh. */
 export const deleteRecordsTool: KafkaTool = {
   name: 'delete-records',
   summary: 'Delete the records of partitions before an offset (kafka-delete-records.sh).',
@@ -37,7 +36,6 @@ export const deleteRecordsTool: KafkaTool = {
   run,
 }
 
-/** `kafkette delete-records`. */
 export function deleteRecordsCommand(): ToolCommand {
   return toolCommand(deleteRecordsTool)
 }
@@ -75,7 +73,7 @@ async function deleteRecords(
   }
 }
 
-/** The file of `--offset-json-file`. Throws `ToolError`. */
+/** Parses `--offset-json-file`. Throws `ToolError`. */
 export function parseRecordsToDelete(text: string): readonly RecordsToDelete[] {
   const json = parseJson(text, 'The input string is not a valid JSON')
   checkJsonVersion(json)

@@ -19,7 +19,6 @@ const DECODERS = [
   'value-decoder-class',
 ]
 
-/** kafka-dump-log.sh. */
 export const dumpLogTool: PlainTool = {
   name: 'dump-log',
   summary: 'Show what is in the files of a log directory (kafka-dump-log.sh).',
@@ -73,7 +72,6 @@ export const dumpLogTool: PlainTool = {
   },
 }
 
-/** `kafkette dump-log`. */
 export function dumpLogCommand(): ToolCommand {
   return plainToolCommand(dumpLogTool)
 }

@@ -24,7 +24,6 @@ import { executionMessage, named } from '../tool-errors.ts'
 
 const FAILED = 1
 
-/** `kafkette features`. */
 export function featuresCommand(): ToolCommand {
   const summary = 'Describe and change the features of a cluster (kafka-features.sh).'
   return new ToolCommand('features', summary, argumentWords(FEATURES_TOOL), runFeatures, () =>
@@ -32,7 +31,6 @@ export function featuresCommand(): ToolCommand {
   )
 }
 
-/** Gives the exit code. */
 export async function runFeatures(args: readonly string[], io: ToolIo): Promise<number> {
   try {
     await run(parseArguments(FEATURES_TOOL, args), io)

@@ -15,7 +15,6 @@ import { executionMessage, isFromCluster, named, ToolError, UsageError } from '.
 
 const ADDRESS = /^(?:[A-Za-z_]+:\/\/)?(?:\[[0-9a-fA-F:.%]+\]|[^:[\]\s]+):\d+$/
 
-/** kafka-get-offsets.sh. */
 export const getOffsetsTool: KafkaTool = {
   name: 'get-offsets',
   summary: 'Show the offsets of partitions (kafka-get-offsets.sh).',
@@ -57,7 +56,6 @@ export const getOffsetsTool: KafkaTool = {
   },
 }
 
-/** `kafkette get-offsets`. */
 export function getOffsetsCommand(): ToolCommand {
   return toolCommand(getOffsetsTool)
 }
@@ -85,7 +83,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   }
 }
 
-/** In order of topic and partition. */
+/** Sorted by topic and partition. */
 async function partitionsOf(
   admin: Admin,
   filter: PartitionFilter,
@@ -100,7 +98,6 @@ async function partitionsOf(
     .filter((each) => filter.isWanted(each))
 }
 
-/** Throws `ToolError`. */
 function filterOf(options: ParsedOptions): PartitionFilter {
   const rules = options.value('topic-partitions')
   const topics = options.value('topic')
@@ -112,7 +109,6 @@ function filterOf(options: ParsedOptions): PartitionFilter {
   return options.has('exclude-internal-topics') ? withoutInternal(filter) : filter
 }
 
-/** Throws `UsageError`. */
 function checkAddresses(servers: string): void {
   if (servers.split(',').every((server) => ADDRESS.test(server.trim()))) return
   throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n')

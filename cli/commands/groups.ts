@@ -10,7 +10,6 @@ import { ToolError, UsageError } from '../tool-errors.ts'
 
 const WIDTH = 20
 
-/** kafka-groups.sh. */
 export const groupsTool: KafkaTool = {
   name: 'groups',
   summary: 'List the groups of all types (kafka-groups.sh).',
@@ -41,7 +40,6 @@ export const groupsTool: KafkaTool = {
   },
 }
 
-/** `kafkette groups`. */
 export function groupsCommand(): ToolCommand {
   return toolCommand(groupsTool)
 }

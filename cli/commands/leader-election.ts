@@ -11,11 +11,10 @@ import { forbidTogether } from '../options/option-rules.ts'
 import type { Connection } from '../tool-admin.ts'
 import { executionMessage, named, OptionError, ToolError } from '../tool-errors.ts'
 
-/** Unless the properties file has others. */
+/** Defaults that the properties file can override. */
 const TIMEOUTS = { 'default.api.timeout.ms': '30000', 'request.timeout.ms': '15000' }
 const WAYS = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const
 
-/** kafka-leader-election.sh. */
 export const leaderElectionTool: KafkaTool = {
   name: 'leader-election',
   summary: 'Elect leaders of partitions (kafka-leader-election.sh).',
@@ -49,7 +48,6 @@ export const leaderElectionTool: KafkaTool = {
   run,
 }
 
-/** `kafkette leader-election`. */
 export function leaderElectionCommand(): ToolCommand {
   return toolCommand(leaderElectionTool)
 }
@@ -112,7 +110,7 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   if (failed.length > 0) throw new ToolError(`${failed.length} replica(s) could not be elected`)
 }
 
-/** Failures of the request as a whole are told twice, as Kafka's tool does. */
+/** Like Kafka's tool, reports a timeout or authorization failure on both output streams. */
 async function elect(
   admin: Admin,
   type: ElectionType,
@@ -134,7 +132,6 @@ async function elect(
   }
 }
 
-/** Throws `OptionError`. */
 function electionTypeOf(options: ParsedOptions): ElectionType {
   const text = options.value('election-type') ?? ''
   const type = text.toUpperCase()
@@ -142,7 +139,7 @@ function electionTypeOf(options: ParsedOptions): ElectionType {
   throw new OptionError(`Cannot parse argument '${text}' of option election-type`)
 }
 
-/** Null for all. Throws `OptionError` and `ToolError`. */
+/** Null means all partitions. */
 function partitionsOf(options: ParsedOptions): readonly TopicPartition[] | null {
   const file = options.value('path-to-json-file')
   if (file !== null) return parseElectionPartitions(readElectionFile(file))
@@ -161,7 +158,7 @@ function readElectionFile(path: string): string {
   }
 }
 
-/** The file of `--path-to-json-file`. Throws `ToolError`. */
+/** Parses `--path-to-json-file`. Throws `ToolError`. */
 export function parseElectionPartitions(text: string): readonly TopicPartition[] {
   const json = parseJson(text, 'Replica election data is empty')
   const given = json.get('partitions')

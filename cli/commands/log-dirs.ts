@@ -8,7 +8,6 @@ import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { javaClassOf, named, ToolError } from '../tool-errors.ts'
 
-/** kafka-log-dirs.sh. */
 export const logDirsTool: KafkaTool = {
   name: 'log-dirs',
   summary: 'Show what the log directories of brokers hold (kafka-log-dirs.sh).',
@@ -33,7 +32,6 @@ export const logDirsTool: KafkaTool = {
   run,
 }
 
-/** `kafkette log-dirs`. */
 export function logDirsCommand(): ToolCommand {
   return toolCommand(logDirsTool)
 }
@@ -69,7 +67,7 @@ interface BrokerLogDirs {
   readonly logDirs: readonly LogDirDescription[]
 }
 
-/** One line of JSON; an empty set of topics means all. Keys and partitions stand in the order of Kafka's tool. */
+/** Keys and partitions are in the same order as in Kafka's output. No topics means all. */
 export function logDirsJson(
   described: readonly BrokerLogDirs[],
   topics: ReadonlySet<string>,
@@ -86,7 +84,7 @@ function logDirJson(
   { path, error, replicas }: LogDirDescription,
   topics: ReadonlySet<string>,
 ): object {
-  // Kafka's tool copies one map into another, and those of one bucket stay in the order of the first.
+  // Kafka copies one HashMap into another, so keys that share a bucket keep the first order.
   const shown = partitionsInHashOrder(replicas).filter(
     ({ topic }) => topics.size === 0 || topics.has(topic),
   )

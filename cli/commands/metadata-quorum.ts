@@ -20,7 +20,6 @@ const DRY_RUN: ArgumentSpec = {
   description: 'Show what would be done, and do not do it.',
 }
 
-/** kafka-metadata-quorum.sh. */
 export const METADATA_QUORUM_TOOL: ArgumentTool = {
   name: 'metadata-quorum',
   about: 'This tool describes kraft metadata quorum status.',
@@ -84,7 +83,6 @@ export const METADATA_QUORUM_TOOL: ArgumentTool = {
   ],
 }
 
-/** `kafkette metadata-quorum`. */
 export function metadataQuorumCommand(): ToolCommand {
   const summary = 'Describe the metadata quorum, add and remove voters (kafka-metadata-quorum.sh).'
   const words = argumentWords(METADATA_QUORUM_TOOL)
@@ -93,7 +91,6 @@ export function metadataQuorumCommand(): ToolCommand {
   )
 }
 
-/** Gives the exit code. */
 export function runMetadataQuorum(args: readonly string[], io: ToolIo): Promise<number> {
   return runArgumentTool(METADATA_QUORUM_TOOL, args, io, (parsed) => run(parsed, io), 0)
 }
@@ -111,7 +108,7 @@ async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
 
 type Action = (admin: Admin) => Promise<void>
 
-/** Throws `ToolError` for what can be refused without asking anybody. */
+/** Validates the arguments before connecting. Throws `ToolError`. */
 function actionOf(parsed: ParsedArguments, properties: Properties | null, io: ToolIo): Action {
   if (parsed.command === 'describe') return describeAction(parsed, io)
   if (parsed.command === 'remove-controller') return removeAction(parsed, io)
@@ -175,7 +172,7 @@ function removeAction({ values }: ParsedArguments, io: ToolIo): Action {
   const isDry = values.has('dry-run')
   return async (admin) => {
     if (!isDry) await named('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
-    // Two spaces: Kafka's tool prints them.
+    // The trailing space reproduces the double space in Kafka's output.
     const done = isDry ? 'DRY RUN of removing ' : 'Removed '
     io.out(`${done} KRaft controller ${id} with directory id ${directoryId}`)
   }

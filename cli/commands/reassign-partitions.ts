@@ -13,7 +13,6 @@ import { checkReassignOptions, REASSIGN_OPTIONS } from '../reassign/reassign-opt
 import type { Connection } from '../tool-admin.ts'
 import { executionMessage, OptionError, ToolError } from '../tool-errors.ts'
 
-/** kafka-reassign-partitions.sh. */
 export const reassignPartitionsTool: KafkaTool = {
   name: 'reassign-partitions',
   summary: 'Move replicas between brokers and directories (kafka-reassign-partitions.sh).',
@@ -22,7 +21,7 @@ export const reassignPartitionsTool: KafkaTool = {
   check: checkReassignOptions,
   connection,
   run,
-  // Kafka's tool tells a wrong option on standard error, and everything else on standard output.
+  // Kafka's tool prints option errors on standard error and all others on standard output.
   report: (error, phase, io) => {
     const isTerse = error instanceof ToolError && error.javaClass.endsWith('TerseException')
     if (phase === 'options' && error instanceof OptionError) io.err(error.message)
@@ -31,7 +30,6 @@ export const reassignPartitionsTool: KafkaTool = {
   },
 }
 
-/** `kafkette reassign-partitions`. */
 export function reassignPartitionsCommand(): ToolCommand {
   return toolCommand(reassignPartitionsTool)
 }

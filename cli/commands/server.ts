@@ -35,14 +35,14 @@ SIGTERM and Ctrl-C move the leaderships away and end in order; a second one ends
 Exit codes: 0 stopped, 1 it could not start or it died, 130 ended at once.
 `
 
-/** `kafkette server`: one broker and/or controller as a process, as kafka-server-start.sh. */
+/** The equivalent of kafka-server-start.sh. */
 export function serverCommand(): ToolCommand {
   const summary = "Run one broker and/or controller from Kafka's server.properties."
   const names = OPTIONS.map(({ name }) => `--${name}`)
   return new ToolCommand('server', summary, names, serve, () => `${ABOUT}\n${optionHelp(OPTIONS)}`)
 }
 
-/** Gives the exit code when it cannot start; a server that runs ends the process itself. */
+/** Returns an exit code only if the node does not start; otherwise it exits the process. */
 async function serve(args: readonly string[], io: ToolIo): Promise<number> {
   try {
     if (args.some(isDaemonFlag)) throw new OptionError(daemonMessage('server server.properties'))

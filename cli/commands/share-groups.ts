@@ -8,7 +8,6 @@ import { listShareGroups } from '../share-groups/list-share-groups.ts'
 import { resetShareOffsets } from '../share-groups/reset-share-offsets.ts'
 import { checkShareGroupOptions, SHARE_GROUP_OPTIONS } from '../share-groups/share-group-options.ts'
 
-/** kafka-share-groups.sh. */
 export const shareGroupsTool: PlainTool = {
   name: 'share-groups',
   summary: 'Show share groups, reset and delete their offsets (kafka-share-groups.sh).',
@@ -20,7 +19,6 @@ export const shareGroupsTool: PlainTool = {
   },
 }
 
-/** `kafkette share-groups`. */
 export function shareGroupsCommand(): ToolCommand {
   return plainToolCommand(shareGroupsTool)
 }

@@ -4,15 +4,15 @@ import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { lazyPackage } from '../../src/base/lazy-package.ts'
 import type { StopRequest } from '../until-asked-to-stop.ts'
 
-/** Of shells, for a process that a signal has ended. */
+/** Shells report a process killed by a signal as 128 plus the signal number. */
 const SIGNAL_BASE = 128
 
 /** On Windows, commands such as `npm` are .cmd files, which need cmd.exe and its quoting rules. */
 const windowsSpawn = lazyPackage<typeof spawn>('cross-spawn')
 
 /**
- * Runs a command with these variables added to its environment, and gives its exit code. When this process is asked to end,
- * so is the command. Throws `KafketteError` when it cannot be started.
+ * Runs a command with `env` added to its environment and returns its exit code. A shutdown request
+ * also stops the command. Throws `KafketteError` if it cannot be started.
  */
 export async function startApplication(
   [file = '', ...args]: readonly string[],
@@ -22,7 +22,7 @@ export async function startApplication(
   const start = process.platform === 'win32' ? windowsSpawn() : spawn
   const child = start(file, args, { stdio: 'inherit', env: { ...process.env, ...env } })
   void stop.asked.then((reason) => {
-    // A terminal sends these to both processes, and many programs exit at once on a second signal.
+    // A terminal signals both processes, and many programs force an exit on a second signal.
     const isFromTerminal = (reason === 'SIGINT' || reason === 'SIGBREAK') && process.stdin.isTTY
     if (!isFromTerminal) terminate(child)
   })

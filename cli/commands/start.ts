@@ -9,7 +9,6 @@ import { startApplication } from './start-application.ts'
 
 const PORT = 9092
 
-/** `kafkette start`: a running cluster for any client, until Ctrl-C, or for as long as a command runs. */
 export function startCommand(): Command {
   const command = new Command('start')
     .description(
@@ -129,7 +128,7 @@ async function runUntilAsked(started: Started, stop: StopRequest, isJson: boolea
   if (!isJson) process.stdout.write('stopped\n')
 }
 
-/** Standard output belongs to the command, and so does the exit code. */
+/** The command owns standard output and the exit code. */
 async function runCommand(
   command: readonly string[],
   { cluster, control, containerServers }: Started,
@@ -147,13 +146,13 @@ async function runCommand(
   }
 }
 
-/** Null when the process was asked to end before the cluster was up. */
+/** Returns null if shutdown was requested before the cluster was ready. */
 async function startUnlessAsked(
   flags: StartFlags,
   hasCommand: boolean,
   stop: StopRequest,
 ): Promise<Started | null> {
-  // Loaded only now: a mistake on the command line and --help answer at once.
+  // Imported lazily to keep --help and usage errors fast.
   const { launch } = await import('../start/launch.ts')
   try {
     return await launch(flags, hasCommand, stop.signal)

@@ -8,12 +8,11 @@ import {
   runVersionMapping,
 } from '../storage/run-storage.ts'
 
-/** `kafkette storage`: gives log directories to a cluster and looks at them, as kafka-storage.sh. */
 export function storageCommand(): Command {
   const storage = new Command('storage').description(
     'Format the log directories of a node for a cluster, or look at them.',
   )
-  // Without one of the commands: Kafka's tool ends with 1.
+  // Like Kafka's tool, exit with 1 if the subcommand is missing or unknown.
   storage
     .argument('[command]')
     .allowUnknownOption()

@@ -11,7 +11,6 @@ import { checkTopicOptions, TOPIC_OPTIONS } from '../topics/topic-options.ts'
 
 const MAX_REPLICATION_FACTOR = 32_767
 
-/** kafka-topics.sh. */
 export const topicsTool: KafkaTool = {
   name: 'topics',
   summary: 'Create, list, describe, alter and delete topics (kafka-topics.sh).',
@@ -27,7 +26,6 @@ export const topicsTool: KafkaTool = {
   },
 }
 
-/** `kafkette topics`. */
 export function topicsCommand(): ToolCommand {
   return toolCommand(topicsTool)
 }
@@ -83,7 +81,7 @@ async function alter(admin: Admin, options: ParsedOptions): Promise<void> {
   const assignments = assignmentsOf(options)
   const names = await findExistingTopics(admin, options)
   if (names.length === 0) return
-  // The list names the replicas of all partitions; those that are there already stay as they are.
+  // The assignment covers every partition, but only the new ones are sent.
   const topics = assignments === null ? [] : await admin.topics.describe(names)
   const known = new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
   const increases = names.map((topic) => ({
@@ -104,7 +102,6 @@ function assignmentsOf(options: ParsedOptions): readonly (readonly number[])[] |
   return text === '' ? null : parseReplicaAssignment(text)
 }
 
-/** Throws `ToolError` for a setting that is not `name=value`. */
 function configsOf(options: ParsedOptions): Readonly<Record<string, string>> {
   const pairs = options.values('config').map((text) => text.replace(/=+$/, '').split('='))
   if (pairs.some((pair) => pair.length !== 2)) {

@@ -18,7 +18,6 @@ const NONE = 'None'
 
 type Action = (admin: Admin) => Promise<void>
 
-/** `kafkette transactions`. */
 export function transactionsCommand(): ToolCommand {
   const summary = 'Describe transactions, find and abort those that hang (kafka-transactions.sh).'
   const words = argumentWords(TRANSACTIONS_TOOL)
@@ -27,7 +26,6 @@ export function transactionsCommand(): ToolCommand {
   )
 }
 
-/** Gives the exit code. */
 export function runTransactions(args: readonly string[], io: ToolIo): Promise<number> {
   const run = async (parsed: ParsedArguments): Promise<void> => {
     const action = actionOf(parsed, (rows) => {
@@ -49,7 +47,7 @@ function propertiesOf({ values }: ParsedArguments): Properties {
 
 type Print = (rows: readonly (readonly string[])[]) => void
 
-/** Throws `ToolError` for what can be refused without asking anybody. */
+/** Validates the arguments before connecting. Throws `ToolError`. */
 function actionOf(parsed: ParsedArguments, print: Print): Action {
   const { command, values } = parsed
   switch (command) {
@@ -147,7 +145,7 @@ function producersAction(parsed: ParsedArguments, print: Print): Action {
   const where = broker === null ? 'leader' : `broker ${broker}`
   const failed = `Failed to describe producers for partition ${key} on ${where}`
   return async (admin) => {
-    // Leaders are looked for until the time is up; that there is no such topic is known at once.
+    // Fail fast on an unknown topic; the leader lookup would retry until it timed out.
     if (broker === null) await orFail(failed, admin.topics.describe([partition.topic]))
     const answer = admin.transactions.describeProducers([partition], { broker })
     const outcomes = await orFail(

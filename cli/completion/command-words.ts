@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { ToolCommand } from '../kafka-tool.ts'
 
-/** What may follow a command line so far, by the commands in it: `''`, `storage`, `storage format`. */
+/** Completion candidates by command path, such as `''`, `storage` or `storage format`. */
 export type CommandWords = ReadonlyMap<string, readonly string[]>
 
 /** The commands and options of a program, two levels deep. */

@@ -4,7 +4,7 @@ export const SHELLS = ['bash', 'zsh', 'fish'] as const
 
 export type Shell = (typeof SHELLS)[number]
 
-/** A script that teaches a shell the words of `kafkette`; where none fits, it completes file names. */
+/** The script falls back to file names when no command or option matches. */
 export function completionScript(shell: Shell, words: CommandWords): string {
   switch (shell) {
     case 'bash':
@@ -22,7 +22,7 @@ function cases(words: CommandWords, indent: string): string {
     .join('\n')
 }
 
-/** The commands that have commands of their own: the next word belongs to the path. */
+/** The commands that have subcommands. */
 function parents(words: CommandWords): readonly string[] {
   const paths = [...words.keys()].filter((path) => path.includes(' '))
   return [...new Set(paths.map((path) => path.split(' ')[0] ?? ''))]
@@ -86,7 +86,7 @@ function fishScript(words: CommandWords): string {
   return `${lines.join('\n')}\n`
 }
 
-/** The commands must be there, and none of those that may follow them. */
+/** Matches when the commands of `path` have been typed, but none of their subcommands. */
 function fishCondition(path: string, words: CommandWords): string {
   if (path === '') return '__fish_use_subcommand'
   const [command = '', nested] = path.split(' ')

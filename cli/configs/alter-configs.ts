@@ -15,7 +15,6 @@ interface Changes {
   readonly deleted: readonly string[]
 }
 
-/** `configs --alter`. */
 export async function alterConfigs(
   admin: Admin,
   options: ParsedOptions,
@@ -76,7 +75,7 @@ async function alterIp(admin: Admin, { types, names, added, deleted }: Changes):
   await alterQuotas(admin, types, names, added, deleted)
 }
 
-/** Users and clients have quotas, users alone have credentials; not both in one go. */
+/** Alters either quotas (users and clients) or SCRAM credentials (users only), never both. */
 async function alterClient(admin: Admin, changes: Changes): Promise<void> {
   const { types, names, added, deleted } = changes
   checkClientChanges(changes)

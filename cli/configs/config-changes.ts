@@ -2,12 +2,12 @@ import { readProperties } from '../command-config.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/** What stands between entries or around `=`, but not inside square brackets. */
+/** A lookahead that keeps a separator from matching inside square brackets. */
 const OUTSIDE_BRACKETS = '(?=[^\\]]*(?:\\[|$))'
 const COMMA = new RegExp(`,${OUTSIDE_BRACKETS}`)
 const EQUALS = new RegExp(`\\s*=\\s*${OUTSIDE_BRACKETS}`)
 
-/** The settings of `--add-config` or `--add-config-file` by name. Throws `ToolError`. */
+/** Parses `--add-config` or `--add-config-file`. Throws `ToolError`. */
 export function configsToAdd(options: ParsedOptions): ReadonlyMap<string, string> {
   const file = options.value('add-config-file')
   const text = options.value('add-config')
@@ -21,12 +21,11 @@ export function configsToAdd(options: ParsedOptions): ReadonlyMap<string, string
   return added
 }
 
-/** The names of `--delete-config`. */
 export function configsToDelete(options: ParsedOptions): readonly string[] {
   return options.values('delete-config').map((name) => name.trim())
 }
 
-/** `k1=v1,k2=[v1,v2],k3=v3`. Throws `ToolError`. */
+/** Parses `k1=v1,k2=[v1,v2],k3=v3`. Throws `ToolError`. */
 export function parseConfigs(text: string): readonly (readonly [name: string, value: string])[] {
   const entries = text.split(COMMA)
   while (entries.at(-1) === '') entries.pop()

@@ -5,7 +5,6 @@ import { forbidTogether } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
 import { ENTITY_TYPES, entityNames, entityTypes, hasEntityFlag } from './entities.ts'
 
-/** These may be altered for all entities together. */
 const TYPES_WITH_DEFAULTS: ReadonlySet<string> = new Set(['users', 'clients', 'brokers', 'ips'])
 
 export const CONFIG_OPTIONS: readonly OptionSpec[] = [
@@ -49,7 +48,7 @@ export const CONFIG_OPTIONS: readonly OptionSpec[] = [
   option('client-metrics', 'A subscription to client metrics.', ''),
 ]
 
-/** The rules of kafka-configs.sh. Throws `UsageError`, `ToolError` and `OptionError`. */
+/** Applies the rules of kafka-configs.sh. Throws `UsageError`, `ToolError` or `OptionError`. */
 export function checkConfigOptions(options: ParsedOptions): void {
   if (['alter', 'describe'].filter((name) => options.has(name)).length !== 1) {
     throw new UsageError('Command must include exactly one action: --describe, --alter')
@@ -99,7 +98,7 @@ function checkServers(options: ParsedOptions): void {
   }
 }
 
-/** Brokers have numbers for names, addresses are addresses or host names. */
+/** A broker name must be an integer, and an IP entity an address or a host name. */
 function checkNames(options: ParsedOptions, [type = '']: readonly string[]): void {
   const given = (flags: readonly string[]): readonly string[] =>
     ['entity-name', ...flags].flatMap((name) => options.value(name) ?? [])

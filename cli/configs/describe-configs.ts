@@ -12,7 +12,7 @@ import { singular } from './entities.ts'
 
 const UNSUPPORTED_ENDPOINT_TYPE = 115
 
-/** The resource of each entity type, and the source of the values that belong to it alone. */
+/** The resource type of each entity type, and the config source of its dynamic overrides. */
 const RESOURCES: ReadonlyMap<string, { readonly type: number; readonly source: number | null }> =
   new Map([
     ['topics', { type: ConfigResourceType.TOPIC, source: 1 }],
@@ -23,7 +23,7 @@ const RESOURCES: ReadonlyMap<string, { readonly type: number; readonly source: n
   ])
 const BROKER_DEFAULT_SOURCE = 3
 
-/** Names of the sources in DescribeConfigs' answers. */
+/** Indexed by the config source in a DescribeConfigs response. */
 const SOURCES = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
@@ -38,18 +38,17 @@ const SOURCES = [
 
 export interface DescribeScope {
   readonly admin: Admin
-  /** The client talks to controllers, which know no topics and no groups. */
+  /** The client is connected to controllers, which cannot list topics or groups. */
   readonly isController: boolean
-  /** `--all`. */
+  /** Whether `--all` was given. */
   readonly isAll: boolean
 }
 
-/** The type of an entity's resource. */
 export function resourceTypeOf(entityType: string): number {
   return RESOURCES.get(entityType)?.type ?? 0
 }
 
-/** Shows the settings of one entity, or of all of its type when `name` is null. */
+/** Prints the configs of one entity, or of every entity of the type if `name` is null. */
 export async function describeResources(
   scope: DescribeScope,
   entityType: string,
@@ -71,7 +70,7 @@ export async function describeResources(
   }
 }
 
-/** Settings in order of name: all of them, or those that belong to this entity alone. */
+/** Returns the entity's dynamic overrides, or all its configs with `--all`, sorted by name. */
 export async function describeEntity(
   { admin, isAll }: DescribeScope,
   entityType: string,
@@ -89,7 +88,6 @@ export async function describeEntity(
     .sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** A line of `configs --describe`. */
 export function configRow(config: DescribedConfig): string {
   const synonyms = config.synonyms.map(
     ({ name, value, source }) => `${SOURCES[source] ?? 'UNKNOWN'}:${name}=${value ?? 'null'}`,
@@ -105,7 +103,7 @@ async function isThere(scope: DescribeScope, type: string, name: string): Promis
   return (await allEntities(scope, type)).includes(name)
 }
 
-/** With '' at the end for the defaults of brokers. */
+/** The list of brokers ends with '', the default entity. */
 async function allEntities(scope: DescribeScope, type: string): Promise<readonly string[]> {
   const { admin } = scope
   const configured = (): Promise<readonly string[]> =>

@@ -1,6 +1,5 @@
 import type { ParsedOptions } from '../options/option-parser.ts'
 
-/** What has settings, as `--entity-type` names it. */
 export const ENTITY_TYPES: readonly string[] = [
   'topics',
   'clients',
@@ -33,13 +32,13 @@ export function hasEntityFlag(options: ParsedOptions): boolean {
   return [...FLAGS, ...DEFAULT_FLAGS].some(([name]) => options.has(name))
 }
 
-/** One, or `users` and `clients` in the order in which they were given. */
+/** A single type, or `users` and `clients` in command-line order. */
 export function entityTypes(options: ParsedOptions): readonly string[] {
   const byFlag = [...FLAGS, ...DEFAULT_FLAGS].filter(([name]) => options.has(name))
   return [...options.values('entity-type'), ...byFlag.map(([, type]) => type)]
 }
 
-/** Beside the types, '' for the default entity; fewer than types when one is not named. */
+/** Parallel to `entityTypes`, but shorter if a type has no name. '' is the default entity. */
 export function entityNames(options: ParsedOptions): readonly string[] {
   const named = [...options.values('entity-name')]
   const byName = options.given
@@ -52,7 +51,6 @@ export function entityNames(options: ParsedOptions): readonly string[] {
   ]
 }
 
-/** `topic` for `topics`. */
 export function singular(type: string): string {
   return type.slice(0, -1)
 }

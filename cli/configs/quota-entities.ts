@@ -9,7 +9,6 @@ import type { ToolIo } from '../kafka-tool.ts'
 import { named, ToolError } from '../tool-errors.ts'
 import { javaDouble, parseDouble } from '../../src/base/java-double.ts'
 
-/** The quotas that users and clients can have. */
 export const CLIENT_QUOTAS: readonly string[] = [
   'producer_byte_rate',
   'consumer_byte_rate',
@@ -29,7 +28,7 @@ const LABELS = [
   ['ip', 'ip'],
 ] as const
 
-/** Shows the quotas of entities; of all of a type that has no name. */
+/** A type without a name matches every entity of that type. */
 export async function describeQuotas(
   admin: Admin,
   types: readonly string[],
@@ -39,7 +38,6 @@ export async function describeQuotas(
   for (const each of await quotasOf(admin, types, names)) io.out(quotaRow(each))
 }
 
-/** The line of one entity. */
 export function quotaRow({ entity, values }: QuotaDescription): string {
   const who = LABELS.flatMap(([type, label]) => {
     const name = entity.get(type)
@@ -52,7 +50,7 @@ export function quotaRow({ entity, values }: QuotaDescription): string {
   return `Quota configs for ${who.join(', ')} are ${quotas.join(', ')}`
 }
 
-/** Sets and removes quotas of one entity. Throws `ToolError` for a quota to remove that is not there. */
+/** Throws `ToolError` if a quota to delete is not set. */
 export async function alterQuotas(
   admin: Admin,
   types: readonly string[],

@@ -15,7 +15,7 @@ export function isScram(name: string): boolean {
   return SCRAM_MECHANISMS.some((mechanism) => mechanism.name === name)
 }
 
-/** `[iterations=8192,]password=secret` as what the cluster stores (RFC 5802). Throws `ToolError`. */
+/** Derives the salted password (RFC 5802) from `[iterations=8192,]password=secret`. */
 export function scramUpsertion(name: string, text: string): ScramUpsertion {
   const mechanism = mechanismOf(name)
   const [whole, given, password = ''] =
@@ -46,7 +46,7 @@ export async function alterScram(
   await named('alterUserScramCredentials', admin.quotas.alterScram(user, upsertions, deletions))
 }
 
-/** Shows which credentials users have; of all when there are none. */
+/** An empty list means all users. */
 export async function describeScram(
   admin: Admin,
   users: readonly string[],

@@ -5,8 +5,8 @@ import { printError } from '../print-problem.ts'
 const FAILED = 1
 
 /**
- * From now on what is thrown or rejected where nobody catches it is printed, and the process goes on, as a JVM does when a
- * plugin's own thread dies. A broken assertion of ours still ends it (`docs/decisions/0019-plugins-in-threads.md`).
+ * Logs uncaught errors and keeps running, as a JVM does when a plugin's thread dies. A failed
+ * assertion still exits the process (`docs/decisions/0019-plugins-in-threads.md`).
  */
 export function surviveStrayErrors(): void {
   let outputError: unknown = Symbol('none')
@@ -14,7 +14,7 @@ export function surviveStrayErrors(): void {
     outputError = error
   })
   const onStray = (error: unknown): void => {
-    // To print that nothing can be printed would never end.
+    // Reporting a failure of standard error on standard error would loop forever.
     if (error === outputError) return
     if (error instanceof AssertionError) {
       printError(`unexpected error, please report it: ${inspect(error)}`)

@@ -4,7 +4,7 @@ import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
 
-/** Settings of Java's clients that say nothing to ours; both tools work with bytes. */
+/** Java client configs that do not apply here. Both console tools work with raw bytes. */
 const JAVA_ONLY = new Set([
   'key.serializer',
   'value.serializer',
@@ -13,7 +13,7 @@ const JAVA_ONLY = new Set([
   'enable.metrics.push',
 ])
 
-/** `key=value` entries; one without a value has an empty one. Later ones count. */
+/** Parses `key=value` entries. A missing value is empty, and the last duplicate wins. */
 export function parseEntries(entries: readonly string[]): Properties {
   return Object.fromEntries(
     entries.map((entry) => {
@@ -23,7 +23,7 @@ export function parseEntries(entries: readonly string[]): Properties {
   )
 }
 
-/** The value of an option and that of its old name, which is told to be old. Throws `UsageError` for both at once. */
+/** Reads an option or its deprecated name, which prints a notice. Throws if both are given. */
 export function withOldName(
   options: ParsedOptions,
   names: { readonly old: string; readonly now: string },
@@ -39,18 +39,15 @@ export function withOldName(
   return options.values(old)
 }
 
-/** A file of settings, or none. */
 export function settingsOfFile(paths: readonly string[]): Properties {
   const path = paths.at(-1)
   return path === undefined ? {} : readProperties(path)
 }
 
-/** Settings for our client of those that were given for Java's. */
 export function withoutJavaOnly(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !JAVA_ONLY.has(name)))
 }
 
-/** Tells settings that no client knows. */
 export function tellUnknown(
   names: readonly { readonly name: string; readonly nearest: string | null }[],
   io: ToolIo,
@@ -61,7 +58,7 @@ export function tellUnknown(
   }
 }
 
-/** Throws `ToolError` in the words of Kafka's tools. */
+/** Throws `UsageError` or `ToolError` with Kafka's message. */
 export function checkBootstrap(servers: string | null): string {
   if (servers === null || servers === '') {
     throw new UsageError('Error while validating the bootstrap address\n')

@@ -14,7 +14,6 @@ const GROUPS = 100_000
 
 export type StartAt = 'earliest' | 'latest' | number
 
-/** What one run of the tool is to do. */
 export interface ConsumerPlan {
   readonly bootstrapServers: string
   readonly properties: Properties
@@ -27,7 +26,7 @@ export interface ConsumerPlan {
         readonly partition: number
         readonly startAt: StartAt
       }
-  /** Infinity: without end. */
+  /** Infinity means no limit. */
   readonly maxMessages: number
   readonly timeoutMs: number
   readonly skipsErrors: boolean
@@ -35,7 +34,7 @@ export interface ConsumerPlan {
   readonly formatter: MessageFormatter
 }
 
-/** Throws `UsageError`, `OptionError` and `ToolError` with Kafka's words. */
+/** Throws `UsageError`, `OptionError` or `ToolError` with Kafka's messages. */
 export function consumerPlan(options: ParsedOptions, io: ToolIo): ConsumerPlan {
   checkTogether(options)
   const old = (old: string, now: string): readonly string[] =>
@@ -97,7 +96,7 @@ function startOf(options: ParsedOptions): StartAt {
   )
 }
 
-/** The group that is named in one place, or in several with the same name; null for none. */
+/** The group ID from the flag, the file or the properties, which must all agree. */
 function groupOf(options: ParsedOptions, given: readonly Properties[]): string | null {
   const named = [options.value('group'), ...given.map((each) => each['group.id'] ?? null)]
   const groups = [...new Set(named.filter((group) => group !== null))]
@@ -131,7 +130,7 @@ function consumerProperties(
     'client.id': 'console-consumer',
     'isolation.level': isolation,
     'auto.offset.reset': isFromBeginning ? 'earliest' : 'latest',
-    // A group that is made up for one run is not to be kept by the coordinator.
+    // A generated group is used once, so it should leave no offsets behind.
     ...(group === null ? { 'enable.auto.commit': 'false' } : {}),
     ...withoutJavaOnly(given),
     ...(isIsolationGiven ? { 'isolation.level': isolation } : {}),

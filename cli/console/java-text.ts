@@ -1,4 +1,4 @@
-/** How Java prints the values that its deserializers give (`toString`), from bytes. */
+/** Deserializes bytes and formats the value as Java's `toString` would. Throws on bad input. */
 export type Deserializer = (bytes: Buffer) => string
 
 const PACKAGE = 'org.apache.kafka.common.serialization.'
@@ -6,7 +6,7 @@ const EXPONENT_FROM = 1e7
 const EXPONENT_BELOW = 1e-3
 const FLOAT_DIGITS = 9
 
-/** Null for a class that is not served. A deserializer throws for bytes that it cannot read. */
+/** Returns null for an unsupported class. */
 export function deserializerOf(className: string): Deserializer | null {
   if (!className.startsWith(PACKAGE)) return null
   return DESERIALIZERS.get(className.slice(PACKAGE.length)) ?? null
@@ -37,7 +37,7 @@ function booleanText(bytes: Buffer): string {
   throw new RangeError(`Unexpected byte received by BooleanDeserializer: ${byte}`)
 }
 
-/** Printable ASCII as it is, the rest as `\x0A`. */
+/** Keeps printable ASCII and escapes other bytes as `\x0A`. */
 function bytesText(bytes: Buffer): string {
   return [...bytes]
     .map((byte) => {
@@ -51,12 +51,12 @@ function hexOf(byte: number): string {
   return byte.toString(16).toUpperCase().padStart(2, '0')
 }
 
-/** `Double.toString`. */
+/** Java's `Double.toString`. */
 export function doubleText(value: number): string {
   return decimalText(value, String(Math.abs(value)))
 }
 
-/** `Float.toString`: the shortest text that is this float again. */
+/** Java's `Float.toString`: the shortest decimal that round-trips. */
 export function floatText(value: number): string {
   for (let digits = 1; digits < FLOAT_DIGITS; digits += 1) {
     const shorter = Number(value.toPrecision(digits))
@@ -65,7 +65,7 @@ export function floatText(value: number): string {
   return decimalText(value, String(Math.abs(Number(value.toPrecision(FLOAT_DIGITS)))))
 }
 
-/** `digits` is what JavaScript prints for the absolute value. */
+/** `digits` is JavaScript's string for the absolute value. */
 function decimalText(value: number, digits: string): string {
   if (!Number.isFinite(value)) return String(value)
   const sign = value < 0 || Object.is(value, -0) ? '-' : ''

@@ -5,7 +5,7 @@ import { compilePatternOption } from './pattern-option.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
-/** How a line becomes a record; the properties of Kafka's LineMessageReader. */
+/** The properties of Kafka's LineMessageReader. */
 export interface LineFormat {
   readonly parseKey: boolean
   readonly keySeparator: string
@@ -19,7 +19,7 @@ export interface LineFormat {
   readonly nullMarker: string | null
 }
 
-/** Throws `ToolError` when two separators cannot be told apart. */
+/** Throws `ToolError` if separators are ambiguous. */
 export function lineFormat(properties: Properties): LineFormat {
   const text = (name: string, otherwise: string): string => properties[name] ?? otherwise
   const isOn = (name: string): boolean => properties[name]?.trim().toLowerCase() === 'true'
@@ -58,7 +58,7 @@ function refuseEqual(format: LineFormat): void {
   }
 }
 
-/** The record of one line. `lineNumber` counts from 1. Throws `ToolError` for a line without a separator. */
+/** `lineNumber` starts at 1. Throws `ToolError` if a required separator is missing. */
 export function recordOfLine(
   format: LineFormat,
   topic: string,

@@ -3,12 +3,12 @@ import { coordinatorFormatter } from '../dump-log/coordinator-formatter.ts'
 import { DEFAULT_FORMATTER } from './consumer-flags.ts'
 import { deserializerOf, type Deserializer } from './java-text.ts'
 
-/** The bytes that a record is shown as; empty for one that is not shown. Throws for bytes it cannot read. */
+/** Returns an empty buffer to print nothing. Throws if the record cannot be deserialized. */
 export type MessageFormatter = (record: ConsumerRecord) => Buffer
 
 const TOOLS = 'org.apache.kafka.tools.consumer.'
 
-/** Null for a class that is not served. `tell` hears of deserializers that are not. */
+/** Returns null for an unsupported class. Unsupported deserializers are reported to `log`. */
 export function formatterOf(
   className: string,
   properties: Properties,
@@ -32,7 +32,7 @@ function formatterOfCoordinator(className: string): MessageFormatter | null {
   return format === null ? null : (record) => Buffer.from(format(record))
 }
 
-/** Every record is also logged with its key and value. */
+/** Kafka's LoggingMessageFormatter, which also logs each key and value. */
 function loggingFormatter(shown: MessageFormatter, tell: (line: string) => void): MessageFormatter {
   return (record) => {
     const { key, value, timestampType, timestampMs } = record
@@ -44,7 +44,6 @@ function loggingFormatter(shown: MessageFormatter, tell: (line: string) => void)
   }
 }
 
-/** Kafka's DefaultMessageFormatter with all its properties. */
 function defaultFormatter(properties: Properties, tell: (line: string) => void): MessageFormatter {
   const isOn = (name: string, otherwise = false): boolean => {
     const text = properties[name]
@@ -94,7 +93,7 @@ interface Column {
   readonly show: (record: ConsumerRecord, settings: Settings) => readonly Buffer[]
 }
 
-/** In the order in which they are shown. The tool gives its formatter no delivery count and no leader epoch. */
+/** In output order. The delivery count and leader epoch are always reported as not present. */
 const COLUMNS: readonly Column[] = [
   {
     name: 'print.timestamp',
@@ -120,7 +119,7 @@ function headerBytes({ headers }: ConsumerRecord, settings: Settings): readonly 
   ])
 }
 
-/** What is null goes through the deserializer as the text for null, as in Kafka. */
+/** As in Kafka, a null is replaced by the null literal before it is deserialized. */
 function shown(
   bytes: Buffer | null,
   deserializer: Deserializer | null,

@@ -15,7 +15,7 @@ import { lineFormat, type LineFormat } from './line-reader.ts'
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader'
 const CLIENT_ID = 'console-producer'
 
-/** An option of a producer's setting; the setting's value when neither option nor file nor property has one. */
+/** Options that map to producer configs: option, config, default, type and help text. */
 const SETTINGS = [
   ['timeout', 'linger.ms', '1000', 'Long', 'How long a record may wait for others of its batch.'],
   [
@@ -114,7 +114,6 @@ export const PRODUCER_OPTIONS: readonly OptionSpec[] = [
   ),
 ]
 
-/** What one run of the tool is to do. */
 export interface ProducerPlan {
   readonly topic: string
   readonly isSync: boolean
@@ -123,7 +122,6 @@ export interface ProducerPlan {
   readonly properties: Properties
 }
 
-/** Throws `UsageError`, `OptionError` and `ToolError`. */
 export function producerPlan(options: ParsedOptions, io: ToolIo): ProducerPlan {
   requireOptions(options, ['topic'])
   const bootstrapServers = checkBootstrap(options.value('bootstrap-server'))
@@ -155,7 +153,7 @@ export function producerPlan(options: ParsedOptions, io: ToolIo): ProducerPlan {
   }
 }
 
-/** An option that was given counts, then what `given` has, then the default of the option. */
+/** An explicit option overrides `configured`, which overrides the option's default. */
 function producerProperties(options: ParsedOptions, given: Properties): Properties {
   const merged: Record<string, string> = { 'client.id': CLIENT_ID, ...withoutJavaOnly(given) }
   for (const [name, setting] of SETTINGS) {

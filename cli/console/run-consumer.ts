@@ -18,7 +18,7 @@ const POLL_MS = 1000
 const INTERRUPTED = 130
 const FAILED = 1
 
-/** Shows records until there were enough, none comes, or a signal; gives the exit code. */
+/** Prints records until `--max-messages`, `--timeout-ms` or a signal. Returns the exit code. */
 export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<number> {
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
@@ -51,7 +51,7 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
 }
 
 class RecordReader {
-  /** Records that were taken to be shown. */
+  /** Records processed, including those that failed to format. */
   count = 0
   readonly #consumer: Consumer
   readonly #plan: ConsumerPlan
@@ -99,7 +99,7 @@ class RecordReader {
     this.#consumer.wakeup()
   }
 
-  /** What was fetched and not shown is not committed as read. */
+  /** Seeks back so that fetched but unprinted records are not committed. */
   forgetUnshown(): void {
     const seen = new Set<string>()
     for (const { topic, partition, offset } of this.#waiting) {
@@ -111,7 +111,7 @@ class RecordReader {
     this.#waiting = []
   }
 
-  /** Throws what a formatter throws, unless such records are skipped. */
+  /** Rethrows formatter errors unless `--skip-message-on-error` is set. */
   async showAll(): Promise<void> {
     const { maxMessages, formatter, skipsErrors } = this.#plan
     while (this.count < maxMessages) {
@@ -130,7 +130,7 @@ class RecordReader {
     }
   }
 
-  /** Null at the end: a signal, nothing for too long, or an error, which is told. */
+  /** Returns null after a signal, a timeout or a fatal error. */
   async #next(): Promise<ConsumerRecord | null> {
     const startedMs = performance.now()
     while (this.#waiting.length === 0 && !this.#isOver) {
@@ -147,7 +147,7 @@ class RecordReader {
     return this.#isOver ? null : (this.#waiting.shift() ?? null)
   }
 
-  /** False after an error that no later poll can mend. */
+  /** Returns false after an error that is not retriable. */
   async #poll(maxWaitMs: number): Promise<boolean> {
     try {
       this.#waiting = [...(await this.#consumer.poll(maxWaitMs))]
@@ -164,7 +164,7 @@ class RecordReader {
   }
 }
 
-/** Resolves also when nobody reads any more. */
+/** Also resolves if the pipe is closed. */
 function drained(): Promise<void> {
   return new Promise((resolve) => {
     process.stdout.once('drain', resolve)

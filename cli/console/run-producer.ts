@@ -10,12 +10,12 @@ import { tellUnknown } from './client-settings.ts'
 import { linesOf, recordOfLine } from './line-reader.ts'
 import type { ProducerPlan } from './producer-options.ts'
 
-/** What may be on its way at once; a faster reader waits, so memory is bounded. */
+/** Limits on unacknowledged records. Reading pauses at either one, which bounds memory use. */
 const MAX_OPEN_RECORDS = 10_000
 const MAX_OPEN_CHARACTERS = 8 * 1024 * 1024
 const INTERRUPTED = 130
 
-/** Sends the lines of standard input until it ends, and gives the exit code. A signal sends what was read and ends. */
+/** Sends each input line and returns the exit code. On a signal, lines already read are sent. */
 export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<number> {
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
@@ -67,7 +67,7 @@ async function sendLines(producer: Producer, plan: ProducerPlan, io: ToolIo): Pr
   await Promise.all([producer.flush(), ...open.sends])
 }
 
-/** A record that cannot be stored is told, and the next one is tried, as Kafka's tool does unless it is told to wait. */
+/** Reports a failed send and continues, as Kafka's tool does without `--sync`. */
 async function sendAndTell(producer: Producer, record: ProducerRecord, io: ToolIo): Promise<void> {
   try {
     await producer.send(record)

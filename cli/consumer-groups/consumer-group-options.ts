@@ -6,7 +6,6 @@ import { UsageError } from '../tool-errors.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex']
 
-/** Where offsets may be reset to. */
 export const RESET_SCENARIOS = [
   'to-offset',
   'to-datetime',
@@ -87,7 +86,7 @@ export const CONSUMER_GROUP_OPTIONS: readonly OptionSpec[] = [
   option('validate-regex', 'Tell whether a pattern is one in the syntax of RE2.', 'regex'),
 ]
 
-/** Throws `UsageError` and `OptionError` with the words of kafka-consumer-groups.sh. */
+/** Throws `UsageError` or `OptionError` with the messages of kafka-consumer-groups.sh. */
 export function checkConsumerGroupOptions(options: ParsedOptions, io: ToolIo): void {
   for (const name of ['members', 'offsets', 'verbose']) needsOneOf(options, name, ['describe'])
   needsOneOf(options, 'state', ['describe', 'list'])

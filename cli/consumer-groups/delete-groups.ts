@@ -9,7 +9,6 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { causeText, isFromCluster, named } from '../tool-errors.ts'
 import { groupIds } from './describe-groups.ts'
 
-/** Errors that concern the group as a whole. */
 const OF_GROUP = new Set([
   'INVALID_GROUP_ID',
   'GROUP_ID_NOT_FOUND',
@@ -22,7 +21,6 @@ const OF_PARTITION = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
 
-/** `--delete`. */
 export async function deleteGroups(
   admin: Admin,
   options: ParsedOptions,
@@ -41,7 +39,6 @@ export async function deleteGroups(
 
 type Failure = Parameters<typeof causeText>[0]
 
-/** `--delete-offsets`: every partition has its own outcome. */
 export async function deleteOffsets(
   admin: Admin,
   options: ParsedOptions,
@@ -101,7 +98,7 @@ function tellWhole(groupId: string, error: Failure | null, io: ToolIo): void {
   }
 }
 
-/** What the cluster refused or did not answer; null when it went well. */
+/** Returns the Kafka error or timeout, or null on success. */
 async function failureOf(answer: Promise<unknown>): Promise<Failure | null> {
   try {
     await answer

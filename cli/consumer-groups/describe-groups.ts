@@ -16,7 +16,6 @@ const REBALANCING = new Set([
   'Reconciling',
 ])
 
-/** `--describe`: offsets and lag, or members, or states. */
 export async function describeGroups(
   admin: Admin,
   options: ParsedOptions,
@@ -45,7 +44,7 @@ export async function describeGroups(
   }
 }
 
-/** The groups that the command line names, or all of them. */
+/** The groups named by `--group`, or all consumer groups with `--all-groups`. */
 export async function groupIds(admin: Admin, options: ParsedOptions): Promise<readonly string[]> {
   if (!options.has('all-groups')) return options.values('group')
   return (await findGroups(admin, isConsumerGroup)).map(({ groupId }) => groupId)
@@ -56,7 +55,7 @@ export function describeGroup(admin: Admin, groupId: string): Promise<ConsumerGr
   return named(call, admin.consumerGroups.describe(groupId))
 }
 
-/** Tells of a group that cannot be shown as usual. False: there is no such group. */
+/** Prints a notice unless the group is stable. Returns false if it does not exist. */
 function tellState({ groupId, state }: ConsumerGroupDescription, io: ToolIo): boolean {
   const name = stateName(state)
   if (name === 'Dead') tellError(`Consumer group '${groupId}' does not exist.`, io)

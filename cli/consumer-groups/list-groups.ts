@@ -28,7 +28,7 @@ const COLUMNS: readonly Column[] = [
   { title: 'STATE', option: 'state', textOf: ({ state }) => stateName(state) },
 ]
 
-/** `--list`: ids alone, or a table when types or states are asked for. */
+/** Prints only the group IDs, or a table if `--type` or `--state` is given. */
 export async function listGroups(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const types = parseWanted(options, 'type')
   const states = parseWanted(options, 'state')
@@ -52,7 +52,7 @@ export async function listGroups(admin: Admin, options: ParsedOptions, io: ToolI
   }
 }
 
-/** Null for no filter. */
+/** Null means no filter. */
 function parseWanted(options: ParsedOptions, name: 'type' | 'state'): ReadonlySet<string> | null {
   const list = options.value(name) ?? ''
   if (list === '') return null

@@ -14,7 +14,6 @@ const INSTANCE: Column = {
   textOf: ({ groupInstanceId }) => groupInstanceId ?? '',
 }
 
-/** `--members`: the ids of static members, and (verbose) epochs and assignments. */
 export function memberTable(
   { groupId, members, assignmentEpoch }: ConsumerGroupDescription,
   isVerbose: boolean,
@@ -43,7 +42,7 @@ export function memberTable(
       { title: 'TARGET-ASSIGNMENT', atLeast: 20, textOf: target },
     )
   }
-  // Only while a group changes its protocol there are members of both.
+  // A group has members of both protocols only during a migration.
   const isMigrating = isVerbose && has(true) && has(false)
   if (isMigrating) {
     shown.push({ title: 'UPGRADED', atLeast: 0, textOf: ({ isUpgraded }) => `${isUpgraded}` })
@@ -56,6 +55,6 @@ export function memberTable(
     shown.map(({ title }) => title),
     ...members.map((member) => shown.map(({ textOf }) => textOf(member))),
   ]
-  // Without the last columns the row still ends where they would begin.
+  // Kafka's tool prints a trailing space when it omits the verbose columns.
   return rows.map((row) => columns(widths, row) + (isVerbose ? '' : ' '))
 }

@@ -9,12 +9,11 @@ import type {
 import { columns, widthOf } from '../columns.ts'
 import { wrapped } from '../groups/group-action.ts'
 
-/** One partition that a group has read or is to read. */
 export interface OffsetRow extends PartitionLag {
   readonly member: ConsumerMemberDescription | null
 }
 
-/** Partitions of members, those with the most first, then partitions that only have an offset. */
+/** Assigned partitions come first, largest assignment first, then unassigned ones with offsets. */
 export async function offsetRows(
   admin: Admin,
   { groupId, members }: ConsumerGroupDescription,
@@ -39,7 +38,6 @@ export async function offsetRows(
   ]
 }
 
-/** `--offsets`, the default of `--describe`. */
 export function offsetTable(
   groupId: string,
   rows: readonly OffsetRow[],

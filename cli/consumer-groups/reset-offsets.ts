@@ -35,7 +35,7 @@ interface Scope {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** `--reset-offsets`: shows what the groups would get, and sets it with `--execute`. */
+/** Prints the new offsets, and commits them if `--execute` is given. */
 export async function resetOffsets(
   admin: Admin,
   options: ParsedOptions,
@@ -56,7 +56,7 @@ export async function resetOffsets(
   else printNewOffsets(resets, io)
 }
 
-/** A group that is not there can be given offsets too. */
+/** A group that does not exist counts as Dead, so its offsets can be set too. */
 async function stateOf(admin: Admin, groupId: string): Promise<string> {
   try {
     return stateName((await describeGroup(admin, groupId)).state)
@@ -134,7 +134,7 @@ async function shifted(
   return inRange(admin, wanted)
 }
 
-/** What is committed; the end where nothing is. */
+/** The committed offsets, or the log end offset for a partition without one. */
 async function current({ admin, groupId, partitions }: Scope): Promise<readonly NewOffset[]> {
   const committed = await committedOf(admin, groupId)
   const known = [...committed].map(([key, { offset }]) => [key, offset] as const)
@@ -156,7 +156,7 @@ async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonl
   return inRange(admin, planned)
 }
 
-/** Offsets outside a log become its first or its end. */
+/** Clamps each offset to the range of its log. */
 async function inRange(admin: Admin, offsets: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const first = await earliestOffsets(admin, offsets)
   const end = await latestOffsets(admin, offsets)

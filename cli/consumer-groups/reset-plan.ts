@@ -8,7 +8,7 @@ const FIELD = /("(?:[^"]|"")*"|[^,]*)(?:,|$)/gy
 /** Offsets by group. */
 export type ResetPlan = ReadonlyMap<string, readonly NewOffset[]>
 
-/** Lines of `topic,partition,offset` for one group, else of `group,topic,partition,offset`. */
+/** Writes `topic,partition,offset` lines for a single group, and adds a group column otherwise. */
 export function exportPlan(resets: readonly GroupReset[], isSingle: boolean): string {
   return resets
     .flatMap(({ groupId, offsets }) =>
@@ -67,7 +67,7 @@ function startsWithGroup(fields: readonly string[], group: string): boolean {
   return isNumber(fields[1]) ? isGroup && hasFour : isGroup || hasFour
 }
 
-/** Leaves out empty fields at the end, which spreadsheets add. */
+/** Drops trailing empty fields, which spreadsheets add. */
 function fieldsOf(line: string): readonly string[] {
   const fields = [...line.trim().matchAll(FIELD)].map(([, field = '']) =>
     field.startsWith('"') ? field.slice(1, -1).replaceAll('""', '"') : field.trim(),
@@ -75,7 +75,7 @@ function fieldsOf(line: string): readonly string[] {
   return fields.slice(0, fields.findLastIndex((field) => field !== '') + 1)
 }
 
-/** What is missing is 0. */
+/** An empty field is valid and means 0. */
 function isNumber(field = ''): boolean {
   return /^(?:[+-]?\d+)?$/.test(field)
 }

@@ -25,7 +25,6 @@ export function timestampTypeOf({ timestampType }: BatchHeader): string {
   return timestampType === 0 ? 'CreateTime' : 'LogAppendTime'
 }
 
-/** The line of a batch. */
 export function batchText({ header, position, bytes }: FileBatch): string {
   const hasHorizon = (header.attributes & DELETE_HORIZON_BIT) !== 0
   const horizon = hasHorizon ? `OptionalLong[${header.baseTimestamp}]` : 'OptionalLong.empty'
@@ -41,7 +40,7 @@ export function batchText({ header, position, bytes }: FileBatch): string {
   ].join(' ')
 }
 
-/** What is said of a record besides its content. */
+/** The record's metadata, without its key and value. */
 export function recordText(header: BatchHeader, record: DecodedRecord): string {
   const { key, value, headers } = record
   const delta = record.offset - header.baseOffset

@@ -10,7 +10,6 @@ import * as transactionRecords from '../../src/wire/records/transaction-coordina
 import { messageJson, objectJson } from './message-json.ts'
 import { coordinatorSchemas, type CoordinatorSchemas } from './coordinator-schemas.ts'
 
-/** Keys and values of a record of a coordinator's topic. */
 export interface CoordinatorBytes {
   readonly key: Buffer | null
   readonly value: Buffer | null
@@ -21,7 +20,7 @@ const NEW_OFFSETS = 1
 const GROUP_METADATA = 2
 const OF_SHARE_GROUPS = [10, 11, 12, 13, 14, 15]
 
-/** By class: the records of which module it shows, and which types of them; null for all. */
+/** For each formatter class, its schema module and the record types it prints (null for all). */
 const FORMATTERS: Readonly<Record<string, readonly [object, readonly number[] | null]>> = {
   [`${TOOLS}OffsetsMessageFormatter`]: [groupRecords, [0, NEW_OFFSETS]],
   [`${TOOLS}GroupMetadataMessageFormatter`]: [groupRecords, [GROUP_METADATA]],
@@ -30,7 +29,7 @@ const FORMATTERS: Readonly<Record<string, readonly [object, readonly number[] | 
   [`${TOOLS}group.share.ShareGroupStateMessageFormatter`]: [shareRecords, null],
 }
 
-/** The JSON that one of Kafka's formatters for coordinators' topics prints, '' for other records; null for other classes. */
+/** Returns null for an unknown class. The formatter returns '' for record types that it skips. */
 export function coordinatorFormatter(
   className: string,
 ): ((record: CoordinatorBytes) => string) | null {

@@ -2,13 +2,13 @@ import type { MessageSchema } from '../../src/wire/schema.ts'
 
 export type AnySchema = MessageSchema<object>
 
-/** Schemas of keys and values by the type of record. */
+/** Key and value schemas by record type. */
 export interface CoordinatorSchemas {
   readonly keys: ReadonlyMap<number, AnySchema>
   readonly values: ReadonlyMap<number, AnySchema>
 }
 
-/** Sorts a module of generated record tables, in which every type has a key and a value. */
+/** Indexes a module of generated schemas, which has a key and a value for each record type. */
 export function coordinatorSchemas(module: object): CoordinatorSchemas {
   const schemas = Object.values(module) as readonly AnySchema[]
   const byType = (ending: string): ReadonlyMap<number, AnySchema> =>

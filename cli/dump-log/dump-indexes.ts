@@ -17,7 +17,7 @@ export interface IndexDumpOptions {
   readonly verifyOnly: boolean
 }
 
-/** Pairs of numbers that should be equal or in order, by file; printed when all files were dumped. */
+/** Inconsistencies by file. They are printed after every file has been dumped. */
 export class Findings {
   readonly #byFile = new Map<string, string[]>()
   readonly #title: (file: string) => string
@@ -63,7 +63,7 @@ function sibling(path: string, ending: string): LogFile {
   return new LogFile(path.replace(/\.[^./]*$/, ending))
 }
 
-/** What stands behind the last entry is zeros when the file was not cut at the end of its life. */
+/** Stops at the zero padding of a preallocated index that was never truncated. */
 function readIndex(file: LogFile, baseOffset: number): readonly IndexEntry[] {
   const bytes = file.read(0, file.sizeBytes)
   const entries: IndexEntry[] = []
@@ -75,7 +75,7 @@ function readIndex(file: LogFile, baseOffset: number): readonly IndexEntry[] {
   return entries
 }
 
-/** The sparse offset index of a segment, compared with its log. */
+/** Prints an offset index and checks it against its log. */
 export function dumpOffsetIndex(
   path: string,
   name: string,
@@ -121,7 +121,7 @@ function checkSize(file: LogFile, entryBytes: number): void {
   )
 }
 
-/** The time index of a segment, compared with its log. */
+/** Prints a time index and checks it against its log. */
 export function dumpTimeIndex(
   path: string,
   name: string,
@@ -191,7 +191,6 @@ function compareTime(
   found.notFound.add(path, `Indexed offset: ${offset}, found log offset: -1`)
 }
 
-/** The transactions that were aborted in a segment. */
 export function dumpTransactionIndex(path: string, io: ToolIo): void {
   const file = new LogFile(path)
   const reader = new Reader(file.read(0, file.sizeBytes))
@@ -204,7 +203,6 @@ export function dumpTransactionIndex(path: string, io: ToolIo): void {
   }
 }
 
-/** The producers that a log knew at an offset. */
 export function dumpProducerSnapshot(path: string, io: ToolIo): void {
   const file = new LogFile(path)
   const bytes = file.read(0, file.sizeBytes)

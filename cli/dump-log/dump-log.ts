@@ -22,12 +22,12 @@ export interface DumpOptions extends IndexDumpOptions {
   readonly printsData: boolean
   readonly isDeep: boolean
   readonly skipsRecordMetadata: boolean
-  /** Of a log that are looked at; Infinity for all. */
+  /** Bytes to read from each log; Infinity for all. */
   readonly maxBytes: number
   readonly decoder: RecordDecoder
 }
 
-/** Dumps the files of a log directory as Kafka's tool does. Throws `ToolError` at a file that cannot be read. */
+/** Throws `ToolError` at the first file that cannot be read. */
 export function dumpFiles(paths: readonly string[], options: DumpOptions, io: ToolIo): void {
   const findings: IndexFindings = {
     mismatches: new Findings((file) => `Mismatches in :${file}`),
@@ -101,7 +101,7 @@ function titleOf(name: string): string {
     : `Snapshot end offset: ${Number(checkpoint[1])}, epoch: ${Number(checkpoint[2])}`
 }
 
-/** Gives the offset of the last record. */
+/** Returns the offset of the last record. */
 function dumpRecords(
   path: string,
   { header, bytes }: FileBatch,
@@ -128,10 +128,9 @@ function dumpRecords(
   return lastOffset
 }
 
-/** A record of which nothing is shown is an empty line. */
 function lineOf(parts: readonly string[]): string {
   const [first = ''] = parts
   if (first === '') return ''
-  // A payload without anything before it has no mark at its front.
+  // Kafka omits the "|" prefix when the line has only a payload.
   return first.startsWith('payload: ') ? ` ${first}` : `| ${parts.join(' ')}`
 }

@@ -9,25 +9,23 @@ import {
 } from '../../src/wire/batch-header.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/** The least that a batch's length field may say (the header of the oldest messages). */
+/** The smallest valid length field, which is the overhead of a v0 message. */
 const LENGTH_MIN = 14
 const BATCH_MAGIC = 2
 
-/** One batch of a file. */
 export interface FileBatch {
   readonly header: BatchHeader
-  /** Where it begins in the file. */
   readonly position: number
   readonly bytes: Buffer
 }
 
-/** Bytes of a file that are read when they are asked for. */
+/** A file that is read on demand instead of being loaded into memory. */
 export class LogFile {
   readonly path: string
   readonly sizeBytes: number
   readonly #fd: number
 
-  /** Throws `ToolError` with the path as its message when there is no such file. */
+  /** Throws `ToolError` if the file cannot be opened. */
   constructor(path: string) {
     this.path = path
     try {
@@ -41,7 +39,7 @@ export class LogFile {
     this.sizeBytes = fstatSync(this.#fd).size
   }
 
-  /** Shorter only at the end of the file. */
+  /** Returns fewer bytes only at the end of the file. */
   read(position: number, length: number): Buffer {
     const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, this.sizeBytes - position)))
     let done = 0
@@ -53,7 +51,7 @@ export class LogFile {
     return buffer.subarray(0, done)
   }
 
-  /** Whole batches from `position` on that end before `end`. Throws `ToolError` for what is no batch. */
+  /** Yields the complete batches between `position` and `end`. Throws `ToolError` on a bad one. */
   *batches(position = 0, end = this.sizeBytes): Generator<FileBatch> {
     let at = position
     while (end - at > LOG_OVERHEAD_BYTES) {

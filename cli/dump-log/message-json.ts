@@ -2,14 +2,14 @@ import type { Field, MessageSchema } from '../../src/wire/schema.ts'
 import { doubleText } from '../console/java-text.ts'
 
 /**
- * A message as Kafka's generated JSON converters print it: the fields of its version in the order of the table, tagged
- * ones only when they differ from their default, bytes as base64.
+ * Formats a message like Kafka's generated JSON converters: fields in schema order, tagged fields
+ * only if they differ from their default, and bytes as base64.
  */
 export function messageJson<T>(schema: MessageSchema<T>, version: number, message: T): string {
   return structJson(schema.fields, version, message as Readonly<Record<string, unknown>>)
 }
 
-/** `{"a":json,...}` of members that are JSON already. */
+/** Builds a JSON object from values that are already serialized. */
 export function objectJson(members: Readonly<Record<string, string>>): string {
   const parts = Object.entries(members).map(([name, json]) => `${JSON.stringify(name)}:${json}`)
   return `{${parts.join(',')}}`
@@ -47,7 +47,7 @@ function valueJson(field: Field, type: string, version: number, value: unknown):
   return typeof value === 'bigint' ? String(value) : JSON.stringify(value)
 }
 
-/** The default of a field that names none is the empty value of its type. */
+/** A field without an explicit default has the empty value of its type. */
 function isDefault({ type, default: given, nullable }: Field, value: unknown): boolean {
   if (given !== undefined) return value === given
   if (value === null) return nullable === undefined

@@ -20,7 +20,7 @@ import { ToolError } from '../tool-errors.ts'
 import { coordinatorSchemas, type AnySchema } from './coordinator-schemas.ts'
 import { messageJson, objectJson } from './message-json.ts'
 
-/** What is shown of a record; null for a part that is not shown. */
+/** A null field is not printed. */
 export interface RecordText {
   readonly key: string | null
   readonly payload: string | null
@@ -31,7 +31,7 @@ export type RecordDecoder = (record: DecodedRecord) => RecordText
 const DELETE = '<DELETE>'
 const VERSION_BYTES = 2
 
-/** Of `--key-decoder-class` and `--value-decoder-class`: how bytes become text. Null for a class that is not served. */
+/** Resolves `--key-decoder-class` or `--value-decoder-class`; null if it is unsupported. */
 export function bytesDecoderOf(className: string): ((bytes: Buffer) => string) | null {
   switch (className) {
     case 'org.apache.kafka.tools.api.StringDecoder':
@@ -55,7 +55,7 @@ export function plainDecoder(
   })
 }
 
-/** Of `__consumer_offsets`; subscriptions and assignments of consumers are taken apart too. */
+/** Also decodes the subscriptions and assignments embedded in group metadata. */
 export function offsetsDecoder(): RecordDecoder {
   return coordinatorDecoder('offset topic decoder', groupRecords, (schema, version, message) =>
     schema.name === 'GroupMetadataValue'
@@ -64,17 +64,14 @@ export function offsetsDecoder(): RecordDecoder {
   )
 }
 
-/** Of `__transaction_state`. */
 export function transactionDecoder(): RecordDecoder {
   return coordinatorDecoder('transaction log decoder', transactionRecords, messageJson)
 }
 
-/** Of `__share_group_state`. */
 export function shareStateDecoder(): RecordDecoder {
   return coordinatorDecoder('share group state topic decoder', shareRecords, messageJson)
 }
 
-/** Of `__cluster_metadata`; its records have no keys. */
 export function metadataDecoder(): RecordDecoder {
   return ({ offset, value }) => ({ key: null, payload: metadataText(offset, value) })
 }
@@ -93,7 +90,7 @@ function metadataText(offset: number, value: Buffer | null): string {
   }
 }
 
-/** `FEATURE_LEVEL_RECORD` of FeatureLevelRecord. */
+/** Converts `FeatureLevelRecord` to `FEATURE_LEVEL_RECORD`. */
 function constantName(type: string): string {
   return type.replaceAll(/(?<=[a-z0-9])(?=[A-Z])/g, '_').toUpperCase()
 }
@@ -145,8 +142,8 @@ function groupMetadataJson(schema: AnySchema, version: number, message: object):
   const json = messageJson(schema, version, message)
   const { protocolType, members } = message as GroupMetadata
   if (protocolType !== 'consumer') return json
-  // Each member's bytes stand in the text as base64, and nothing else of a member can be equal to a quoted one with
-  // its name before it.
+  // Replacing text is safe: quotes inside JSON strings are escaped, so `"name":"base64"` can only
+  // match the field itself.
   let shown = json
   for (const { subscription, assignment } of members) {
     shown = replaceBytes(shown, 'subscription', subscription, consumerProtocolSubscription)
@@ -155,7 +152,7 @@ function groupMetadataJson(schema: AnySchema, version: number, message: object):
   return shown
 }
 
-/** Bytes that cannot be read stay as they are. */
+/** Bytes that cannot be decoded are left as base64. */
 function replaceBytes<T>(
   json: string,
   name: string,

@@ -2,10 +2,10 @@ import { ToolError } from '../tool-errors.ts'
 
 export const METADATA = 'metadata.version'
 const FIRST_LEVEL = 7
-/** Of the newest release; one more is under way. */
+/** The latest production level. The level after it is still in development. */
 const NEWEST = '4.3-IV0'
 
-/** The names of the levels of metadata.version, in their order. */
+/** The names of the metadata.version levels, starting at `FIRST_LEVEL`. */
 const METADATA_NAMES = [
   ...['3.3-IV3', '3.4-IV0', '3.5-IV0', '3.5-IV1', '3.5-IV2', '3.6-IV0', '3.6-IV1', '3.6-IV2'],
   ...['3.7-IV0', '3.7-IV1', '3.7-IV2', '3.7-IV3', '3.7-IV4', '3.8-IV0', '3.9-IV0'],
@@ -16,7 +16,7 @@ const METADATA_NAMES = [
 interface Feature {
   readonly name: string
   readonly highest: number
-  /** A new cluster has the highest level from this one of metadata.version on. */
+  /** The metadata.version from which a new cluster enables the highest level. */
   readonly since: string
   readonly requires?: Readonly<Record<number, string>>
 }
@@ -40,12 +40,12 @@ export interface FeatureLevel {
   readonly level: number
 }
 
-/** `4.3-IV0` of 30; the number itself when it has no name. */
+/** Returns `4.3-IV0` for 30, or the number if the level is unknown. */
 export function metadataName(level: number): string {
   return METADATA_NAMES[level - FIRST_LEVEL] ?? `${level}`
 }
 
-/** The level of `4.2-IV0`, or of `4.2`, which is the last one of that release. Throws `ToolError`. */
+/** Accepts `4.2-IV0`, or `4.2` for the last level of that release. Throws `ToolError`. */
 export function metadataLevel(release: string): number {
   const isShort = /^\d+\.\d+$/.test(release)
   const released = METADATA_NAMES.slice(0, METADATA_NAMES.indexOf(NEWEST) + 1)
@@ -59,7 +59,7 @@ export function metadataLevel(release: string): number {
   )
 }
 
-/** What a new cluster of a release begins with, metadata.version first. */
+/** The feature levels of a new cluster, with metadata.version first. */
 export function levelsOfRelease(release: string | null): readonly FeatureLevel[] {
   const level = metadataLevel(release ?? NEWEST)
   return [
@@ -71,14 +71,13 @@ export function levelsOfRelease(release: string | null): readonly FeatureLevel[]
   ]
 }
 
-/** `version-mapping`. */
 export function versionMapping(release: string | null): readonly string[] {
   return levelsOfRelease(release).map(({ name, level }) =>
     name === METADATA ? `${name}=${level} (${release ?? NEWEST})` : `${name}=${level}`,
   )
 }
 
-/** `feature-dependencies` of one feature. Throws `ToolError` for one that there is not. */
+/** Throws `ToolError` for an unknown feature or level. */
 export function featureDependencies({ name, level }: FeatureLevel): readonly string[] {
   if (name === METADATA) {
     if (METADATA_NAMES[level - FIRST_LEVEL] === undefined) {
@@ -96,7 +95,7 @@ export function featureDependencies({ name, level }: FeatureLevel): readonly str
   return [`${name}=${level} requires:`, `    ${METADATA}=${metadataLevel(required)} (${required})`]
 }
 
-/** `feature=level`. Throws `ToolError`. */
+/** Parses `feature=level`. Throws `ToolError`. */
 export function parseFeatureLevel(text: string): FeatureLevel {
   const at = text.indexOf('=')
   const refuse = (why: string): never => {

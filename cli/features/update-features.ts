@@ -12,7 +12,7 @@ import {
 
 export type FeatureAction = 'upgrade' | 'downgrade' | 'disable'
 
-/** The levels that the command line asks for, in order of name. Throws `ToolError`. */
+/** The requested levels, sorted by name. Throws `ToolError`. */
 export function wantedLevels(
   action: FeatureAction,
   { values, repeated }: ParsedArguments,
@@ -47,7 +47,7 @@ export function wantedLevels(
     .sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** All levels are set, or none. Throws `ToolError` after it told why. */
+/** The update is atomic. On failure, prints the reason and throws `ToolError`. */
 export async function updateFeatures(
   admin: Admin,
   action: FeatureAction,

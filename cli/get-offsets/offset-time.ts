@@ -10,7 +10,7 @@ const SPECIAL: ReadonlyMap<string, number> = new Map([
   ['earliest-pending-upload', -6],
 ])
 
-/** `--time` as a timestamp of ListOffsets. Throws `ToolError`. */
+/** Converts `--time` to a ListOffsets timestamp. Throws `ToolError`. */
 export function parseOffsetTime(text: string): number {
   const special = SPECIAL.get(text)
   if (special !== undefined) return special

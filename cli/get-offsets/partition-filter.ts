@@ -5,15 +5,14 @@ import { isInternalTopic, topicFilter } from '../topic-filter.ts'
 
 const RULE = /^([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?$/
 
-/** Which partitions are meant. */
 export interface PartitionFilter {
   readonly isTopicWanted: (topic: string) => boolean
   readonly isWanted: (partition: TopicPartition) => boolean
 }
 
 /**
- * `topic1:1,topic2:0-3,topic3,:5-`: a regular expression for the topic, any when it is left out, and a partition or a
- * range without its end; a partition that one of the rules means is meant. Throws `ToolError`.
+ * Parses rules such as `topic1:1,topic2:0-3,topic3,:5-`. Each has an optional topic pattern and an
+ * optional partition or half-open range. A partition must match any one rule.
  */
 export function filterByRules(rules: string): PartitionFilter {
   const filters = rules.split(',').map(parseRule)
@@ -23,7 +22,7 @@ export function filterByRules(rules: string): PartitionFilter {
   }
 }
 
-/** A regular expression for topics and a list of partitions, null for all. Throws `ToolError`. */
+/** Filters by a topic pattern and a partition list. Null matches everything. */
 export function filterByLists(topics: string | null, partitions: string | null): PartitionFilter {
   const isTopicWanted = topicFilterOf(topics ?? '.*')
   const ids = partitionsOf(partitions ?? '')
@@ -34,7 +33,6 @@ export function filterByLists(topics: string | null, partitions: string | null):
   }
 }
 
-/** Leaves out internal topics when that is asked for. */
 export function withoutInternal(filter: PartitionFilter): PartitionFilter {
   return {
     isTopicWanted: (topic) => !isInternalTopic(topic) && filter.isTopicWanted(topic),

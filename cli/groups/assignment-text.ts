@@ -1,6 +1,6 @@
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 
-/** `a:0,1;b:0`; null for none. */
+/** Formats partitions as `a:0,1;b:0`, or returns null if there are none. */
 export function assignmentText(partitions: readonly TopicPartition[]): string | null {
   if (partitions.length === 0) return null
   const topics = Map.groupBy(partitions, ({ topic }) => topic)

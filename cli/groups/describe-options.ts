@@ -2,7 +2,6 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { shownNames } from '../options/option-rules.ts'
 import { UsageError } from '../tool-errors.ts'
 
-/** What `--describe` shows is one thing only. Throws `UsageError`. */
 export function checkDescribe(options: ParsedOptions): void {
   checkScope(options, 'describe')
   const views = ['members', 'offsets', 'state']
@@ -16,7 +15,6 @@ export function checkDescribe(options: ParsedOptions): void {
   }
 }
 
-/** An action needs to know for which groups it is. Throws `UsageError`. */
 export function checkScope(options: ParsedOptions, action: string): void {
   if (options.has('group') || options.has('all-groups')) return
   throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)

@@ -6,7 +6,7 @@ import { wrapped } from './group-action.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
-/** The groups that `isWanted`. Errors are told as the tools for groups of one kind tell them. */
+/** Wraps errors as kafka-consumer-groups.sh and kafka-share-groups.sh do. */
 export async function findGroups(
   admin: Admin,
   isWanted: (group: GroupListing) => boolean,
@@ -20,7 +20,7 @@ export async function findGroups(
   }
 }
 
-/** All groups, in the order in which Kafka's tools have them. */
+/** All groups, in the order that Kafka's tools print them. */
 export async function listedGroups(admin: Admin): Promise<readonly GroupListing[]> {
   const groups = new Map<string, GroupListing>()
   try {

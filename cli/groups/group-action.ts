@@ -9,12 +9,12 @@ import { executionMessage, isFromCluster, ToolError, UsageError } from '../tool-
 const FUTURE_FAILED = 'java.util.concurrent.ExecutionException'
 const DEFAULT_REQUEST_TIMEOUT_MS = 30_000
 
-/** Java exceptions that Kafka's tools for groups wrap into another, so that the class stands before the message. */
+/** Kafka's group tools wrap these exceptions, so the class name precedes the message. */
 const WRAPPED = /^(?:java\.(?:nio|io|text|util\.concurrent)|com\.fasterxml)\./
 
 /**
- * Carries out one action of a tool for groups and gives its exit code. A failure is told on standard output and ends
- * with 0 all the same: that is what Kafka's tools do. Only a wrong command line is a `UsageError`.
+ * Runs an action of a group tool and returns its exit code. Like Kafka's tools, it prints a failure
+ * on standard output and still returns 0. A `UsageError` is rethrown.
  */
 export async function groupAction(
   kind: 'consumer' | 'share',
@@ -33,13 +33,12 @@ export async function groupAction(
   }
 }
 
-/** An error line of Kafka's tools for groups. */
 export function tellError(message: string, io: ToolIo): void {
   io.out('')
   io.out(`Error: ${message}`)
 }
 
-/** A failed request whose exception Kafka's tools wrap once more. */
+/** Reports a failed request as Java's ExecutionException does: class name, then message. */
 export async function wrapped<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer
@@ -49,7 +48,7 @@ export async function wrapped<T>(answer: Promise<T>): Promise<T> {
   }
 }
 
-/** A failed request that Kafka's tools tell by its message alone. */
+/** Reports a failed request by its message alone, without the Java class name. */
 export async function bare<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer
@@ -59,7 +58,7 @@ export async function bare<T>(answer: Promise<T>): Promise<T> {
   }
 }
 
-/** `--timeout` is the limit of every request, whatever the properties say. */
+/** `--timeout` limits every request, overriding the properties file. */
 function groupConnection(options: ParsedOptions): Connection {
   const file = options.value('command-config')
   const properties = file === null ? {} : readProperties(file)

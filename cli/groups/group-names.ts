@@ -12,20 +12,18 @@ const STATES = [
   'NotReady',
 ] as const
 const TYPES = ['Consumer', 'Classic', 'Share', 'Streams'] as const
-/** Of a state or type that Kafka's tools do not know. */
 export const UNKNOWN = 'Unknown'
 
-/** As Kafka's tools write a state, whatever its case. */
+/** Normalizes a state to Kafka's capitalization. */
 export function stateName(text: string): string {
   return nameAmong(STATES, text)
 }
 
-/** The same for the type of a group. */
 export function typeName(text: string): string {
   return nameAmong(TYPES, text)
 }
 
-/** The names of a list with commas. Throws `UsageError` when one is not among `valid`. */
+/** Parses a comma-separated list. Throws `UsageError` for a name that is not in `valid`. */
 export function parseNames(
   what: 'state' | 'types',
   list: string,
@@ -37,7 +35,7 @@ export function parseNames(
   throw new UsageError(`Invalid ${what} list '${list}'. Valid ${all} are: ${valid.join(', ')}`)
 }
 
-/** Groups that consumers may have: of KIP-848, or classic ones with their protocol or with offsets only. */
+/** True for KIP-848 groups, and for classic groups that use the consumer protocol or none. */
 export function isConsumerGroup({ protocolType, type }: GroupListing): boolean {
   const isOfConsumers = ['', 'classic', 'consumer'].includes(type.toLowerCase())
   return isOfConsumers && (protocolType === '' || protocolType === 'consumer')

@@ -2,7 +2,7 @@ import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { tellError } from './group-action.ts'
 
-/** What became of groups that were to be deleted: by id why it failed, null when it went well. */
+/** `outcomes` maps each group ID to its error message, or to null if it was deleted. */
 export function printDeletion(
   kind: 'consumer' | 'share',
   outcomes: ReadonlyMap<string, string | null>,

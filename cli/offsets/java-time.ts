@@ -11,7 +11,7 @@ const MINUTE_MS = 60 * SECOND_MS
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
-/** `2026-01-31T12:00:00.000`, in UTC unless a zone follows, as milliseconds. Throws `ToolError` with Java's words. */
+/** Parses `2026-01-31T12:00:00.000` (UTC by default) to epoch milliseconds. Throws `ToolError`. */
 export function parseDateTime(text: string): number {
   const [, time] = text.split('T')
   if (time === undefined) {
@@ -25,7 +25,7 @@ export function parseDateTime(text: string): number {
   throw new ToolError(`Unparseable date: "${withZone}"`, PARSE_EXCEPTION)
 }
 
-/** Null for a date that no calendar has. */
+/** Returns null for an invalid date. */
 function timestampOf(parts: RegExpExecArray): number | null {
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, millis = 0] = parts
     .slice(1, 8)
@@ -45,7 +45,7 @@ function timestampOf(parts: RegExpExecArray): number | null {
   return date.getTime() - (sign === '-' ? -offsetMs : offsetMs)
 }
 
-/** `P1DT2H30M` in milliseconds (java.time.Duration). Throws `ToolError` with Java's words. */
+/** Parses a java.time.Duration such as `P1DT2H30M` to milliseconds. Throws `ToolError`. */
 export function parseDuration(text: string): number {
   const [whole, sign, days, time, hours, minutes, seconds, fraction = ''] =
     DURATION.exec(text) ?? []

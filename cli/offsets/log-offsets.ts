@@ -21,7 +21,7 @@ export function earliestOffsets(
   return offsetsOf(admin, partitions, OffsetSpec.EARLIEST)
 }
 
-/** The first records at or after a time; where there is none, the end, which is told. */
+/** The first offsets at or after a time. Warns and uses the log end offset if there is none. */
 export async function offsetsAt(
   admin: Admin,
   partitions: readonly TopicPartition[],

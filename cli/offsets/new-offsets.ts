@@ -7,7 +7,7 @@ export interface NewOffset extends TopicPartition {
   readonly offset: number
 }
 
-/** What a group gets, in the order in which Kafka's tools have it. */
+/** A group's new offsets, in the order that Kafka's tools print them. */
 export interface GroupReset {
   readonly groupId: string
   readonly offsets: readonly NewOffset[]
@@ -17,7 +17,6 @@ export function groupReset(groupId: string, offsets: readonly NewOffset[]): Grou
   return { groupId, offsets: partitionsInHashOrder(offsets) }
 }
 
-/** The table at the end of `--reset-offsets`. */
 export function printNewOffsets(resets: readonly GroupReset[], io: ToolIo): void {
   const topics = resets.flatMap(({ offsets }) => offsets.map(({ topic }) => topic))
   const groups = resets.map(({ groupId }) => groupId)

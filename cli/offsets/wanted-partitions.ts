@@ -8,11 +8,10 @@ const UNKNOWN = 'org.apache.kafka.common.errors.UnknownTopicOrPartitionException
 /** `--topic` in the forms `t` and `t:0,1`. */
 export interface TopicArguments {
   readonly partitions: readonly TopicPartition[]
-  /** Of which all partitions are meant. */
+  /** Topics given without partitions, which selects all of them. */
   readonly topics: readonly string[]
 }
 
-/** Throws `UsageError`. */
 export function parseTopicArguments(texts: readonly string[]): TopicArguments {
   return {
     partitions: texts.filter((text) => text.includes(':')).flatMap(parsePartitions),
@@ -20,7 +19,7 @@ export function parseTopicArguments(texts: readonly string[]): TopicArguments {
   }
 }
 
-/** The partitions that `--topic` means; they must exist. */
+/** Resolves `--topic` to partitions, which must exist and have a leader. */
 export async function wantedPartitions(
   admin: Admin,
   texts: readonly string[],

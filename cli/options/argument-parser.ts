@@ -1,12 +1,12 @@
 import { KafketteError } from '../../src/base/errors.ts'
 import { nearestHint } from '../tool-errors.ts'
 
-/** One option of a command in the style of Python's argparse, which some of Kafka's tools have. */
+/** An option of a tool that Kafka implements with argparse4j. */
 export interface ArgumentSpec {
   /** `--name` first, then the short form. */
   readonly names: readonly [string, ...string[]]
   readonly description: string
-  /** Left out: a switch. */
+  /** Omitted for a flag that takes no value. */
   readonly type?: 'String' | keyof typeof RANGES
   readonly isRequired?: boolean
 }
@@ -15,7 +15,7 @@ export interface ArgumentGroup {
   readonly options: readonly ArgumentSpec[]
   /** Exactly one of these must be given. */
   readonly oneOf: readonly ArgumentSpec[]
-  /** None of them will do too. */
+  /** Makes `oneOf` optional. */
   readonly isNoneAllowed?: boolean
 }
 
@@ -32,16 +32,16 @@ export interface ArgumentTool extends ArgumentGroup {
 
 export interface ParsedArguments {
   readonly command: string
-  /** By the first name without dashes. */
+  /** Keyed by the long name without dashes. */
   readonly values: ReadonlyMap<string, string | true>
   /** Every value of an option that was given several times; `values` has the last. */
   readonly repeated: ReadonlyMap<string, readonly string[]>
 }
 
-/** A command line that is wrong; `usage` is printed before the message. */
+/** An invalid command line. `usage` is printed before the message. */
 export class ArgumentError extends KafketteError {
   readonly usage: string
-  /** What may have been meant. */
+  /** A spelling suggestion. */
   readonly hint: string | null
 
   constructor(message: string, usage: string, hint: string | null = null) {
@@ -51,13 +51,13 @@ export class ArgumentError extends KafketteError {
   }
 }
 
-/** `--help` was given: the text to print. */
+/** Thrown for `--help`. The message is the help text. */
 export class HelpWanted extends KafketteError {}
 
-/** Java's whole numbers: at most so far from 0. */
+/** The exclusive limit on the magnitude of each Java integer type. */
 const RANGES = { Short: 0x8000, Integer: 0x8000_0000, Long: 2 ** 63 } as const
 
-/** Parses options, a subcommand and its options. Throws `ArgumentError` and `HelpWanted`. */
+/** Parses options, a subcommand and its options. Throws `ArgumentError` or `HelpRequested`. */
 export function parseArguments(tool: ArgumentTool, args: readonly string[]): ParsedArguments {
   const values = new ArgumentValues()
   const rest = [...args]
@@ -87,7 +87,7 @@ class ArgumentValues extends Map<string, string | true> {
   }
 }
 
-/** Takes options off `rest` up to the first word that is none, and gives that word. */
+/** Consumes options from `rest` and returns the first positional argument, if any. */
 function takeOptions(
   group: ArgumentGroup,
   usage: string,
@@ -220,7 +220,7 @@ export function argumentWords(tool: ArgumentTool): readonly string[] {
   ]
 }
 
-/** What `--help` before the subcommand prints. */
+/** The output of `--help` without a subcommand. */
 export function toolHelp(tool: ArgumentTool): string {
   const commands = tool.subcommands.map(({ name, description }) => row(name, description))
   const options = [...tool.oneOf, ...tool.options].map(optionRow)

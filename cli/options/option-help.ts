@@ -31,7 +31,7 @@ function textOf({ description, argument }: OptionSpec): string {
   return value === undefined ? description : `${description} (default: ${value})`
 }
 
-/** Lines of at most `width`; what continues a line is indented by two. */
+/** Continuation lines are indented by two spaces. */
 function wrap(text: string, width: number): readonly string[] {
   const lines: string[] = []
   for (const paragraph of text.split('\n')) {

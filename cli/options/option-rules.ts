@@ -22,7 +22,7 @@ export function forbidTogether(
   }
 }
 
-/** Throws `OptionError` when an option is given without one of those that it belongs to. */
+/** Throws `OptionError` if `used` is given without any of `others`. */
 export function needsOneOf(options: ParsedOptions, used: string, others: readonly string[]): void {
   if (!options.has(used) || others.some((other) => options.has(other))) return
   throw new OptionError(

@@ -14,7 +14,7 @@ export interface NewController {
   readonly endpoints: readonly QuorumEndpoint[]
 }
 
-/** What `add-controller` reads from the server properties of the controller. Throws `ToolError`. */
+/** Reads the controller's server.properties for `add-controller`. Throws `ToolError`. */
 export function controllerOf(properties: Properties): NewController {
   const idText = properties['node.id']
   if (idText === undefined) {
@@ -65,7 +65,7 @@ function endpointsOf(properties: Properties): readonly QuorumEndpoint[] {
   })
 }
 
-/** `NAME://host:port` entries; an empty host is this machine. */
+/** Parses `NAME://host:port` entries. An empty host means localhost. */
 function parseListeners(text: string): readonly QuorumEndpoint[] {
   return text
     .split(',')

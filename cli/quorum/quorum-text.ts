@@ -3,7 +3,7 @@ import type { QuorumDescription, QuorumReplica } from '../../src/client/index.ts
 import { tabTable } from '../columns.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/** The lines of `describe --status`. Throws `ToolError` when the leader is no voter. */
+/** The output of `describe --status`. Throws `ToolError` if the leader is not a voter. */
 export function quorumStatus(clusterId: string, quorum: QuorumDescription): readonly string[] {
   const leader = leaderOf(quorum)
   const slowest = quorum.voters.reduce((a, b) => (b.logEndOffset < a.logEndOffset ? b : a))
@@ -22,7 +22,7 @@ export function quorumStatus(clusterId: string, quorum: QuorumDescription): read
   return rows.map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`)
 }
 
-/** The lines of `describe --replication`; times as they are, or (`nowMs`) as how long ago. Throws `ToolError`. */
+/** The output of `describe --replication`. Times are relative to `nowMs` unless it is null. */
 export function quorumReplication(
   quorum: QuorumDescription,
   nowMs: number | null,
@@ -61,7 +61,7 @@ function leaderOf({ voters, leaderId }: QuorumDescription): QuorumReplica {
   return leader
 }
 
-/** `[{"id": 1, "directoryId": "...", "endpoints": ["CONTROLLER://host:9093"]}]`; what is not known is left out. */
+/** Formats `[{"id": 1, "directoryId": "...", "endpoints": [...]}]`, omitting unknown fields. */
 function replicaList(quorum: QuorumDescription, replicas: readonly QuorumReplica[]): string {
   const texts = replicas.map(({ id, directoryId }) => {
     const endpoints = (quorum.endpoints.get(id) ?? []).map(

@@ -6,7 +6,7 @@ import { keyOf, type AssignedReplicas } from './reassignment-file.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 
-/** The replicas of all partitions of these topics. Throws `KafkaError` naming one that is not there. */
+/** Throws `KafkaError` if a topic does not exist. */
 export async function replicasOfTopics(
   admin: Admin,
   topics: readonly string[],
@@ -22,7 +22,7 @@ export async function replicasOfTopics(
   return found
 }
 
-/** Null when there is no such topic. */
+/** Returns null if the topic does not exist. */
 export async function replicasOfTopic(
   admin: Admin,
   topic: string,
@@ -41,7 +41,7 @@ export async function replicasOfTopic(
   }
 }
 
-/** The replicas of these partitions. Throws `KafkaError` naming those that are not there. */
+/** Throws `KafkaError` if a partition does not exist. */
 export async function replicasOfPartitions(
   admin: Admin,
   partitions: readonly TopicPartition[],
@@ -63,7 +63,7 @@ export interface BrokerRack {
   readonly rack: string | null
 }
 
-/** In order of id. */
+/** Sorted by broker ID. */
 export async function brokersOfCluster(admin: Admin): Promise<readonly BrokerRack[]> {
   const { endpoints } = await named('listNodes', admin.cluster.brokers())
   return endpoints.map(({ id, rack }) => ({ id, rack }))

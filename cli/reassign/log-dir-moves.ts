@@ -7,9 +7,9 @@ import { inReplicaOrder, keyOf, replicaKey, type ReplicaDirectory } from './reas
 
 const RETRY_MS = 100
 
-/** Where a replica lies, and where it is being moved to. */
+/** A replica's log directory, and its destination if it is being moved. */
 export interface ReplicaPlace {
-  /** Null: in no directory that can be read. */
+  /** Null if the replica is not in any online directory. */
   readonly current: string | null
   readonly future: string | null
 }
@@ -36,7 +36,6 @@ export async function findReplicas(
   return places
 }
 
-/** What became of a move that a file asks for. */
 export type MoveState =
   | { readonly kind: 'missing' }
   | { readonly kind: 'active'; readonly current: string; readonly future: string }
@@ -72,8 +71,8 @@ export function moveStateText(replica: ReplicaDirectory, state: MoveState): stri
 }
 
 /**
- * Starts moves between directories. A replica that is on its way to a broker cannot be moved there yet, so what is not
- * there is tried again until `timeoutMs` has passed. Throws `ToolError`.
+ * Starts moves between log directories. A replica that is being reassigned may not exist on its
+ * broker yet, so REPLICA_NOT_AVAILABLE is retried for `timeoutMs`. Throws `ToolError`.
  */
 export async function startMoves(
   admin: Admin,

@@ -28,7 +28,6 @@ import { clearThrottles, movesOf, throttleBrokers, throttleLogDirs } from './thr
 
 const TERSE = 'org.apache.kafka.tools.TerseException'
 
-/** `--list`. */
 export async function listReassignments(admin: Admin, io: ToolIo): Promise<void> {
   const current = await named('listPartitionReassignments', admin.reassignments.list())
   if (current.length === 0) return io.out('No partition reassignments found.')
@@ -36,7 +35,6 @@ export async function listReassignments(admin: Admin, io: ToolIo): Promise<void>
   for (const each of [...current].sort(inPartitionOrder)) io.out(reassignmentRow(each))
 }
 
-/** The line of one reassignment that is under way. */
 export function reassignmentRow(reassignment: Reassignment): string {
   const { replicas, adding, removing } = reassignment
   return [
@@ -46,7 +44,7 @@ export function reassignmentRow(reassignment: Reassignment): string {
   ].join('')
 }
 
-/** `--generate`. */
+/** Implements `--generate`. */
 export async function proposeReassignment(
   admin: Admin,
   options: ParsedOptions,
@@ -80,7 +78,6 @@ export async function proposeReassignment(
   io.out(reassignmentJson(proposed, () => null))
 }
 
-/** `--execute`. */
 export async function executeReassignment(
   admin: Admin,
   options: ParsedOptions,
@@ -128,7 +125,6 @@ export async function executeReassignment(
   await startMoves(admin, directories, timeoutMs, io)
 }
 
-/** `--verify`. */
 export async function verifyReassignment(
   admin: Admin,
   options: ParsedOptions,
@@ -156,7 +152,7 @@ export async function verifyReassignment(
   if (isOver && !options.has('preserve-throttles')) await clearThrottles(admin, partitions, io)
 }
 
-/** The line of a partition; `now` is null while it moves. */
+/** `now` is null while the reassignment is in progress. */
 export function partitionStateText(
   wanted: AssignedReplicas,
   now: readonly number[] | null,
@@ -171,7 +167,6 @@ export function partitionStateText(
   )
 }
 
-/** `--cancel`. */
 export async function cancelReassignment(
   admin: Admin,
   options: ParsedOptions,
@@ -208,7 +203,7 @@ export async function cancelReassignment(
   if (!options.has('preserve-throttles')) await clearThrottles(admin, partitions, io)
 }
 
-/** Where the replicas are now, with their directories. */
+/** The current assignment with its log directories, in the format of `--execute`. */
 async function currentJson(admin: Admin, now: readonly AssignedReplicas[]): Promise<string> {
   const replicas = now.flatMap(({ topic, partition, replicas: ids }) =>
     ids.map((broker) => ({ topic, partition, broker })),
@@ -217,7 +212,7 @@ async function currentJson(admin: Admin, now: readonly AssignedReplicas[]): Prom
   return reassignmentJson(now, (replica) => places.get(replicaKey(replica))?.current ?? null)
 }
 
-/** Throws `ToolError` naming a broker that the cluster does not have. */
+/** Throws `ToolError` for an unknown broker ID. */
 async function checkBrokers(admin: Admin, partitions: readonly AssignedReplicas[]): Promise<void> {
   const known = new Set((await brokersOfCluster(admin)).map(({ id }) => id))
   const unknown = partitions.flatMap(({ replicas }) => replicas).find((id) => !known.has(id))

@@ -109,7 +109,7 @@ const ACTIONS: ReadonlyMap<string, ActionRules> = new Map([
   ['list', { required: [], permitted: [SERVER, CONTROLLER, CONFIG] }],
 ])
 
-/** The rules of kafka-reassign-partitions.sh. Throws `UsageError`. */
+/** Applies the rules of kafka-reassign-partitions.sh. Throws `UsageError`. */
 export function checkReassignOptions(options: ParsedOptions): void {
   const [action, ...others] = [...ACTIONS].filter(([name]) => options.has(name))
   if (action === undefined || others.length > 0) {

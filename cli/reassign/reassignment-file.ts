@@ -4,15 +4,13 @@ import { duplicates, javaList, parseInteger } from '../java-values.ts'
 import { checkJsonVersion, JsonInput, parseJson } from '../json-input.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/** Stands in a file for whichever directory the broker likes. */
+/** Lets the broker choose the log directory. */
 export const ANY_LOG_DIR = 'any'
 
-/** The replicas that a partition has or is to have. */
 export interface AssignedReplicas extends TopicPartition {
   readonly replicas: readonly BrokerId[]
 }
 
-/** A replica and its directory. */
 export interface ReplicaDirectory extends TopicPartition {
   readonly broker: BrokerId
   readonly path: string
@@ -20,7 +18,7 @@ export interface ReplicaDirectory extends TopicPartition {
 
 export interface ReassignmentFile {
   readonly partitions: readonly AssignedReplicas[]
-  /** Of those replicas alone that have a directory named. */
+  /** Only the replicas with an explicit log directory. */
   readonly directories: readonly ReplicaDirectory[]
 }
 
@@ -42,7 +40,7 @@ export function inReplicaOrder(a: ReplicaDirectory, b: ReplicaDirectory): number
   return a.broker === b.broker ? inPartitionOrder(a, b) : a.broker - b.broker
 }
 
-/** The file of `--reassignment-json-file`. Throws `ToolError`. */
+/** Parses `--reassignment-json-file`. Throws `ToolError`. */
 export function parseReassignment(text: string): ReassignmentFile {
   const json = parseReassignmentJson(text)
   checkJsonVersion(json)
@@ -72,7 +70,7 @@ export function parseReassignment(text: string): ReassignmentFile {
   return { partitions, directories }
 }
 
-/** The same for `--execute`, where partitions and replicas may be there only once. Throws `ToolError`. */
+/** Also rejects empty lists and duplicate partitions or replicas. */
 export function parseReassignmentToExecute(text: string): ReassignmentFile {
   const file = parseReassignment(text)
   const { partitions } = file
@@ -96,7 +94,7 @@ export function parseReassignmentToExecute(text: string): ReassignmentFile {
   )
 }
 
-/** The file of `--topics-to-move-json-file`. Throws `ToolError`. */
+/** Parses `--topics-to-move-json-file`. Throws `ToolError`. */
 export function parseTopicsToMove(text: string): readonly string[] {
   const json = parseJson(text, 'The input string is not a valid JSON')
   checkJsonVersion(json)
@@ -108,7 +106,6 @@ export function parseTopicsToMove(text: string): readonly string[] {
   )
 }
 
-/** `--broker-list`. Throws `ToolError`. */
 export function parseBrokerList(text: string): readonly BrokerId[] {
   const brokers = text.split(',').map(parseInteger)
   const repeated = duplicates(brokers)
@@ -116,7 +113,7 @@ export function parseBrokerList(text: string): readonly BrokerId[] {
   throw new ToolError(`Broker list contains duplicate entries: ${javaList(repeated)}`)
 }
 
-/** One line of JSON that `--execute` takes. `pathOf` gives the directory of a replica, null when it is not known. */
+/** The input format of `--execute`. `pathOf` returns null for an unknown log directory. */
 export function reassignmentJson(
   partitions: readonly AssignedReplicas[],
   pathOf: (replica: TopicPartition & { readonly broker: BrokerId }) => string | null,
@@ -132,7 +129,7 @@ export function reassignmentJson(
   })
 }
 
-/** Kafka's tool gives its parser's words here; ours are the runtime's. */
+/** Kafka's tool prints Jackson's message for a syntax error; this prints V8's. */
 function parseReassignmentJson(text: string): JsonInput {
   try {
     return new JsonInput(JSON.parse(text))

@@ -8,9 +8,9 @@ export interface SpreadBroker {
 }
 
 /**
- * Spreads partitions over brokers as Kafka's tool does (AdminUtils.assignReplicasToBrokers): leaders go round from a
- * random broker on, the other replicas follow with a shift that grows every round. With racks, no rack gets a second
- * replica before each has one. `below(n)` draws a number below n. Throws `ToolError` when there are too few brokers.
+ * Assigns replicas like Kafka's AdminUtils.assignReplicasToBrokers. Leaders are placed round-robin
+ * from a random broker, and followers at a shift that grows with each round. No rack gets a second
+ * replica until every rack has one. Throws `ToolError` if there are too few brokers.
  */
 export function spreadReplicas(
   brokers: readonly SpreadBroker[],
@@ -29,7 +29,7 @@ export function spreadReplicas(
   const racks = new Set(arranged.map(({ rack }) => rack))
   const start = below(arranged.length)
   const firstShift = below(arranged.length)
-  // Where nobody has a rack, every broker counts as one of its own.
+  // Racks are used only if every broker has one.
   const isRackAware = arranged.every(({ rack }) => rack !== null)
   return Array.from({ length: partitionCount }, (_, partition) => {
     const shift = firstShift + Math.floor(partition / arranged.length)
@@ -77,7 +77,7 @@ function replicaIndex(first: number, shift: number, replica: number, count: numb
   return count === 1 ? first : (first + 1 + ((shift + replica) % (count - 1))) % count
 }
 
-/** Brokers so that neighbours are in different racks: the first of each rack, then the second, ... */
+/** Interleaves racks: the first broker of each rack, then the second, and so on. */
 function alternateRacks(brokers: readonly SpreadBroker[]): readonly SpreadBroker[] {
   const sorted = [...brokers].sort((a, b) => a.id - b.id)
   if (sorted.some(({ rack }) => rack === null)) return sorted

@@ -17,7 +17,6 @@ const LOG_DIR_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const LEADER_REPLICAS = 'leader.replication.throttled.replicas'
 const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas'
 
-/** From which brokers to which a partition moves. */
 export interface PartitionMove {
   readonly topic: string
   readonly partition: number
@@ -25,7 +24,7 @@ export interface PartitionMove {
   readonly destinations: readonly BrokerId[]
 }
 
-/** Those that are under way, and those that are asked for. */
+/** Merges the reassignments in progress with the proposed ones. */
 export function movesOf(
   current: readonly Reassignment[],
   proposed: readonly AssignedReplicas[],
@@ -46,7 +45,7 @@ export function movesOf(
   return [...moves.values()]
 }
 
-/** The topics' throttled replicas, `partition:broker` with commas. */
+/** Each topic's throttled replicas, as comma-separated `partition:broker` pairs. */
 export function throttledReplicas(
   moves: readonly PartitionMove[],
   side: 'sources' | 'destinations',
@@ -60,7 +59,6 @@ export function throttledReplicas(
   return new Map([...byTopic].map(([topic, entries]) => [topic, [...entries].sort().join(',')]))
 }
 
-/** Limits what moves between brokers. */
 export async function throttleBrokers(
   admin: Admin,
   moves: readonly PartitionMove[],
@@ -91,7 +89,6 @@ export async function throttleBrokers(
   io.out(`The inter-broker throttle limit was set to ${rate} B/s`)
 }
 
-/** Limits what moves between directories of these brokers. */
 export async function throttleLogDirs(
   admin: Admin,
   brokers: ReadonlySet<BrokerId>,
@@ -108,7 +105,7 @@ export async function throttleLogDirs(
   io.out(`The replica-alter-dir throttle limit was set to ${rate} B/s`)
 }
 
-/** Removes the limits of all brokers and of these topics: which brokers had one is not known any more. */
+/** Clears the topics' throttles, and those of every broker since the sources are now unknown. */
 export async function clearThrottles(
   admin: Admin,
   partitions: readonly AssignedReplicas[],

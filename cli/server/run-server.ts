@@ -18,12 +18,12 @@ export interface RunServerOptions extends LogFlags {
   readonly file: string | null
   readonly readyFile: string | null
   readonly shouldFormat: boolean
-  /** `property=value`, the later one counts. */
+  /** `property=value` entries; the last one wins. */
   readonly overrides: readonly string[]
   readonly isJson: boolean
 }
 
-/** Runs until a signal or its death, which end the process; gives the exit code when it could not start. */
+/** Returns an exit code only if startup fails. A signal or a crash exits the process. */
 export async function runServer(options: RunServerOptions): Promise<number> {
   const stop = untilAskedToStop({ endsWithStdin: false })
   process.on('uncaughtException', (error) => {
@@ -55,11 +55,11 @@ export async function runServer(options: RunServerOptions): Promise<number> {
   say(options, colors.dim(`stopping (${reason}) ...`))
   await server.stop()
   say(options, 'stopped')
-  // Connections of peers that hold on would keep the process.
+  // Open peer connections would otherwise keep the process alive.
   process.exit(0)
 }
 
-/** False: what kept it from coming up is told by its death. */
+/** Returns false if startup fails. The error is reported through `server.died`. */
 async function up(server: ServerNode): Promise<boolean> {
   try {
     await server.ready
@@ -141,7 +141,7 @@ function say({ isJson }: RunServerOptions, line: string): void {
   if (!isJson) process.stdout.write(`${line}\n`)
 }
 
-/** One line for the user's mistakes and the world's; a stack only for our own. */
+/** Prints one line for an expected error, and a stack trace for a bug. */
 function explain(error: unknown): void {
   const isExpected = error instanceof KafketteError
   const text = isExpected || !(error instanceof Error) ? messageOf(error) : (error.stack ?? '')

@@ -16,7 +16,7 @@ const EXPECTED = new Set([
   'NON_EMPTY_GROUP',
 ])
 
-/** `--delete`: only share groups, and only empty ones. */
+/** Rejects groups that are not empty share groups. */
 export async function deleteShareGroups(
   admin: Admin,
   options: ParsedOptions,
@@ -54,7 +54,6 @@ async function failureOf(admin: Admin, groupId: string): Promise<string | null> 
   }
 }
 
-/** `--delete-offsets`: every topic has its own outcome. */
 export async function deleteShareOffsets(
   admin: Admin,
   options: ParsedOptions,

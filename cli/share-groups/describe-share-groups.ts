@@ -8,7 +8,6 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { named } from '../tool-errors.ts'
 import { shareGroupIds } from './share-group-names.ts'
 
-/** `--describe`: offsets and lag, or members, or states. */
 export async function describeShareGroups(
   admin: Admin,
   options: ParsedOptions,
@@ -40,7 +39,7 @@ function print(lines: readonly string[], io: ToolIo): void {
   for (const line of ['', ...lines]) io.out(line)
 }
 
-/** Tells of a group that is empty. False: there is no such group. */
+/** Prints a notice for an empty or missing group. Returns false if it does not exist. */
 function tellState({ groupId, state }: ShareGroupDescription, io: ToolIo): boolean {
   const name = stateName(state)
   if (name === 'Dead') tellError(`Share group '${groupId}' does not exist.`, io)

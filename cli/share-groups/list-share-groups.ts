@@ -7,7 +7,6 @@ import { findShareGroups } from './share-group-names.ts'
 
 const STATES = ['Dead', 'Empty', 'Stable']
 
-/** `--list`: ids alone, or with their states. */
 export async function listShareGroups(
   admin: Admin,
   options: ParsedOptions,

@@ -14,7 +14,7 @@ import { describeShareGroup } from './describe-share-groups.ts'
 
 const FAILED = 1
 
-/** `--reset-offsets`: shows what the group would get, and sets it with `--execute`. Gives the exit code. */
+/** Prints the new offsets, and applies them if `--execute` is given. Returns the exit code. */
 export async function resetShareOffsets(
   admin: Admin,
   options: ParsedOptions,
@@ -55,7 +55,7 @@ async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Pro
   }
 }
 
-/** Why the offsets of a group cannot be set. A group that is not there can be given offsets too. */
+/** Returns why the group cannot be reset, or null. A group that does not exist can be reset. */
 async function refusalOf(admin: Admin, groupId: string): Promise<string | null> {
   try {
     const { state } = await describeShareGroup(admin, groupId)

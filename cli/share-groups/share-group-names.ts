@@ -3,12 +3,11 @@ import { findGroups } from '../groups/find-groups.ts'
 import { typeName } from '../groups/group-names.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 
-/** All share groups. */
 export function findShareGroups(admin: Admin): Promise<readonly GroupListing[]> {
   return findGroups(admin, ({ type }) => typeName(type) === 'Share')
 }
 
-/** The groups that the command line names, or all of them. */
+/** The groups named by `--group`, or all share groups with `--all-groups`. */
 export async function shareGroupIds(
   admin: Admin,
   options: ParsedOptions,

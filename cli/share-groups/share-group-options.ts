@@ -46,7 +46,7 @@ export const SHARE_GROUP_OPTIONS: readonly OptionSpec[] = [
   ),
 ]
 
-/** Throws `UsageError` and `OptionError` with the words of kafka-share-groups.sh. */
+/** Throws `UsageError` or `OptionError` with the messages of kafka-share-groups.sh. */
 export function checkShareGroupOptions(options: ParsedOptions): void {
   for (const name of ['members', 'offsets', 'verbose']) needsOneOf(options, name, ['describe'])
   needsOneOf(options, 'state', ['describe', 'list'])

@@ -17,8 +17,8 @@ const VOTER = /^(\d+)@(\[[^\]]+\]|[^:]+):(\d+):([\w-]{22})$/
 const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
 
 /**
- * The voters that are to be written into the metadata directory; null when the settings name them. Throws
- * `KafketteError` FORMAT in the words of Kafka's storage tool.
+ * The voters to write to the metadata directory, or null for a static quorum or a broker. Throws a
+ * FORMAT error, with Kafka's message where it has one.
  */
 export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVoter[] | null {
   const { standalone, initialControllers } = flags
@@ -47,7 +47,7 @@ export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVo
       )
 }
 
-/** The levels that the flags ask for, besides metadata.version; what this program does not serve is refused. */
+/** The feature levels to write, excluding metadata.version. Rejects unsupported levels. */
 export function chosenFeatures(
   flags: FormatFlags,
   isDynamic: boolean,
@@ -116,7 +116,7 @@ function parseVoters(text: string): readonly FirstVoter[] {
   })
 }
 
-/** The controller's own address, as it is advertised. */
+/** This controller as a voter, at its advertised address. */
 function ownVoter(config: Config, isController: boolean): FirstVoter {
   if (!isController) throw refusal('You can only use --standalone on a controller.')
   const names = config.list('controller.listener.names')

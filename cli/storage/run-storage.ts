@@ -3,7 +3,7 @@ import { randomUuid } from '../../src/base/uuid.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 
-/** Kafka's storage tool ends with 1 whatever is wrong. */
+/** Kafka's storage tool exits with 1 for every error. */
 const FAILED = 1
 
 export interface FormatFlags {
@@ -18,13 +18,11 @@ export interface FormatFlags {
   readonly initialControllers?: string | boolean
 }
 
-/** `storage random-uuid`. */
 export function runRandomUuid(): void {
   const random = new NodeRandom()
   process.stdout.write(`${randomUuid((count) => random.bytes(count))}\n`)
 }
 
-/** `storage info`: the directories, what they are formatted for, and what is wrong with them. */
 export async function runInfo(file: string): Promise<void> {
   await explained(async () => {
     const { storageReport } = await import('./storage-report.ts')
@@ -35,7 +33,6 @@ export async function runInfo(file: string): Promise<void> {
   })
 }
 
-/** `storage version-mapping`: as `features version-mapping`. */
 export async function runVersionMapping(release: string | null): Promise<void> {
   await explained(async () => {
     const { versionMapping } = await import('../features/feature-levels.ts')
@@ -43,7 +40,6 @@ export async function runVersionMapping(release: string | null): Promise<void> {
   })
 }
 
-/** `storage feature-dependencies`: as `features feature-dependencies`. */
 export async function runFeatureDependencies(features: readonly string[]): Promise<void> {
   await explained(async () => {
     const { featureDependencies, parseFeatureLevel } = await import('../features/feature-levels.ts')
@@ -53,7 +49,6 @@ export async function runFeatureDependencies(features: readonly string[]): Promi
   })
 }
 
-/** `storage format`. */
 export async function runFormat(flags: FormatFlags): Promise<void> {
   await explained(async () => {
     const { parseServerProperties } = await import('../../fixture/server/server-node.ts')

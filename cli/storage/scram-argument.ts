@@ -20,8 +20,8 @@ const KNOWN: ReadonlySet<string> = new Set([
 ])
 
 /**
- * A credential as `--add-scram` takes it: `SCRAM-SHA-256=[name=alice,password=secret]`, with `iterations` and `salt` if
- * wanted, and `saltedpassword` in place of the password. Throws `KafketteError` FORMAT in the words of Kafka's tool.
+ * Parses `SCRAM-SHA-256=[name=alice,password=secret]`. `iterations` and `salt` are optional, and
+ * `saltedpassword` may replace `password`. Throws a FORMAT error with Kafka's message.
  */
 export function scramCredential(text: string): ScramCredential {
   const at = text.indexOf('=')
@@ -45,7 +45,7 @@ function mechanismOf(name: string): ScramMechanism {
   return found
 }
 
-/** `[key=value,key="value"]`; the last value of a key counts. No value can have a comma. */
+/** Parses `[key=value,key="value"]`. The last duplicate wins, and values cannot contain commas. */
 function partsOf(text: string): ReadonlyMap<string, string> {
   for (const [bracket, isThere, where] of [
     ['[', text.startsWith('['), 'start'],

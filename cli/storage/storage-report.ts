@@ -2,13 +2,12 @@ import type { Config } from '../../src/base/config-def.ts'
 import { inspectDirectory, logDirectoriesOf } from '../../fixture/node/log-directories.ts'
 import type { DirectoryContent } from '../../fixture/node/log-directories.ts'
 
-/** What `storage info` prints, in Kafka's form; not sound when there is a problem. */
+/** The output of `storage info`, in Kafka's format. */
 export interface StorageReport {
   readonly lines: readonly string[]
   readonly isSound: boolean
 }
 
-/** Looks at the log directories of the settings and changes nothing. */
 export function storageReport(config: Config): StorageReport {
   const contents = logDirectoriesOf(config).all.map(inspectDirectory)
   const found = contents.filter(({ state }) => state === 'unformatted' || state === 'formatted')

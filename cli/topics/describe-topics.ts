@@ -21,7 +21,6 @@ import { DEFAULT_SOURCE, partitionRow, replicationFactor, topicRow } from './top
 const PARTITION_LIMIT = 2000
 const MIN_IN_SYNC = 'min.insync.replicas'
 
-/** `topics --describe`. */
 export async function describeTopics(
   admin: Admin,
   options: ParsedOptions,
@@ -125,7 +124,7 @@ async function chosenTopics(
   return namesInHashOrder([...byName.keys()], byName.size).flatMap((name) => byName.get(name) ?? [])
 }
 
-/** By `topic-partition`; none when the cluster does not tell, as Kafka's tool has it. */
+/** Keyed by `topic-partition`. As in Kafka, empty if the request is unsupported or denied. */
 async function reassignmentsOf(
   admin: Admin,
   topics: readonly TopicDescription[],

@@ -3,7 +3,7 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 import { named, ToolError } from '../tool-errors.ts'
 import { isInternalTopic, topicFilter } from '../topic-filter.ts'
 
-/** The topics that `--topic` and `--exclude-internal` choose, in order of name. */
+/** The topics selected by `--topic` and `--exclude-internal`, sorted by name. */
 export async function findTopics(admin: Admin, options: ParsedOptions): Promise<readonly string[]> {
   const list = options.value('topic')
   const excludeInternal = options.has('exclude-internal')
@@ -18,7 +18,7 @@ export async function findTopics(admin: Admin, options: ParsedOptions): Promise<
     )
 }
 
-/** The same, at least one unless `--if-exists` is there. Throws `ToolError`. */
+/** Throws `ToolError` if `--topic` matches nothing, unless `--if-exists` is given. */
 export async function findExistingTopics(
   admin: Admin,
   options: ParsedOptions,

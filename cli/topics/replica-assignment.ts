@@ -2,10 +2,7 @@ import type { BrokerId } from '../../src/base/ids.ts'
 import { duplicates, javaList, parseInteger } from '../java-values.ts'
 import { ToolError } from '../tool-errors.ts'
 
-/**
- * `1:2,2:3`: the replicas of each partition. Throws `ToolError` when one has a broker twice or not as many as the
- * first.
- */
+/** Parses `1:2,2:3`. Throws `ToolError` for duplicate replicas or unequal replication factors. */
 export function parseReplicaAssignment(text: string): readonly (readonly BrokerId[])[] {
   const partitions = text
     .split(',')

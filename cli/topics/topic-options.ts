@@ -11,7 +11,7 @@ const REPORTS = [
   'unavailable-partitions',
 ] as const
 
-/** What an option may be combined with: any action that is not named here rules it out. */
+/** The actions that each option may be used with. */
 const ACTIONS_OF: readonly (readonly [name: string, actions: readonly string[]])[] = [
   ['config', ['alter', 'create']],
   ['partitions', ['alter', 'create']],
@@ -79,7 +79,7 @@ export const TOPIC_OPTIONS: readonly OptionSpec[] = [
   ),
 ]
 
-/** The rules of kafka-topics.sh. Throws `UsageError` and `ToolError`. */
+/** Applies the rules of kafka-topics.sh. Throws `UsageError` or `ToolError`. */
 export function checkTopicOptions(options: ParsedOptions, io: ToolIo): void {
   if (ACTIONS.filter((name) => options.has(name)).length !== 1) {
     throw new UsageError(

@@ -7,10 +7,9 @@ import type {
 } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 
-/** DescribeConfigs' source of a value that nobody set. */
+/** The config source DEFAULT_CONFIG. */
 export const DEFAULT_SOURCE = 5
 
-/** The line of a topic that `topics --describe` prints before those of its partitions. */
 export function topicRow(
   topic: TopicDescription,
   configs: readonly DescribedConfig[],
@@ -27,7 +26,6 @@ export function topicRow(
   ].join('\t')
 }
 
-/** The line of a partition. */
 export function partitionRow(
   topic: string,
   partition: PartitionDescription,
@@ -52,12 +50,12 @@ export function partitionRow(
   ].join('\t')
 }
 
-/** Replicas that a partition is to have: those that a reassignment adds count once it has ended. */
+/** Excludes the replicas that a reassignment in progress is adding. */
 export function replicationFactor(
   partition: PartitionDescription,
   reassignment: Reassignment | null,
 ): number {
-  // Between our two questions the reassignment may have ended; then the partition tells the truth.
+  // The reassignment may have completed between the two requests.
   const changing = new Set([...(reassignment?.adding ?? []), ...(reassignment?.removing ?? [])])
   const isMoving = partition.replicas.some((id) => changing.has(id))
   if (!isMoving || reassignment === null) return partition.replicas.length

@@ -4,12 +4,11 @@ import type { ParsedArguments } from '../options/argument-parser.ts'
 import { ToolError } from '../tool-errors.ts'
 import { orFail, valueOf } from './request-failure.ts'
 
-/** Which transaction `abort` means: by its first offset, or by its producer. */
+/** Identifies a transaction by its first offset or by its producer. */
 export type AbortSpec =
   | { readonly startOffset: number }
   | Pick<TransactionToAbort, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>
 
-/** Throws `ToolError` when the transaction is not named in full. */
 export function abortSpec({ values }: ParsedArguments): AbortSpec {
   const startOffset = values.get('start-offset')
   if (startOffset !== undefined) return { startOffset: Number(startOffset) }
@@ -26,12 +25,11 @@ export function abortSpec({ values }: ParsedArguments): AbortSpec {
     return Number(value)
   }
   const producerEpoch = required('producer-epoch')
-  // A transaction that never got a marker has no coordinator epoch; 0 is below all that there are.
+  // The coordinator epoch is -1 until the producer's first marker; 0 is the lowest valid one.
   const coordinatorEpoch = Math.max(0, required('coordinator-epoch'))
   return { producerId: Number(producerId), producerEpoch, coordinatorEpoch }
 }
 
-/** Writes the abort marker. */
 export async function abortTransaction(
   admin: Admin,
   partition: TopicPartition,
@@ -86,7 +84,7 @@ async function transactionAt(
   }
 }
 
-/** As Java prints it. */
+/** Matches Java's `AbortTransactionSpec.toString`. */
 function specText(transaction: TransactionToAbort): string {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction
   return (

@@ -4,7 +4,7 @@ import type { Admin, ProducerDescription } from '../../src/client/index.ts'
 import { named, ToolError } from '../tool-errors.ts'
 import { orFail, valueOf } from './request-failure.ts'
 
-/** So many partitions are asked about at once, not to overwhelm a broker. */
+/** Partitions per DescribeProducers call, to limit the load on a broker. */
 const BATCH = 500
 const MINUTE_MS = 60_000
 
@@ -21,8 +21,8 @@ interface OpenTransaction extends TopicPartition {
 }
 
 /**
- * The table of transactions that are open in a partition while their coordinator, if there is one, does not know of
- * that partition: no marker will ever come.
+ * Lists transactions that are open in a partition that their coordinator does not know about, so no
+ * marker will ever be written.
  */
 export async function findHanging(
   admin: Admin,
@@ -103,7 +103,7 @@ async function partitionsToSearch(
   )
 }
 
-/** Leaves out transactions that a coordinator has among its partitions: it will send the marker. */
+/** Drops transactions whose coordinator tracks the partition and will write the marker. */
 async function withoutExpected(
   admin: Admin,
   candidates: readonly OpenTransaction[],
@@ -125,7 +125,7 @@ async function withoutExpected(
   )
 }
 
-/** None when the transactional id has expired meanwhile. */
+/** Empty if the transactional ID has expired since it was listed. */
 async function partitionsOf(
   admin: Admin,
   transactionalId: string,

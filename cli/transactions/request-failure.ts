@@ -2,8 +2,8 @@ import { KafkaError } from '../../src/client/index.ts'
 import { isFromCluster, ToolError } from '../tool-errors.ts'
 
 /**
- * Names what could not be done, as kafka-transactions.sh does. `reasonOf` is what Kafka's admin client says for an error
- * instead of the error's own message.
+ * Prefixes a failure with `what`, as kafka-transactions.sh does. `reasonOf` supplies the message
+ * that Kafka's admin client would use for an error code.
  */
 export async function orFail<T>(
   what: string,
@@ -19,12 +19,11 @@ export async function orFail<T>(
   }
 }
 
-/** For properties that cannot be read. */
 export function failure(what: string, why: string): string {
   return `${what}: ${why}. Enable debug logging for additional detail.`
 }
 
-/** The value of a partition's outcome. */
+/** Unwraps a per-partition result. */
 export async function valueOf<T>(outcome: T | Error | undefined): Promise<T> {
   if (outcome instanceof Error) throw outcome
   if (outcome === undefined) throw new ToolError('the answer leaves out what was asked about')
