@@ -23,7 +23,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
       (await import('./commands/delete-records.ts')).deleteRecordsCommand(),
     'dump-log': async () => (await import('./commands/dump-log.ts')).dumpLogCommand(),
   },
-  'Topics and settings:': {
+  'Topics and configs:': {
     topics: async () => (await import('./commands/topics.ts')).topicsCommand(),
     configs: async () => (await import('./commands/configs.ts')).configsCommand(),
     'client-metrics': async () =>
@@ -49,7 +49,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'broker-api-versions': async () =>
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
-  'Shells:': {
+  'Shell integration:': {
     completion: async () => (await import('./commands/completion.ts')).completionCommand(),
   },
 }

@@ -24,13 +24,13 @@ export function choiceOption(
 }
 
 export function logLevelOption(defaultLevel: LogLevel): Option {
-  return new Option('--log-level <level>', `least severe level to log; default: ${defaultLevel}`)
+  return new Option('--log-level <level>', `minimum level to log; default: ${defaultLevel}`)
     .choices(LOG_LEVELS)
     .argParser(parseLogLevel)
 }
 
 export function logFormatOption(): Option {
-  return choiceOption('--log-format <format>', 'format of the log; default: text', LOG_FORMATS)
+  return choiceOption('--log-format <format>', 'log format; default: text', LOG_FORMATS)
 }
 
 /** Accepts pino's and log4j's level names. Throws `InvalidArgumentError`. */

@@ -11,7 +11,7 @@ const USAGE = 2
 export async function run(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', ignoreClosedPipe)
   const program = new Command('kafkette')
-    .description('A small Kafka in TypeScript: a real cluster and a Connect worker without a JVM.')
+    .description('An embeddable Kafka in TypeScript: brokers, Connect and CLI tools without a JVM.')
     .version(VERSION, '-V, --version')
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run with --help for the options)')

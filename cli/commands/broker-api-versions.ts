@@ -8,7 +8,7 @@ import { named } from '../tool-errors.ts'
 
 export const brokerApiVersionsTool: KafkaTool = {
   name: 'broker-api-versions',
-  summary: 'Show which APIs brokers serve (kafka-broker-api-versions.sh).',
+  summary: 'List the API versions that each broker supports (kafka-broker-api-versions.sh).',
   about: 'This tool helps to retrieve broker version information.',
   options: [
     option(

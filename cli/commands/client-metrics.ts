@@ -18,7 +18,7 @@ const SETTINGS = [
 
 export const clientMetricsTool: KafkaTool = {
   name: 'client-metrics',
-  summary: 'Say which metrics clients are to send to brokers (kafka-client-metrics.sh).',
+  summary: 'Manage client metrics subscriptions (kafka-client-metrics.sh).',
   about: 'This tool helps to manipulate and describe client metrics configurations.',
   options: [
     option(
@@ -27,17 +27,17 @@ export const clientMetricsTool: KafkaTool = {
       'server to connect to',
     ),
     option('command-config', 'A properties file for the admin client.', 'config file'),
-    flag('alter', 'Set what a subscription asks for.'),
+    flag('alter', 'Create or update a subscription.'),
     flag('delete', 'Delete a subscription.'),
-    flag('describe', 'Show one subscription, or all.'),
+    flag('describe', 'Describe the subscription given by --name, or all of them.'),
     flag('list', 'List the subscriptions.'),
-    option('name', 'The subscription.', 'name'),
-    flag('generate-name', 'With --alter: a new subscription with a name of its own.'),
-    option('metrics', "Prefixes of metrics, with commas; '' for the default.", 'm1,m2'),
-    option('interval', "Milliseconds between two sends; '' for the default.", 'ms'),
+    option('name', 'Name of the subscription.', 'name'),
+    flag('generate-name', 'With --alter: create a subscription with a random name.'),
+    option('metrics', "Comma-separated metric name prefixes; '' resets them.", 'm1,m2'),
+    option('interval', "Push interval in milliseconds; '' resets it.", 'ms'),
     option(
       'match',
-      "Which clients are meant: label=pattern, with commas; '' for all.",
+      "Comma-separated label=pattern selectors; '' matches all clients.",
       'k1=v1,k2=v2',
     ),
   ],

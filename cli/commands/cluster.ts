@@ -32,7 +32,7 @@ const NODES: ArgumentGroup = {
   options: [
     {
       names: ['--config'],
-      description: 'DEPRECATED: --command-config under its old name.',
+      description: 'DEPRECATED: use --command-config.',
       type: 'String',
     },
     {
@@ -44,13 +44,13 @@ const NODES: ArgumentGroup = {
 }
 const BROKER_ID: ArgumentSpec = {
   names: ['--id', '-i'],
-  description: 'The broker.',
+  description: 'The broker to unregister.',
   type: 'Integer',
   isRequired: true,
 }
 const INCLUDE_FENCED: ArgumentSpec = {
   names: ['--include-fenced-brokers'],
-  description: 'List fenced brokers too.',
+  description: 'Include fenced brokers.',
 }
 
 export const CLUSTER_TOOL: ArgumentTool = {
@@ -59,10 +59,10 @@ export const CLUSTER_TOOL: ArgumentTool = {
   oneOf: [],
   options: [],
   subcommands: [
-    { name: 'cluster-id', description: 'Show the id of the cluster.', ...NODES },
+    { name: 'cluster-id', description: 'Print the cluster ID.', ...NODES },
     {
       name: 'unregister',
-      description: 'Remove the registration of a broker that will not come back.',
+      description: 'Unregister a broker that has been permanently removed.',
       ...NODES,
       options: [...NODES.options, BROKER_ID],
     },
@@ -76,7 +76,7 @@ export const CLUSTER_TOOL: ArgumentTool = {
 }
 
 export function clusterCommand(): ToolCommand {
-  const summary = "Show a cluster's id and nodes, unregister a broker (kafka-cluster.sh)."
+  const summary = 'Show the cluster ID and nodes, or unregister a broker (kafka-cluster.sh).'
   const words = argumentWords(CLUSTER_TOOL)
   return new ToolCommand('cluster', summary, words, runCluster, () => toolHelp(CLUSTER_TOOL))
 }

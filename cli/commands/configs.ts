@@ -16,7 +16,7 @@ const UNEXPECTED = /^(?:java\.nio|java\.io|org\.apache\.kafka\.common\.KafkaExce
 
 export const configsTool: KafkaTool = {
   name: 'configs',
-  summary: 'Describe and alter settings, quotas and SCRAM credentials (kafka-configs.sh).',
+  summary: 'Describe and alter configs, quotas and SCRAM credentials (kafka-configs.sh).',
   about:
     'This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, ' +
     'client-metrics or group',

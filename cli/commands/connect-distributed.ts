@@ -28,7 +28,7 @@ const USAGE_TEXT = 'usage: kafkette connect-distributed worker.properties'
 
 export function connectDistributedCommand(): Command {
   return new Command('connect-distributed')
-    .description('Run one worker of a Kafka Connect group, until Ctrl-C.')
+    .description('Run a Kafka Connect worker in distributed mode.')
     .argument('[files...]', 'worker.properties')
     .addOption(logLevelOption('info'))
     .addOption(logFormatOption())
@@ -43,9 +43,9 @@ Example:
   curl -X PUT -H 'Content-Type: application/json' localhost:8083/connectors/lines/config \\
     -d '{"connector.class": "FileStreamSource", "file": "lines.txt", "topic": "lines"}'
 
-Workers with the same group.id share their connectors and tasks, Java workers too.
+Workers with the same group.id, including Java workers, share connectors and tasks.
 
-Exit codes: 0 stopped, 1 wrong usage, or the group's topics cannot be used, 2 the worker could not be started.`
+Exit codes: 0 clean shutdown, 1 usage error or unusable internal topics, 2 worker failed to start.`
 
 async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
@@ -61,7 +61,7 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const worker = await startOrExplain(workerFile, flags, stop)
   if (worker === null) return
   process.stdout.write(
-    `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Ctrl-C stops it.')}\n`,
+    `${colors.green('ready')}  REST API at ${worker.url}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
   keepHeapSmall()
   const reason = await stop.asked

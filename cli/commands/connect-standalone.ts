@@ -30,8 +30,8 @@ const USAGE_TEXT =
 
 export function connectStandaloneCommand(): Command {
   return new Command('connect-standalone')
-    .description('Run a Kafka Connect worker that is alone, with its connectors, until Ctrl-C.')
-    .argument('[files...]', 'worker.properties, then one file a connector (properties or JSON)')
+    .description('Run a Kafka Connect worker and its connectors in standalone mode.')
+    .argument('[files...]', 'worker.properties, then one properties or JSON file per connector')
     .addOption(logLevelOption('info'))
     .addOption(logFormatOption())
     .allowUnknownOption()
@@ -43,7 +43,7 @@ const EXAMPLES = `
 Example:
   kafkette connect-standalone connect-standalone.properties file-source.properties file-sink.properties
 
-Exit codes: 0 stopped, 1 wrong usage, 2 the worker could not be started, 3 a connector could not be started.`
+Exit codes: 0 clean shutdown, 1 usage error, 2 worker failed to start, 3 connector failed to start.`
 
 async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const option = files.find((file) => file.startsWith('-'))
@@ -59,7 +59,7 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
   const worker = await startOrExplain(workerFile, connectorFiles, flags, stop)
   if (worker === null) return
   process.stdout.write(
-    `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Ctrl-C stops it.')}\n`,
+    `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
   keepHeapSmall()
   const reason = await stop.asked

@@ -4,7 +4,7 @@ import type { ToolCommand } from '../kafka-tool.ts'
 
 export const consoleConsumerTool: PlainTool = {
   name: 'console-consumer',
-  summary: 'Show records on standard output (kafka-console-consumer.sh).',
+  summary: 'Consume records and print them (kafka-console-consumer.sh).',
   about: 'This tool helps to read data from Kafka topics and outputs it to standard output.',
   options: CONSUMER_OPTIONS,
   run: async (options, io) => {

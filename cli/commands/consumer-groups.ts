@@ -14,7 +14,7 @@ import type { ParsedOptions } from '../options/option-parser.ts'
 
 export const consumerGroupsTool: PlainTool = {
   name: 'consumer-groups',
-  summary: 'Show groups and their lag, reset and delete offsets (kafka-consumer-groups.sh).',
+  summary: 'Manage consumer groups and their offsets (kafka-consumer-groups.sh).',
   about:
     'This tool helps to list all consumer groups, describe a consumer group, delete consumer group info, or reset ' +
     'consumer group offsets.',

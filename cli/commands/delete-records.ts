@@ -11,7 +11,7 @@ import { executionMessage, isFromCluster, ToolError } from '../tool-errors.ts'
 
 export const deleteRecordsTool: KafkaTool = {
   name: 'delete-records',
-  summary: 'Delete the records of partitions before an offset (kafka-delete-records.sh).',
+  summary: "Delete a partition's records below an offset (kafka-delete-records.sh).",
   about: 'This tool helps to delete records of the given partitions down to the specified offset.',
   options: [
     option(
@@ -21,7 +21,7 @@ export const deleteRecordsTool: KafkaTool = {
     ),
     option(
       'offset-json-file',
-      'REQUIRED: a JSON file with the first offset to keep (-1: the high watermark) of each partition:\n' +
+      'REQUIRED: a JSON file with the first offset to keep in each partition (-1: high watermark):\n' +
         '{"partitions":\n  [{"topic": "foo", "partition": 1, "offset": 1}],\n "version":1\n}',
       'Offset json file path',
     ),

@@ -21,33 +21,33 @@ const DECODERS = [
 
 export const dumpLogTool: PlainTool = {
   name: 'dump-log',
-  summary: 'Show what is in the files of a log directory (kafka-dump-log.sh).',
+  summary: 'Print the contents of log segments and indexes (kafka-dump-log.sh).',
   about:
     'This tool helps to parse a log file and dump its contents to the console, useful for debugging a seemingly ' +
     'corrupt log segment.',
   options: [
-    option('files', 'REQUIRED: log, index, snapshot and checkpoint files.', 'file1, file2, ...'),
-    flag('print-data-log', 'Show keys and values too; every decoder turns it on.'),
-    flag('deep-iteration', 'Show each record, not only batches; --print-data-log turns it on.'),
-    flag('skip-record-metadata', 'Show only keys and values of records, and no control records.'),
-    flag('verify-index-only', 'Compare an index with its log without showing it.'),
-    flag('index-sanity-check', 'Only check an index as a broker does when it starts.'),
-    option('max-bytes', 'How many bytes of a log are read.', 'size', {
+    option('files', 'REQUIRED: log, index, snapshot or checkpoint files.', 'file1, file2, ...'),
+    flag('print-data-log', 'Print keys and values. Implied by any decoder option.'),
+    flag('deep-iteration', 'Print records as well as batches. Implied by --print-data-log.'),
+    flag('skip-record-metadata', 'Print only keys and values, and omit control records.'),
+    flag('verify-index-only', 'Check an index against its log without printing the entries.'),
+    flag('index-sanity-check', 'Run only the index check that a broker runs at startup.'),
+    option('max-bytes', 'Maximum number of bytes to read from each log.', 'size', {
       type: 'Integer',
       defaultValue: String(INT_MAX),
     }),
-    option('max-message-size', 'Size of the largest message.', 'size', {
+    option('max-message-size', 'Accepted for compatibility; has no effect.', 'size', {
       type: 'Integer',
       defaultValue: String(5 * 1024 * 1024),
     }),
-    flag('offsets-decoder', 'The records are those of __consumer_offsets.'),
-    flag('transaction-log-decoder', 'The records are those of __transaction_state.'),
-    flag('cluster-metadata-decoder', 'The records are those of __cluster_metadata.'),
-    flag('share-group-state-decoder', 'The records are those of __share_group_state.'),
-    flag('remote-log-metadata-decoder', 'Not served: refused.'),
+    flag('offsets-decoder', 'Decode __consumer_offsets records.'),
+    flag('transaction-log-decoder', 'Decode __transaction_state records.'),
+    flag('cluster-metadata-decoder', 'Decode __cluster_metadata records.'),
+    flag('share-group-state-decoder', 'Decode __share_group_state records.'),
+    flag('remote-log-metadata-decoder', 'Not supported: Kafkette has no tiered storage.'),
     option(
       'key-decoder-class',
-      'How keys are shown: StringDecoder, IntegerDecoder, LongDecoder.',
+      'Key decoder: StringDecoder, IntegerDecoder or LongDecoder, with its package.',
       '',
       {
         kind: 'optional',
@@ -56,7 +56,7 @@ export const dumpLogTool: PlainTool = {
     ),
     option(
       'value-decoder-class',
-      'How values are shown: StringDecoder, IntegerDecoder, LongDecoder.',
+      'Value decoder: StringDecoder, IntegerDecoder or LongDecoder, with its package.',
       '',
       {
         kind: 'optional',
@@ -98,7 +98,7 @@ async function decoderOf(options: ParsedOptions): Promise<RecordDecoder> {
   if (options.has('cluster-metadata-decoder')) return decoders.metadataDecoder()
   if (options.has('share-group-state-decoder')) return decoders.shareStateDecoder()
   if (options.has('remote-log-metadata-decoder')) {
-    throw new ToolError('--remote-log-metadata-decoder: tiered storage is not served')
+    throw new ToolError('--remote-log-metadata-decoder: tiered storage is not supported')
   }
   const [key, value] = ['key-decoder-class', 'value-decoder-class'].map((name) => {
     const className = options.value(name) ?? STRING_DECODER

@@ -25,7 +25,7 @@ import { executionMessage, named } from '../tool-errors.ts'
 const FAILED = 1
 
 export function featuresCommand(): ToolCommand {
-  const summary = 'Describe and change the features of a cluster (kafka-features.sh).'
+  const summary = 'Describe, upgrade and downgrade feature levels (kafka-features.sh).'
   return new ToolCommand('features', summary, argumentWords(FEATURES_TOOL), runFeatures, () =>
     toolHelp(FEATURES_TOOL),
   )

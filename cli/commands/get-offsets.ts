@@ -27,21 +27,21 @@ export const getOffsetsTool: KafkaTool = {
     ),
     option(
       'topic-partitions',
-      'Which partitions: a regular expression for the topic (any when left out), then after a colon a partition, ' +
-        'FROM-TO without TO itself, FROM- or -TO (all when left out); several with commas.',
+      'Comma-separated TOPIC:PARTITIONS filters. TOPIC is a regular expression. PARTITIONS is ' +
+        'N, FROM-TO (TO is exclusive), FROM- or -TO. Omit either side to match all.',
       'topic1:1,topic2:0-3,topic3,topic4:5-,topic5:-3',
     ),
-    option('topic', 'The topic, or a regular expression; default: all that may be seen.', 'topic'),
-    option('partitions', 'The partitions, with commas; default: all.', 'partition ids'),
+    option('topic', 'Topic name or regular expression (default: all topics).', 'topic'),
+    option('partitions', 'Comma-separated partitions (default: all).', 'partition ids'),
     option(
       'time',
-      'The offset of the first record at or after this timestamp, or one of the named ones.',
+      'Look up the first offset at or after this timestamp (ms), or a named offset.',
       '<timestamp> / -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / ' +
         '-5 or latest-tiered / -6 or earliest-pending-upload',
       { defaultValue: 'latest' },
     ),
     option('command-config', 'A properties file for the admin client.', 'config file'),
-    flag('exclude-internal-topics', 'Leave out internal topics.'),
+    flag('exclude-internal-topics', 'Omit internal topics.'),
   ],
   check: (options) => {
     requireOptions(options, ['bootstrap-server'])

@@ -12,7 +12,7 @@ const WIDTH = 20
 
 export const groupsTool: KafkaTool = {
   name: 'groups',
-  summary: 'List the groups of all types (kafka-groups.sh).',
+  summary: 'List groups of every type (kafka-groups.sh).',
   about: 'This tool helps to list groups of all types.',
   aboutWithoutArguments: 'Missing required option(s) [bootstrap-server]',
   options: [
@@ -23,11 +23,11 @@ export const groupsTool: KafkaTool = {
     ),
     option('command-config', 'A properties file for the admin client.', 'config file'),
     flag('list', 'List the groups.'),
-    option('group-type', 'Only of this type: classic, consumer, share or streams.', 'type'),
-    option('protocol', 'Only with this protocol.', 'protocol'),
-    flag('consumer', 'Only groups of consumers, of either type.'),
-    flag('share', 'Only share groups.'),
-    flag('streams', 'Only groups of Kafka Streams.'),
+    option('group-type', 'Filter by type: classic, consumer, share or streams.', 'type'),
+    option('protocol', 'Filter by protocol type.', 'protocol'),
+    flag('consumer', 'List only consumer groups, using either protocol.'),
+    flag('share', 'List only share groups.'),
+    flag('streams', 'List only Kafka Streams groups.'),
   ],
   isHelpAfterWrongOption: true,
   check,

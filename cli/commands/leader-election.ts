@@ -17,13 +17,13 @@ const WAYS = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const
 
 export const leaderElectionTool: KafkaTool = {
   name: 'leader-election',
-  summary: 'Elect leaders of partitions (kafka-leader-election.sh).',
+  summary: 'Trigger preferred or unclean leader elections (kafka-leader-election.sh).',
   about:
     'This tool attempts to elect a new leader for a set of topic partitions. The type of elections ' +
     'supported are preferred replicas and unclean replicas.',
   options: [
     option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'host:port'),
-    option('admin.config', 'DEPRECATED: --command-config under its old name.', 'config file'),
+    option('admin.config', 'DEPRECATED: use --command-config.', 'config file'),
     option('command-config', 'A properties file for the admin client.', 'Config file'),
     option(
       'path-to-json-file',
@@ -31,15 +31,15 @@ export const leaderElectionTool: KafkaTool = {
         '{"partitions":\n  [{"topic": "foo", "partition": 1},\n   {"topic": "foobar", "partition": 2}]\n}',
       'Path to JSON file',
     ),
-    option('topic', 'The topic of the one partition.', 'topic name'),
-    option('partition', 'The partition, together with --topic.', 'partition id', {
+    option('topic', 'Topic of the partition; requires --partition.', 'topic name'),
+    option('partition', 'Partition number; requires --topic.', 'partition id', {
       type: 'Integer',
     }),
-    flag('all-topic-partitions', 'All partitions that an election of this type is for.'),
+    flag('all-topic-partitions', 'Run the election for every eligible partition.'),
     option(
       'election-type',
-      'REQUIRED: "preferred" brings back the first of the replicas, "unclean" takes any that is alive when ' +
-        'there is no leader.',
+      'REQUIRED: "preferred" elects the first assigned replica. "unclean" elects any live ' +
+        'replica of a leaderless partition, which can lose data.',
       'election type',
     ),
   ],

@@ -10,7 +10,7 @@ import { javaClassOf, named, ToolError } from '../tool-errors.ts'
 
 export const logDirsTool: KafkaTool = {
   name: 'log-dirs',
-  summary: 'Show what the log directories of brokers hold (kafka-log-dirs.sh).',
+  summary: 'Show replica sizes by log directory (kafka-log-dirs.sh).',
   about: 'This tool helps to query log directory usage on the specified brokers.',
   options: [
     option(
@@ -24,8 +24,10 @@ export const logDirsTool: KafkaTool = {
       'Admin client property file',
     ),
     flag('describe', 'REQUIRED: show the log directories.'),
-    option('topic-list', 'Only these topics, with commas.', 'Topic list', { defaultValue: '' }),
-    option('broker-list', 'Only these brokers, with commas.', 'Broker list', { defaultValue: '' }),
+    option('topic-list', 'Comma-separated topics to include.', 'Topic list', { defaultValue: '' }),
+    option('broker-list', 'Comma-separated broker IDs to query.', 'Broker list', {
+      defaultValue: '',
+    }),
   ],
   check: (options) => requireOptions(options, ['bootstrap-server', 'describe']),
   connection: brokersOf,

@@ -17,7 +17,7 @@ import { named, ToolError } from '../tool-errors.ts'
 
 const DRY_RUN: ArgumentSpec = {
   names: ['--dry-run'],
-  description: 'Show what would be done, and do not do it.',
+  description: 'Print the change without applying it.',
 }
 
 export const METADATA_QUORUM_TOOL: ArgumentTool = {
@@ -39,41 +39,41 @@ export const METADATA_QUORUM_TOOL: ArgumentTool = {
     {
       names: ['--command-config'],
       description:
-        'A properties file for the admin client; for add-controller that of the controller itself.',
+        "A properties file for the admin client; for add-controller, the new controller's file.",
       type: 'String',
     },
   ],
   subcommands: [
     {
       name: 'describe',
-      description: 'Show the quorum.',
+      description: 'Show the state of the quorum.',
       oneOf: [],
       options: [
-        { names: ['--status'], description: 'Leader, epoch, greatest lag, voters and observers.' },
-        { names: ['--replication'], description: 'How far every replica is.' },
-        { names: ['--human-readable'], description: 'Times as how long ago.' },
+        { names: ['--status'], description: 'Show the leader, epoch, maximum lag and members.' },
+        { names: ['--replication'], description: 'Show the offset and lag of each replica.' },
+        { names: ['--human-readable'], description: 'With --replication: show relative times.' },
       ],
     },
     {
       name: 'add-controller',
-      description: 'Make a controller a voter.',
+      description: 'Add a controller to the voters.',
       oneOf: [],
       options: [DRY_RUN],
     },
     {
       name: 'remove-controller',
-      description: 'Take the vote from a controller.',
+      description: 'Remove a controller from the voters.',
       oneOf: [],
       options: [
         {
           names: ['--controller-id', '-i'],
-          description: 'The id of the controller.',
+          description: 'Node ID of the controller.',
           type: 'Integer',
           isRequired: true,
         },
         {
           names: ['--controller-directory-id', '-d'],
-          description: 'The id of its metadata directory.',
+          description: "ID of the controller's metadata directory.",
           type: 'String',
           isRequired: true,
         },

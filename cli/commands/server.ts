@@ -15,24 +15,24 @@ const FAILED = 1
 const NODE_VARIABLE = /^KAFKA_(PROCESS_ROLES|NODE_ID|ZOOKEEPER_CONNECT)$/
 
 const OPTIONS = [
-  option('override', 'Overrides the file and the environment; may be repeated.', 'property=value'),
+  option('override', 'Override the file and the environment; may be repeated.', 'property=value'),
   option('log-level', `One of ${LOG_LEVELS.join(', ')}. Default: warn.`, 'level'),
   option('log-format', 'Either text or json. Default: text.', 'format'),
   option('ready-file', 'Create this file when the node is ready, for a health check.', 'path'),
   flag('format', 'Format the log directories first if the node is new.'),
-  flag('json', 'Print one line of JSON when ready, and nothing else on standard output.'),
+  flag('json', 'Print only one line on standard output: JSON, when the node is ready.'),
   flag('help', 'Show this help.'),
   flag('version', 'Show the version.'),
 ]
 
 const ABOUT = `USAGE: kafkette server server.properties [--override property=value]* [--json]
-Runs one broker and/or controller from Kafka's own settings. Its log directory must be formatted once:
+Runs one broker and/or controller from a Kafka properties file. Its log directory must be formatted once:
   kafkette storage format -t "$(kafkette storage random-uuid)" -c server.properties
 Add --standalone for a single controller whose file does not set controller.quorum.voters.
 KAFKA_* variables override the file, as in the apache/kafka image. With KAFKA_PROCESS_ROLES the
 file is optional. Without a file, or with CLUSTER_ID, a new node is formatted automatically.
-SIGTERM and Ctrl-C move the leaderships away and end in order; a second one ends at once.
-Exit codes: 0 stopped, 1 it could not start or it died, 130 ended at once.
+SIGTERM or Ctrl-C starts a controlled shutdown; a second signal exits immediately.
+Exit codes: 0 clean shutdown, 1 failed to start or crashed, 130 forced exit.
 `
 
 /** The equivalent of kafka-server-start.sh. */

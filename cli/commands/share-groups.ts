@@ -10,7 +10,7 @@ import { checkShareGroupOptions, SHARE_GROUP_OPTIONS } from '../share-groups/sha
 
 export const shareGroupsTool: PlainTool = {
   name: 'share-groups',
-  summary: 'Show share groups, reset and delete their offsets (kafka-share-groups.sh).',
+  summary: 'Manage share groups and their offsets (kafka-share-groups.sh).',
   about: 'This tool helps to list, describe, reset and delete share groups.',
   options: SHARE_GROUP_OPTIONS,
   run: (options, io) => {

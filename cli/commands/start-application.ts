@@ -30,7 +30,7 @@ export async function startApplication(
     child.once('error', (error) => {
       const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT'
       const reason = isAbsent
-        ? `there is no such program on the PATH; one of your project's packages runs by "npx ${file}"`
+        ? `not found on the PATH; if it is installed in your project, use "npx ${file}"`
         : messageOf(error)
       reject(new KafketteError('COMMAND', `cannot run ${file}: ${reason}`, { cause: error }))
     })

@@ -11,36 +11,32 @@ const PORT = 9092
 
 export function startCommand(): Command {
   const command = new Command('start')
-    .description(
-      'Start a cluster for any Kafka client; it runs until Ctrl-C, or as long as a command.',
-    )
-    .argument('[command...]', 'a command that finds the cluster in KAFKA_BOOTSTRAP_SERVERS')
-    .option('-b, --brokers <count>', 'number of brokers, each also a controller', wholeNumber, 1)
+    .description('Start a local cluster until Ctrl-C, or until the given command exits.')
+    .argument('[command...]', 'command to run with KAFKA_BOOTSTRAP_SERVERS set')
+    .option('-b, --brokers <count>', 'number of combined broker/controller nodes', wholeNumber, 1)
     .option(
       '-p, --port <port>',
-      `port of the first broker, the others follow (0: any; default: ${PORT}, with a command any)`,
+      `first of the brokers' consecutive ports; 0 picks free ports (default: ${PORT}, or 0 with a command)`,
       wholeNumber,
     )
     .option('--connect <workers>', 'number of Kafka Connect workers', wholeNumber)
-    .option('-d, --data-dir <path>', 'keep the data here (default: a temporary directory)')
+    .option('-d, --data-dir <path>', 'data directory (default: a temporary directory)')
     .addOption(
-      choiceOption('-i, --isolation <kind>', 'all brokers in this process, or a process each', [
-        'inline',
-        'process',
-      ]).default('inline'),
+      choiceOption(
+        '-i, --isolation <kind>',
+        'run brokers in this process, or in one process each',
+        ['inline', 'process'],
+      ).default('inline'),
     )
     .addOption(
-      choiceOption('--clock <kind>', 'the control API can advance a virtual clock', [
-        'real',
-        'virtual',
-      ]).default('real'),
+      choiceOption(
+        '--clock <kind>',
+        'system clock, or a virtual clock that the control API advances',
+        ['real', 'virtual'],
+      ).default('real'),
     )
-    .option(
-      '-s, --set <name=value>',
-      "a broker setting by Kafka's name; may be repeated",
-      addSetting,
-    )
-    .option('--json', 'print one line of JSON when ready; end when standard input closes')
+    .option('-s, --set <name=value>', 'set a Kafka broker config; may be repeated', addSetting)
+    .option('--json', 'print one line of JSON when ready; exit when standard input closes')
     .addOption(logLevelOption('warn'))
     .addOption(logFormatOption())
   return addNetworkOptions(command).addHelpText('after', EXAMPLES).action(start)
@@ -56,12 +52,12 @@ function addNetworkOptions(command: Command): Command {
     .option('--container-port <port>', 'first port of that listener (default: 19092)', wholeNumber)
     .option(
       '--connect-port <port>',
-      'REST port of the first Connect worker, the others follow (default: any)',
+      "first of the Connect workers' consecutive REST ports (default: any free port)",
       wholeNumber,
     )
     .option(
       '--control-port <port>',
-      'serve the control API: kill brokers, inject faults, wait, reset (0: any port)',
+      'serve the control API (kill brokers, inject faults, wait, reset); 0 picks a free port',
       wholeNumber,
     )
     .option(
@@ -91,15 +87,17 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
   const [extra] = command
   if (extra !== undefined && !process.argv.includes('--')) {
     throw new ConfigError(
-      `unexpected argument "${extra}"; a command to run stands behind "--": kafkette start -- ${extra}`,
+      `unexpected argument "${extra}"; to run a command, put it after "--": kafkette start -- ${extra}`,
     )
   }
   if (isJson && command.length > 0) {
-    throw new ConfigError('--json is for a parent process; a command finds all in its environment')
+    throw new ConfigError(
+      '--json cannot be used with a command, which reads KAFKA_BOOTSTRAP_SERVERS',
+    )
   }
   if (flags.tls !== undefined && flags.controlPort === undefined) {
     throw new ConfigError(
-      '--tls needs --control-port: clients get the certificate to trust there, at /clients/java',
+      '--tls requires --control-port: clients download the CA certificate from /clients/java',
     )
   }
   if (flags.containerPort !== undefined && flags.containerHost === undefined) {
@@ -124,7 +122,7 @@ async function runUntilAsked(started: Started, stop: StopRequest, isJson: boolea
   const reason = await Promise.race([stop.asked, died])
   if (!isJson && reason !== null) process.stdout.write(colors.dim(`stopping (${reason}) ...\n`))
   await cluster.stop()
-  if (reason === null) throw new KafketteError('ALL_DIED', 'every broker has died')
+  if (reason === null) throw new KafketteError('ALL_DIED', 'every broker has exited')
   if (!isJson) process.stdout.write('stopped\n')
 }
 
@@ -163,7 +161,7 @@ async function startUnlessAsked(
 }
 
 function wholeNumber(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a whole number')
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer')
   return Number(text)
 }
 

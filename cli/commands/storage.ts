@@ -10,7 +10,7 @@ import {
 
 export function storageCommand(): Command {
   const storage = new Command('storage').description(
-    'Format the log directories of a node for a cluster, or look at them.',
+    "Format or inspect a node's log directories (kafka-storage.sh).",
   )
   // Like Kafka's tool, exit with 1 if the subcommand is missing or unknown.
   storage
@@ -27,53 +27,57 @@ export function storageCommand(): Command {
     })
   storage
     .command('info')
-    .description('Get information about the log directories of this node.')
+    .description("Show the state of this node's log directories.")
     .requiredOption('-c, --config <file>', 'server.properties of the node')
     .action(({ config }: { readonly config: string }) => runInfo(config))
   storage
     .command('format')
     .description('Format the log directories of this node.')
     .requiredOption('-c, --config <file>', 'server.properties of the node')
-    .requiredOption('-t, --cluster-id <id>', 'id of the cluster, the same on all its nodes')
-    .option('-g, --ignore-formatted', 'leave directories that are formatted already as they are')
-    .option('-r, --release-version <version>', 'only the metadata.version of this program')
-    .option('-f, --feature <feature=level>', 'only the levels that this program finalizes', collect)
+    .requiredOption('-t, --cluster-id <id>', 'cluster ID; must be the same on every node')
+    .option('-g, --ignore-formatted', 'skip directories that are already formatted')
+    .option('-r, --release-version <version>', 'metadata.version; only the default is supported')
+    .option('-f, --feature <feature=level>', 'initial feature level; may be repeated', collect)
     .option(
       '-S, --add-scram <credential>',
-      "a user's credential: 'SCRAM-SHA-256=[name=alice,password=secret]', also with iterations=N",
+      "add a user: 'SCRAM-SHA-256=[name=alice,password=secret]', optionally with iterations=N",
       collect,
     )
     .option(
       '-s, --standalone',
-      'this controller is the whole quorum; without controller.quorum.voters',
+      'make this controller the only voter; controller.quorum.voters must be unset',
     )
     .option(
       '-N, --no-initial-controllers',
-      'write no voters; for a broker without controller.quorum.voters',
+      'write no initial voters; for a broker without controller.quorum.voters',
     )
     .option(
       '-I, --initial-controllers <voters>',
-      'the whole quorum, as id@host:port:directory,...; the same on all nodes',
+      'initial voters, as id@host:port:directory,...; must be the same on every node',
     )
     .addHelpText('after', EXAMPLES)
     .action(runFormat)
   storage
     .command('version-mapping')
-    .description('Show the features of a release.')
-    .option('-r, --release-version <version>', 'such as 4.0 or 4.0-IV3; default: the newest')
+    .description('Show the feature levels of a release.')
+    .option('-r, --release-version <version>', 'such as 4.0 or 4.0-IV3 (default: the latest)')
     .action(({ releaseVersion }: { readonly releaseVersion?: string }) =>
       runVersionMapping(releaseVersion ?? null),
     )
   storage
     .command('feature-dependencies')
-    .description('Show what a level of a feature needs.')
-    .requiredOption('-f, --feature <feature=level>', 'may be repeated', collect)
+    .description('Show the dependencies of a feature level.')
+    .requiredOption(
+      '-f, --feature <feature=level>',
+      'feature level to look up; may be repeated',
+      collect,
+    )
     .action(({ feature }: { readonly feature: readonly string[] }) =>
       runFeatureDependencies(feature),
     )
   storage
     .command('random-uuid')
-    .description('Print a random id for a cluster.')
+    .description('Generate a cluster ID.')
     .action(() => runRandomUuid())
   return storage
 }
@@ -83,7 +87,7 @@ Examples:
   kafkette storage format -t "$(kafkette storage random-uuid)" -c server.properties
   kafkette storage format --standalone -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
 
-Exit codes: 0 done, 1 not done, with one line that says why.`
+Exit codes: 0 success, 1 failure.`
 
 function collect(text: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, text]

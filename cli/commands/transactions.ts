@@ -19,7 +19,7 @@ const NONE = 'None'
 type Action = (admin: Admin) => Promise<void>
 
 export function transactionsCommand(): ToolCommand {
-  const summary = 'Describe transactions, find and abort those that hang (kafka-transactions.sh).'
+  const summary = 'Inspect transactions and abort hanging ones (kafka-transactions.sh).'
   const words = argumentWords(TRANSACTIONS_TOOL)
   return new ToolCommand('transactions', summary, words, runTransactions, () =>
     toolHelp(TRANSACTIONS_TOOL),

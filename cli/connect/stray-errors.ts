@@ -20,7 +20,7 @@ export function surviveStrayErrors(): void {
       printError(`unexpected error, please report it: ${inspect(error)}`)
       process.exit(FAILED)
     }
-    printError(`nobody caught this, and the worker goes on: ${inspect(error)}`)
+    printError(`uncaught error, the worker keeps running: ${inspect(error)}`)
   }
   process.on('uncaughtException', onStray).on('unhandledRejection', onStray)
 }

@@ -54,7 +54,7 @@ export function tellUnknown(
 ): void {
   for (const { name, nearest } of names) {
     const hint = nearest === null ? '' : ` (did you mean "${nearest}"?)`
-    io.err(`warning: the client knows no setting "${name}"${hint}`)
+    io.err(`warning: unknown client setting "${name}"${hint}`)
   }
 }
 

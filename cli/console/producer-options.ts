@@ -17,98 +17,46 @@ const CLIENT_ID = 'console-producer'
 
 /** Options that map to producer configs: option, config, default, type and help text. */
 const SETTINGS = [
-  ['timeout', 'linger.ms', '1000', 'Long', 'How long a record may wait for others of its batch.'],
-  [
-    'request-required-acks',
-    'acks',
-    '-1',
-    'String',
-    'Which replicas must have a record: 0, 1, all.',
-  ],
-  ['request-timeout-ms', 'request.timeout.ms', '1500', 'Integer', 'How long an answer may take.'],
-  [
-    'message-send-max-retries',
-    'retries',
-    '3',
-    'Integer',
-    'How often a failed send is tried again.',
-  ],
-  [
-    'retry-backoff-ms',
-    'retry.backoff.ms',
-    '100',
-    'Long',
-    'Pause before a failed send is tried again.',
-  ],
-  [
-    'socket-buffer-size',
-    'send.buffer.bytes',
-    '102400',
-    'Integer',
-    'Size of the send buffer of TCP.',
-  ],
-  [
-    'max-memory-bytes',
-    'buffer.memory',
-    '33554432',
-    'Long',
-    'Memory for records that wait to be sent.',
-  ],
-  ['batch-size', 'batch.size', '16384', 'Integer', 'Largest batch of a partition in bytes.'],
-  [
-    'max-partition-memory-bytes',
-    'batch.size',
-    '16384',
-    'Integer',
-    'DEPRECATED: --batch-size under its old name.',
-  ],
-  [
-    'metadata-expiry-ms',
-    'metadata.max.age.ms',
-    '300000',
-    'Long',
-    'When metadata is asked for again.',
-  ],
-  [
-    'max-block-ms',
-    'max.block.ms',
-    '60000',
-    'Long',
-    'How long a send may wait for metadata and memory.',
-  ],
+  ['timeout', 'linger.ms', '1000', 'Long', 'Time to wait for a batch to fill, in ms.'],
+  ['request-required-acks', 'acks', '-1', 'String', 'The acks config: 0, 1 or all.'],
+  ['request-timeout-ms', 'request.timeout.ms', '1500', 'Integer', 'Time to wait for a response.'],
+  ['message-send-max-retries', 'retries', '3', 'Integer', 'Maximum number of retries.'],
+  ['retry-backoff-ms', 'retry.backoff.ms', '100', 'Long', 'Delay between retries.'],
+  ['socket-buffer-size', 'send.buffer.bytes', '102400', 'Integer', 'TCP send buffer size.'],
+  ['max-memory-bytes', 'buffer.memory', '33554432', 'Long', 'Memory for unsent records.'],
+  ['batch-size', 'batch.size', '16384', 'Integer', 'Maximum batch size in bytes.'],
+  ['max-partition-memory-bytes', 'batch.size', '16384', 'Integer', 'DEPRECATED: use --batch-size.'],
+  ['metadata-expiry-ms', 'metadata.max.age.ms', '300000', 'Long', 'Metadata refresh interval.'],
+  ['max-block-ms', 'max.block.ms', '60000', 'Long', 'Maximum wait for metadata or buffer space.'],
 ] as const
 
 const READER_PROPERTIES =
-  'A property of the reader as key=value; may be repeated. With their defaults:\n' +
+  'A reader property as key=value; may be repeated. The defaults are:\n' +
   ' parse.key=false\n parse.headers=false\n ignore.error=false\n key.separator=\\t\n headers.delimiter=\\t\n' +
   ' headers.separator=,\n headers.key.separator=:\n' +
   ' null.marker=   fields (key, value, header value) equal to it are null\n' +
-  'A line is then "h1:v1,h2:v2...\\tkey\\tvalue".'
+  'With headers and keys, a line is "h1:v1,h2:v2...\\tkey\\tvalue".'
 
 export const PRODUCER_OPTIONS: readonly OptionSpec[] = [
-  option('topic', 'REQUIRED: the topic.', 'topic'),
+  option('topic', 'REQUIRED: the topic to produce to.', 'topic'),
   option('bootstrap-server', 'REQUIRED: host:port of one or more brokers.', 'server to connect to'),
-  flag('sync', 'Wait for the answer to each record before the next one is sent.'),
+  flag('sync', 'Wait for each record to be acknowledged before sending the next.'),
   option(
     'compression-codec',
-    "'none', 'gzip', 'snappy', 'lz4' or 'zstd'; 'gzip' when it stands without a value.",
+    'One of none, gzip, snappy, lz4 or zstd; gzip if the value is omitted.',
     'compression-codec',
     { kind: 'optional' },
   ),
-  option('line-reader', 'The reader of lines; only the default is served.', 'reader_class', {
+  option('line-reader', 'Reader class; only the default is supported.', 'reader_class', {
     defaultValue: LINE_READER,
   }),
   option('reader-property', READER_PROPERTIES, 'prop'),
-  option('property', 'DEPRECATED: --reader-property under its old name.', 'prop'),
-  option('reader-config', 'A file of properties of the reader.', 'config file'),
-  option('command-property', 'A setting of the producer as key=value.', 'producer_prop'),
-  option(
-    'producer-property',
-    'DEPRECATED: --command-property under its old name.',
-    'producer_prop',
-  ),
-  option('command-config', 'A file of settings of the producer.', 'config file'),
-  option('producer.config', 'DEPRECATED: --command-config under its old name.', 'config file'),
+  option('property', 'DEPRECATED: use --reader-property.', 'prop'),
+  option('reader-config', 'A properties file for the line reader.', 'config file'),
+  option('command-property', 'A producer config as key=value.', 'producer_prop'),
+  option('producer-property', 'DEPRECATED: use --command-property.', 'producer_prop'),
+  option('command-config', 'A properties file for the producer.', 'config file'),
+  option('producer.config', 'DEPRECATED: use --command-config.', 'config file'),
   ...SETTINGS.map(([name, , defaultValue, type, text]) =>
     option(name, text, name.replaceAll('-', ' '), { type, defaultValue }),
   ),

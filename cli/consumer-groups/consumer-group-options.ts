@@ -29,61 +29,61 @@ export const CONSUMER_GROUP_OPTIONS: readonly OptionSpec[] = [
     'server to connect to',
   ),
   option('command-config', 'A properties file for the admin client.', 'config file'),
-  option('timeout', 'How long one request may take.', 'timeout (ms)', {
+  option('timeout', 'Timeout of each request.', 'timeout (ms)', {
     type: 'Long',
     defaultValue: '30000',
   }),
-  option('group', 'The group; may be repeated.', 'consumer group'),
-  flag('all-groups', 'All groups of consumers.'),
+  option('group', 'Group ID; may be repeated.', 'consumer group'),
+  flag('all-groups', 'Select every consumer group.'),
   flag('list', 'List the groups.'),
-  flag('describe', 'Show what a group has read and what it has not (lag).'),
-  flag('offsets', 'With --describe: committed offsets and lag; the default.'),
-  flag('members', 'With --describe: the members.'),
+  flag('describe', "Show a group's offsets and lag, members or state."),
+  flag('offsets', 'With --describe: show committed offsets and lag (the default).'),
+  flag('members', 'With --describe: show the members.'),
   option(
     'state',
-    'With --describe: the state. With --list: show the states, or only the groups in these (with commas).',
+    'With --describe: show the state. With --list: show states, or filter by a list of them.',
     '',
     { kind: 'optional' },
   ),
   option(
     'type',
-    'With --list: show the types, or only the groups of these (with commas): classic, consumer.',
+    'With --list: show group types, or filter by a list of them (classic, consumer).',
     '',
     { kind: 'optional' },
   ),
-  flag('verbose', 'With --describe: epochs and assignments too.'),
-  flag('delete', 'Delete groups that have no members, with their offsets.'),
-  flag('delete-offsets', 'Delete committed offsets of --topic.'),
-  option('topic', 'The topic, or some of its partitions; may be repeated.', 'topic | topic:0,1,2'),
-  flag('all-topics', 'With --reset-offsets: every partition with a committed offset.'),
+  flag('verbose', 'With --describe: include epochs and assignments.'),
+  flag('delete', 'Delete empty groups and their offsets.'),
+  flag('delete-offsets', "Delete a group's committed offsets for --topic."),
+  option('topic', 'A topic or some partitions; may be repeated.', 'topic | topic:0,1,2'),
+  flag('all-topics', 'With --reset-offsets: select every partition with a committed offset.'),
   flag(
     'reset-offsets',
-    'Set the offsets of groups without members. Needs --all-topics or --topic, and one of --to-datetime, ' +
-      '--by-duration, --to-earliest, --to-latest, --shift-by, --from-file, --to-current, --to-offset. Only shows what ' +
-      'would be set unless --execute is given.',
+    'Reset the offsets of inactive groups. Requires --all-topics or --topic, and one of ' +
+      '--to-datetime, --by-duration, --to-earliest, --to-latest, --shift-by, --from-file, ' +
+      '--to-current or --to-offset. This is a dry run unless --execute is given.',
   ),
   flag('dry-run', 'With --reset-offsets: only show the new offsets.'),
-  flag('execute', 'With --reset-offsets: set them.'),
-  flag('export', 'With --reset-offsets: show them as lines for --from-file.'),
-  flag('to-earliest', 'The first offset of the log.'),
-  flag('to-latest', 'The end of the log.'),
-  flag('to-current', 'What is committed; the end of the log where nothing is.'),
-  option('to-offset', 'This offset.', 'offset', { type: 'Long' }),
-  option('shift-by', 'So many offsets on, or back when negative.', 'number-of-offsets', {
+  flag('execute', 'With --reset-offsets: apply the new offsets.'),
+  flag('export', 'With --reset-offsets: print the new offsets as CSV for --from-file.'),
+  flag('to-earliest', 'Reset to the log start offset.'),
+  flag('to-latest', 'Reset to the end of the log.'),
+  flag('to-current', 'Reset to the committed offset, or to the end of the log if none.'),
+  option('to-offset', 'Reset to this offset.', 'offset', { type: 'Long' }),
+  option('shift-by', 'Add this to each offset; may be negative.', 'number-of-offsets', {
     type: 'Long',
   }),
   option(
     'to-datetime',
-    "The first record at or after this time: 'YYYY-MM-DDThh:mm:ss.sss', in UTC unless a zone follows.",
+    "Reset to the first record at or after 'YYYY-MM-DDThh:mm:ss.sss' (UTC by default).",
     'datetime',
   ),
   option(
     'by-duration',
-    "The first record that is at most so old: 'PnDTnHnMnS', for example PT1H30M.",
+    "Reset to this long ago, as 'PnDTnHnMnS', for example PT1H30M.",
     'duration',
   ),
-  option('from-file', 'The offsets in a file that --export made.', 'path to CSV file'),
-  option('validate-regex', 'Tell whether a pattern is one in the syntax of RE2.', 'regex'),
+  option('from-file', 'Reset to the offsets in a file from --export.', 'path to CSV file'),
+  option('validate-regex', 'Check whether a pattern is valid RE2 syntax.', 'regex'),
 ]
 
 /** Throws `UsageError` or `OptionError` with the messages of kafka-consumer-groups.sh. */

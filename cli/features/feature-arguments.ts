@@ -1,6 +1,6 @@
 import type { ArgumentSpec, ArgumentTool } from '../options/argument-parser.ts'
 
-const DRY_RUN: ArgumentSpec = { names: ['--dry-run'], description: 'Only say what would be done.' }
+const DRY_RUN: ArgumentSpec = { names: ['--dry-run'], description: 'Validate without applying.' }
 const FEATURE: ArgumentSpec = {
   names: ['--feature'],
   description: 'The feature and its level, as feature=level; may be repeated.',
@@ -8,17 +8,17 @@ const FEATURE: ArgumentSpec = {
 }
 const RELEASE: ArgumentSpec = {
   names: ['--release-version'],
-  description: 'All features as in a new cluster of this release.',
+  description: 'Set every feature to its default level in this release.',
   type: 'String',
 }
 const METADATA: ArgumentSpec = {
   names: ['--metadata'],
-  description: 'DEPRECATED: the release whose metadata.version is meant.',
+  description: 'DEPRECATED: set metadata.version to that of this release.',
   type: 'String',
 }
 const UNSAFE: ArgumentSpec = {
   names: ['--unsafe'],
-  description: 'Even if metadata may be lost.',
+  description: 'Proceed even if metadata may be lost.',
 }
 
 export const FEATURES_TOOL: ArgumentTool = {
@@ -28,12 +28,12 @@ export const FEATURES_TOOL: ArgumentTool = {
   oneOf: [
     {
       names: ['--bootstrap-server'],
-      description: 'host:port of one or more brokers, with commas.',
+      description: 'Comma-separated host:port of one or more brokers.',
       type: 'String',
     },
     {
       names: ['--bootstrap-controller'],
-      description: 'host:port of one or more controllers, with commas.',
+      description: 'Comma-separated host:port of one or more controllers.',
       type: 'String',
     },
   ],
@@ -47,39 +47,39 @@ export const FEATURES_TOOL: ArgumentTool = {
   subcommands: [
     {
       name: 'describe',
-      description: 'Describe the levels that are in force.',
+      description: 'Show the supported and finalized feature levels.',
       oneOf: [],
       options: [
-        { names: ['--node-id'], description: 'Ask this node; default: any.', type: 'Integer' },
+        { names: ['--node-id'], description: 'Node to query (default: any).', type: 'Integer' },
       ],
     },
     {
       name: 'upgrade',
-      description: 'Raise the levels of features.',
+      description: 'Raise feature levels.',
       oneOf: [],
       options: [METADATA, RELEASE, FEATURE, DRY_RUN],
     },
     {
       name: 'downgrade',
-      description: 'Lower the levels of features.',
+      description: 'Lower feature levels.',
       oneOf: [],
       options: [METADATA, RELEASE, FEATURE, UNSAFE, DRY_RUN],
     },
     {
       name: 'disable',
-      description: 'Turn features off: the same as level 0.',
+      description: 'Disable features by setting them to level 0.',
       oneOf: [],
-      options: [{ ...FEATURE, description: 'The feature; may be repeated.' }, UNSAFE, DRY_RUN],
+      options: [{ ...FEATURE, description: 'Feature name; may be repeated.' }, UNSAFE, DRY_RUN],
     },
     {
       name: 'version-mapping',
-      description: 'Show the features of a release; default: the newest.',
+      description: 'Show the feature levels of a release (default: the latest).',
       oneOf: [],
       options: [{ ...RELEASE, description: 'The release, such as 4.0 or 4.0-IV3.' }],
     },
     {
       name: 'feature-dependencies',
-      description: 'Show what a level of a feature needs.',
+      description: 'Show the dependencies of a feature level.',
       oneOf: [],
       options: [{ ...FEATURE, isRequired: true }],
     },

@@ -5,12 +5,12 @@ import { UsageError } from '../tool-errors.ts'
 export const REASSIGN_OPTIONS: readonly OptionSpec[] = [
   flag(
     'verify',
-    'Tell how far the reassignment of --reassignment-json-file is; when it is done, remove throttles.',
+    'Show the status of --reassignment-json-file, and remove throttles if it is complete.',
   ),
-  flag('generate', 'Propose a reassignment, and do not start it.'),
-  flag('execute', 'Start the reassignment of --reassignment-json-file.'),
-  flag('cancel', 'End reassignments that are under way.'),
-  flag('list', 'List the reassignments that are under way.'),
+  flag('generate', 'Propose a reassignment without starting it.'),
+  flag('execute', 'Start the reassignment in --reassignment-json-file.'),
+  flag('cancel', 'Cancel the reassignments in --reassignment-json-file.'),
+  flag('list', 'List the reassignments in progress.'),
   option(
     'bootstrap-server',
     'host:port of one or more brokers.',
@@ -28,7 +28,7 @@ export const REASSIGN_OPTIONS: readonly OptionSpec[] = [
   option('command-config', 'A properties file for the admin client.', 'Admin client property file'),
   option(
     'reassignment-json-file',
-    'A JSON file with the replicas, and (or "any") their directories:\n' +
+    'A JSON file with the target replicas and, optionally, their log directories:\n' +
       '{"partitions":\n  [{"topic": "foo",\n    "partition": 1,\n    "replicas": [1,2,3],\n' +
       '    "log_dirs": ["dir1","dir2","any"] }],\n "version":1\n}',
     'manual assignment json file path',
@@ -39,11 +39,11 @@ export const REASSIGN_OPTIONS: readonly OptionSpec[] = [
       '{"topics":\n  [{"topic": "foo"},{"topic": "foo1"}],\n "version":1\n}',
     'topics to reassign json file path',
   ),
-  option('broker-list', 'The brokers to spread these topics over, with commas.', 'brokerlist'),
-  flag('disable-rack-aware', 'Pay no attention to racks.'),
+  option('broker-list', 'With --generate: comma-separated target broker IDs.', 'brokerlist'),
+  flag('disable-rack-aware', 'With --generate: ignore broker racks.'),
   option(
     'throttle',
-    'Bytes a second between brokers at most; those of Kafkette do not enforce it.',
+    'Replication limit in bytes per second. Kafkette brokers do not enforce it.',
     'throttle',
     {
       type: 'Long',
@@ -52,17 +52,17 @@ export const REASSIGN_OPTIONS: readonly OptionSpec[] = [
   ),
   option(
     'replica-alter-log-dirs-throttle',
-    'Bytes a second between directories of a broker at most.',
+    'Limit for moves between log directories, in bytes per second.',
     'replicaAlterLogDirsThrottle',
     { type: 'Long', defaultValue: '-1' },
   ),
-  option('timeout', 'How long to wait for moves between directories to begin, in ms.', 'timeout', {
+  option('timeout', 'Time to wait for log directory moves to start, in ms.', 'timeout', {
     type: 'Long',
     defaultValue: '10000',
   }),
-  flag('additional', 'Start it although another is under way, or change its throttle.'),
-  flag('preserve-throttles', 'Leave throttles as they are.'),
-  flag('disallow-replication-factor-change', 'Refuse to change the number of replicas.'),
+  flag('additional', 'Execute while another reassignment is in progress, or change a throttle.'),
+  flag('preserve-throttles', 'Keep the throttles after --verify or --cancel.'),
+  flag('disallow-replication-factor-change', 'Reject changes to the replication factor.'),
 ]
 
 interface ActionRules {

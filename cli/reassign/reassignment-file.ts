@@ -134,7 +134,7 @@ function parseReassignmentJson(text: string): JsonInput {
   try {
     return new JsonInput(JSON.parse(text))
   } catch (error) {
-    const why = error instanceof Error ? error.message : 'no JSON'
+    const why = error instanceof Error ? error.message : 'invalid JSON'
     throw new ToolError(why, 'org.apache.kafka.server.common.AdminOperationException')
   }
 }

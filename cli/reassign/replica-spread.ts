@@ -63,7 +63,7 @@ function chooseByRack(
   const racks = new Set([at(brokers, first).rack])
   const limit = brokers.length * (replicationFactor + rackCount)
   for (let turn = 0; chosen.size < replicationFactor; turn += 1) {
-    assert(turn < limit, 'there are as many brokers as replicas')
+    assert(turn < limit, 'the replication factor does not exceed the broker count')
     const broker = at(brokers, replicaIndex(first, shift, turn, brokers.length))
     const isRackFree = !racks.has(broker.rack) || racks.size === rackCount
     if (!isRackFree || chosen.has(broker.id)) continue
@@ -91,6 +91,6 @@ function alternateRacks(brokers: readonly SpreadBroker[]): readonly SpreadBroker
 
 function at(brokers: readonly SpreadBroker[], index: number): SpreadBroker {
   const broker = brokers[index]
-  assert(broker !== undefined, 'an index of the list')
+  assert(broker !== undefined, 'the broker index is in range')
   return broker
 }

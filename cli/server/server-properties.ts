@@ -45,7 +45,7 @@ export function loadServerProperties(
     warn(`unknown setting "${name}"${from}${hint}`)
   }
   if ((properties['authorizer.class.name'] ?? '') !== '') {
-    warn('authorizer.class.name is not served: everybody may do everything')
+    warn('authorizer.class.name is not supported: all requests are allowed')
   }
   if (env['KAFKA_OPTS']?.includes('java.security.auth.login.config') === true) {
     warn(

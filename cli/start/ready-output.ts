@@ -38,13 +38,13 @@ export function banner(started: Started): string {
     ...(connectUrl === undefined
       ? []
       : [`  Kafka Connect at ${connectUrl}${bindNote(cluster.connect.worker(1).host)}`]),
-    ...(control === null ? [] : [`  controls at ${control.url}${bindNote(control.host)}`]),
+    ...(control === null ? [] : [`  control API at ${control.url}${bindNote(control.host)}`]),
     `  data in ${cluster.dataDir ?? 'memory'}`,
     ...(fromVariables.length === 0
       ? []
       : [`  from KAFKA_* variables: ${fromVariables.join(', ')}`]),
     '',
-    colors.dim('Ctrl-C stops it.'),
+    colors.dim('Press Ctrl-C to stop.'),
     '',
   ].join('\n')
 }

@@ -38,7 +38,7 @@ export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVo
   if (hasVoters || !isController) return null
   throw initialControllers === false
     ? refusal(
-        '--no-initial-controllers: a controller that joins a running quorum is not served: set ' +
+        '--no-initial-controllers: a controller cannot join a running quorum. Set ' +
           'controller.quorum.voters, or format with --standalone or --initial-controllers.',
       )
     : refusal(
@@ -66,7 +66,7 @@ export function chosenFeatures(
     if (feature === 'kraft.version') refuseKraftVersion(wanted, isDynamic)
     else if (feature === 'metadata.version') {
       if (Number(wanted) !== level)
-        throw refusal(`metadata.version ${wanted} is not served, only ${level}.`)
+        throw refusal(`metadata.version ${wanted} is not supported; use ${level}.`)
     } else if (!KNOWN_FEATURES.includes(feature)) {
       throw refusal(
         `Unsupported feature: ${feature}. Supported features are: ${KNOWN_FEATURES.join(', ')}`,
@@ -75,7 +75,7 @@ export function chosenFeatures(
       const highest = highestLevelOf(feature)
       const served = highest === 0 ? 'only' : 'the highest is'
       throw refusal(
-        `${feature}=${wanted} is not served by this version, ${served} ${feature}=${highest}.`,
+        `${feature}=${wanted} is not supported by this version, ${served} ${feature}=${highest}.`,
       )
     } else if (highestLevelOf(feature) > 0) levels.set(feature, Number(wanted))
   }

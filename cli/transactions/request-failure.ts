@@ -26,6 +26,7 @@ export function failure(what: string, why: string): string {
 /** Unwraps a per-partition result. */
 export async function valueOf<T>(outcome: T | Error | undefined): Promise<T> {
   if (outcome instanceof Error) throw outcome
-  if (outcome === undefined) throw new ToolError('the answer leaves out what was asked about')
+  if (outcome === undefined)
+    throw new ToolError('the response does not include the requested partition')
   return outcome
 }

@@ -1,14 +1,14 @@
 import type { ArgumentSpec, ArgumentTool } from '../options/argument-parser.ts'
 
-const TOPIC: ArgumentSpec = { names: ['--topic'], description: 'The topic.', type: 'String' }
+const TOPIC: ArgumentSpec = { names: ['--topic'], description: 'Topic name.', type: 'String' }
 const PARTITION: ArgumentSpec = {
   names: ['--partition'],
-  description: 'The partition.',
+  description: 'Partition number.',
   type: 'Integer',
 }
 const BROKER: ArgumentSpec = {
   names: ['--broker-id'],
-  description: 'Ask this broker instead of the leaders.',
+  description: 'Query this broker instead of the leader.',
   type: 'Integer',
 }
 
@@ -26,7 +26,7 @@ export const TRANSACTIONS_TOOL: ArgumentTool = {
     },
     {
       names: ['--bootstrap-server'],
-      description: 'host:port of one or more brokers, with commas.',
+      description: 'Comma-separated host:port of one or more brokers.',
       type: 'String',
       isRequired: true,
     },
@@ -34,29 +34,29 @@ export const TRANSACTIONS_TOOL: ArgumentTool = {
   subcommands: [
     {
       name: 'list',
-      description: 'List the transactional ids and their states.',
+      description: 'List transactional IDs and their states.',
       oneOf: [],
       options: [
         {
           names: ['--duration-filter'],
-          description: 'Only transactions that run for longer, in ms; below 0: all.',
+          description: 'Only transactions open for longer than this, in ms; negative for all.',
           type: 'Long',
         },
         {
           names: ['--transactional-id-pattern'],
-          description: 'Only ids that this RE2 pattern matches as a whole.',
+          description: 'Only IDs that fully match this RE2 pattern.',
           type: 'String',
         },
       ],
     },
     {
       name: 'describe',
-      description: 'Describe what a transactional id is doing.',
+      description: 'Show the current transaction of a transactional ID.',
       oneOf: [],
       options: [
         {
           names: ['--transactional-id'],
-          description: 'The transactional id.',
+          description: 'The transactional.id of the producer.',
           type: 'String',
           isRequired: true,
         },
@@ -64,7 +64,7 @@ export const TRANSACTIONS_TOOL: ArgumentTool = {
     },
     {
       name: 'describe-producers',
-      description: 'Describe the producers that a partition knows of.',
+      description: 'Show the producer state of a partition.',
       oneOf: [],
       options: [BROKER, { ...TOPIC, isRequired: true }, { ...PARTITION, isRequired: true }],
     },
@@ -77,31 +77,35 @@ export const TRANSACTIONS_TOOL: ArgumentTool = {
         { ...PARTITION, isRequired: true },
         {
           names: ['--start-offset'],
-          description: 'The first offset of the transaction (brokers from 3.0 on).',
+          description: 'First offset of the transaction (Kafka 3.0 or later).',
           type: 'Long',
         },
         {
           names: ['--producer-id'],
-          description: 'For older brokers, with the next two: its producer.',
+          description: 'Producer ID, for older brokers; requires both epoch options.',
           type: 'Long',
         },
-        { names: ['--producer-epoch'], description: 'The epoch of the producer.', type: 'Short' },
+        {
+          names: ['--producer-epoch'],
+          description: 'With --producer-id: its epoch.',
+          type: 'Short',
+        },
         {
           names: ['--coordinator-epoch'],
-          description: 'The epoch of the coordinator.',
+          description: 'With --producer-id: the coordinator epoch.',
           type: 'Integer',
         },
       ],
     },
     {
       name: 'find-hanging',
-      description: 'Find transactions that no coordinator will end.',
+      description: 'Find open transactions that no coordinator will complete.',
       oneOf: [],
       options: [
         { ...BROKER, description: 'Search the partitions of this broker.' },
         {
           names: ['--max-transaction-timeout'],
-          description: 'Only those open for longer, in minutes (default: 15).',
+          description: 'Only transactions idle for longer than this, in minutes (default: 15).',
           type: 'Integer',
         },
         { ...TOPIC, description: 'Search this topic.' },
@@ -110,12 +114,12 @@ export const TRANSACTIONS_TOOL: ArgumentTool = {
     },
     {
       name: 'forceTerminateTransaction',
-      description: 'End the open transaction of a transactional id and fence its producer.',
+      description: 'Abort the open transaction of a transactional ID and fence its producer.',
       oneOf: [],
       options: [
         {
           names: ['--transactionalId'],
-          description: 'The transactional id.',
+          description: 'The transactional.id of the producer.',
           type: 'String',
           isRequired: true,
         },

@@ -35,7 +35,7 @@ describe.skipIf(process.platform === 'win32')('the image', () => {
     await image.text(/Ctrl-C/)
     expect(image.stdout).toContain(`cluster ${CLUSTER_ID}`)
     expect(image.stdout).toContain(`Connect at http://127.0.0.1:${port} (listening on 0.0.0.0)`)
-    expect(image.stdout).toMatch(/controls at \S+ \(listening on 0\.0\.0\.0\)/)
+    expect(image.stdout).toMatch(/control API at \S+ \(listening on 0\.0\.0\.0\)/)
     expect(image.stdout).toContain('from KAFKA_* variables: num.partitions')
     expect((await run('HEALTHCHECK', env).end()).code).toBe(0)
     image.kill('SIGTERM')

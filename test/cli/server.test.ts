@@ -358,11 +358,11 @@ describe('kafkette storage', () => {
     [['--feature', 'foo=1'], 'Unsupported feature: foo. Supported features are:'],
     [
       ['--feature', 'transaction.version=3'],
-      'transaction.version=3 is not served by this version, the highest is transaction.version=2.',
+      'transaction.version=3 is not supported by this version, the highest is transaction.version=2.',
     ],
     [
       ['--feature', 'streams.version=1'],
-      'streams.version=1 is not served by this version, only streams.version=0.',
+      'streams.version=1 is not supported by this version, only streams.version=0.',
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
     [['--add-scram', 'x'], "Failed to find equals sign in SCRAM argument 'x'"],

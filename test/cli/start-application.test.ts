@@ -28,7 +28,7 @@ describe('kafkette start -- command', () => {
     const { code, stderr } = await kafkette('start', '--', 'no-such-program').end()
     expect(code).toBe(1)
     expect(stderr).toMatch(
-      /^kafkette: cannot run no-such-program: there is no such program on the PATH; .*"npx no-such-program"\n$/,
+      /^kafkette: cannot run no-such-program: not found on the PATH; .*"npx no-such-program"\n$/,
     )
   })
 })
@@ -68,7 +68,7 @@ it('kafkette start --tls --user has clients encrypt and log in, and the controls
   expect((await fetch(`${ready['controlUrl']}/clients/jaav`)).status).toBe(400)
   cli.child.stdin.end()
   expect(await cli.end()).toMatchObject({ code: 0, stderr: '' })
-  expect((await kafkette('start', '--tls').end()).stderr).toContain('--tls needs --control-port')
+  expect((await kafkette('start', '--tls').end()).stderr).toContain('--tls requires --control-port')
 })
 
 it('kafkette start --advertised-host gives clients that name, and listens for all of them', async () => {

@@ -93,12 +93,12 @@ describe('the end of kafkette start', () => {
     process.kill(pids[1]!, 'SIGKILL')
     const { code, stderr } = await cli.end()
     expect(code).toBe(1)
-    expect(stderr).toMatch(/broker-2 broker.died: .*\nkafkette: every broker has died\n/m)
+    expect(stderr).toMatch(/broker-2 broker.died: .*\nkafkette: every broker has exited\n/m)
   })
 
   it('takes its broker processes and temporary data with it when it is killed', async () => {
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process')
-    await cli.text(/Ctrl-C stops it/)
+    await cli.text(/Press Ctrl-C to stop/)
     const dataDir = await dataDirOf(cli)
     const pids = [...cli.stdout.matchAll(/pid (\d+)/g)].map((hit) => Number(hit[1]))
     expect(pids).toHaveLength(3)
@@ -111,7 +111,7 @@ describe('the end of kafkette start', () => {
     'stops in order and removes temporary data on %s',
     async (signal) => {
       await using cli = kafkette('start', '-p', '0')
-      await cli.text(/Ctrl-C stops it/)
+      await cli.text(/Press Ctrl-C to stop/)
       const dataDir = await dataDirOf(cli)
       expect(existsSync(dataDir)).toBe(true)
       cli.kill(signal)
@@ -124,7 +124,7 @@ describe('the end of kafkette start', () => {
 
   it('ends at once on a second Ctrl-C, and leaves no process and no data', async () => {
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process')
-    await cli.text(/Ctrl-C stops it/)
+    await cli.text(/Press Ctrl-C to stop/)
     const dataDir = await dataDirOf(cli)
     const pids = [...cli.stdout.matchAll(/pid (\d+)/g)].map((hit) => Number(hit[1]))
     // A broker that does not answer keeps the orderly stop waiting.

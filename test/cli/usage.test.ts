@@ -11,12 +11,12 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
   [
     'an extra argument',
     'start now',
-    /unexpected argument "now"; a command to run stands behind "--"/,
+    /unexpected argument "now"; to run a command, put it after "--"/,
   ],
   [
     'a number that is none',
     'start -b three',
-    /argument 'three' is invalid. expected a whole number/,
+    /argument 'three' is invalid. expected a non-negative integer/,
   ],
   ['no broker', 'start -b 0', /"brokers" must be an integer from 1 to 100, not 0/],
   ['a port out of range', 'start -p 65535 -b 2', /"port" must be an integer from 0 to 65534/],
