@@ -1,12 +1,12 @@
 import { nearestHint, OptionError } from '../tool-errors.ts'
 
-/** What an option takes. `shown` describes it in the help. */
+/** The value of an option. `shown` is its placeholder in the help. */
 export interface OptionArgument {
   readonly kind: 'required' | 'optional'
   readonly type: 'String' | 'Integer' | 'Long'
   readonly shown: string
   readonly defaultValue?: string
-  /** One argument holds several values, with this between them. */
+  /** Splits one argument into several values. */
   readonly separator?: string
 }
 
@@ -19,12 +19,10 @@ export interface OptionSpec {
 const INT_RANGE = 0x8000_0000n
 const LONG_RANGE = 0x8000_0000_0000_0000n
 
-/** A switch without an argument. */
 export function flag(name: string, description: string): OptionSpec {
   return { name, description }
 }
 
-/** An option with an argument that must be there. */
 export function option(
   name: string,
   description: string,
@@ -34,13 +32,12 @@ export function option(
   return { name, description, argument: { kind: 'required', type: 'String', shown, ...more } }
 }
 
-/** The options of one command line. Values are converted when they are asked for, as the parser of Kafka's tools does. */
+/** Values are converted on access, as in jopt-simple, the parser of Kafka's tools. */
 export class ParsedOptions {
   readonly #specs: ReadonlyMap<string, OptionSpec>
   readonly #values = new Map<string, string[]>()
-  /** Names in the order of the command line, each as often as it was given. */
+  /** Option names in command-line order, including repeats. */
   readonly given: string[] = []
-  /** The arguments that belong to no option. */
   readonly positionals: string[] = []
 
   constructor(specs: ReadonlyMap<string, OptionSpec>) {
@@ -67,7 +64,7 @@ export class ParsedOptions {
     return defaultValue === undefined ? [] : [defaultValue]
   }
 
-  /** Null when it was not given. Throws `OptionError` when it was given twice. */
+  /** The value, the default or null. Throws `OptionError` if the option was repeated. */
   value(name: string): string | null {
     const values = this.values(name)
     if (values.length > 1) {
@@ -78,7 +75,7 @@ export class ParsedOptions {
     return values[0] ?? null
   }
 
-  /** Throws `OptionError` when it is no whole number of its type. */
+  /** Throws `OptionError` unless the value is an integer in the range of its type. */
   number(name: string): number | null {
     const text = this.value(name)
     if (text === null) return null
@@ -92,9 +89,8 @@ export class ParsedOptions {
 }
 
 /**
- * Parses a command line by the rules of Kafka's tools (jopt-simple without abbreviations): `--name value`,
- * `--name=value`, and `-name` too; what follows an option that needs an argument is its argument, even when it begins
- * with a dash; words that belong to no option are positionals. Throws `OptionError`.
+ * Parses like jopt-simple without abbreviations: `--name value`, `--name=value` or `-name`. A
+ * required value may start with a dash. Throws `OptionError`.
  */
 export function parseOptions(specs: readonly OptionSpec[], args: readonly string[]): ParsedOptions {
   const byName = new Map(specs.map((spec) => [spec.name, spec]))
@@ -110,7 +106,7 @@ export function parseOptions(specs: readonly OptionSpec[], args: readonly string
     const at = word.indexOf('=')
     const name = word.slice(isLong ? 2 : 1, at < 0 ? undefined : at)
     const spec = byName.get(name)
-    // A single dash may stand before a group of one-letter options; there are none, so the first letter is to blame.
+    // jopt-simple reads an unknown `-abc` as one-letter options, so it reports the first letter.
     if (spec === undefined) {
       const known = specs.map((each) => `--${each.name}`)
       const problem = `${isLong ? name : name.slice(0, 1)} is not a recognized option`
