@@ -9,7 +9,18 @@ import {
   KNOWN_FEATURES,
 } from '../../fixture/server/format-storage.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
-import type { FormatFlags } from './run-storage.ts'
+
+export interface FormatFlags {
+  readonly config: string
+  readonly clusterId: string
+  readonly ignoreFormatted?: boolean
+  readonly releaseVersion?: string
+  readonly feature?: readonly string[]
+  readonly addScram?: readonly string[]
+  readonly standalone?: boolean
+  /** The voters, or false for --no-initial-controllers. */
+  readonly initialControllers?: string | boolean
+}
 
 type VoterFlags = Pick<FormatFlags, 'standalone' | 'initialControllers'>
 

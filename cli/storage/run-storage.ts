@@ -2,21 +2,10 @@ import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
+import type { FormatFlags } from './first-voters.ts'
 
 /** Kafka's storage tool exits with 1 for every error. */
 const FAILED = 1
-
-export interface FormatFlags {
-  readonly config: string
-  readonly clusterId: string
-  readonly ignoreFormatted?: boolean
-  readonly releaseVersion?: string
-  readonly feature?: readonly string[]
-  readonly addScram?: readonly string[]
-  readonly standalone?: boolean
-  /** The voters, or false for --no-initial-controllers. */
-  readonly initialControllers?: string | boolean
-}
 
 export function runRandomUuid(): void {
   const random = new NodeRandom()
