@@ -2,7 +2,7 @@ import { KafketteError } from '../src/base/errors.ts'
 import { explain, type ToolIo } from './kafka-tool.ts'
 import {
   ArgumentError,
-  HelpWanted,
+  HelpRequested,
   parseArguments,
   type ArgumentTool,
   type ParsedArguments,
@@ -28,7 +28,7 @@ export async function runArgumentTool(
     await action(parseArguments(tool, args))
     return 0
   } catch (error) {
-    if (error instanceof HelpWanted) {
+    if (error instanceof HelpRequested) {
       io.out(error.message)
       return helpCode
     }

@@ -13,7 +13,7 @@ export interface ToolIo {
   readonly err: (line: string) => void
 }
 
-interface ToolFacts {
+interface ToolDefinition {
   readonly name: string
   /** The tool's line in `kafkette --help`. */
   readonly summary: string
@@ -27,13 +27,13 @@ interface ToolFacts {
 }
 
 /** A tool that creates its own clients, or needs none. */
-export interface PlainTool extends ToolFacts {
+export interface PlainTool extends ToolDefinition {
   /** Returns the exit code. A `UsageError` is printed with the help. */
   readonly run: (options: ParsedOptions, io: ToolIo) => Promise<number>
 }
 
 /** A tool that works through an admin client. */
-export interface KafkaTool extends ToolFacts {
+export interface KafkaTool extends ToolDefinition {
   /** Validates the options before connecting. */
   readonly check: (options: ParsedOptions, io: ToolIo) => void
   readonly connection: (options: ParsedOptions) => Connection
@@ -102,7 +102,7 @@ export function plainToolCommand(tool: PlainTool): ToolCommand {
 }
 
 function commandOf(
-  tool: ToolFacts,
+  tool: ToolDefinition,
   run: (args: readonly string[], io: ToolIo) => Promise<number>,
 ): ToolCommand {
   const specs = [...tool.options, ...COMMON]
@@ -123,7 +123,7 @@ export function runTool(tool: KafkaTool, args: readonly string[], io: ToolIo): P
     return 0
   }
   const report = tool.report ?? reportOnStderr
-  return carryOut({ ...tool, run }, args, io, (error) => report(error, phase, io, args))
+  return execute({ ...tool, run }, args, io, (error) => report(error, phase, io, args))
 }
 
 export function runPlainTool(
@@ -131,10 +131,10 @@ export function runPlainTool(
   args: readonly string[],
   io: ToolIo,
 ): Promise<number> {
-  return carryOut(tool, args, io, (error) => reportOnStderr(error, 'action', io))
+  return execute(tool, args, io, (error) => reportOnStderr(error, 'action', io))
 }
 
-async function carryOut(
+async function execute(
   tool: PlainTool,
   args: readonly string[],
   io: ToolIo,

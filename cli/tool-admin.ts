@@ -4,7 +4,7 @@ import { NodeClock } from '../src/real/node-clock.ts'
 import { NodeNetwork } from '../src/real/node-network.ts'
 import { NodeRandom } from '../src/real/node-random.ts'
 import { connectionWarnings } from './connection-warnings.ts'
-import { named, ToolError } from './tool-errors.ts'
+import { withCallName, ToolError } from './tool-errors.ts'
 
 export interface Connection {
   readonly to: 'brokers' | 'controllers'
@@ -48,7 +48,7 @@ export async function useAdmin<T>(
   action: (admin: Admin) => Promise<T>,
 ): Promise<T> {
   try {
-    if (to === 'controllers') await named('describeCluster', admin.cluster.useControllers())
+    if (to === 'controllers') await withCallName('describeCluster', admin.cluster.useControllers())
     return await action(admin)
   } finally {
     await admin.close()

@@ -14,8 +14,8 @@ export class OptionError extends KafketteError {
 }
 
 /** Suggests the closest name for a typo, or returns null if none is close. */
-export function nearestHint(given: string, names: Iterable<string>): string | null {
-  const nearest = nearestName(given, names)
+export function nearestHint(input: string, names: Iterable<string>): string | null {
+  const nearest = nearestName(input, names)
   return nearest === null ? null : `Did you mean: ${nearest}?`
 }
 
@@ -96,14 +96,14 @@ export function executionMessage(error: Error): string {
 }
 
 /** Gives a timeout the message of Kafka's admin client, and keeps the original as its cause. */
-export async function named<T>(call: string, answer: Promise<T>): Promise<T> {
+export async function withCallName<T>(call: string, response: Promise<T>): Promise<T> {
   try {
-    return await answer
+    return await response
   } catch (error) {
     if (!(error instanceof TimeoutError)) throw error
-    const named = new TimeoutError(`Timed out waiting for a node assignment. Call: ${call}`)
-    named.cause = error
-    throw named
+    const timeout = new TimeoutError(`Timed out waiting for a node assignment. Call: ${call}`)
+    timeout.cause = error
+    throw timeout
   }
 }
 

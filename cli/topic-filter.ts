@@ -24,13 +24,14 @@ export function topicFilter(list: string): (name: string, excludeInternal: boole
     .replaceAll(' ', '')
     .replace(/^["']+/, '')
     .replace(/["']+$/, '')
-  const whole = catchPatternError(() => new JavaPattern(pattern))
-  if (whole instanceof PatternError) {
+  const compiled = catchPatternError(() => new JavaPattern(pattern))
+  if (compiled instanceof PatternError) {
     // Kafka gives no reason, but a pattern that is valid in Java needs one.
-    const reason = whole.message.includes(' not supported') ? ` ${whole.message}` : ''
+    const reason = compiled.message.includes(' not supported') ? ` ${compiled.message}` : ''
     throw new ToolError(`${pattern} is an invalid regex.${reason}`, 'java.lang.RuntimeException')
   }
-  return (name, excludeInternal) => whole.test(name) && !(excludeInternal && isInternalTopic(name))
+  return (name, excludeInternal) =>
+    compiled.test(name) && !(excludeInternal && isInternalTopic(name))
 }
 
 /** Kafka's Topic.validate. Throws `ToolError` for an invalid name. */

@@ -3,7 +3,7 @@ import { isatty } from 'node:tty'
 
 export interface StopRequest {
   /** Resolves with the reason, such as the signal name. */
-  readonly asked: Promise<string>
+  readonly requested: Promise<string>
   /** Aborted when shutdown is requested. */
   readonly signal: AbortSignal
   /** Removes the listeners so that they do not keep the process alive. */
@@ -17,33 +17,33 @@ const INTERRUPTED = 130
  * Listens for Ctrl-C, SIGTERM, a closed terminal and, optionally, the end of standard input. A
  * second signal exits immediately with code 130.
  */
-export function untilAskedToStop(options: { readonly endsWithStdin: boolean }): StopRequest {
+export function listenForShutdown(options: { readonly stopsOnStdinEnd: boolean }): StopRequest {
   const { promise, resolve } = Promise.withResolvers<string>()
   const abort = new AbortController()
-  let isAsked = false
-  const ask = (reason: string): void => {
-    isAsked = true
+  let isRequested = false
+  const request = (reason: string): void => {
+    isRequested = true
     abort.abort()
     resolve(reason)
   }
   const ignoresHangup = isDetached()
   const onSignal = (name: NodeJS.Signals): void => {
     if (name === 'SIGHUP' && ignoresHangup) return
-    if (isAsked) process.exit(INTERRUPTED)
-    ask(name)
+    if (isRequested) process.exit(INTERRUPTED)
+    request(name)
   }
-  const onStdinEnd = (): void => ask('standard input closed')
+  const onStdinEnd = (): void => request('standard input closed')
   for (const name of SIGNALS) process.on(name, onSignal)
-  if (options.endsWithStdin) {
+  if (options.stopsOnStdinEnd) {
     for (const event of ['end', 'close', 'error']) process.stdin.once(event, onStdinEnd)
     process.stdin.resume()
   }
   return {
-    asked: promise,
+    requested: promise,
     signal: abort.signal,
     release: () => {
       for (const name of SIGNALS) process.off(name, onSignal)
-      if (options.endsWithStdin) process.stdin.destroy()
+      if (options.stopsOnStdinEnd) process.stdin.destroy()
     },
   }
 }

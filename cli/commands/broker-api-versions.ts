@@ -4,7 +4,7 @@ import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { option } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
-import { named } from '../tool-errors.ts'
+import { withCallName } from '../tool-errors.ts'
 
 export const brokerApiVersionsTool: KafkaTool = {
   name: 'broker-api-versions',
@@ -21,7 +21,7 @@ export const brokerApiVersionsTool: KafkaTool = {
   check: (options) => requireOptions(options, ['bootstrap-server']),
   connection: brokersOf,
   run: async (admin, _options, io) => {
-    const { endpoints } = await named('listNodes', admin.cluster.brokers())
+    const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
     for (const endpoint of endpoints) await showBroker(admin, endpoint, io)
   },
 }

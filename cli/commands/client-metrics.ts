@@ -5,7 +5,7 @@ import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
-import { named, ToolError, UsageError } from '../tool-errors.ts'
+import { withCallName, ToolError, UsageError } from '../tool-errors.ts'
 
 const ACTIONS = ['alter', 'delete', 'describe', 'list']
 const TYPE = ConfigResourceType.CLIENT_METRICS
@@ -114,12 +114,12 @@ async function describe(admin: Admin, name: string | null, io: ToolIo): Promise<
 
 async function alter(
   admin: Admin,
-  given: string | null,
+  requestedName: string | null,
   options: ParsedOptions,
   io: ToolIo,
 ): Promise<void> {
   const random = new NodeRandom()
-  const name = given ?? randomUuid((count) => random.bytes(count))
+  const name = requestedName ?? randomUuid((count) => random.bytes(count))
   const changes = SETTINGS.flatMap(([flagName, key]) => {
     const value = options.value(flagName)
     return value === null ? [] : [[key, value] as const]
@@ -140,9 +140,9 @@ async function change(
     value,
   }))
   const alteration = { resource: { type: TYPE, name }, alterations }
-  await named('incrementalAlterConfigs', admin.configResources.alter([alteration]))
+  await withCallName('incrementalAlterConfigs', admin.configResources.alter([alteration]))
 }
 
 function resources(admin: Admin): Promise<readonly string[]> {
-  return named('listConfigResources', admin.configResources.list(TYPE))
+  return withCallName('listConfigResources', admin.configResources.list(TYPE))
 }

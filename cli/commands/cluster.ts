@@ -14,7 +14,7 @@ import {
   type ArgumentTool,
   type ParsedArguments,
 } from '../options/argument-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 
 const NODES: ArgumentGroup = {
   oneOf: [
@@ -101,7 +101,7 @@ async function run(parsed: ParsedArguments, io: ToolIo): Promise<void> {
       await unregister(admin, Number(textOf(values, 'id')), io)
       return
     }
-    const { clusterId, endpoints } = await named(
+    const { clusterId, endpoints } = await withCallName(
       'listNodes',
       isController ? admin.cluster.controllers() : admin.cluster.brokers({ includeFenced }),
     )
@@ -127,7 +127,7 @@ function configFile({ values }: ParsedArguments, io: ToolIo): string | null {
 
 async function unregister(admin: Admin, id: number, io: ToolIo): Promise<void> {
   try {
-    await named('unregisterBroker', admin.cluster.unregister(id))
+    await withCallName('unregisterBroker', admin.cluster.unregister(id))
     io.out(`Broker ${id} is no longer registered.`)
   } catch (error) {
     if (!(error instanceof UnsupportedVersionError)) throw error

@@ -13,12 +13,12 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { keepHeapSmall } from '../connect/small-heap.ts'
-import { surviveStrayErrors } from '../connect/stray-errors.ts'
+import { logUncaughtErrors } from '../connect/stray-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
 import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import { printError } from '../print-problem.ts'
-import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
+import { listenForShutdown, type StopRequest } from '../until-asked-to-stop.ts'
 
 /** The exit codes of Kafka's connect-standalone.sh. */
 const USAGE = 1
@@ -54,15 +54,15 @@ async function run(files: readonly string[], flags: LogFlags): Promise<void> {
     process.exitCode = USAGE
     return
   }
-  surviveStrayErrors()
-  const stop = untilAskedToStop({ endsWithStdin: false })
+  logUncaughtErrors()
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
   const worker = await startOrExplain(workerFile, connectorFiles, flags, stop)
   if (worker === null) return
   process.stdout.write(
     `${colors.green('ready')}  REST API at ${worker.url ?? ''}  ${colors.dim('Press Ctrl-C to stop.')}\n`,
   )
   keepHeapSmall()
-  const reason = await stop.asked
+  const reason = await stop.requested
   process.stdout.write(`${colors.dim(`stopping (${reason}) ...`)}\n`)
   await worker.stop()
   process.stdout.write('stopped\n')
@@ -79,7 +79,7 @@ async function startOrExplain(
 ): Promise<StandaloneWorker | null> {
   let phase: StartPhase = 'worker'
   // A signal before the connectors are started exits immediately.
-  void stop.asked.then(() => (phase === 'worker' ? process.exit() : undefined))
+  void stop.requested.then(() => (phase === 'worker' ? process.exit() : undefined))
   try {
     const workerProperties = readPropertiesFile(workerFile)
     phase = 'connectors'

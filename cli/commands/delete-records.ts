@@ -48,11 +48,11 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
   for (const { topic, partition } of records) {
     const key = topicPartitionKey(topic, partition)
     const outcome = outcomes.get(key)
-    const told =
+    const status =
       outcome instanceof Error
         ? `error: ${executionMessage(outcome)}`
         : `low_watermark: ${outcome ?? -1}`
-    io.out(`partition: ${key}\t${told}`)
+    io.out(`partition: ${key}\t${status}`)
   }
 }
 

@@ -15,12 +15,12 @@ import { explain, ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import {
   ArgumentError,
   argumentWords,
-  HelpWanted,
+  HelpRequested,
   parseArguments,
   toolHelp,
   type ParsedArguments,
 } from '../options/argument-parser.ts'
-import { executionMessage, named } from '../tool-errors.ts'
+import { executionMessage, withCallName } from '../tool-errors.ts'
 
 const FAILED = 1
 
@@ -36,7 +36,7 @@ export async function runFeatures(args: readonly string[], io: ToolIo): Promise<
     await run(parseArguments(FEATURES_TOOL, args), io)
     return 0
   } catch (error) {
-    if (error instanceof HelpWanted) {
+    if (error instanceof HelpRequested) {
       io.out(error.message)
       return 0
     }
@@ -78,7 +78,8 @@ async function act(admin: Admin, parsed: ParsedArguments, io: ToolIo): Promise<v
   if (command === 'describe') {
     const node = textOf(values, 'node-id')
     const description = admin.features.describe(node === null ? 'any' : Number(node))
-    for (const line of featureLines(await named('describeFeatures', description))) io.out(line)
+    for (const line of featureLines(await withCallName('describeFeatures', description)))
+      io.out(line)
     return
   }
   const action = command as FeatureAction

@@ -11,7 +11,13 @@ import {
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
-import { executionMessage, isFromCluster, named, ToolError, UsageError } from '../tool-errors.ts'
+import {
+  executionMessage,
+  isFromCluster,
+  withCallName,
+  ToolError,
+  UsageError,
+} from '../tool-errors.ts'
 
 const ADDRESS = /^(?:[A-Za-z_]+:\/\/)?(?:\[[0-9a-fA-F:.%]+\]|[^:[\]\s]+):\d+$/
 
@@ -67,19 +73,19 @@ async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<vo
     throw new ToolError('Could not match any topic-partitions with the specified filters')
   }
   const queries = partitions.map((each) => ({ ...each, timestampMs }))
-  const answers = await admin.records.offsets(queries)
+  const results = await admin.records.offsets(queries)
   for (const { topic, partition } of partitions) {
     const key = topicPartitionKey(topic, partition)
-    const answer = answers.get(key)
-    if (!isFromCluster(answer)) continue
-    const why = executionMessage(answer)
+    const result = results.get(key)
+    if (!isFromCluster(result)) continue
+    const why = executionMessage(result)
     io.err(`Skip getting offsets for topic-partition ${key} due to error: ${why}`)
   }
   const keyOf = (each: TopicPartition): string => topicPartitionKey(each.topic, each.partition)
   for (const each of [...partitions].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))) {
-    const answer = answers.get(keyOf(each))
-    if (answer === undefined || answer instanceof Error || answer.offset < 0) continue
-    io.out(`${each.topic}:${each.partition}:${answer.offset}`)
+    const result = results.get(keyOf(each))
+    if (result === undefined || result instanceof Error || result.offset < 0) continue
+    io.out(`${each.topic}:${each.partition}:${result.offset}`)
   }
 }
 
@@ -88,7 +94,7 @@ async function partitionsOf(
   admin: Admin,
   filter: PartitionFilter,
 ): Promise<readonly TopicPartition[]> {
-  const all = await named('listTopics', admin.listTopics({ includeInternal: true }))
+  const all = await withCallName('listTopics', admin.listTopics({ includeInternal: true }))
   const names = all.map(({ name }) => name).filter((name) => filter.isTopicWanted(name))
   const topics = names.length === 0 ? [] : await admin.topics.describe(names)
   return topics

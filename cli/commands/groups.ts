@@ -34,8 +34,8 @@ export const groupsTool: KafkaTool = {
   connection: brokersOf,
   run,
   report: (error, phase, io) => {
-    const isOfClient = error instanceof ToolError && error.javaClass.endsWith('.KafkaException')
-    if (phase === 'options' && !isOfClient) io.err(error.message)
+    const isClientError = error instanceof ToolError && error.javaClass.endsWith('.KafkaException')
+    if (phase === 'options' && !isClientError) io.err(error.message)
     else io.out(`Error while executing groups command : ${error.message}`)
   },
 }

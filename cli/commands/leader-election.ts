@@ -9,11 +9,11 @@ import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../k
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { forbidTogether } from '../options/option-rules.ts'
 import type { Connection } from '../tool-admin.ts'
-import { executionMessage, named, OptionError, ToolError } from '../tool-errors.ts'
+import { executionMessage, withCallName, OptionError, ToolError } from '../tool-errors.ts'
 
 /** Defaults that the properties file can override. */
 const TIMEOUTS = { 'default.api.timeout.ms': '30000', 'request.timeout.ms': '15000' }
-const WAYS = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const
+const SELECTORS = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const
 
 export const leaderElectionTool: KafkaTool = {
   name: 'leader-election',
@@ -55,8 +55,10 @@ export function leaderElectionCommand(): ToolCommand {
 function check(options: ParsedOptions, io: ToolIo): void {
   const missing = ['bootstrap-server', 'election-type'].filter((name) => !options.has(name))
   if (missing.length > 0) throw new ToolError(`Missing required option(s): ${missing.join(', ')}`)
-  if (WAYS.filter((name) => options.has(name)).length !== 1) {
-    throw new ToolError(`One and only one of the following options is required: ${WAYS.join(', ')}`)
+  if (SELECTORS.filter((name) => options.has(name)).length !== 1) {
+    throw new ToolError(
+      `One and only one of the following options is required: ${SELECTORS.join(', ')}`,
+    )
   }
   if (options.has('topic') && !options.has('partition')) {
     throw new ToolError('Missing required option(s): partition')
@@ -86,22 +88,22 @@ function connection(options: ParsedOptions): Connection {
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const type = electionTypeOf(options)
-  const asked = partitionsOf(options)
-  const outcomes = await elect(admin, type, asked, io)
-  const tried = asked ?? [...outcomes.keys()].map(partitionOfKey)
+  const requested = partitionsOf(options)
+  const outcomes = await elect(admin, type, requested, io)
+  const tried = requested ?? [...outcomes.keys()].map(partitionOfKey)
   const keys = partitionsInHashOrder(tried).map(({ topic, partition }) =>
     topicPartitionKey(topic, partition),
   )
   const codeOf = (key: string): string | null => outcomes.get(key)?.code ?? null
   const elected = keys.filter((key) => outcomes.has(key) && codeOf(key) === null)
-  const needless = keys.filter((key) => codeOf(key) === 'ELECTION_NOT_NEEDED')
+  const notNeeded = keys.filter((key) => codeOf(key) === 'ELECTION_NOT_NEEDED')
   if (elected.length > 0) {
     io.out(`Successfully completed leader election (${type}) for partitions ${elected.join(', ')}`)
   }
-  if (needless.length > 0) {
-    io.out(`Valid replica already elected for partitions ${needless.join(', ')}`)
+  if (notNeeded.length > 0) {
+    io.out(`Valid replica already elected for partitions ${notNeeded.join(', ')}`)
   }
-  const failed = keys.filter((key) => !needless.includes(key) && codeOf(key) !== null)
+  const failed = keys.filter((key) => !notNeeded.includes(key) && codeOf(key) !== null)
   for (const key of failed) {
     const error = outcomes.get(key)
     const why = error === null || error === undefined ? '' : executionMessage(error)
@@ -118,7 +120,7 @@ async function elect(
   io: ToolIo,
 ): Promise<ReadonlyMap<string, KafkaError | null>> {
   try {
-    return await named('electLeaders', admin.reassignments.elect(type, partitions))
+    return await withCallName('electLeaders', admin.reassignments.elect(type, partitions))
   } catch (error) {
     const message =
       error instanceof TimeoutError
@@ -161,9 +163,9 @@ function readElectionFile(path: string): string {
 /** Parses `--path-to-json-file`. Throws `ToolError`. */
 export function parseElectionPartitions(text: string): readonly TopicPartition[] {
   const json = parseJson(text, 'Replica election data is empty')
-  const given = json.get('partitions')
-  if (given === null) throw new ToolError('Replica election data is missing "partitions" field')
-  const partitions = given.array().map((each) => each.topicPartition())
+  const entries = json.get('partitions')
+  if (entries === null) throw new ToolError('Replica election data is missing "partitions" field')
+  const partitions = entries.array().map((each) => each.topicPartition())
   const keys = partitions.map(({ topic, partition }) => topicPartitionKey(topic, partition))
   const repeated = duplicates(keys)
   if (repeated.length === 0) return partitions

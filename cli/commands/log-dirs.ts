@@ -6,7 +6,7 @@ import { parseInteger } from '../java-values.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { flag, option, type ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
-import { javaClassOf, named, ToolError } from '../tool-errors.ts'
+import { javaClassOf, withCallName, ToolError } from '../tool-errors.ts'
 
 export const logDirsTool: KafkaTool = {
   name: 'log-dirs',
@@ -40,24 +40,24 @@ export function logDirsCommand(): ToolCommand {
 
 async function run(admin: Admin, options: ParsedOptions, io: ToolIo): Promise<void> {
   const topics = new Set(itemsOf(options, 'topic-list'))
-  const { endpoints } = await named('listNodes', admin.cluster.brokers())
+  const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
   const all = endpoints.map(({ id }) => id)
-  const asked = itemsOf(options, 'broker-list')
+  const requested = itemsOf(options, 'broker-list')
     .map(parseInteger)
     .sort((a, b) => a - b)
-  const unknown = asked.filter((id) => !all.includes(id))
+  const unknown = requested.filter((id) => !all.includes(id))
   if (unknown.length > 0) {
     throw new ToolError(
       `ERROR: The given brokers do not exist from --broker-list: ${unknown.join(',')}. ` +
         `Current existent brokers: ${all.join(',')}`,
     )
   }
-  const brokers = asked.length === 0 ? all : [...new Set(asked)]
+  const brokers = requested.length === 0 ? all : [...new Set(requested)]
   io.out('Querying brokers for log directories information')
   const described = await Promise.all(
     brokers.map(async (broker) => ({
       broker,
-      logDirs: await named('describeLogDirs', admin.logDirs.describe(broker)),
+      logDirs: await withCallName('describeLogDirs', admin.logDirs.describe(broker)),
     })),
   )
   io.out(`Received log directory information from brokers ${brokers.join(',')}`)

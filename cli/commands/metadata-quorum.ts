@@ -13,7 +13,7 @@ import {
 } from '../options/argument-parser.ts'
 import { controllerOf } from '../quorum/controller-file.ts'
 import { endpointText, quorumReplication, quorumStatus } from '../quorum/quorum-text.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 
 const DRY_RUN: ArgumentSpec = {
   names: ['--dry-run'],
@@ -137,14 +137,14 @@ function describeAction({ values }: ParsedArguments, io: ToolIo): Action {
   }
   return async (admin) => {
     const { clusterId } = isStatus
-      ? await named(
+      ? await withCallName(
           'listNodes',
           values.has('bootstrap-controller')
             ? admin.cluster.controllers()
             : admin.cluster.brokers(),
         )
       : { clusterId: '' }
-    const quorum = await named('describeMetadataQuorum', admin.quorum.describe())
+    const quorum = await withCallName('describeMetadataQuorum', admin.quorum.describe())
     const lines = isStatus
       ? quorumStatus(clusterId, quorum)
       : quorumReplication(quorum, isHuman ? Date.now() : null)
@@ -156,7 +156,8 @@ function addAction({ values }: ParsedArguments, properties: Properties, io: Tool
   const { id, directoryId, endpoints } = controllerOf(properties)
   const isDry = values.has('dry-run')
   return async (admin) => {
-    if (!isDry) await named('addRaftVoter', admin.quorum.addVoter(id, directoryId, endpoints))
+    if (!isDry)
+      await withCallName('addRaftVoter', admin.quorum.addVoter(id, directoryId, endpoints))
     const listeners = endpoints.map(({ name, host, port }) => endpointText(name, host, port))
     io.out(
       `${isDry ? 'DRY RUN of adding' : 'Added'} controller ${id} with directory id ${directoryId} ` +
@@ -171,7 +172,7 @@ function removeAction({ values }: ParsedArguments, io: ToolIo): Action {
   const directoryId = directoryIdOf(textOf(values, 'controller-directory-id') ?? '')
   const isDry = values.has('dry-run')
   return async (admin) => {
-    if (!isDry) await named('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
+    if (!isDry) await withCallName('removeRaftVoter', admin.quorum.removeVoter(id, directoryId))
     // The trailing space reproduces the double space in Kafka's output.
     const done = isDry ? 'DRY RUN of removing ' : 'Removed '
     io.out(`${done} KRaft controller ${id} with directory id ${directoryId}`)

@@ -21,7 +21,7 @@ export async function startApplication(
 ): Promise<number> {
   const start = process.platform === 'win32' ? windowsSpawn() : spawn
   const child = start(file, args, { stdio: 'inherit', env: { ...process.env, ...env } })
-  void stop.asked.then((reason) => {
+  void stop.requested.then((reason) => {
     // A terminal signals both processes, and many programs force an exit on a second signal.
     const isFromTerminal = (reason === 'SIGINT' || reason === 'SIGBREAK') && process.stdin.isTTY
     if (!isFromTerminal) terminate(child)

@@ -4,7 +4,7 @@ import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
-import { untilAskedToStop, type StopRequest } from '../until-asked-to-stop.ts'
+import { listenForShutdown, type StopRequest } from '../until-asked-to-stop.ts'
 import { startApplication } from './start-application.ts'
 
 const PORT = 9092
@@ -13,13 +13,13 @@ export function startCommand(): Command {
   const command = new Command('start')
     .description('Start a local cluster until Ctrl-C, or until the given command exits.')
     .argument('[command...]', 'command to run with KAFKA_BOOTSTRAP_SERVERS set')
-    .option('-b, --brokers <count>', 'number of combined broker/controller nodes', wholeNumber, 1)
+    .option('-b, --brokers <count>', 'number of combined broker/controller nodes', parseUnsigned, 1)
     .option(
       '-p, --port <port>',
       `first of the brokers' consecutive ports; 0 picks free ports (default: ${PORT}, or 0 with a command)`,
-      wholeNumber,
+      parseUnsigned,
     )
-    .option('--connect <workers>', 'number of Kafka Connect workers', wholeNumber)
+    .option('--connect <workers>', 'number of Kafka Connect workers', parseUnsigned)
     .option('-d, --data-dir <path>', 'data directory (default: a temporary directory)')
     .addOption(
       choiceOption(
@@ -49,16 +49,20 @@ function addNetworkOptions(command: Command): Command {
       '--container-host <name>',
       'add a second listener on all interfaces, advertised under this name',
     )
-    .option('--container-port <port>', 'first port of that listener (default: 19092)', wholeNumber)
+    .option(
+      '--container-port <port>',
+      'first port of that listener (default: 19092)',
+      parseUnsigned,
+    )
     .option(
       '--connect-port <port>',
       "first of the Connect workers' consecutive REST ports (default: any free port)",
-      wholeNumber,
+      parseUnsigned,
     )
     .option(
       '--control-port <port>',
       'serve the control API (kill brokers, inject faults, wait, reset); 0 picks a free port',
-      wholeNumber,
+      parseUnsigned,
     )
     .option(
       '--allowed-host <name>',
@@ -103,23 +107,27 @@ async function start(command: readonly string[], flags: StartFlags): Promise<voi
   if (flags.containerPort !== undefined && flags.containerHost === undefined) {
     throw new ConfigError('--container-port requires --container-host')
   }
-  const stop = untilAskedToStop({ endsWithStdin: isJson })
+  const stop = listenForShutdown({ stopsOnStdinEnd: isJson })
   try {
     const port = flags.port ?? (command.length > 0 ? 0 : PORT)
-    const started = await startUnlessAsked({ ...flags, port }, command.length > 0, stop)
+    const started = await startUnlessAborted({ ...flags, port }, command.length > 0, stop)
     if (started === null) return
     if (command.length > 0) await runCommand(command, started, stop)
-    else await runUntilAsked(started, stop, isJson)
+    else await runUntilShutdown(started, stop, isJson)
   } finally {
     stop.release()
   }
 }
 
-async function runUntilAsked(started: Started, stop: StopRequest, isJson: boolean): Promise<void> {
+async function runUntilShutdown(
+  started: Started,
+  stop: StopRequest,
+  isJson: boolean,
+): Promise<void> {
   const { cluster } = started
   process.stdout.write(isJson ? `${readyLine(started)}\n` : banner(started))
   const died = cluster.allDied.then(() => null)
-  const reason = await Promise.race([stop.asked, died])
+  const reason = await Promise.race([stop.requested, died])
   if (!isJson && reason !== null) process.stdout.write(colors.dim(`stopping (${reason}) ...\n`))
   await cluster.stop()
   if (reason === null) throw new KafketteError('ALL_DIED', 'every broker has exited')
@@ -145,7 +153,7 @@ async function runCommand(
 }
 
 /** Returns null if shutdown was requested before the cluster was ready. */
-async function startUnlessAsked(
+async function startUnlessAborted(
   flags: StartFlags,
   hasCommand: boolean,
   stop: StopRequest,
@@ -160,7 +168,7 @@ async function startUnlessAsked(
   }
 }
 
-function wholeNumber(text: string): number {
+function parseUnsigned(text: string): number {
   if (!/^\d+$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer')
   return Number(text)
 }

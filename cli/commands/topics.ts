@@ -3,7 +3,7 @@ import type { Admin } from '../../src/client/index.ts'
 import { brokersOf } from '../command-config.ts'
 import { toolCommand, type KafkaTool, type ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { describeTopics } from '../topics/describe-topics.ts'
 import { findExistingTopics, findTopics } from '../topics/find-topics.ts'
 import { parseReplicaAssignment } from '../topics/replica-assignment.ts'
@@ -67,10 +67,10 @@ async function create(admin: Admin, options: ParsedOptions, io: ToolIo): Promise
       : { assignments }),
   }
   try {
-    await named('createTopics', admin.createTopics([topic]))
+    await withCallName('createTopics', admin.createTopics([topic]))
   } catch (error) {
-    const isThere = hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')
-    if (isThere && options.has('if-not-exists')) return
+    const exists = hasErrorCode(error, 'TOPIC_ALREADY_EXISTS')
+    if (exists && options.has('if-not-exists')) return
     throw error
   }
   io.out(`Created topic ${name}.`)
@@ -89,12 +89,12 @@ async function alter(admin: Admin, options: ParsedOptions): Promise<void> {
     count,
     assignments: assignments?.slice(known.get(topic) ?? 0) ?? null,
   }))
-  await named('createPartitions', admin.topics.increasePartitions(increases))
+  await withCallName('createPartitions', admin.topics.increasePartitions(increases))
 }
 
 async function remove(admin: Admin, options: ParsedOptions): Promise<void> {
   const names = await findExistingTopics(admin, options)
-  if (names.length > 0) await named('deleteTopics', admin.deleteTopics(names))
+  if (names.length > 0) await withCallName('deleteTopics', admin.deleteTopics(names))
 }
 
 function assignmentsOf(options: ParsedOptions): readonly (readonly number[])[] | null {

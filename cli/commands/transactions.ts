@@ -6,7 +6,7 @@ import { tabTable } from '../columns.ts'
 import { readProperties } from '../command-config.ts'
 import { ToolCommand, type ToolIo } from '../kafka-tool.ts'
 import { argumentWords, toolHelp, type ParsedArguments } from '../options/argument-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { abortSpec, abortTransaction } from '../transactions/abort-transaction.ts'
 import { findHanging } from '../transactions/find-hanging.ts'
 import { failure, orFail, valueOf } from '../transactions/request-failure.ts'
@@ -75,10 +75,10 @@ function listAction(parsed: ParsedArguments, print: Print): Action {
   const durationMs = numberOf(parsed, 'duration-filter') ?? -1
   const pattern = textOf(parsed.values, 'transactional-id-pattern')
   return async (admin) => {
-    const answer = admin.transactions.list({ durationMs, pattern })
+    const response = admin.transactions.list({ durationMs, pattern })
     const listed = await orFail(
       'Failed to list transactions',
-      named('listTransactions(api=METADATA)', answer),
+      withCallName('listTransactions(api=METADATA)', response),
     )
     print([
       ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'],
@@ -94,10 +94,10 @@ function listAction(parsed: ParsedArguments, print: Print): Action {
 
 function describeAction(transactionalId: string, print: Print): Action {
   return async (admin) => {
-    const answer = admin.transactions.describe(transactionalId)
+    const response = admin.transactions.describe(transactionalId)
     const described = await orFail(
       `Failed to describe transaction state of transactional-id \`${transactionalId}\``,
-      named('describeTransactions(api=FIND_COORDINATOR)', answer),
+      withCallName('describeTransactions(api=FIND_COORDINATOR)', response),
       ({ code, message }) => {
         const why =
           code === 'TRANSACTIONAL_ID_NOT_FOUND' ? 'because the ID could not be found' : null
@@ -147,10 +147,10 @@ function producersAction(parsed: ParsedArguments, print: Print): Action {
   return async (admin) => {
     // Fail fast on an unknown topic; the leader lookup would retry until it timed out.
     if (broker === null) await orFail(failed, admin.topics.describe([partition.topic]))
-    const answer = admin.transactions.describeProducers([partition], { broker })
+    const response = admin.transactions.describeProducers([partition], { broker })
     const outcomes = await orFail(
       failed,
-      named('describeProducers(api=DESCRIBE_PRODUCERS)', answer),
+      withCallName('describeProducers(api=DESCRIBE_PRODUCERS)', response),
     )
     const producers = await orFail(failed, valueOf(outcomes.get(key)))
     print([

@@ -1,7 +1,7 @@
 import { AlterOperation, type Admin } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { configsToAdd, configsToDelete } from './config-changes.ts'
 import { describeEntity, resourceTypeOf } from './describe-configs.ts'
 import { entityNames, entityTypes, singular } from './entities.ts'
@@ -50,7 +50,10 @@ async function alterResource(
     ...deleted.map((key) => ({ name: key, operation: AlterOperation.DELETE, value: '' })),
   ]
   const resource = { type: resourceTypeOf(type), name }
-  await named('incrementalAlterConfigs', admin.configResources.alter([{ resource, alterations }]))
+  await withCallName(
+    'incrementalAlterConfigs',
+    admin.configResources.alter([{ resource, alterations }]),
+  )
 }
 
 async function checkLoggers(
@@ -89,16 +92,16 @@ function checkClientChanges({ types, names, added, deleted }: Changes): void {
   const isAllowed = (key: string): boolean =>
     CLIENT_QUOTAS.includes(key) || (isUserAlone && isScram(key))
   const what = isUserAlone ? 'quota and SCRAM credential configs' : 'quota configs'
-  const refuse = (done: string, unknown: string): never => {
+  const reject = (done: string, unknown: string): never => {
     const type = isUserAlone ? 'users' : 'clients'
     throw new ToolError(
       `Only ${what} can be ${done} for '${type}' using --bootstrap-server. Unexpected config names: ${unknown}`,
     )
   }
   const unknownAdded = [...added.keys()].filter((key) => !isAllowed(key))
-  if (unknownAdded.length > 0) refuse('added', `Set(${unknownAdded.join(', ')})`)
+  if (unknownAdded.length > 0) reject('added', `Set(${unknownAdded.join(', ')})`)
   const unknownDeleted = deleted.filter((key) => !isAllowed(key))
-  if (unknownDeleted.length > 0) refuse('deleted', `ArrayBuffer(${unknownDeleted.join(', ')})`)
+  if (unknownDeleted.length > 0) reject('deleted', `ArrayBuffer(${unknownDeleted.join(', ')})`)
   const keys = [...added.keys(), ...deleted]
   if (!keys.some(isScram)) return
   if (names.includes('')) {

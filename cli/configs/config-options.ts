@@ -90,21 +90,21 @@ function checkTypes(types: readonly string[]): void {
 }
 
 function checkServers(options: ParsedOptions): void {
-  const given = ['bootstrap-server', 'bootstrap-controller'].filter((name) => options.has(name))
-  if (given.length === 0) {
+  const present = ['bootstrap-server', 'bootstrap-controller'].filter((name) => options.has(name))
+  if (present.length === 0) {
     throw new ToolError('Either --bootstrap-server or --bootstrap-controller must be specified.')
   }
-  if (given.length > 1) {
+  if (present.length > 1) {
     throw new ToolError('Only one of --bootstrap-server or --bootstrap-controller can be specified')
   }
 }
 
 /** A broker name must be an integer, and an IP entity an address or a host name. */
 function checkNames(options: ParsedOptions, [type = '']: readonly string[]): void {
-  const given = (flags: readonly string[]): readonly string[] =>
+  const present = (flags: readonly string[]): readonly string[] =>
     ['entity-name', ...flags].flatMap((name) => options.value(name) ?? [])
   if (type === 'brokers' || type === 'broker-loggers') {
-    for (const id of given(['broker', 'broker-logger'])) {
+    for (const id of present(['broker', 'broker-logger'])) {
       if (id !== '' && !isInteger(id)) {
         throw new ToolError(
           `The entity name for ${type} must be a valid integer broker id, but it is: ${id}`,
@@ -113,7 +113,7 @@ function checkNames(options: ParsedOptions, [type = '']: readonly string[]): voi
     }
   }
   if (type !== 'ips') return
-  for (const ip of given(['ip'])) {
+  for (const ip of present(['ip'])) {
     if (ip !== '' && isIP(ip) === 0 && !/^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(ip)) {
       throw new ToolError(
         `The entity name for ${type} must be a valid IP or resolvable host, but it is: ${ip}`,

@@ -6,7 +6,7 @@ import {
 } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { named } from '../tool-errors.ts'
+import { withCallName } from '../tool-errors.ts'
 import { checkTopicName } from '../topic-filter.ts'
 import { singular } from './entities.ts'
 
@@ -57,7 +57,7 @@ export async function describeResources(
 ): Promise<void> {
   if (name !== null && !scope.isAll) {
     if (entityType === 'topics') checkTopicName(name)
-    if (!(await isThere(scope, entityType, name))) {
+    if (!(await entityExists(scope, entityType, name))) {
       io.out(`The ${singular(entityType)} '${name}' doesn't exist and doesn't have dynamic config.`)
       return
     }
@@ -79,7 +79,7 @@ export async function describeEntity(
   const { type, source } = RESOURCES.get(entityType) ?? { type: 0, source: null }
   const own = entityType === 'brokers' && name === '' ? BROKER_DEFAULT_SOURCE : source
   const resource = { type, name }
-  const configs = await named(
+  const configs = await withCallName(
     'describeConfigs',
     admin.configResources.describe(resource, { includeSynonyms: true }),
   )
@@ -98,7 +98,7 @@ export function configRow(config: DescribedConfig): string {
   )
 }
 
-async function isThere(scope: DescribeScope, type: string, name: string): Promise<boolean> {
+async function entityExists(scope: DescribeScope, type: string, name: string): Promise<boolean> {
   if (name === '' && type === 'brokers') return true
   return (await allEntities(scope, type)).includes(name)
 }
@@ -107,22 +107,22 @@ async function isThere(scope: DescribeScope, type: string, name: string): Promis
 async function allEntities(scope: DescribeScope, type: string): Promise<readonly string[]> {
   const { admin } = scope
   const configured = (): Promise<readonly string[]> =>
-    named('listConfigResources', admin.configResources.list(resourceTypeOf(type)))
+    withCallName('listConfigResources', admin.configResources.list(resourceTypeOf(type)))
   switch (type) {
     case 'topics': {
-      refuseOnController(scope)
-      const topics = await named('listTopics', admin.listTopics({ includeInternal: true }))
+      rejectOnController(scope)
+      const topics = await withCallName('listTopics', admin.listTopics({ includeInternal: true }))
       return namesInHashOrder(topics.map((topic) => topic.name))
     }
     case 'groups': {
-      refuseOnController(scope)
-      const groups = await named('listGroups', admin.groups.list())
+      rejectOnController(scope)
+      const groups = await withCallName('listGroups', admin.groups.list())
       return [...new Set([...groups.map(({ groupId }) => groupId), ...(await configured())])]
     }
     case 'client-metrics':
       return configured()
     default: {
-      const { endpoints } = await named(
+      const { endpoints } = await withCallName(
         'listNodes',
         scope.isController ? admin.cluster.controllers() : admin.cluster.brokers(),
       )
@@ -131,7 +131,7 @@ async function allEntities(scope: DescribeScope, type: string): Promise<readonly
   }
 }
 
-function refuseOnController({ isController }: DescribeScope): void {
+function rejectOnController({ isController }: DescribeScope): void {
   if (!isController) return
   throw new KafkaError(
     UNSUPPORTED_ENDPOINT_TYPE,

@@ -41,7 +41,7 @@ export function entityTypes(options: ParsedOptions): readonly string[] {
 /** Parallel to `entityTypes`, but shorter if a type has no name. '' is the default entity. */
 export function entityNames(options: ParsedOptions): readonly string[] {
   const named = [...options.values('entity-name')]
-  const byName = options.given
+  const byName = options.names
     .filter((name) => name === 'entity-name' || name === 'entity-default')
     .map((name) => (name === 'entity-name' ? (named.shift() ?? '') : ''))
   return [

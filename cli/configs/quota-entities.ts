@@ -6,7 +6,7 @@ import type {
 } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { javaDouble, parseDouble } from '../../src/base/java-double.ts'
 
 export const CLIENT_QUOTAS: readonly string[] = [
@@ -70,7 +70,7 @@ export async function alterQuotas(
     values.set(key, value)
   }
   const entity = new Map(types.map((type, at) => [entityTypeOf(type), nameOf(names[at])] as const))
-  await named('alterClientQuotas', admin.quotas.alter(entity, values))
+  await withCallName('alterClientQuotas', admin.quotas.alter(entity, values))
 }
 
 function quotasOf(
@@ -85,7 +85,7 @@ function quotasOf(
     const name = names[at]
     return { type: entityTypeOf(type), name: name === undefined ? undefined : nameOf(name) }
   })
-  return named('describeClientQuotas', admin.quotas.describe(filters))
+  return withCallName('describeClientQuotas', admin.quotas.describe(filters))
 }
 
 /** '' is the default entity. */

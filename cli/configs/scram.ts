@@ -7,7 +7,7 @@ import {
 } from '../../src/base/scram.ts'
 import type { Admin, ScramUpsertion } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { executionMessage, named, ToolError } from '../tool-errors.ts'
+import { executionMessage, withCallName, ToolError } from '../tool-errors.ts'
 
 const SALT_BYTES = 20
 
@@ -18,13 +18,13 @@ export function isScram(name: string): boolean {
 /** Derives the salted password (RFC 5802) from `[iterations=8192,]password=secret`. */
 export function scramUpsertion(name: string, text: string): ScramUpsertion {
   const mechanism = mechanismOf(name)
-  const [whole, given, password = ''] =
+  const [match, iterationsText, password = ''] =
     /^(?:iterations=(-?[0-9]*),)?password=(.*)$/.exec(text) ?? []
-  if (whole === undefined) {
+  if (match === undefined) {
     throw new ToolError(`Invalid credential property ${name.replaceAll('-', '_')}=${text}`)
   }
-  const isDefault = given === undefined || given === '-1'
-  const iterations = isDefault ? MIN_SCRAM_ITERATIONS : Number(given)
+  const isDefault = iterationsText === undefined || iterationsText === '-1'
+  const iterations = isDefault ? MIN_SCRAM_ITERATIONS : Number(iterationsText)
   if (iterations < MIN_SCRAM_ITERATIONS) {
     throw new ToolError(
       `Iterations ${iterations} is less than the minimum ${MIN_SCRAM_ITERATIONS} required for ${name}`,
@@ -43,7 +43,10 @@ export async function alterScram(
 ): Promise<void> {
   const upsertions = [...added].map(([name, text]) => scramUpsertion(name, text))
   const deletions = deleted.map((name) => mechanismOf(name).code)
-  await named('alterUserScramCredentials', admin.quotas.alterScram(user, upsertions, deletions))
+  await withCallName(
+    'alterUserScramCredentials',
+    admin.quotas.alterScram(user, upsertions, deletions),
+  )
 }
 
 /** An empty list means all users. */
@@ -52,7 +55,10 @@ export async function describeScram(
   users: readonly string[],
   io: ToolIo,
 ): Promise<void> {
-  const described = await named('describeUserScramCredentials', admin.quotas.describeScram(users))
+  const described = await withCallName(
+    'describeUserScramCredentials',
+    admin.quotas.describeScram(users),
+  )
   for (const { user, error, credentials } of described) {
     if (error !== null) {
       io.out(

@@ -8,12 +8,12 @@ const FAILED = 1
  * Logs uncaught errors and keeps running, as a JVM does when a plugin's thread dies. A failed
  * assertion still exits the process (`docs/decisions/0019-plugins-in-threads.md`).
  */
-export function surviveStrayErrors(): void {
+export function logUncaughtErrors(): void {
   let outputError: unknown = Symbol('none')
   process.stderr.prependListener('error', (error) => {
     outputError = error
   })
-  const onStray = (error: unknown): void => {
+  const onUncaught = (error: unknown): void => {
     // Reporting a failure of standard error on standard error would loop forever.
     if (error === outputError) return
     if (error instanceof AssertionError) {
@@ -22,5 +22,5 @@ export function surviveStrayErrors(): void {
     }
     printError(`uncaught error, the worker keeps running: ${inspect(error)}`)
   }
-  process.on('uncaughtException', onStray).on('unhandledRejection', onStray)
+  process.on('uncaughtException', onUncaught).on('unhandledRejection', onUncaught)
 }

@@ -24,7 +24,7 @@ export function parseEntries(entries: readonly string[]): Properties {
 }
 
 /** Reads an option or its deprecated name, which prints a notice. Throws if both are given. */
-export function withOldName(
+export function withDeprecatedName(
   options: ParsedOptions,
   names: { readonly old: string; readonly now: string },
   notice: (old: string, now: string) => string,
@@ -48,7 +48,7 @@ export function withoutJavaOnly(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !JAVA_ONLY.has(name)))
 }
 
-export function tellUnknown(
+export function warnUnknownSettings(
   names: readonly { readonly name: string; readonly nearest: string | null }[],
   io: ToolIo,
 ): void {

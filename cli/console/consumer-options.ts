@@ -5,7 +5,12 @@ import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { requireOptions } from '../options/option-rules.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
-import { parseEntries, settingsOfFile, withoutJavaOnly, withOldName } from './client-settings.ts'
+import {
+  parseEntries,
+  settingsOfFile,
+  withoutJavaOnly,
+  withDeprecatedName,
+} from './client-settings.ts'
 import { DEFAULT_FORMATTER } from './consumer-flags.ts'
 import { formatterOf, type MessageFormatter } from './message-formatter.ts'
 import { compilePatternOption } from './pattern-option.ts'
@@ -30,15 +35,15 @@ export interface ConsumerPlan {
   readonly maxMessages: number
   readonly timeoutMs: number
   readonly skipsErrors: boolean
-  readonly tellsShutdown: boolean
+  readonly printsShutdown: boolean
   readonly formatter: MessageFormatter
 }
 
 /** Throws `UsageError`, `OptionError` or `ToolError` with Kafka's messages. */
 export function consumerPlan(options: ParsedOptions, io: ToolIo): ConsumerPlan {
-  checkTogether(options)
+  checkCombinations(options)
   const old = (old: string, now: string): readonly string[] =>
-    withOldName(options, { old, now }, deprecated, io)
+    withDeprecatedName(options, { old, now }, deprecated, io)
   const formatterEntries = old('property', 'formatter-property')
   const entries = parseEntries(old('consumer-property', 'command-property'))
   const fromFile = settingsOfFile(old('consumer.config', 'command-config'))
@@ -52,12 +57,12 @@ export function consumerPlan(options: ParsedOptions, io: ToolIo): ConsumerPlan {
     maxMessages: maxMessages === -1 ? Infinity : maxMessages,
     timeoutMs: timeoutMs >= 0 ? timeoutMs : Infinity,
     skipsErrors: options.has('skip-message-on-error'),
-    tellsShutdown: options.has('enable-systest-events'),
+    printsShutdown: options.has('enable-systest-events'),
     formatter: formatter(options, formatterEntries, io),
   }
 }
 
-function checkTogether(options: ParsedOptions): void {
+function checkCombinations(options: ParsedOptions): void {
   if (options.has('topic') === options.has('include')) {
     throw new UsageError('Exactly one of the following arguments is required: [topic], [include]')
   }
@@ -97,8 +102,8 @@ function startOf(options: ParsedOptions): StartAt {
 }
 
 /** The group ID from the flag, the file or the properties, which must all agree. */
-function groupOf(options: ParsedOptions, given: readonly Properties[]): string | null {
-  const named = [options.value('group'), ...given.map((each) => each['group.id'] ?? null)]
+function groupOf(options: ParsedOptions, configured: readonly Properties[]): string | null {
+  const named = [options.value('group'), ...configured.map((each) => each['group.id'] ?? null)]
   const groups = [...new Set(named.filter((group) => group !== null))]
   if (groups.length > 1) {
     throw new UsageError(
@@ -114,11 +119,11 @@ function groupOf(options: ParsedOptions, given: readonly Properties[]): string |
 
 function consumerProperties(
   options: ParsedOptions,
-  given: Properties,
+  configured: Properties,
   group: string | null,
 ): Properties {
   const isFromBeginning = options.has('from-beginning')
-  const reset = given['auto.offset.reset']
+  const reset = configured['auto.offset.reset']
   if (isFromBeginning && reset !== undefined && reset !== 'earliest') {
     throw new ToolError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
@@ -132,7 +137,7 @@ function consumerProperties(
     'auto.offset.reset': isFromBeginning ? 'earliest' : 'latest',
     // A generated group is used once, so it should leave no offsets behind.
     ...(group === null ? { 'enable.auto.commit': 'false' } : {}),
-    ...withoutJavaOnly(given),
+    ...withoutJavaOnly(configured),
     ...(isIsolationGiven ? { 'isolation.level': isolation } : {}),
     'group.id': group ?? `console-consumer-${randomInt(GROUPS)}`,
   }

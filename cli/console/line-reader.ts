@@ -38,11 +38,11 @@ export function lineFormat(properties: Properties): LineFormat {
     ignoreError: isOn('ignore.error'),
     nullMarker: properties['null.marker'] ?? null,
   }
-  refuseEqual(format)
+  checkSeparators(format)
   return format
 }
 
-function refuseEqual(format: LineFormat): void {
+function checkSeparators(format: LineFormat): void {
   const { keySeparator, headersDelimiter, headersSeparator, headersKeySeparator } = format
   const pairs = [
     ['headers.delimiter', headersDelimiter, 'headers.separator', headersSeparator],
@@ -65,7 +65,12 @@ export function recordOfLine(
   line: string,
   lineNumber: number,
 ): ProducerRecord {
-  const cut = (isOn: boolean, start: number, separator: string, name: string): string | null => {
+  const takeField = (
+    isOn: boolean,
+    start: number,
+    separator: string,
+    name: string,
+  ): string | null => {
     if (!isOn) return null
     const at = line.indexOf(separator, start)
     if (at >= 0) return line.slice(start, at)
@@ -73,9 +78,9 @@ export function recordOfLine(
     throw problem(`No ${name} found on line number ${lineNumber}: '${line}'`)
   }
   const { headersDelimiter, keySeparator } = format
-  const headers = cut(format.parseHeaders, 0, headersDelimiter, 'headers delimiter')
+  const headers = takeField(format.parseHeaders, 0, headersDelimiter, 'headers delimiter')
   const keyStart = headers === null ? 0 : headers.length + headersDelimiter.length
-  const key = cut(format.parseKey, keyStart, keySeparator, 'key separator')
+  const key = takeField(format.parseKey, keyStart, keySeparator, 'key separator')
   const valueStart = keyStart + (key === null ? 0 : key.length + keySeparator.length)
   return {
     topic,

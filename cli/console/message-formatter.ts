@@ -12,13 +12,13 @@ const TOOLS = 'org.apache.kafka.tools.consumer.'
 export function formatterOf(
   className: string,
   properties: Properties,
-  tell: (line: string) => void,
+  log: (line: string) => void,
 ): MessageFormatter | null {
   switch (className) {
     case DEFAULT_FORMATTER:
-      return defaultFormatter(properties, tell)
+      return defaultFormatter(properties, log)
     case `${TOOLS}LoggingMessageFormatter`:
-      return loggingFormatter(defaultFormatter(properties, tell), tell)
+      return loggingFormatter(defaultFormatter(properties, log), log)
     case `${TOOLS}NoOpMessageFormatter`:
       return () => Buffer.alloc(0)
     default:
@@ -33,10 +33,10 @@ function formatterOfCoordinator(className: string): MessageFormatter | null {
 }
 
 /** Kafka's LoggingMessageFormatter, which also logs each key and value. */
-function loggingFormatter(shown: MessageFormatter, tell: (line: string) => void): MessageFormatter {
+function loggingFormatter(shown: MessageFormatter, log: (line: string) => void): MessageFormatter {
   return (record) => {
     const { key, value, timestampType, timestampMs } = record
-    tell(
+    log(
       `${timestampType}:${timestampMs}, key:${key === null ? 'null' : key.toString()}, ` +
         `value:${value === null ? 'null' : value.toString()}`,
     )
@@ -44,7 +44,7 @@ function loggingFormatter(shown: MessageFormatter, tell: (line: string) => void)
   }
 }
 
-function defaultFormatter(properties: Properties, tell: (line: string) => void): MessageFormatter {
+function defaultFormatter(properties: Properties, log: (line: string) => void): MessageFormatter {
   const isOn = (name: string, otherwise = false): boolean => {
     const text = properties[name]
     return text === undefined ? otherwise : text.trim().toLowerCase() === 'true'
@@ -55,7 +55,7 @@ function defaultFormatter(properties: Properties, tell: (line: string) => void):
     const className = properties[name] ?? ''
     const found = className === '' ? null : deserializerOf(className)
     if (found === null && className !== '') {
-      tell(`Unable to instantiate a deserializer from ${className}`)
+      log(`Unable to instantiate a deserializer from ${className}`)
     }
     return found
   }
@@ -125,6 +125,6 @@ function shown(
   deserializer: Deserializer | null,
   { nullLiteral }: Settings,
 ): Buffer {
-  const given = bytes ?? nullLiteral
-  return deserializer === null ? given : Buffer.from(deserializer(given))
+  const input = bytes ?? nullLiteral
+  return deserializer === null ? input : Buffer.from(deserializer(input))
 }

@@ -8,7 +8,7 @@ import {
   parseEntries,
   settingsOfFile,
   withoutJavaOnly,
-  withOldName,
+  withDeprecatedName,
 } from './client-settings.ts'
 import { lineFormat, type LineFormat } from './line-reader.ts'
 
@@ -74,7 +74,7 @@ export function producerPlan(options: ParsedOptions, io: ToolIo): ProducerPlan {
   requireOptions(options, ['topic'])
   const bootstrapServers = checkBootstrap(options.value('bootstrap-server'))
   const old = (old: string, now: string): readonly string[] =>
-    withOldName(options, { old, now }, deprecated, io)
+    withDeprecatedName(options, { old, now }, deprecated, io)
   const readerEntries = old('property', 'reader-property')
   const producerEntries = old('producer-property', 'command-property')
   const producerFile = old('producer.config', 'command-config')
@@ -102,8 +102,8 @@ export function producerPlan(options: ParsedOptions, io: ToolIo): ProducerPlan {
 }
 
 /** An explicit option overrides `configured`, which overrides the option's default. */
-function producerProperties(options: ParsedOptions, given: Properties): Properties {
-  const merged: Record<string, string> = { 'client.id': CLIENT_ID, ...withoutJavaOnly(given) }
+function producerProperties(options: ParsedOptions, configured: Properties): Properties {
+  const merged: Record<string, string> = { 'client.id': CLIENT_ID, ...withoutJavaOnly(configured) }
   for (const [name, setting] of SETTINGS) {
     const number = SETTINGS_WITH_TEXT.has(name) ? null : options.number(name)
     const value = number === null ? options.value(name) : String(number)

@@ -10,8 +10,8 @@ import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { connectionWarnings } from '../connection-warnings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { untilAskedToStop } from '../until-asked-to-stop.ts'
-import { tellUnknown } from './client-settings.ts'
+import { listenForShutdown } from '../until-asked-to-stop.ts'
+import { warnUnknownSettings } from './client-settings.ts'
 import type { ConsumerPlan } from './consumer-options.ts'
 
 const POLL_MS = 1000
@@ -30,22 +30,22 @@ export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<numbe
     },
   })
   const consumer = client.consumer(plan.properties)
-  tellUnknown(consumer.unknownProperties, io)
+  warnUnknownSettings(consumer.unknownProperties, io)
   const reader = new RecordReader(consumer, plan, io)
-  const stop = untilAskedToStop({ endsWithStdin: false })
-  void stop.asked.then(() => reader.stop())
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
+  void stop.requested.then(() => reader.stop())
   let code = 0
   try {
     reader.begin()
-    await reader.showAll()
+    await reader.printAll()
   } catch (error) {
     io.err(`Unknown error when running consumer: ${messageOf(error)}`)
     code = FAILED
   }
-  reader.forgetUnshown()
+  reader.rewindUnprinted()
   await client.close()
   io.err(`Processed a total of ${reader.count} messages`)
-  if (plan.tellsShutdown) io.out('shutdown_complete')
+  if (plan.printsShutdown) io.out('shutdown_complete')
   stop.release()
   return stop.signal.aborted ? INTERRUPTED : code
 }
@@ -57,14 +57,14 @@ class RecordReader {
   readonly #plan: ConsumerPlan
   readonly #io: ToolIo
   #waiting: ConsumerRecord[] = []
-  #isOver = false
+  #isStopped = false
 
   constructor(consumer: Consumer, plan: ConsumerPlan, io: ToolIo) {
     this.#consumer = consumer
     this.#plan = plan
     this.#io = io
     process.stdout.on('error', () => {
-      if (!this.#isOver) io.err('Unable to write to standard out, closing consumer.')
+      if (!this.#isStopped) io.err('Unable to write to standard out, closing consumer.')
       this.stop()
     })
   }
@@ -95,12 +95,12 @@ class RecordReader {
   }
 
   stop(): void {
-    this.#isOver = true
+    this.#isStopped = true
     this.#consumer.wakeup()
   }
 
   /** Seeks back so that fetched but unprinted records are not committed. */
-  forgetUnshown(): void {
+  rewindUnprinted(): void {
     const seen = new Set<string>()
     for (const { topic, partition, offset } of this.#waiting) {
       const key = `${topic}-${partition}`
@@ -112,7 +112,7 @@ class RecordReader {
   }
 
   /** Rethrows formatter errors unless `--skip-message-on-error` is set. */
-  async showAll(): Promise<void> {
+  async printAll(): Promise<void> {
     const { maxMessages, formatter, skipsErrors } = this.#plan
     while (this.count < maxMessages) {
       const record = await this.#next()
@@ -133,7 +133,7 @@ class RecordReader {
   /** Returns null after a signal, a timeout or a fatal error. */
   async #next(): Promise<ConsumerRecord | null> {
     const startedMs = performance.now()
-    while (this.#waiting.length === 0 && !this.#isOver) {
+    while (this.#waiting.length === 0 && !this.#isStopped) {
       const leftMs = startedMs + this.#plan.timeoutMs - performance.now()
       if (leftMs <= 0) {
         this.#io.err(
@@ -144,7 +144,7 @@ class RecordReader {
       }
       if (!(await this.#poll(Math.min(POLL_MS, leftMs)))) return null
     }
-    return this.#isOver ? null : (this.#waiting.shift() ?? null)
+    return this.#isStopped ? null : (this.#waiting.shift() ?? null)
   }
 
   /** Returns false after an error that is not retriable. */
@@ -153,13 +153,15 @@ class RecordReader {
       this.#waiting = [...(await this.#consumer.poll(maxWaitMs))]
       return true
     } catch (error) {
-      const passes =
+      const isRetriable =
         error instanceof ConnectionError ||
         error instanceof TimeoutError ||
         (error instanceof Error && isRetriableError(error))
-      const what = passes ? 'warning' : 'Error processing message, terminating consumer process'
+      const what = isRetriable
+        ? 'warning'
+        : 'Error processing message, terminating consumer process'
       this.#io.err(`${what}: ${messageOf(error)}`)
-      return passes
+      return isRetriable
     }
   }
 }

@@ -5,14 +5,14 @@ import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { connectionWarnings } from '../connection-warnings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { untilAskedToStop } from '../until-asked-to-stop.ts'
-import { tellUnknown } from './client-settings.ts'
+import { listenForShutdown } from '../until-asked-to-stop.ts'
+import { warnUnknownSettings } from './client-settings.ts'
 import { linesOf, recordOfLine } from './line-reader.ts'
 import type { ProducerPlan } from './producer-options.ts'
 
 /** Limits on unacknowledged records. Reading pauses at either one, which bounds memory use. */
-const MAX_OPEN_RECORDS = 10_000
-const MAX_OPEN_CHARACTERS = 8 * 1024 * 1024
+const MAX_IN_FLIGHT_RECORDS = 10_000
+const MAX_IN_FLIGHT_CHARACTERS = 8 * 1024 * 1024
 const INTERRUPTED = 130
 
 /** Sends each input line and returns the exit code. On a signal, lines already read are sent. */
@@ -26,12 +26,12 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
       events: connectionWarnings(io.err),
     },
   })
-  const stop = untilAskedToStop({ endsWithStdin: false })
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
   try {
     const producer = client.producer(plan.properties)
-    tellUnknown(producer.unknownProperties, io)
+    warnUnknownSettings(producer.unknownProperties, io)
     const isInterrupted = await Promise.race([
-      stop.asked.then(() => true),
+      stop.requested.then(() => true),
       sendLines(producer, plan, io).then(() => false),
     ])
     return isInterrupted ? INTERRUPTED : 0
@@ -44,7 +44,7 @@ export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<numbe
 
 async function sendLines(producer: Producer, plan: ProducerPlan, io: ToolIo): Promise<void> {
   const prompt = process.stdin.isTTY && process.stdout.isTTY ? '>' : ''
-  const open = { sends: new Set<Promise<void>>(), characters: 0 }
+  const inFlight = { sends: new Set<Promise<void>>(), characters: 0 }
   let lineNumber = 0
   process.stdout.write(prompt)
   for await (const line of linesOf(process.stdin as AsyncIterable<Buffer>)) {
@@ -52,23 +52,26 @@ async function sendLines(producer: Producer, plan: ProducerPlan, io: ToolIo): Pr
     const record = recordOfLine(plan.format, plan.topic, line, lineNumber)
     if (plan.isSync) await producer.send(record)
     else {
-      open.characters += line.length
-      const sent = sendAndTell(producer, record, io).finally(() => {
-        open.characters -= line.length
-        open.sends.delete(sent)
+      inFlight.characters += line.length
+      const sent = sendOrReport(producer, record, io).finally(() => {
+        inFlight.characters -= line.length
+        inFlight.sends.delete(sent)
       })
-      open.sends.add(sent)
-      while (open.sends.size >= MAX_OPEN_RECORDS || open.characters >= MAX_OPEN_CHARACTERS) {
-        await Promise.race(open.sends)
+      inFlight.sends.add(sent)
+      while (
+        inFlight.sends.size >= MAX_IN_FLIGHT_RECORDS ||
+        inFlight.characters >= MAX_IN_FLIGHT_CHARACTERS
+      ) {
+        await Promise.race(inFlight.sends)
       }
     }
     process.stdout.write(prompt)
   }
-  await Promise.all([producer.flush(), ...open.sends])
+  await Promise.all([producer.flush(), ...inFlight.sends])
 }
 
 /** Reports a failed send and continues, as Kafka's tool does without `--sync`. */
-async function sendAndTell(producer: Producer, record: ProducerRecord, io: ToolIo): Promise<void> {
+async function sendOrReport(producer: Producer, record: ProducerRecord, io: ToolIo): Promise<void> {
   try {
     await producer.send(record)
   } catch (error) {

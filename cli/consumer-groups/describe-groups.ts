@@ -1,11 +1,11 @@
 import type { Admin, ConsumerGroupDescription } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { findGroups } from '../groups/find-groups.ts'
-import { tellError } from '../groups/group-action.ts'
+import { printGroupError } from '../groups/group-action.ts'
 import { isConsumerGroup, stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { memberTable } from './member-table.ts'
 import { offsetRows, offsetTable } from './offset-table.ts'
 
@@ -29,16 +29,16 @@ export async function describeGroups(
   }
   if (options.has('members')) {
     for (const group of groups) {
-      tellState(group, io)
+      reportState(group, io)
       print(memberTable(group, isVerbose))
     }
   } else if (options.has('state')) {
-    for (const group of groups) if (tellState(group, io)) print(stateTable(group, isVerbose))
+    for (const group of groups) if (reportState(group, io)) print(stateTable(group, isVerbose))
   } else {
     const described = await Promise.all(groups.map((group) => offsetRows(admin, group)))
     groups.forEach((group, at) => {
       const rows = described[at] ?? []
-      if (tellState(group, io) && rows.length > 0)
+      if (reportState(group, io) && rows.length > 0)
         print(offsetTable(group.groupId, rows, isVerbose))
     })
   }
@@ -52,13 +52,13 @@ export async function groupIds(admin: Admin, options: ParsedOptions): Promise<re
 
 export function describeGroup(admin: Admin, groupId: string): Promise<ConsumerGroupDescription> {
   const call = 'describeConsumerGroups(api=FIND_COORDINATOR)'
-  return named(call, admin.consumerGroups.describe(groupId))
+  return withCallName(call, admin.consumerGroups.describe(groupId))
 }
 
 /** Prints a notice unless the group is stable. Returns false if it does not exist. */
-function tellState({ groupId, state }: ConsumerGroupDescription, io: ToolIo): boolean {
+function reportState({ groupId, state }: ConsumerGroupDescription, io: ToolIo): boolean {
   const name = stateName(state)
-  if (name === 'Dead') tellError(`Consumer group '${groupId}' does not exist.`, io)
+  if (name === 'Dead') printGroupError(`Consumer group '${groupId}' does not exist.`, io)
   else if (name === 'Empty') {
     io.err(`\nConsumer group '${groupId}' has no active members.`)
   } else if (REBALANCING.has(name)) {

@@ -7,7 +7,7 @@ import type {
   PartitionLag,
 } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { wrapped } from '../groups/group-action.ts'
+import { withJavaClass } from '../groups/group-action.ts'
 
 export interface OffsetRow extends PartitionLag {
   readonly member: ConsumerMemberDescription | null
@@ -21,7 +21,7 @@ export async function offsetRows(
   const owned = [...members]
     .sort((a, b) => b.partitions.length - a.partitions.length)
     .flatMap((member) => inOrder(member.partitions).map((each) => ({ key: keyOf(each), member })))
-  const lags = await wrapped(
+  const lags = await withJavaClass(
     admin.consumerGroups.lag(
       groupId,
       members.flatMap(({ partitions }) => partitions),

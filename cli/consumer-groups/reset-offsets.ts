@@ -2,7 +2,7 @@ import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
-import { bare, tellError, wrapped } from '../groups/group-action.ts'
+import { withPlainMessage, printGroupError, withJavaClass } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
@@ -20,7 +20,7 @@ import {
   type GroupReset,
   type NewOffset,
 } from '../offsets/new-offsets.ts'
-import { wantedPartitions } from '../offsets/wanted-partitions.ts'
+import { resolvePartitions } from '../offsets/wanted-partitions.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { UsageError } from '../tool-errors.ts'
 import { RESET_SCENARIOS } from './consumer-group-options.ts'
@@ -47,7 +47,7 @@ export async function resetOffsets(
     const isInactive = state === 'Empty' || state === 'Dead'
     if (!isInactive) {
       const problem = `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`
-      tellError(problem, io)
+      printGroupError(problem, io)
     }
     const offsets = isInactive ? await resetGroup(admin, groupId, options, io) : []
     resets.push(groupReset(groupId, offsets))
@@ -62,7 +62,7 @@ async function stateOf(admin: Admin, groupId: string): Promise<string> {
     return stateName((await describeGroup(admin, groupId)).state)
   } catch (error) {
     if (hasErrorCode(error, 'GROUP_ID_NOT_FOUND')) return 'Dead'
-    return wrapped(Promise.reject(error))
+    return withJavaClass(Promise.reject(error))
   }
 }
 
@@ -75,7 +75,8 @@ async function resetGroup(
   const partitions = await partitionsToReset(admin, groupId, options)
   const offsets = await newOffsets({ admin, options, io, groupId, partitions })
   const isExecuted = options.has('execute') && !options.has('dry-run')
-  if (isExecuted && offsets.length > 0) await bare(admin.groups.alterOffsets(groupId, offsets))
+  if (isExecuted && offsets.length > 0)
+    await withPlainMessage(admin.groups.alterOffsets(groupId, offsets))
   return offsets
 }
 
@@ -85,7 +86,7 @@ async function partitionsToReset(
   options: ParsedOptions,
 ): Promise<readonly TopicPartition[]> {
   if (options.has('all-topics')) return [...(await committedOf(admin, groupId)).values()]
-  if (options.has('topic')) return wantedPartitions(admin, options.values('topic'))
+  if (options.has('topic')) return resolvePartitions(admin, options.values('topic'))
   if (options.has('from-file')) return []
   throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
 }
@@ -96,7 +97,7 @@ function newOffsets(scope: Scope): Promise<readonly NewOffset[]> {
     withOffsets(partitions, await offsets)
   if (options.has('to-offset')) {
     const offset = options.number('to-offset') ?? 0
-    return inRange(
+    return clampToLog(
       admin,
       partitions.map((each) => ({ ...each, offset })),
     )
@@ -131,7 +132,7 @@ async function shifted(
     const problem = `Cannot shift offset for partition ${key} since there is no current committed offset`
     throw new UsageError(problem)
   })
-  return inRange(admin, wanted)
+  return clampToLog(admin, wanted)
 }
 
 /** The committed offsets, or the log end offset for a partition without one. */
@@ -149,15 +150,18 @@ async function fromFile({ admin, options, io, groupId }: Scope): Promise<readonl
   const text = readTextFile(options.value('from-file') ?? '')
   const planned = parsePlan(text, groups.length === 1 ? groupId : null, io.err).get(groupId)
   if (planned === undefined) {
-    tellError(`No reset plan for group ${groupId} found`, io)
+    printGroupError(`No reset plan for group ${groupId} found`, io)
     return []
   }
   await checkTopics(admin, planned)
-  return inRange(admin, planned)
+  return clampToLog(admin, planned)
 }
 
 /** Clamps each offset to the range of its log. */
-async function inRange(admin: Admin, offsets: readonly NewOffset[]): Promise<readonly NewOffset[]> {
+async function clampToLog(
+  admin: Admin,
+  offsets: readonly NewOffset[],
+): Promise<readonly NewOffset[]> {
   const first = await earliestOffsets(admin, offsets)
   const end = await latestOffsets(admin, offsets)
   return offsets.map((each) => {
@@ -179,5 +183,5 @@ function withOffsets(
 }
 
 function committedOf(admin: Admin, groupId: string): ReturnType<Admin['groups']['offsets']> {
-  return wrapped(admin.groups.offsets(groupId))
+  return withJavaClass(admin.groups.offsets(groupId))
 }

@@ -18,13 +18,13 @@ export interface CoordinatorBytes {
 const TOOLS = 'org.apache.kafka.tools.consumer.'
 const NEW_OFFSETS = 1
 const GROUP_METADATA = 2
-const OF_SHARE_GROUPS = [10, 11, 12, 13, 14, 15]
+const SHARE_GROUP_TYPES = [10, 11, 12, 13, 14, 15]
 
 /** For each formatter class, its schema module and the record types it prints (null for all). */
 const FORMATTERS: Readonly<Record<string, readonly [object, readonly number[] | null]>> = {
   [`${TOOLS}OffsetsMessageFormatter`]: [groupRecords, [0, NEW_OFFSETS]],
   [`${TOOLS}GroupMetadataMessageFormatter`]: [groupRecords, [GROUP_METADATA]],
-  [`${TOOLS}ShareGroupMessageFormatter`]: [groupRecords, OF_SHARE_GROUPS],
+  [`${TOOLS}ShareGroupMessageFormatter`]: [groupRecords, SHARE_GROUP_TYPES],
   [`${TOOLS}TransactionLogMessageFormatter`]: [transactionRecords, null],
   [`${TOOLS}group.share.ShareGroupStateMessageFormatter`]: [shareRecords, null],
 }

@@ -48,8 +48,8 @@ function valueJson(field: Field, type: string, version: number, value: unknown):
 }
 
 /** A field without an explicit default has the empty value of its type. */
-function isDefault({ type, default: given, nullable }: Field, value: unknown): boolean {
-  if (given !== undefined) return value === given
+function isDefault({ type, default: declared, nullable }: Field, value: unknown): boolean {
+  if (declared !== undefined) return value === declared
   if (value === null) return nullable === undefined
   if (Array.isArray(value) || Buffer.isBuffer(value)) return value.length === 0
   if (type === 'uuid') return value === 'AAAAAAAAAAAAAAAAAAAAAA'

@@ -98,11 +98,11 @@ export function featureDependencies({ name, level }: FeatureLevel): readonly str
 /** Parses `feature=level`. Throws `ToolError`. */
 export function parseFeatureLevel(text: string): FeatureLevel {
   const at = text.indexOf('=')
-  const refuse = (why: string): never => {
+  const reject = (why: string): never => {
     throw new ToolError(`Can't parse feature=level string ${text}: ${why}`)
   }
-  if (at < 0) refuse('equals sign not found.')
+  if (at < 0) reject('equals sign not found.')
   const level = text.slice(at + 1).trim()
-  if (!/^[+-]?\d{1,5}$/.test(level)) refuse(`unable to parse ${level} as a short.`)
+  if (!/^[+-]?\d{1,5}$/.test(level)) reject(`unable to parse ${level} as a short.`)
   return { name: text.slice(0, at).trim(), level: Number(level) }
 }

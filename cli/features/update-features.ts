@@ -1,7 +1,7 @@
 import { KafkaError, type Admin } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedArguments } from '../options/argument-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import {
   levelsOfRelease,
   METADATA,
@@ -62,7 +62,7 @@ export async function updateFeatures(
     action === 'disable' ? `${action} ${name}` : `${action} ${name} to ${level}`
   try {
     const update = admin.features.update(levels, type, { validateOnly: isDry })
-    await named('updateFeatures', update)
+    await withCallName('updateFeatures', update)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     const failed = isDry ? 'Can not' : 'Could not'

@@ -41,8 +41,8 @@ export function withoutInternal(filter: PartitionFilter): PartitionFilter {
 }
 
 function parseRule(rule: string): PartitionFilter {
-  const [whole, topics = '', exact, from, to] = RULE.exec(rule) ?? []
-  if (whole === undefined) {
+  const [match, topics = '', exact, from, to] = RULE.exec(rule) ?? []
+  if (match === undefined) {
     const problem = `org.apache.kafka.tools.TerseException: Invalid rule specification: ${rule}`
     throw new ToolError(problem, 'java.lang.RuntimeException')
   }

@@ -2,7 +2,7 @@ import { TimeoutError } from '../../src/base/errors.ts'
 import type { Admin, GroupListing } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 import { ToolError } from '../tool-errors.ts'
-import { wrapped } from './group-action.ts'
+import { withJavaClass } from './group-action.ts'
 
 const KAFKA_EXCEPTION = 'org.apache.kafka.common.KafkaException'
 
@@ -12,7 +12,7 @@ export async function findGroups(
   isWanted: (group: GroupListing) => boolean,
 ): Promise<readonly GroupListing[]> {
   try {
-    return (await wrapped(listedGroups(admin))).filter(isWanted)
+    return (await withJavaClass(listedGroups(admin))).filter(isWanted)
   } catch (error) {
     if (!(error instanceof ToolError) || error.javaClass !== KAFKA_EXCEPTION) throw error
     const why = `${error.javaClass}: ${error.message}`

@@ -27,21 +27,21 @@ export async function groupAction(
     return await useAdmin(await openAdmin(connection, io.err), connection, action)
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof KafketteError)) throw error
-    tellError(`Executing ${kind} group command failed due to ${failureText(error)}`, io)
+    printGroupError(`Executing ${kind} group command failed due to ${failureText(error)}`, io)
     explain(error, io)
     return 0
   }
 }
 
-export function tellError(message: string, io: ToolIo): void {
+export function printGroupError(message: string, io: ToolIo): void {
   io.out('')
   io.out(`Error: ${message}`)
 }
 
 /** Reports a failed request as Java's ExecutionException does: class name, then message. */
-export async function wrapped<T>(answer: Promise<T>): Promise<T> {
+export async function withJavaClass<T>(response: Promise<T>): Promise<T> {
   try {
-    return await answer
+    return await response
   } catch (error) {
     if (!isFromCluster(error)) throw error
     throw new ToolError(executionMessage(error), FUTURE_FAILED, { cause: error.cause })
@@ -49,9 +49,9 @@ export async function wrapped<T>(answer: Promise<T>): Promise<T> {
 }
 
 /** Reports a failed request by its message alone, without the Java class name. */
-export async function bare<T>(answer: Promise<T>): Promise<T> {
+export async function withPlainMessage<T>(response: Promise<T>): Promise<T> {
   try {
-    return await answer
+    return await response
   } catch (error) {
     if (!isFromCluster(error)) throw error
     throw new ToolError(error.message, undefined, { cause: error.cause })
@@ -63,14 +63,14 @@ function groupConnection(options: ParsedOptions): Connection {
   const file = options.value('command-config')
   const properties = file === null ? {} : readProperties(file)
   const timeoutMs = options.number('timeout') ?? DEFAULT_REQUEST_TIMEOUT_MS
-  const given = Number(properties['request.timeout.ms'] ?? DEFAULT_REQUEST_TIMEOUT_MS)
+  const configuredMs = Number(properties['request.timeout.ms'] ?? DEFAULT_REQUEST_TIMEOUT_MS)
   return {
     to: 'brokers',
     servers: options.value('bootstrap-server') ?? '',
     properties: {
       ...properties,
       'default.api.timeout.ms': `${timeoutMs}`,
-      'request.timeout.ms': `${Math.min(given, timeoutMs)}`,
+      'request.timeout.ms': `${Math.min(configuredMs, timeoutMs)}`,
     },
   }
 }

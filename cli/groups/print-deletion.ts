@@ -1,6 +1,6 @@
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { tellError } from './group-action.ts'
+import { printGroupError } from './group-action.ts'
 
 /** `outcomes` maps each group ID to its error message, or to null if it was deleted. */
 export function printDeletion(
@@ -18,7 +18,7 @@ export function printDeletion(
     io.out(`Deletion of requested ${kind} groups (${deleted}) was successful.`)
     return
   }
-  tellError(`Deletion of some ${kind} groups failed:`, io)
+  printGroupError(`Deletion of some ${kind} groups failed:`, io)
   for (const id of failed) {
     io.out(`* Group '${id}' could not be deleted due to: ${outcomes.get(id)}`)
   }

@@ -47,10 +47,10 @@ function timestampOf(parts: RegExpExecArray): number | null {
 
 /** Parses a java.time.Duration such as `P1DT2H30M` to milliseconds. Throws `ToolError`. */
 export function parseDuration(text: string): number {
-  const [whole, sign, days, time, hours, minutes, seconds, fraction = ''] =
+  const [match, sign, days, time, hours, minutes, seconds, fraction = ''] =
     DURATION.exec(text) ?? []
   const isEmpty = days === undefined && time === undefined
-  if (whole === undefined || isEmpty || time?.toUpperCase() === 'T') {
+  if (match === undefined || isEmpty || time?.toUpperCase() === 'T') {
     throw new ToolError('Text cannot be parsed to a Duration')
   }
   const fractionMs = Math.trunc(Number(`0.${fraction || '0'}`) * SECOND_MS)

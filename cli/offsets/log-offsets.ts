@@ -1,6 +1,6 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import { OffsetSpec, type Admin, type OffsetFound } from '../../src/client/index.ts'
-import { wrapped } from '../groups/group-action.ts'
+import { withJavaClass } from '../groups/group-action.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { findMissingPartitions } from './missing-partitions.ts'
 
@@ -47,7 +47,7 @@ export async function checkTopics(
   partitions: readonly TopicPartition[],
 ): Promise<void> {
   const [missing] = (await findMissingPartitions(admin, partitions)).values()
-  if (missing !== undefined) await wrapped(Promise.reject(missing))
+  if (missing !== undefined) await withJavaClass(Promise.reject(missing))
 }
 
 async function offsetsOf(
@@ -57,12 +57,13 @@ async function offsetsOf(
 ): Promise<Offsets> {
   if (partitions.length === 0) return new Map()
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestampMs }))
-  const answers = await admin.records.offsets(queries)
+  const results = await admin.records.offsets(queries)
   const offsets = new Map<string, number>()
-  for (const [key, answer] of answers) offsets.set(key, (await wrapped(settled(answer))).offset)
+  for (const [key, result] of results)
+    offsets.set(key, (await withJavaClass(settled(result))).offset)
   return offsets
 }
 
-function settled(answer: OffsetFound | Error): Promise<OffsetFound> {
-  return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer)
+function settled(result: OffsetFound | Error): Promise<OffsetFound> {
+  return result instanceof Error ? Promise.reject(result) : Promise.resolve(result)
 }

@@ -1,6 +1,6 @@
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin } from '../../src/client/index.ts'
-import { bare, wrapped } from '../groups/group-action.ts'
+import { withPlainMessage, withJavaClass } from '../groups/group-action.ts'
 import { ToolError, UsageError } from '../tool-errors.ts'
 
 const UNKNOWN = 'org.apache.kafka.common.errors.UnknownTopicOrPartitionException'
@@ -20,27 +20,32 @@ export function parseTopicArguments(texts: readonly string[]): TopicArguments {
 }
 
 /** Resolves `--topic` to partitions, which must exist and have a leader. */
-export async function wantedPartitions(
+export async function resolvePartitions(
   admin: Admin,
   texts: readonly string[],
 ): Promise<readonly TopicPartition[]> {
   const { partitions, topics } = parseTopicArguments(texts)
   const named = [...new Set(partitions.map(({ topic }) => topic))]
   const described = [
-    ...(topics.length === 0 ? [] : await bare(admin.topics.describe(topics))),
-    ...(named.length === 0 ? [] : await wrapped(admin.topics.describe(named))),
+    ...(topics.length === 0 ? [] : await withPlainMessage(admin.topics.describe(topics))),
+    ...(named.length === 0 ? [] : await withJavaClass(admin.topics.describe(named))),
   ]
   const all = described.flatMap(({ name, partitions: items }) =>
     items.map(({ partition, leader }) => ({ topic: name, partition, leader })),
   )
   const wanted = [...partitions, ...all.filter(({ topic }) => topics.includes(topic))]
   const known = new Map(all.map((each) => [keyOf(each), each]))
-  refuse(wanted, (each) => !known.has(keyOf(each)), 'do not exist', UNKNOWN)
-  refuse(wanted, (each) => (known.get(keyOf(each))?.leader ?? -1) < 0, 'have no leader', UNKNOWN)
+  rejectIfAny(wanted, (each) => !known.has(keyOf(each)), 'do not exist', UNKNOWN)
+  rejectIfAny(
+    wanted,
+    (each) => (known.get(keyOf(each))?.leader ?? -1) < 0,
+    'have no leader',
+    UNKNOWN,
+  )
   return wanted.map(({ topic, partition }) => ({ topic, partition }))
 }
 
-function refuse(
+function rejectIfAny(
   partitions: readonly TopicPartition[],
   isWrong: (partition: TopicPartition) => boolean,
   problem: string,

@@ -52,7 +52,7 @@ export class ArgumentError extends KafketteError {
 }
 
 /** Thrown for `--help`. The message is the help text. */
-export class HelpWanted extends KafketteError {}
+export class HelpRequested extends KafketteError {}
 
 /** The exclusive limit on the magnitude of each Java integer type. */
 const RANGES = { Short: 0x8000, Integer: 0x8000_0000, Long: 2 ** 63 } as const
@@ -97,7 +97,7 @@ function takeOptions(
 ): string | null {
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (!word.startsWith('-') || word === '-') return word
-    if (word === '--help' || word === '-h') throw new HelpWanted('HELP', help())
+    if (word === '--help' || word === '-h') throw new HelpRequested('HELP', help())
     const at = word.startsWith('--') ? word.indexOf('=') : -1
     const name = at < 0 ? word : word.slice(0, at)
     const spec = findOption(group, name, usage)
@@ -131,17 +131,17 @@ function findOption(group: ArgumentGroup, name: string, usage: string): Argument
 
 function valueOf(
   spec: ArgumentSpec,
-  given: string | null,
+  inlineValue: string | null,
   usage: string,
   rest: string[],
 ): string | true {
   if (spec.type === undefined) return true
   const next = rest[0]
   const isMissing = next === undefined || (next.startsWith('-') && !/^-\d+$/.test(next))
-  if (given === null && isMissing) {
+  if (inlineValue === null && isMissing) {
     throw new ArgumentError(`argument ${shownNames(spec)}: expected one argument`, usage)
   }
-  const value = given ?? rest.shift() ?? ''
+  const value = inlineValue ?? rest.shift() ?? ''
   if (spec.type === 'String') return value
   const isNumber = /^[+-]?\d+$/.test(value)
   if (isNumber && Math.abs(Number(value)) < RANGES[spec.type]) return value

@@ -37,7 +37,7 @@ export class ParsedOptions {
   readonly #specs: ReadonlyMap<string, OptionSpec>
   readonly #values = new Map<string, string[]>()
   /** Option names in command-line order, including repeats. */
-  readonly given: string[] = []
+  readonly names: string[] = []
   readonly positionals: string[] = []
 
   constructor(specs: ReadonlyMap<string, OptionSpec>) {
@@ -45,7 +45,7 @@ export class ParsedOptions {
   }
 
   add(name: string, value: string | null): void {
-    this.given.push(name)
+    this.names.push(name)
     const values = this.#values.get(name) ?? []
     this.#values.set(name, values)
     if (value === null) return
@@ -58,8 +58,8 @@ export class ParsedOptions {
   }
 
   values(name: string): readonly string[] {
-    const given = this.#values.get(name)
-    if (given !== undefined && given.length > 0) return given
+    const explicit = this.#values.get(name)
+    if (explicit !== undefined && explicit.length > 0) return explicit
     const { defaultValue } = this.#specs.get(name)?.argument ?? {}
     return defaultValue === undefined ? [] : [defaultValue]
   }
@@ -118,9 +118,9 @@ export function parseOptions(specs: readonly OptionSpec[], args: readonly string
   return parsed
 }
 
-function argumentOf(spec: OptionSpec, given: string | null, rest: string[]): string | null {
+function argumentOf(spec: OptionSpec, inlineValue: string | null, rest: string[]): string | null {
   if (spec.argument === undefined) return null
-  if (given !== null) return given
+  if (inlineValue !== null) return inlineValue
   const next = rest[0]
   if (spec.argument.kind === 'optional' && (next === undefined || next.startsWith('-'))) return null
   if (next === undefined) throw new OptionError(`Option ${spec.name} requires an argument`)

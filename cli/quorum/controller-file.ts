@@ -57,8 +57,8 @@ function endpointsOf(properties: Properties): readonly QuorumEndpoint[] {
   if (names === undefined) {
     throw new ToolError(`controller.listener.names was not found. ${IS_VALID}`)
   }
-  return names.split(',').map((given) => {
-    const name = given.trim().toUpperCase()
+  return names.split(',').map((entry) => {
+    const name = entry.trim().toUpperCase()
     const endpoint = listeners.get(name)
     if (endpoint !== undefined) return endpoint
     throw new ToolError(`Cannot find information about controller listener name: ${name}`)
@@ -72,13 +72,13 @@ function parseListeners(text: string): readonly QuorumEndpoint[] {
     .map((entry) => entry.trim())
     .filter((entry) => entry !== '')
     .map((entry) => {
-      const [whole, name = '', ipv6, host, port] =
+      const [match, name = '', ipv6, host, port] =
         /^([^:]+):\/\/(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(entry) ?? []
-      if (whole === undefined) throw new ToolError(`Unable to parse ${entry} to a broker endpoint`)
-      const given = ipv6 ?? host ?? ''
+      if (match === undefined) throw new ToolError(`Unable to parse ${entry} to a broker endpoint`)
+      const hostName = ipv6 ?? host ?? ''
       return {
         name: name.toUpperCase(),
-        host: given === '' ? 'localhost' : given,
+        host: hostName === '' ? 'localhost' : hostName,
         port: Number(port),
       }
     })

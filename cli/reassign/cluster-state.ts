@@ -1,7 +1,7 @@
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { TopicPartition } from '../../src/base/topic-partition.ts'
 import { KafkaError, type Admin } from '../../src/client/index.ts'
-import { named } from '../tool-errors.ts'
+import { withCallName } from '../tool-errors.ts'
 import { keyOf, type AssignedReplicas } from './reassignment-file.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
@@ -28,7 +28,10 @@ export async function replicasOfTopic(
   topic: string,
 ): Promise<readonly AssignedReplicas[] | null> {
   try {
-    const [described] = await named('describeTopicPartitions', admin.topics.describe([topic]))
+    const [described] = await withCallName(
+      'describeTopicPartitions',
+      admin.topics.describe([topic]),
+    )
     return (described?.partitions ?? []).map(({ partition, replicas }) => ({
       topic,
       partition,
@@ -65,6 +68,6 @@ export interface BrokerRack {
 
 /** Sorted by broker ID. */
 export async function brokersOfCluster(admin: Admin): Promise<readonly BrokerRack[]> {
-  const { endpoints } = await named('listNodes', admin.cluster.brokers())
+  const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
   return endpoints.map(({ id, rack }) => ({ id, rack }))
 }

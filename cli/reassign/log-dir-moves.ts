@@ -2,13 +2,13 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { BrokerId } from '../../src/base/ids.ts'
 import type { Admin, KafkaError } from '../../src/client/index.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { executionMessage, named, ToolError } from '../tool-errors.ts'
+import { executionMessage, withCallName, ToolError } from '../tool-errors.ts'
 import { inReplicaOrder, keyOf, replicaKey, type ReplicaDirectory } from './reassignment-file.ts'
 
 const RETRY_MS = 100
 
 /** A replica's log directory, and its destination if it is being moved. */
-export interface ReplicaPlace {
+export interface ReplicaLocation {
   /** Null if the replica is not in any online directory. */
   readonly current: string | null
   readonly future: string | null
@@ -18,11 +18,14 @@ export interface ReplicaPlace {
 export async function findReplicas(
   admin: Admin,
   replicas: readonly Pick<ReplicaDirectory, 'topic' | 'partition' | 'broker'>[],
-): Promise<ReadonlyMap<string, ReplicaPlace>> {
-  const places = new Map<string, ReplicaPlace>()
+): Promise<ReadonlyMap<string, ReplicaLocation>> {
+  const places = new Map<string, ReplicaLocation>()
   for (const broker of new Set(replicas.map((each) => each.broker))) {
     const own = replicas.filter((each) => each.broker === broker)
-    const logDirs = await named('describeReplicaLogDirs', admin.logDirs.describe(broker, own))
+    const logDirs = await withCallName(
+      'describeReplicaLogDirs',
+      admin.logDirs.describe(broker, own),
+    )
     for (const replica of own) {
       const held = logDirs.flatMap(({ path, replicas: inside }) =>
         inside.filter((each) => keyOf(each) === keyOf(replica)).map((each) => ({ ...each, path })),
@@ -42,7 +45,7 @@ export type MoveState =
   | { readonly kind: 'cancelled'; readonly current: string }
   | { readonly kind: 'completed' }
 
-export function moveState(place: ReplicaPlace | undefined, target: string): MoveState {
+export function moveState(place: ReplicaLocation | undefined, target: string): MoveState {
   const { current, future } = place ?? { current: null, future: null }
   if (current === null) return { kind: 'missing' }
   if (future !== null) return { kind: 'active', current, future }
@@ -110,7 +113,7 @@ async function tryMoves(
   const started = new Set<string>()
   for (const broker of new Set(moves.map((each) => each.broker))) {
     const own = moves.filter((each: { readonly broker: BrokerId }) => each.broker === broker)
-    const outcomes = await named('alterReplicaLogDirs', admin.logDirs.alter(broker, own))
+    const outcomes = await withCallName('alterReplicaLogDirs', admin.logDirs.alter(broker, own))
     for (const replica of own) {
       const error: KafkaError | null = outcomes.get(keyOf(replica)) ?? null
       if (error === null) started.add(replicaKey(replica))

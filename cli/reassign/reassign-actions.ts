@@ -3,7 +3,7 @@ import type { Admin, KafkaError, Reassignment } from '../../src/client/index.ts'
 import { readTextFile } from '../command-config.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import {
   brokersOfCluster,
   replicasOfPartitions,
@@ -29,7 +29,7 @@ import { clearThrottles, movesOf, throttleBrokers, throttleLogDirs } from './thr
 const TERSE = 'org.apache.kafka.tools.TerseException'
 
 export async function listReassignments(admin: Admin, io: ToolIo): Promise<void> {
-  const current = await named('listPartitionReassignments', admin.reassignments.list())
+  const current = await withCallName('listPartitionReassignments', admin.reassignments.list())
   if (current.length === 0) return io.out('No partition reassignments found.')
   io.out('Current partition reassignments:')
   for (const each of [...current].sort(inPartitionOrder)) io.out(reassignmentRow(each))
@@ -88,7 +88,7 @@ export async function executeReassignment(
   const logDirBytesPerSecond = options.number('replica-alter-log-dirs-throttle') ?? -1
   const timeoutMs = options.number('timeout') ?? 0
   const { partitions, directories } = parseReassignmentToExecute(text)
-  const current = await named('listPartitionReassignments', admin.reassignments.list())
+  const current = await withCallName('listPartitionReassignments', admin.reassignments.list())
   if (!options.has('additional') && current.length > 0) {
     throw new ToolError(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and ' +
@@ -114,7 +114,7 @@ export async function executeReassignment(
     await throttleLogDirs(admin, brokers, logDirBytesPerSecond, io)
   }
   const allowReplicationFactorChange = !options.has('disallow-replication-factor-change')
-  const outcomes = await named(
+  const outcomes = await withCallName(
     'alterPartitionReassignments',
     admin.reassignments.alter(partitions, { allowReplicationFactorChange }),
   )
@@ -132,7 +132,7 @@ export async function verifyReassignment(
 ): Promise<void> {
   const text = readTextFile(options.value('reassignment-json-file') ?? '')
   const { partitions, directories } = parseReassignment(text)
-  const current = await named('listPartitionReassignments', admin.reassignments.list())
+  const current = await withCallName('listPartitionReassignments', admin.reassignments.list())
   io.out('Status of partition reassignment:')
   for (const each of [...partitions].sort(inPartitionOrder)) {
     const isMoving = current.some((moving) => keyOf(moving) === keyOf(each))
@@ -175,7 +175,10 @@ export async function cancelReassignment(
   const text = readTextFile(options.value('reassignment-json-file') ?? '')
   const timeoutMs = options.number('timeout') ?? 0
   const { partitions, directories } = parseReassignment(text)
-  const current = await named('listPartitionReassignments', admin.reassignments.list(partitions))
+  const current = await withCallName(
+    'listPartitionReassignments',
+    admin.reassignments.list(partitions),
+  )
   const moving = current
     .filter(({ adding, removing }) => adding.length === 0 || removing.length > 0)
     .sort(inPartitionOrder)
@@ -183,7 +186,10 @@ export async function cancelReassignment(
   if (moving.length === 0) io.out('None of the specified partition reassignments are active.')
   else {
     const wanted = moving.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
-    const outcomes = await named('alterPartitionReassignments', admin.reassignments.alter(wanted))
+    const outcomes = await withCallName(
+      'alterPartitionReassignments',
+      admin.reassignments.alter(wanted),
+    )
     throwFailures(
       (count) => `Error cancelling partition reassignment${count === 1 ? '' : 's'} for:`,
       wanted,
@@ -221,10 +227,10 @@ async function checkBrokers(admin: Admin, partitions: readonly AssignedReplicas[
 
 function throwFailures(
   title: string | ((count: number) => string),
-  asked: readonly { readonly topic: string; readonly partition: number }[],
+  requested: readonly { readonly topic: string; readonly partition: number }[],
   outcomes: ReadonlyMap<string, KafkaError | null>,
 ): void {
-  const failures = [...asked].sort(inPartitionOrder).flatMap((each) => {
+  const failures = [...requested].sort(inPartitionOrder).flatMap((each) => {
     const error = outcomes.get(keyOf(each)) ?? null
     return error === null ? [] : [`${keyOf(each)}: ${error.message}`]
   })

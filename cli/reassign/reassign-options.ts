@@ -125,7 +125,7 @@ export function checkReassignOptions(options: ParsedOptions): void {
   const [name, { required, permitted }] = action
   requireOptions(options, required)
   const allowed = new Set([name, ...required, ...permitted])
-  const wrong = options.given.find((each) => !allowed.has(each))
+  const wrong = options.names.find((each) => !allowed.has(each))
   if (wrong !== undefined) {
     throw new UsageError(`Option "[${wrong}]" can't be used with action "[${name}]"`)
   }

@@ -8,7 +8,7 @@ import {
 } from '../../src/client/index.ts'
 import { namesInHashOrder } from '../java-hash-map.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { named } from '../tool-errors.ts'
+import { withCallName } from '../tool-errors.ts'
 import { keyOf, type AssignedReplicas } from './reassignment-file.ts'
 
 const LEADER_RATE = 'leader.replication.throttled.rate'
@@ -111,7 +111,7 @@ export async function clearThrottles(
   partitions: readonly AssignedReplicas[],
   io: ToolIo,
 ): Promise<void> {
-  const { endpoints } = await named('listNodes', admin.cluster.brokers())
+  const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
   const all = [...endpoints.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)]
   const brokers = [...new Set(all)].sort((a, b) => a - b)
   io.out(`Clearing broker-level throttles on broker${plural(brokers)} ${brokers.join(',')}`)
@@ -132,7 +132,7 @@ export async function clearThrottles(
 }
 
 function alter(admin: Admin, alterations: readonly ResourceAlteration[]): Promise<void> {
-  return named('incrementalAlterConfigs', admin.configResources.alter(alterations))
+  return withCallName('incrementalAlterConfigs', admin.configResources.alter(alterations))
 }
 
 function settings(

@@ -3,7 +3,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { formatStorage } from '../../fixture/server/format-storage.ts'
 import { inspectDirectory, logDirectoriesOf } from '../../fixture/node/log-directories.ts'
 import { needsInitialVoters } from '../../fixture/server/server-node.ts'
-import { firstVoters } from '../storage/first-voters.ts'
+import { initialVoters } from '../storage/first-voters.ts'
 
 /** The default of the apache/kafka image. A fixed ID lets the nodes of a Compose file agree. */
 const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'
@@ -16,7 +16,7 @@ export function formatIfNew(config: Config, clusterId: string | null): void {
   const directories = logDirectoriesOf(config).all.map(inspectDirectory)
   if (directories.some(({ state }) => state === 'formatted')) return
   const standalone = needsInitialVoters(config)
-  const voters = firstVoters(config, { standalone })
+  const voters = initialVoters(config, { standalone })
   if (voters !== null) {
     // Formatting several controllers as standalone would create several clusters.
     const own = voters.map(({ host, port }) => `${host}:${port}`).join()

@@ -6,7 +6,7 @@ import { parseServerProperties, ServerNode } from '../../fixture/server/server-n
 import { colors } from '../../src/real/colors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printError, printWarning } from '../print-problem.ts'
-import { untilAskedToStop } from '../until-asked-to-stop.ts'
+import { listenForShutdown } from '../until-asked-to-stop.ts'
 import { formatIfNew } from './auto-format.ts'
 import { loggingFromVariables } from './kafka-variables.ts'
 import { loadServerProperties } from './server-properties.ts'
@@ -25,7 +25,7 @@ export interface RunServerOptions extends LogFlags {
 
 /** Returns an exit code only if startup fails. A signal or a crash exits the process. */
 export async function runServer(options: RunServerOptions): Promise<number> {
-  const stop = untilAskedToStop({ endsWithStdin: false })
+  const stop = listenForShutdown({ stopsOnStdinEnd: false })
   process.on('uncaughtException', (error) => {
     process.stderr.write(`${error.stack ?? error.message}\n`)
     process.exit(FAILED)
@@ -47,11 +47,11 @@ export async function runServer(options: RunServerOptions): Promise<number> {
     () => printWarning(`not ready yet: ${server.waitReason}`),
     SLOW_START_MS,
   )
-  const isUp = await Promise.race([up(server), stop.asked.then(() => false), death])
+  const isUp = await Promise.race([becomesReady(server), stop.requested.then(() => false), death])
   clearTimeout(slowStart)
   if (isUp && options.readyFile !== null) writeReadyFile(options.readyFile)
   if (isUp) process.stdout.write(readyText(server, options.isJson, performance.now() - startedMs))
-  const reason = await Promise.race([stop.asked, death])
+  const reason = await Promise.race([stop.requested, death])
   say(options, colors.dim(`stopping (${reason}) ...`))
   await server.stop()
   say(options, 'stopped')
@@ -60,7 +60,7 @@ export async function runServer(options: RunServerOptions): Promise<number> {
 }
 
 /** Returns false if startup fails. The error is reported through `server.died`. */
-async function up(server: ServerNode): Promise<boolean> {
+async function becomesReady(server: ServerNode): Promise<boolean> {
   try {
     await server.ready
     return true
@@ -73,13 +73,13 @@ function startServer(options: RunServerOptions): ServerNode {
   const { file, overrides, logFormat = 'text' } = options
   const { env } = process
   const logging = loggingFromVariables(env, options.logLevel, printWarning)
-  const given = {
+  const configured = {
     ...loadServerProperties({ file, env, overrides }, printWarning),
     ...logging.properties,
   }
   const properties = {
-    ...given,
-    [LOG_LEVELS_SETTING]: initialLoggerLevels(logging.logLevel, given),
+    ...configured,
+    [LOG_LEVELS_SETTING]: initialLoggerLevels(logging.logLevel, configured),
   }
   const clusterId = (env['CLUSTER_ID'] ?? '').trim() || null
   if (options.shouldFormat || file === null || clusterId !== null) {

@@ -1,11 +1,11 @@
 import type { Admin, KafkaError } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
-import { tellError } from '../groups/group-action.ts'
+import { printGroupError } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import { printDeletion } from '../groups/print-deletion.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { causeText, isFromCluster, named } from '../tool-errors.ts'
+import { causeText, isFromCluster, withCallName } from '../tool-errors.ts'
 import { findShareGroups } from './share-group-names.ts'
 
 const NOT_EMPTY = 'org.apache.kafka.common.errors.GroupNotEmptyException'
@@ -27,14 +27,14 @@ export async function deleteShareGroups(
   const ids = options.has('all-groups') ? [...states.keys()] : [...new Set(options.values('group'))]
   const outcomes = await Promise.all(
     ids.map(async (id) => {
-      const refusal = refusalOf(id, states.get(id) ?? null)
-      return [id, refusal ?? (await failureOf(admin, id))] as const
+      const problem = checkDeletable(id, states.get(id) ?? null)
+      return [id, problem ?? (await failureOf(admin, id))] as const
     }),
   )
   printDeletion('share', new Map(outcomes), io)
 }
 
-function refusalOf(groupId: string, state: string | null): string | null {
+function checkDeletable(groupId: string, state: string | null): string | null {
   if (state === null) {
     return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`
   }
@@ -46,7 +46,7 @@ function refusalOf(groupId: string, state: string | null): string | null {
 
 async function failureOf(admin: Admin, groupId: string): Promise<string | null> {
   try {
-    await named('deleteShareGroups(api=FIND_COORDINATOR)', admin.groups.delete(groupId))
+    await withCallName('deleteShareGroups(api=FIND_COORDINATOR)', admin.groups.delete(groupId))
     return null
   } catch (error) {
     if (isFromCluster(error)) return causeText(error)
@@ -64,11 +64,15 @@ export async function deleteShareOffsets(
   try {
     const call = 'deleteShareGroupOffsets(api=FIND_COORDINATOR)'
     const deletion = admin.shareGroups.deleteOffsets(options.value('group') ?? '', topics)
-    for (const [topic, error] of await named(call, deletion)) outcomes.set(topic, messageOf(error))
+    for (const [topic, error] of await withCallName(call, deletion))
+      outcomes.set(topic, messageOf(error))
   } catch (error) {
     if (!isFromCluster(error)) throw error
     const isExpected = EXPECTED.has(error.code)
-    tellError(isExpected ? error.message : `Encounter some unknown error: ${causeText(error)}`, io)
+    printGroupError(
+      isExpected ? error.message : `Encounter some unknown error: ${causeText(error)}`,
+      io,
+    )
     for (const topic of topics) outcomes.set(topic, error.message)
   }
   const widths = [widthOf(15, topics)]

@@ -1,11 +1,11 @@
 import type { Admin, ShareGroupDescription, SharePartitionOffset } from '../../src/client/index.ts'
 import { columns, widthOf } from '../columns.ts'
 import { assignmentText } from '../groups/assignment-text.ts'
-import { tellError, wrapped } from '../groups/group-action.ts'
+import { printGroupError, withJavaClass } from '../groups/group-action.ts'
 import { stateName } from '../groups/group-names.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named } from '../tool-errors.ts'
+import { withCallName } from '../tool-errors.ts'
 import { shareGroupIds } from './share-group-names.ts'
 
 export async function describeShareGroups(
@@ -18,12 +18,13 @@ export async function describeShareGroups(
   const isVerbose = options.has('verbose')
   for (const group of groups) {
     if (options.has('members')) {
-      if (tellState(group, io) && group.members.length > 0) print(memberTable(group, isVerbose), io)
+      if (reportState(group, io) && group.members.length > 0)
+        print(memberTable(group, isVerbose), io)
     } else if (options.has('state')) {
-      tellState(group, io)
+      reportState(group, io)
       print(stateTable(group, isVerbose), io)
     } else {
-      const offsets = await wrapped(admin.shareGroups.offsets(group.groupId))
+      const offsets = await withJavaClass(admin.shareGroups.offsets(group.groupId))
       if (offsets.length > 0) print(offsetTable(group.groupId, offsets, isVerbose), io)
       else io.out(`\nShare group '${group.groupId}' has no offset information.`)
     }
@@ -32,7 +33,7 @@ export async function describeShareGroups(
 
 export function describeShareGroup(admin: Admin, groupId: string): Promise<ShareGroupDescription> {
   const call = 'describeShareGroups(api=FIND_COORDINATOR)'
-  return named(call, admin.shareGroups.describe(groupId))
+  return withCallName(call, admin.shareGroups.describe(groupId))
 }
 
 function print(lines: readonly string[], io: ToolIo): void {
@@ -40,9 +41,9 @@ function print(lines: readonly string[], io: ToolIo): void {
 }
 
 /** Prints a notice for an empty or missing group. Returns false if it does not exist. */
-function tellState({ groupId, state }: ShareGroupDescription, io: ToolIo): boolean {
+function reportState({ groupId, state }: ShareGroupDescription, io: ToolIo): boolean {
   const name = stateName(state)
-  if (name === 'Dead') tellError(`Share group '${groupId}' does not exist.`, io)
+  if (name === 'Dead') printGroupError(`Share group '${groupId}' does not exist.`, io)
   else if (name === 'Empty') io.err(`\nShare group '${groupId}' has no active members.`)
   return name !== 'Dead'
 }

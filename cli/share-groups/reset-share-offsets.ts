@@ -7,7 +7,7 @@ import type { ToolIo } from '../kafka-tool.ts'
 import { parseDateTime } from '../offsets/java-time.ts'
 import { earliestOffsets, latestOffsets, offsetsAt, type Offsets } from '../offsets/log-offsets.ts'
 import { groupReset, printNewOffsets, type GroupReset } from '../offsets/new-offsets.ts'
-import { wantedPartitions } from '../offsets/wanted-partitions.ts'
+import { resolvePartitions } from '../offsets/wanted-partitions.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { isFromCluster, ToolError } from '../tool-errors.ts'
 import { describeShareGroup } from './describe-share-groups.ts'
@@ -21,13 +21,13 @@ export async function resetShareOffsets(
   io: ToolIo,
 ): Promise<number> {
   const groupId = options.value('group') ?? ''
-  const refusal = await refusalOf(admin, groupId)
-  if (refusal !== null) {
-    io.err(refusal)
+  const problem = await checkResettable(admin, groupId)
+  if (problem !== null) {
+    io.err(problem)
     return FAILED
   }
   const partitions = options.has('topic')
-    ? await wantedPartitions(admin, options.values('topic'))
+    ? await resolvePartitions(admin, options.values('topic'))
     : await readPartitions(admin, groupId)
   const found = await newOffsets(admin, partitions, options, io)
   const reset = groupReset(
@@ -56,7 +56,7 @@ async function alterOffsets(admin: Admin, { groupId, offsets }: GroupReset): Pro
 }
 
 /** Returns why the group cannot be reset, or null. A group that does not exist can be reset. */
-async function refusalOf(admin: Admin, groupId: string): Promise<string | null> {
+async function checkResettable(admin: Admin, groupId: string): Promise<string | null> {
   try {
     const { state } = await describeShareGroup(admin, groupId)
     const isInactive = ['Empty', 'Dead'].includes(stateName(state))

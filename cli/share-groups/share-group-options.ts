@@ -79,19 +79,19 @@ function checkDelete(options: ParsedOptions): void {
 }
 
 function checkReset(options: ParsedOptions): void {
-  const refuse = (what: string): never => {
+  const reject = (what: string): never => {
     throw new UsageError(`Option [reset-offsets] ${what}`)
   }
   const isDry = options.has('dry-run')
   const isExecuted = options.has('execute')
-  if (isDry && isExecuted) refuse('only accepts one of [execute] and [dry-run]')
-  if (!isDry && !isExecuted) refuse('takes the option: [execute] or [dry-run]')
-  if (!options.has('group')) refuse('takes the option: [group]')
+  if (isDry && isExecuted) reject('only accepts one of [execute] and [dry-run]')
+  if (!isDry && !isExecuted) reject('takes the option: [execute] or [dry-run]')
+  if (!options.has('group')) reject('takes the option: [group]')
   if (!options.has('topic') && !options.has('all-topics')) {
-    refuse('takes one of these options: [all-topics], [topic]')
+    reject('takes one of these options: [all-topics], [topic]')
   }
   if (!SCENARIOS.some((name) => options.has(name))) {
-    refuse(`takes one of these options: ${shownNames(SCENARIOS)}`)
+    reject(`takes one of these options: ${shownNames(SCENARIOS)}`)
   }
   for (const name of SCENARIOS) {
     forbidTogether(

@@ -31,14 +31,14 @@ const LISTENER = /^([\w-]+):\/\/(\[[^\]]+\]|[^:]*):(\d+)$/
  * The voters to write to the metadata directory, or null for a static quorum or a broker. Throws a
  * FORMAT error, with Kafka's message where it has one.
  */
-export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVoter[] | null {
+export function initialVoters(config: Config, flags: VoterFlags): readonly FirstVoter[] | null {
   const { standalone, initialControllers } = flags
   const isController = config.list('process.roles').includes('controller')
   const hasVoters = config.list('controller.quorum.voters').length > 0
   const listed = typeof initialControllers === 'string' ? initialControllers : null
-  refuseTogether(flags)
+  checkExclusiveFlags(flags)
   if (hasVoters && (standalone === true || listed !== null)) {
-    throw refusal(
+    throw formatError(
       'You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. ' +
         'If you want to use dynamic quorum, please remove controller.quorum.voters and specify ' +
         'controller.quorum.bootstrap.servers instead.',
@@ -48,11 +48,11 @@ export function firstVoters(config: Config, flags: VoterFlags): readonly FirstVo
   if (standalone === true) return [ownVoter(config, isController)]
   if (hasVoters || !isController) return null
   throw initialControllers === false
-    ? refusal(
+    ? formatError(
         '--no-initial-controllers: a controller cannot join a running quorum. Set ' +
           'controller.quorum.voters, or format with --standalone or --initial-controllers.',
       )
-    : refusal(
+    : formatError(
         'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
           '--standalone, --initial-controllers, or --no-initial-controllers.',
       )
@@ -67,35 +67,37 @@ export function chosenFeatures(
   const release = flags.releaseVersion
   const { name, short, level } = FINALIZED_RELEASE
   if (release !== undefined && release !== name && release !== short) {
-    throw refusal(`Unknown metadata.version '${release}'. Supported metadata.version are: ${name}`)
+    throw formatError(
+      `Unknown metadata.version '${release}'. Supported metadata.version are: ${name}`,
+    )
   }
   for (const entry of flags.feature ?? []) {
     const [feature = '', wanted = ''] = entry.split('=')
     if (!/^\d+$/.test(wanted)) {
-      throw refusal(`Can't parse feature=level string ${entry}. equals sign not found.`)
+      throw formatError(`Can't parse feature=level string ${entry}. equals sign not found.`)
     }
-    if (feature === 'kraft.version') refuseKraftVersion(wanted, isDynamic)
+    if (feature === 'kraft.version') checkKraftVersion(wanted, isDynamic)
     else if (feature === 'metadata.version') {
       if (Number(wanted) !== level)
-        throw refusal(`metadata.version ${wanted} is not supported; use ${level}.`)
+        throw formatError(`metadata.version ${wanted} is not supported; use ${level}.`)
     } else if (!KNOWN_FEATURES.includes(feature)) {
-      throw refusal(
+      throw formatError(
         `Unsupported feature: ${feature}. Supported features are: ${KNOWN_FEATURES.join(', ')}`,
       )
     } else if (Number(wanted) > highestLevelOf(feature)) {
       const highest = highestLevelOf(feature)
-      const served = highest === 0 ? 'only' : 'the highest is'
-      throw refusal(
-        `${feature}=${wanted} is not supported by this version, ${served} ${feature}=${highest}.`,
+      const limit = highest === 0 ? 'only' : 'the highest is'
+      throw formatError(
+        `${feature}=${wanted} is not supported by this version, ${limit} ${feature}=${highest}.`,
       )
     } else if (highestLevelOf(feature) > 0) levels.set(feature, Number(wanted))
   }
   return new Map([...levels].filter(([, featureLevel]) => featureLevel > 0))
 }
 
-function refuseKraftVersion(wanted: string, isDynamic: boolean): void {
+function checkKraftVersion(wanted: string, isDynamic: boolean): void {
   if (isDynamic === (wanted === '1') && Number(wanted) <= 1) return
-  throw refusal(
+  throw formatError(
     isDynamic
       ? `Cannot set kraft.version to ${wanted} if one of the flags --standalone or --initial-controllers is used.`
       : `Cannot set kraft.version to ${wanted} unless controller.quorum.voters is empty and one of the flags ` +
@@ -103,11 +105,11 @@ function refuseKraftVersion(wanted: string, isDynamic: boolean): void {
   )
 }
 
-function refuseTogether({ standalone, initialControllers }: VoterFlags): void {
+function checkExclusiveFlags({ standalone, initialControllers }: VoterFlags): void {
   if (standalone !== true || initialControllers === undefined || initialControllers === true) return
   const other =
     initialControllers === false ? '--no-initial-controllers/-N' : '--initial-controllers/-I'
-  throw refusal(`argument ${other}: not allowed with argument --standalone/-s`)
+  throw formatError(`argument ${other}: not allowed with argument --standalone/-s`)
 }
 
 function parseVoters(text: string): readonly FirstVoter[] {
@@ -115,7 +117,7 @@ function parseVoters(text: string): readonly FirstVoter[] {
     const found = VOTER.exec(entry.trim())
     const directoryId = found?.[4] ?? ''
     if (found === null || !isUuid(directoryId)) {
-      throw refusal(`--initial-controllers: expected id@host:port:directory, not "${entry}"`)
+      throw formatError(`--initial-controllers: expected id@host:port:directory, not "${entry}"`)
     }
     const [, id, host = '', port] = found
     return {
@@ -129,12 +131,12 @@ function parseVoters(text: string): readonly FirstVoter[] {
 
 /** This controller as a voter, at its advertised address. */
 function ownVoter(config: Config, isController: boolean): FirstVoter {
-  if (!isController) throw refusal('You can only use --standalone on a controller.')
+  if (!isController) throw formatError('You can only use --standalone on a controller.')
   const names = config.list('controller.listener.names')
   const found = [...config.list('advertised.listeners'), ...config.list('listeners')]
     .map((text) => LISTENER.exec(text))
     .find((parts) => parts !== null && names.includes(parts[1] ?? ''))
-  if (found === undefined || found === null) throw refusal('No controller listeners found.')
+  if (found === undefined || found === null) throw formatError('No controller listeners found.')
   const random = new NodeRandom()
   return {
     nodeId: config.int('node.id'),
@@ -144,6 +146,6 @@ function ownVoter(config: Config, isController: boolean): FirstVoter {
   }
 }
 
-function refusal(message: string): KafketteError {
+function formatError(message: string): KafketteError {
   return new KafketteError('FORMAT', message)
 }

@@ -13,24 +13,24 @@ export function runRandomUuid(): void {
 }
 
 export async function runInfo(file: string): Promise<void> {
-  await explained(async () => {
+  await reportErrors(async () => {
     const { storageReport } = await import('./storage-report.ts')
     const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
-    const { lines, isSound } = storageReport(parseServerProperties(readPropertiesFile(file)))
+    const { lines, isValid } = storageReport(parseServerProperties(readPropertiesFile(file)))
     process.stdout.write(`${lines.join('\n')}\n`)
-    if (!isSound) process.exitCode = FAILED
+    if (!isValid) process.exitCode = FAILED
   })
 }
 
 export async function runVersionMapping(release: string | null): Promise<void> {
-  await explained(async () => {
+  await reportErrors(async () => {
     const { versionMapping } = await import('../features/feature-levels.ts')
     process.stdout.write(`${versionMapping(release).join('\n')}\n`)
   })
 }
 
 export async function runFeatureDependencies(features: readonly string[]): Promise<void> {
-  await explained(async () => {
+  await reportErrors(async () => {
     const { featureDependencies, parseFeatureLevel } = await import('../features/feature-levels.ts')
     for (const text of features) {
       process.stdout.write(`${featureDependencies(parseFeatureLevel(text)).join('\n')}\n`)
@@ -39,13 +39,13 @@ export async function runFeatureDependencies(features: readonly string[]): Promi
 }
 
 export async function runFormat(flags: FormatFlags): Promise<void> {
-  await explained(async () => {
+  await reportErrors(async () => {
     const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
     const { formatStorage } = await import('../../fixture/server/format-storage.ts')
-    const { chosenFeatures, firstVoters } = await import('./first-voters.ts')
+    const { chosenFeatures, initialVoters } = await import('./first-voters.ts')
     const { scramCredential } = await import('./scram-argument.ts')
     const config = parseServerProperties(readPropertiesFile(flags.config))
-    const voters = firstVoters(config, flags)
+    const voters = initialVoters(config, flags)
     formatStorage({
       config,
       clusterId: flags.clusterId,
@@ -58,7 +58,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
   })
 }
 
-async function explained(action: () => Promise<void>): Promise<void> {
+async function reportErrors(action: () => Promise<void>): Promise<void> {
   try {
     await action()
   } catch (error) {

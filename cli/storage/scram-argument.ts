@@ -25,33 +25,33 @@ const KNOWN: ReadonlySet<string> = new Set([
  */
 export function scramCredential(text: string): ScramCredential {
   const at = text.indexOf('=')
-  if (at < 0) throw refusal(`Failed to find equals sign in SCRAM argument '${text}'`)
+  if (at < 0) throw formatError(`Failed to find equals sign in SCRAM argument '${text}'`)
   const mechanism = mechanismOf(text.slice(0, at))
-  const parts = partsOf(text.slice(at + 1))
-  const name = parts.get('name')
-  if (name === undefined) throw refusal("You must supply 'name' to add-scram")
-  const givenSalt = parts.get('salt')
-  const salt = givenSalt === undefined ? randomBytes(SALT_BYTES) : bytesOf('salt', givenSalt)
-  const iterations = iterationsOf(parts.get('iterations'), mechanism)
-  const salted = givenPassword(parts, { mechanism, salt, iterations })
-  const unknown = [...parts.keys()].filter((key) => !KNOWN.has(key)).sort()
-  if (unknown.length > 0) throw refusal(`Unknown SCRAM configurations: ${unknown.join(', ')}`)
+  const fields = parseFields(text.slice(at + 1))
+  const name = fields.get('name')
+  if (name === undefined) throw formatError("You must supply 'name' to add-scram")
+  const saltText = fields.get('salt')
+  const salt = saltText === undefined ? randomBytes(SALT_BYTES) : bytesOf('salt', saltText)
+  const iterations = iterationsOf(fields.get('iterations'), mechanism)
+  const salted = resolveSaltedPassword(fields, { mechanism, salt, iterations })
+  const unknown = [...fields.keys()].filter((key) => !KNOWN.has(key)).sort()
+  if (unknown.length > 0) throw formatError(`Unknown SCRAM configurations: ${unknown.join(', ')}`)
   return { name, mechanism: mechanism.code, salt, iterations, ...scramKeysOf(mechanism, salted) }
 }
 
 function mechanismOf(name: string): ScramMechanism {
   const found = SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name)
-  if (found === undefined) throw refusal(`The add-scram mechanism ${name} is not supported.`)
+  if (found === undefined) throw formatError(`The add-scram mechanism ${name} is not supported.`)
   return found
 }
 
 /** Parses `[key=value,key="value"]`. The last duplicate wins, and values cannot contain commas. */
-function partsOf(text: string): ReadonlyMap<string, string> {
-  for (const [bracket, isThere, where] of [
+function parseFields(text: string): ReadonlyMap<string, string> {
+  for (const [bracket, isPresent, where] of [
     ['[', text.startsWith('['), 'start'],
     [']', text.endsWith(']'), 'end'],
   ] as const) {
-    if (!isThere) throw refusal(`Expected configuration string to ${where} with ${bracket}`)
+    if (!isPresent) throw formatError(`Expected configuration string to ${where} with ${bracket}`)
   }
   const entries = text
     .slice(1, -1)
@@ -60,7 +60,7 @@ function partsOf(text: string): ReadonlyMap<string, string> {
   return new Map(
     entries.map((entry) => {
       const at = entry.indexOf('=')
-      if (at < 0) throw refusal(`No equals sign found in SCRAM component: ${entry}`)
+      if (at < 0) throw formatError(`No equals sign found in SCRAM component: ${entry}`)
       return [entry.slice(0, at), entry.slice(at + 1).replace(/^"(.*)"$/s, '$1')] as const
     }),
   )
@@ -68,14 +68,14 @@ function partsOf(text: string): ReadonlyMap<string, string> {
 
 function iterationsOf(text: string | undefined, { name }: ScramMechanism): number {
   if (text === undefined) return MIN_SCRAM_ITERATIONS
-  if (!/^[+-]?\d+$/.test(text)) throw refusal(`Failed to parse iterations count: ${text}`)
+  if (!/^[+-]?\d+$/.test(text)) throw formatError(`Failed to parse iterations count: ${text}`)
   const iterations = Number(text)
-  const refuse = (bound: string): KafketteError =>
-    refusal(
+  const outOfRange = (bound: string): KafketteError =>
+    formatError(
       `The 'iterations' value must be ${bound} for add-scram using ${name.replaceAll('-', '_')}`,
     )
-  if (iterations < MIN_SCRAM_ITERATIONS) throw refuse(`>= ${MIN_SCRAM_ITERATIONS}`)
-  if (iterations > MAX_SCRAM_ITERATIONS) throw refuse(`<= ${MAX_SCRAM_ITERATIONS}`)
+  if (iterations < MIN_SCRAM_ITERATIONS) throw outOfRange(`>= ${MIN_SCRAM_ITERATIONS}`)
+  if (iterations > MAX_SCRAM_ITERATIONS) throw outOfRange(`<= ${MAX_SCRAM_ITERATIONS}`)
   return iterations
 }
 
@@ -85,31 +85,31 @@ interface Derivation {
   readonly iterations: number
 }
 
-function givenPassword(
-  parts: ReadonlyMap<string, string>,
+function resolveSaltedPassword(
+  fields: ReadonlyMap<string, string>,
   { mechanism, salt, iterations }: Derivation,
 ): Buffer {
-  const password = parts.get('password')
-  if (password === '') throw refusal('Empty key')
+  const password = fields.get('password')
+  if (password === '') throw formatError('Empty key')
   if (password !== undefined) {
     return saltedPasswordOf(mechanism, password, salt, iterations)
   }
-  const salted = parts.get('saltedpassword')
+  const salted = fields.get('saltedpassword')
   if (salted === undefined) {
-    throw refusal("You must supply one of 'password' or 'saltedpassword' to add-scram")
+    throw formatError("You must supply one of 'password' or 'saltedpassword' to add-scram")
   }
-  if (!parts.has('salt')) {
-    throw refusal("You must supply 'salt' with 'saltedpassword' to add-scram")
+  if (!fields.has('salt')) {
+    throw formatError("You must supply 'salt' with 'saltedpassword' to add-scram")
   }
   return bytesOf('saltedPassword', salted)
 }
 
 function bytesOf(what: string, text: string): Buffer {
   const isBase64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/
-  if (!isBase64.test(text)) throw refusal(`Failed to decode given ${what}: ${text}`)
+  if (!isBase64.test(text)) throw formatError(`Failed to decode given ${what}: ${text}`)
   return Buffer.from(text, 'base64')
 }
 
-function refusal(message: string): KafketteError {
+function formatError(message: string): KafketteError {
   return new KafketteError('FORMAT', message)
 }

@@ -5,7 +5,7 @@ import type { DirectoryContent } from '../../fixture/node/log-directories.ts'
 /** The output of `storage info`, in Kafka's format. */
 export interface StorageReport {
   readonly lines: readonly string[]
-  readonly isSound: boolean
+  readonly isValid: boolean
 }
 
 export function storageReport(config: Config): StorageReport {
@@ -29,7 +29,7 @@ export function storageReport(config: Config): StorageReport {
     lines.push(problems.length === 1 ? 'Found problem:' : 'Found problems:')
     lines.push(...problems.map((problem) => `  ${problem}`), '')
   }
-  return { lines, isSound: problems.length === 0 }
+  return { lines, isValid: problems.length === 0 }
 }
 
 function problemsOf(

@@ -14,7 +14,7 @@ import { namesInHashOrder } from '../java-hash-map.ts'
 import { parseUuid } from '../java-values.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { findExistingTopics } from './find-topics.ts'
 import { DEFAULT_SOURCE, partitionRow, replicationFactor, topicRow } from './topic-rows.ts'
 
@@ -30,9 +30,12 @@ export async function describeTopics(
   const configs = new Map<string, readonly DescribedConfig[]>()
   for (const { name } of topics) {
     const resource = { type: ConfigResourceType.TOPIC, name }
-    configs.set(name, await named('describeConfigs', admin.configResources.describe(resource)))
+    configs.set(
+      name,
+      await withCallName('describeConfigs', admin.configResources.describe(resource)),
+    )
   }
-  const { endpoints } = await named('listNodes', admin.cluster.brokers())
+  const { endpoints } = await withCallName('listNodes', admin.cluster.brokers())
   const view: TopicView = {
     options,
     io,
@@ -107,7 +110,7 @@ async function chosenTopics(
   const mustExist = !options.has('if-exists')
   if (id !== ZERO_UUID) {
     const includeInternal = !options.has('exclude-internal')
-    const all = await named('listTopics', admin.listTopics({ includeInternal }))
+    const all = await withCallName('listTopics', admin.listTopics({ includeInternal }))
     const topic = all.find((each) => each.id === id)
     if (topic !== undefined) return admin.topics.describeByMetadata([topic.name])
     if (mustExist) throw new ToolError(`TopicId '${id}' does not exist as expected`)
@@ -116,7 +119,7 @@ async function chosenTopics(
   const names = await findExistingTopics(admin, options)
   if (names.length === 0) return []
   const partitionLimit = options.number('partition-size-limit-per-response') ?? PARTITION_LIMIT
-  const described = await named(
+  const described = await withCallName(
     'describeTopicPartitions',
     admin.topics.describe(names, { partitionLimit }),
   )
@@ -133,13 +136,16 @@ async function reassignmentsOf(
     own.map(({ partition }) => ({ topic: name, partition })),
   )
   try {
-    const moving = await named('listPartitionReassignments', admin.reassignments.list(partitions))
+    const moving = await withCallName(
+      'listPartitionReassignments',
+      admin.reassignments.list(partitions),
+    )
     return new Map(moving.map((each) => [topicPartitionKey(each.topic, each.partition), each]))
   } catch (error) {
-    const isRefused =
+    const isUnavailable =
       error instanceof UnsupportedVersionError ||
       hasErrorCode(error, 'CLUSTER_AUTHORIZATION_FAILED')
-    if (isRefused) return new Map()
+    if (isUnavailable) return new Map()
     throw error
   }
 }

@@ -1,13 +1,16 @@
 import type { Admin } from '../../src/client/index.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { isInternalTopic, topicFilter } from '../topic-filter.ts'
 
 /** The topics selected by `--topic` and `--exclude-internal`, sorted by name. */
 export async function findTopics(admin: Admin, options: ParsedOptions): Promise<readonly string[]> {
   const list = options.value('topic')
   const excludeInternal = options.has('exclude-internal')
-  const all = await named('listTopics', admin.listTopics({ includeInternal: !excludeInternal }))
+  const all = await withCallName(
+    'listTopics',
+    admin.listTopics({ includeInternal: !excludeInternal }),
+  )
   const isWanted = list === null ? null : topicFilter(list)
   return all
     .map(({ name }) => name)

@@ -43,11 +43,14 @@ export async function abortTransaction(
   await orFail(
     `Failed to abort transaction ${text}`,
     admin.transactions.abort(transaction),
-    (error) => `WriteTxnMarkers request with ${text} failed ${whyNot(error, transaction)}`,
+    (error) => `WriteTxnMarkers request with ${text} failed ${failureReason(error, transaction)}`,
   )
 }
 
-function whyNot({ code, message }: KafkaError, { coordinatorEpoch }: TransactionToAbort): string {
+function failureReason(
+  { code, message }: KafkaError,
+  { coordinatorEpoch }: TransactionToAbort,
+): string {
   switch (code) {
     case 'INVALID_PRODUCER_EPOCH':
       return 'due an invalid producer epoch'

@@ -1,7 +1,7 @@
 import { hasErrorCode } from '../../src/base/errors.ts'
 import { topicPartitionKey, type TopicPartition } from '../../src/base/topic-partition.ts'
 import type { Admin, ProducerDescription } from '../../src/client/index.ts'
-import { named, ToolError } from '../tool-errors.ts'
+import { withCallName, ToolError } from '../tool-errors.ts'
 import { orFail, valueOf } from './request-failure.ts'
 
 /** Partitions per DescribeProducers call, to limit the load on a broker. */
@@ -87,7 +87,7 @@ async function partitionsToSearch(
   if (topic !== null && partition !== null) return [{ topic, partition }]
   const names =
     topic === null
-      ? (await orFail('Failed to list topics', named('listTopics', admin.listTopics()))).map(
+      ? (await orFail('Failed to list topics', withCallName('listTopics', admin.listTopics()))).map(
           ({ name }) => name,
         )
       : [topic]

@@ -7,11 +7,11 @@ import { isFromCluster, ToolError } from '../tool-errors.ts'
  */
 export async function orFail<T>(
   what: string,
-  answer: Promise<T>,
+  response: Promise<T>,
   reasonOf: (error: KafkaError) => string = ({ message }) => message,
 ): Promise<T> {
   try {
-    return await answer
+    return await response
   } catch (error) {
     if (!isFromCluster(error)) throw error
     const why = error instanceof KafkaError ? reasonOf(error) : error.message

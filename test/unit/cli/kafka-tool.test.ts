@@ -5,7 +5,7 @@ import { KafkaError } from '../../../src/client/index.ts'
 import { deleteRecordsTool } from '../../../cli/commands/delete-records.ts'
 import { groupsTool } from '../../../cli/commands/groups.ts'
 import { topicsTool } from '../../../cli/commands/topics.ts'
-import { causeText, executionMessage, named, ToolError } from '../../../cli/tool-errors.ts'
+import { causeText, executionMessage, withCallName, ToolError } from '../../../cli/tool-errors.ts'
 import { runLine } from '../../support/process/tool-run.ts'
 
 describe('runTool', () => {
@@ -64,14 +64,16 @@ describe('errors of tools', () => {
   it('name a request that nobody could be asked', async () => {
     const late = new TimeoutError('ours')
     late.cause = new ConnectionError('no route')
-    const error = await named('listTopics', Promise.reject(late)).catch((each: unknown) => each)
+    const error = await withCallName('listTopics', Promise.reject(late)).catch(
+      (each: unknown) => each,
+    )
     expect(executionMessage(error as Error)).toBe(
       'org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: listTopics',
     )
     expect((error as Error).cause).toBe(late)
-    await expect(named('x', Promise.reject(new KafkaError(36)))).rejects.toMatchObject({
+    await expect(withCallName('x', Promise.reject(new KafkaError(36)))).rejects.toMatchObject({
       errorCode: 36,
     })
-    expect(await named('x', Promise.resolve(7))).toBe(7)
+    expect(await withCallName('x', Promise.resolve(7))).toBe(7)
   })
 })

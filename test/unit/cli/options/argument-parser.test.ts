@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import {
   ArgumentError,
-  HelpWanted,
+  HelpRequested,
   parseArguments,
   type ArgumentTool,
 } from '../../../../cli/options/argument-parser.ts'
@@ -80,7 +80,7 @@ describe('parseArguments', () => {
   })
 
   it('prints help of the tool and of a command', () => {
-    expect(() => parse('--help')).toThrow(HelpWanted)
+    expect(() => parse('--help')).toThrow(HelpRequested)
     expect(() => parse('--help')).toThrow(
       /^usage: kafkette tool \[-h\] \{show\} \.\.\.\n\nAbout it\.\n/,
     )

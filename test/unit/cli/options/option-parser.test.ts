@@ -44,7 +44,7 @@ describe('parseOptions', () => {
 
   it('ignores other words, and everything after two dashes', () => {
     const options = parse('word --list=3 - -- --topic a')
-    expect([options.given, options.has('topic')]).toEqual([['list'], false])
+    expect([options.names, options.has('topic')]).toEqual([['list'], false])
   })
 
   it.each([
@@ -59,7 +59,7 @@ describe('parseOptions', () => {
 
   it('keeps the order and refuses one value of two', () => {
     const options = parse('--topic a --list --topic b')
-    expect(options.given).toEqual(['topic', 'list', 'topic'])
+    expect(options.names).toEqual(['topic', 'list', 'topic'])
     expect(options.values('topic')).toEqual(['a', 'b'])
     expect(() => options.value('topic')).toThrow(
       'Found multiple arguments for option topic, but you asked for only one',
