@@ -67,11 +67,7 @@ export function storageCommand(): Command {
   storage
     .command('feature-dependencies')
     .description('Show the dependencies of a feature level.')
-    .requiredOption(
-      '-f, --feature <feature=level>',
-      'feature level to look up; may be repeated',
-      collect,
-    )
+    .requiredOption('-f, --feature <feature=level>', 'level to look up; may be repeated', collect)
     .action(({ feature }: { readonly feature: readonly string[] }) =>
       runFeatureDependencies(feature),
     )

@@ -120,7 +120,7 @@ describe('kafkette topics', () => {
     expect((await run(topicsTool, '--describe --under-replicated-partitions')).out).toBe('')
   })
 
-  it('runs as a process with the same answers and exit codes', async () => {
+  it('runs as a process with the same output and exit codes', async () => {
     const servers = cluster.bootstrapServers
     const listed = await kafkette(
       'topics',
@@ -181,7 +181,7 @@ describe('kafkette configs', () => {
     )
   })
 
-  it('tells what a broker refuses with the class that Kafka names', async () => {
+  it('reports a broker error with its Java exception class', async () => {
     const { code, err } = await run(configsTool, '--alter --topic conf --add-config nope=1')
     expect(code).toBe(1)
     expect(err).toBe(
@@ -192,7 +192,7 @@ describe('kafkette configs', () => {
     )
   })
 
-  it('tells what is not there', async () => {
+  it('reports missing entities', async () => {
     expect((await run(configsTool, '--describe --topic none')).out).toBe(
       "The topic 'none' doesn't exist and doesn't have dynamic config.\n",
     )
@@ -254,7 +254,7 @@ describe('kafkette cluster', () => {
     expect(rows).toHaveLength(5)
   })
 
-  it('refuses to unregister a broker that is not there', async () => {
+  it('rejects to unregister a broker that is not there', async () => {
     const line = `unregister --bootstrap-server ${cluster.bootstrapServers} --id 99`
     const { code, err } = await runWith(runCluster, line)
     expect(code).toBe(1)
@@ -280,7 +280,7 @@ describe('kafkette features', () => {
 })
 
 describe('kafkette client-metrics and broker-api-versions', () => {
-  it('subscribe to metrics, and show what brokers serve', async () => {
+  it('manage metrics subscriptions and list API versions', async () => {
     await run(clientMetricsTool, '--alter --name all --interval 1000 --metrics a,b')
     await expectOutput(
       clientMetricsTool,
@@ -321,7 +321,7 @@ describe('kafkette metadata-quorum', () => {
 })
 
 describe('kafkette leader-election', () => {
-  it('elects, leaves alone what is well, and tells what is not there', async () => {
+  it('elects leaders, skips unneeded elections and reports unknown partitions', async () => {
     await run(topicsTool, '--create --topic led --replica-assignment 2:1:3')
     const line = '--election-type preferred --topic led --partition 0'
     expect(await run(leaderElectionTool, line)).toEqual({

@@ -1,4 +1,4 @@
-// Goal: what a plugin in the worker's own event loop throws outside of any call does not end the worker. Method: the commands.
+// An uncaught error from a plugin on the worker's event loop must not stop the worker.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

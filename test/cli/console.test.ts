@@ -52,7 +52,7 @@ describe('console-producer and console-consumer', () => {
     await missing.text(/^warning: partition t-1 does not exist \(the topic has 1\)/, 'stderr')
   })
 
-  it('stop at Ctrl-C, say how much it was, and commit only what was shown', async () => {
+  it('stop on Ctrl-C, print the count, and commit only printed records', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     await using server = await startServer(file!)
@@ -70,7 +70,7 @@ describe('console-producer and console-consumer', () => {
     })
   })
 
-  it('send what was read before Ctrl-C, and tell records that were refused', async () => {
+  it('send the lines read before Ctrl-C, and report rejected records', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     await using server = await startServer(file!)
@@ -101,7 +101,7 @@ describe('console-producer and console-consumer', () => {
     expect(shown.stdout).toBe('small\n')
   })
 
-  it('end with 1 and a line when nothing can be reached', async () => {
+  it('exit with 1 and a message if no broker is reachable', async () => {
     const sent = kafkette(
       'console-producer',
       '--bootstrap-server=127.0.0.1:1',

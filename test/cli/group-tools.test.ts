@@ -145,7 +145,7 @@ describe('kafkette share-groups', () => {
     return runPlainLine(shareGroupsTool, `--bootstrap-server ${cluster.bootstrapServers} ${line}`)
   }
 
-  it('sets, shows and forgets where a group begins', async () => {
+  it('sets, describes and deletes start offsets', async () => {
     const reset = '--reset-offsets --group sharers --topic read:0 --to-earliest --execute'
     expect(cells(await shares(reset))).toEqual([['sharers', 'read', '0', '0']])
     expect((await shares('--list')).out).toBe('sharers\n')

@@ -43,7 +43,7 @@ describe('kafkette server', () => {
     for (const server of [again, two, one]) await stopped(server)
   })
 
-  it('runs one controller and two brokers, each alone, and a broker that asks who the voters are', async () => {
+  it('runs a controller and two brokers separately, and a broker that discovers the voters', async () => {
     using folder = new ServerFolder()
     const controllerPort = await findFreePort('127.0.0.1')
     const controller = folder.write(1, controllerPort, {
@@ -112,7 +112,7 @@ describe('kafkette server', () => {
     expect(existsSync(join(file.directory, '.kafka_cleanshutdown'))).toBe(true)
   })
 
-  it('ends at once at the second signal', async () => {
+  it('exits immediately on a second signal', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     await using server = await startServer(file!)
@@ -120,7 +120,7 @@ describe('kafkette server', () => {
     server.kill('SIGINT')
     server.kill('SIGTERM')
     const { code, stdout } = await server.end()
-    // The first one may have been carried out to its end before the second one came.
+    // The shutdown may have completed before the second signal arrived.
     expect([0, 130]).toContain(code)
     expect(code === 0).toBe(stdout.includes('stopped'))
   })
@@ -139,7 +139,7 @@ describe('kafkette server', () => {
     await stopped(server)
   })
 
-  it('refuses an unformatted directory with the way to format it', async () => {
+  it('rejects an unformatted directory with the way to format it', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const { code, stdout, stderr } = await kafkette('server', file!.path).end()
@@ -152,7 +152,7 @@ describe('kafkette server', () => {
     expect(existsSync(file!.directory)).toBe(false)
   })
 
-  it('refuses a directory of another node, a locked one, and one that is a file', async () => {
+  it('rejects a directory of another node, a locked one, and one that is a file', async () => {
     using folder = new ServerFolder()
     const [file, other] = await folder.combined(2)
     await format(file!)
@@ -234,7 +234,7 @@ describe('kafkette server', () => {
     )
   })
 
-  it('says that a port is in use', async () => {
+  it('reports that a port is in use', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const blocker = createServer().listen(file!.port, '127.0.0.1')
@@ -260,7 +260,7 @@ describe('kafkette server', () => {
         'controller.quorum.voters=Set(2)',
     ],
     ['nothing', '--override: expected property=value, not "nothing"'],
-  ])('refuses --override %s in one line', async (override, message) => {
+  ])('rejects --override %s in one line', async (override, message) => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const ended = await kafkette('server', file!.path, '--override', override).end()
@@ -269,7 +269,7 @@ describe('kafkette server', () => {
 })
 
 describe('kafkette storage', () => {
-  it('formats, refuses to do it again, and tells what is there', async () => {
+  it('formats, rejects a second format, and reports the directories', async () => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const { directory } = file!
@@ -366,7 +366,7 @@ describe('kafkette storage', () => {
     ],
     [['--release-version', '3.0'], "Unknown metadata.version '3.0'."],
     [['--add-scram', 'x'], "Failed to find equals sign in SCRAM argument 'x'"],
-  ])('refuses %o', async (flags, message) => {
+  ])('rejects %o', async (flags, message) => {
     using folder = new ServerFolder()
     const [file] = await folder.combined(1)
     const { code, stderr } = await format(file!, ...flags)
@@ -381,7 +381,7 @@ describe('kafkette storage', () => {
     [['info'], "required option '-c, --config <file>' not specified"],
     [['format', '-c', 'x'], "required option '-t, --cluster-id <id>' not specified"],
     [['info', '-c', '/nosuch'], 'cannot read /nosuch'],
-  ])('ends %o with 1', async (args, message) => {
+  ])('exits with 1 for %o', async (args, message) => {
     const { code, stderr } = await kafkette('storage', ...args).end()
     expect([code, stderr]).toEqual([1, expect.stringContaining(message)])
   })
@@ -414,7 +414,7 @@ async function valuesOf(files: readonly ServerFile[], count: number): Promise<re
   return values
 }
 
-/** A file of another process is no event of this one: it is looked for until it is there. */
+/** Polls for a file that another process writes. */
 async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise((resolve) => setImmediate(resolve))
 }

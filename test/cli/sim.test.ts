@@ -1,5 +1,5 @@
-// Goal: the command line of the simulation as a stranger meets it. Method: whole processes; seeds of campaigns are
-// run by a runner that runs nothing, and one by the real one.
+// Runs the simulation's command line as a process. Campaigns use a stub runner, and one seed
+// uses the real one.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -39,7 +39,7 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
 ]
 
 describe('npm run sim', () => {
-  it.each(WRONG)('answers %s with exit code 2 and a line about it', async (_, line, message) => {
+  it.each(WRONG)('rejects %s with exit code 2 and a message', async (_, line, message) => {
     const { code, stdout, stderr } = await sim(...line.split(' ')).end()
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(message)
@@ -67,7 +67,7 @@ describe('npm run sim', () => {
     expect(text.stdout).toMatch(/\n\d+ mutants\n$/)
   })
 
-  it('ends a campaign that found nothing with 0, and one that did with 1 and the command to repeat it', async () => {
+  it('exits with 0 after a clean campaign, and with 1 and a replay command after a failure', async () => {
     const good = await campaign('--seeds', '5').end()
     expect(good.code).toBe(0)
     expect(good.stdout).toContain('5 seeds of profile data: 5 pass')
@@ -95,7 +95,7 @@ describe('npm run sim', () => {
     })
   })
 
-  it('tells what it has after Ctrl-C and goes on with --resume', async () => {
+  it('reports partial results after Ctrl-C and continues with --resume', async () => {
     const run = campaign('--seeds', '60', '--from', '905', '--workers', '1', '--verbose')
     await run.text(/seed 907 .*: pass/, 'stderr')
     run.kill('SIGINT')

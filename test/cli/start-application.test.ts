@@ -1,10 +1,10 @@
-// How other programs come to a cluster: as a command that kafkette runs, or as a parent that reads one line of JSON.
+// Programs find the cluster through the environment of a wrapped command, or through --json.
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { isAlive, kafkette } from '../support/process/cli-process.ts'
 
 describe('kafkette start -- command', () => {
-  it('runs it with the address in its environment and ends with its exit code', async () => {
+  it('runs it with the address in its environment and exits with its exit code', async () => {
     const code = `
       const { KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, KAFKETTE_CONTROL_URL } = process.env
       fetch(KAFKETTE_CONTROL_URL).then((answer) => answer.json()).then(({ bootstrapServers }) => {
@@ -15,7 +15,7 @@ describe('kafkette start -- command', () => {
     expect(await cli.end()).toMatchObject({ code: 7, stdout: 'true\n', stderr: '' })
   })
 
-  it('ends the command when it is asked to end itself', async () => {
+  it('stops the command on a shutdown signal', async () => {
     const code = 'console.log(process.pid); setInterval(() => {}, 1000)'
     await using cli = kafkette('start', '--', process.execPath, '-e', code)
     const [, pid] = await cli.text(/^(\d+)\n/)
@@ -24,7 +24,7 @@ describe('kafkette start -- command', () => {
     expect(isAlive(Number(pid))).toBe(false)
   })
 
-  it('says when there is no such command', async () => {
+  it('reports when there is no such command', async () => {
     const { code, stderr } = await kafkette('start', '--', 'no-such-program').end()
     expect(code).toBe(1)
     expect(stderr).toMatch(
@@ -34,7 +34,7 @@ describe('kafkette start -- command', () => {
 })
 
 describe('kafkette start --json', () => {
-  it('tells where the controls and Kafka Connect are', async () => {
+  it('passes the URLs of the control API and Kafka Connect', async () => {
     await using cli = kafkette(
       'start',
       '-p',
@@ -55,7 +55,7 @@ describe('kafkette start --json', () => {
   })
 })
 
-it('kafkette start --tls --user has clients encrypt and log in, and the controls say how', async () => {
+it('kafkette start --tls --user requires TLS and SASL, and serves the client configs', async () => {
   const options = ['--tls', '--user', 'alice:secret:s', '--control-port', '0', '--json']
   await using cli = kafkette('start', '-p', '0', ...options)
   const ready = JSON.parse((await cli.text(/^.*\n/))[0]) as Record<string, string>

@@ -44,7 +44,7 @@ async function dataDirOf(cli: CliProcess): Promise<string> {
 }
 
 describe('kafkette start --json', () => {
-  it('prints one line when ready and ends with all its processes when standard input closes', async () => {
+  it('prints one line when ready, and stops every process when standard input closes', async () => {
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process', '--json')
     const ready = await readyLine(cli)
     expect(ready.brokers.map(({ id }) => id)).toEqual([1, 2, 3])
@@ -68,7 +68,7 @@ describe('kafkette start --json', () => {
     expect(ready.pids.filter(isAlive)).toEqual([])
   })
 
-  it('gives the one process of inline brokers', async () => {
+  it('reports a single process for inline brokers', async () => {
     await using cli = kafkette('start', '-b', '2', '-p', '0', '--json')
     const ready = await readyLine(cli)
     expect(ready.pids).toEqual([cli.pid])
@@ -76,15 +76,15 @@ describe('kafkette start --json', () => {
     expect(await cli.end()).toMatchObject({ code: 0, stderr: '' })
   })
 
-  it('gives up a start when standard input closes meanwhile', async () => {
+  it('aborts startup when standard input closes', async () => {
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process', '--json')
     cli.child.stdin.end()
     expect(await cli.end()).toMatchObject({ code: 0, stdout: '', stderr: '' })
   })
 })
 
-describe('the end of kafkette start', () => {
-  it('tells of a broker that dies, goes on, and ends with 1 when none is left', async () => {
+describe('shutdown of kafkette start', () => {
+  it('reports a crashed broker, keeps running, and exits with 1 when none is left', async () => {
     await using cli = kafkette('start', '-b', '2', '-p', '0', '-i', 'process', '--json')
     const { pids } = await readyLine(cli)
     process.kill(pids[0]!, 'SIGKILL')
@@ -122,12 +122,12 @@ describe('the end of kafkette start', () => {
     },
   )
 
-  it('ends at once on a second Ctrl-C, and leaves no process and no data', async () => {
+  it('exits immediately on a second Ctrl-C, leaving no process or data', async () => {
     await using cli = kafkette('start', '-b', '3', '-p', '0', '-i', 'process')
     await cli.text(/Press Ctrl-C to stop/)
     const dataDir = await dataDirOf(cli)
     const pids = [...cli.stdout.matchAll(/pid (\d+)/g)].map((hit) => Number(hit[1]))
-    // A broker that does not answer keeps the orderly stop waiting.
+    // An unresponsive broker blocks the controlled shutdown.
     process.kill(pids[0]!, 'SIGSTOP')
     cli.kill('SIGINT')
     await cli.text(/stopping/)
@@ -140,7 +140,7 @@ describe('the end of kafkette start', () => {
 })
 
 describe('kafkette start --data-dir', () => {
-  it('finds its topics again and refuses another number of brokers', async () => {
+  it('keeps its topics and rejects a different broker count', async () => {
     const dataDir = directory()
     {
       await using cli = kafkette('start', '-b', '2', '-p', '0', '-d', dataDir, '--json')

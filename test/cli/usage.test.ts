@@ -36,7 +36,7 @@ const WRONG: readonly (readonly [string, string, RegExp])[] = [
 ]
 
 describe('kafkette', () => {
-  it.each(WRONG)('answers %s with exit code 2 and a line about it', async (_, line, message) => {
+  it.each(WRONG)('rejects %s with exit code 2 and a message', async (_, line, message) => {
     const { code, stdout, stderr } = await kafkette(...line.split(' ')).end()
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(message)
@@ -68,7 +68,7 @@ describe('kafkette', () => {
     expect(cluster.stdout).toMatch(/^usage: kafkette cluster /)
   })
 
-  it('ends in peace when nobody reads what it prints', async () => {
+  it('exits cleanly when standard output is closed', async () => {
     const help = kafkette('--help')
     help.child.stdout.destroy()
     expect(await help.end()).toMatchObject({ code: 0, stderr: '' })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { duplicates, javaList, parseInteger, parseUuid } from '../../../cli/java-values.ts'
 
 describe('values as Java reads them', () => {
-  it('are whole numbers of 32 bits', () => {
+  it('are 32-bit integers', () => {
     expect([parseInteger('+7'), parseInteger('-2147483648')]).toEqual([7, -2_147_483_648])
     for (const text of ['x', '', '1.5', '2147483648', ' 1']) {
       expect(() => parseInteger(text)).toThrow(`For input string: "${text}"`)
@@ -19,7 +19,7 @@ describe('values as Java reads them', () => {
     expect(() => parseUuid('a!')).toThrow('Illegal base64 character 21')
   })
 
-  it('are lists, and what stands in them twice', () => {
+  it('formats lists and finds duplicates', () => {
     expect([javaList([1, 2]), duplicates([1, 2, 1, 1, 3, 3])]).toEqual(['[1, 2]', [1, 3]])
   })
 })

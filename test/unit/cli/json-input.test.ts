@@ -4,7 +4,7 @@ import { checkJsonVersion, JsonInput, parseJson } from '../../../cli/json-input.
 describe('JsonInput', () => {
   const input = new JsonInput({ topic: 't', partition: 1, list: [1, 2], big: 2 ** 40 })
 
-  it('gives what is there', () => {
+  it('returns the fields that are present', () => {
     expect(input.topicPartition()).toEqual({ topic: 't', partition: 1 })
     expect(
       input
@@ -24,7 +24,7 @@ describe('JsonInput', () => {
     [() => input.field('topic').array(), 'Expected JSON array, received "t"'],
     [() => new JsonInput([]).get('x'), 'Expected JSON object, received []'],
     [() => checkJsonVersion(new JsonInput({ version: 2 })), 'Not supported version field value 2'],
-  ])('refuses the wrong shape in words of Kafka (%#)', (act, message) => {
+  ])('rejects the wrong shape with the message of Kafka (%#)', (act, message) => {
     expect(act).toThrow(message)
   })
 

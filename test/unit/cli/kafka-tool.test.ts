@@ -9,7 +9,7 @@ import { causeText, executionMessage, withCallName, ToolError } from '../../../c
 import { runLine } from '../../support/process/tool-run.ts'
 
 describe('runTool', () => {
-  it('prints its help to standard error and ends with 1, asked or not, as Kafka does', async () => {
+  it('prints its help to standard error and exits with 1, as Kafka does', async () => {
     for (const line of ['', '--help', '--help --nope=1 --version'.replace(' --nope=1', '')]) {
       const { code, out, err } = await runLine(deleteRecordsTool, line)
       expect([code, out]).toEqual([1, ''])
@@ -19,7 +19,7 @@ describe('runTool', () => {
     expect(err).toMatch(/^Create, delete, describe, or change a topic\.\n/)
   })
 
-  it('prints its version and ends with 0', async () => {
+  it('prints its version and exits with 0', async () => {
     expect(await runLine(topicsTool, '--version')).toMatchObject({ code: 0, err: '' })
   })
 
@@ -35,7 +35,7 @@ describe('runTool', () => {
     expect(err).toMatch(/^nope is not a recognized option\nOption /)
   })
 
-  it('tells a wrong option, a missing file and a wrong address in a line each', async () => {
+  it('reports a bad option, a missing file and a bad address in one line each', async () => {
     expect(await runLine(deleteRecordsTool, '--nope')).toEqual({
       code: 1,
       out: '',
@@ -61,7 +61,7 @@ describe('errors of tools', () => {
     expect(executionMessage(new ToolError('plain'))).toBe('plain')
   })
 
-  it('name a request that nobody could be asked', async () => {
+  it('name the call that timed out', async () => {
     const late = new TimeoutError('ours')
     late.cause = new ConnectionError('no route')
     const error = await withCallName('listTopics', Promise.reject(late)).catch(

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkTopicName, topicFilter } from '../../../cli/topic-filter.ts'
 
 describe('topicFilter', () => {
-  it('means whole names, a comma is an or, quotes and spaces do not count', () => {
+  it('matches entire names, treats a comma as "or", and ignores quotes and spaces', () => {
     const isWanted = topicFilter('"a.*, exact"')
     expect(['a', 'abc', 'exact', 'exactly', 'ba'].map((name) => isWanted(name, false))).toEqual([
       true,
@@ -19,7 +19,7 @@ describe('topicFilter', () => {
     expect(isWanted('__consumer_offsets', true)).toBe(false)
   })
 
-  it('refuses what is no regular expression', () => {
+  it('rejects an invalid regular expression', () => {
     expect(() => topicFilter('[')).toThrow('[ is an invalid regex.')
   })
 })
@@ -30,7 +30,7 @@ describe('checkTopicName', () => {
     ['..', "'.' or '..' is not allowed"],
     ['a!', "'a!' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
     ['a'.repeat(250), 'is longer than the max allowed length 249'],
-  ])('refuses "%s"', (name, message) => {
+  ])('rejects "%s"', (name, message) => {
     expect(() => checkTopicName(name)).toThrow(message)
   })
 

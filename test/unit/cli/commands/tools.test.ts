@@ -25,7 +25,7 @@ describe('delete-records', () => {
       '{"partitions":[{"topic":"t","partition":0,"offset":1},{"topic":"t","partition":0,"offset":2}]}',
       'Offset json file contains duplicate topic partitions: t-0',
     ],
-  ])('refuses %s', (text, message) => {
+  ])('rejects %s', (text, message) => {
     expect(() => parseRecordsToDelete(text)).toThrow(message)
   })
 })

@@ -36,14 +36,14 @@ describe('parseConfigs', () => {
     expect(parseConfigs(text)).toEqual(expected)
   })
 
-  it.each(['a', 'a=b=c', 'a=1,b'])('refuses %s', (text) => {
+  it.each(['a', 'a=b=c', 'a=1,b'])('rejects %s', (text) => {
     expect(() => parseConfigs(text)).toThrow(
       'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
         '"key=[val1,val2]" to group values which contain commas.',
     )
   })
 
-  it('refuses odd names', () => {
+  it('rejects odd names', () => {
     const options = parseOptions(CONFIG_OPTIONS, ['--add-config', 'a b=3'])
     expect(() => configsToAdd(options)).toThrow('Invalid character found for config key: a b')
   })

@@ -81,7 +81,7 @@ describe('the options of configs', () => {
     expect(problem(line)).toBe(message)
   })
 
-  it('need somebody to ask', () => {
+  it('require a bootstrap address', () => {
     const options = parseOptions(CONFIG_OPTIONS, '--describe --topic a'.split(' '))
     expect(() => checkConfigOptions(options)).toThrow(
       'Either --bootstrap-server or --bootstrap-controller must be specified.',

@@ -88,7 +88,7 @@ describe('scramUpsertion', () => {
     })
   })
 
-  it('refuses what is too weak or no credential', () => {
+  it('rejects weak or malformed credentials', () => {
     expect(() => scramUpsertion('SCRAM-SHA-256', 'iterations=12,password=a')).toThrow(
       'Iterations 12 is less than the minimum 4096 required for SCRAM-SHA-256',
     )

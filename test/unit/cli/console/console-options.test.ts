@@ -45,7 +45,7 @@ describe('options of console-producer', () => {
     })
   })
 
-  it('count before properties, and those before defaults', () => {
+  it('override properties, which override defaults', () => {
     const { properties } = producer(
       '--command-property=acks=1',
       '--command-property=linger.ms=7',
@@ -59,7 +59,7 @@ describe('options of console-producer', () => {
     })
   })
 
-  it('know their old names', () => {
+  it('accept deprecated names', () => {
     expect(producer('--property', 'parse.key=true').format.parseKey).toBe(true)
     expect(told).toEqual([
       'Warning: --property is deprecated and will be removed in a future version. Use --reader-property instead.',
@@ -69,7 +69,7 @@ describe('options of console-producer', () => {
     )
   })
 
-  it('refuse what cannot be used', () => {
+  it('reject invalid values', () => {
     expect(() => producer('--batch-size', 'x')).toThrow(
       "Cannot parse argument 'x' of option batch-size",
     )
@@ -80,7 +80,7 @@ describe('options of console-producer', () => {
 })
 
 describe('options of console-consumer', () => {
-  it('begin at the end, in a group of their own that commits nothing', () => {
+  it('default to the latest offset and a new group that does not commit', () => {
     const { properties, from, maxMessages, timeoutMs } = consumer('--topic', 't')
     expect(properties).toMatchObject({
       'client.id': 'console-consumer',
@@ -109,7 +109,7 @@ describe('options of console-consumer', () => {
     expect(at('--offset', '42')).toEqual({ ...place, startAt: 42 })
   })
 
-  it('match whole names with --include', () => {
+  it('match entire names with --include', () => {
     const { from } = consumer('--include', '(?i)A|b\\p{Alpha}')
     const matches = (name: string): boolean => from.kind === 'include' && from.pattern.test(name)
     expect(['a', 'bc', 'ab', 'ca'].map(matches)).toEqual([true, true, false, false])
@@ -143,7 +143,7 @@ describe('options of console-consumer', () => {
     [['--topic', 't', '--formatter', 'foo'], 'foo'],
     [['--topic', 't', '--include', '('], 'Exactly one of'],
     [['--include', '('], '--include: Unclosed group'],
-  ])('refuse %o', (args, message) => {
+  ])('reject %o', (args, message) => {
     expect(() => consumer(...args)).toThrow(message)
   })
 })

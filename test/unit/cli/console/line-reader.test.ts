@@ -21,7 +21,7 @@ describe('recordOfLine', () => {
     )
   })
 
-  it('takes a whole line for the value unless it is told to look for more', () => {
+  it('uses the entire line as the value by default', () => {
     expect(record('a\tb', {})).toEqual({ topic: 't', key: null, value: 'a\tb', headers: [] })
     expect(record('a\tb\tc', KEY)).toMatchObject({ key: 'a', value: 'b\tc' })
     expect(record('', {})).toMatchObject({ key: null, value: '' })
@@ -54,7 +54,7 @@ describe('recordOfLine', () => {
     })
   })
 
-  it('makes null of what equals the marker', () => {
+  it('reads the null marker as null', () => {
     const marked = { ...ALL, 'null.marker': 'NIL' }
     expect(record('h:NIL\tNIL\tNIL', marked)).toMatchObject({
       key: null,
@@ -75,7 +75,7 @@ describe('recordOfLine', () => {
     expect(record('h\tk\tv', lax)).toMatchObject({ headers: [{ key: 'h', value: null }] })
   })
 
-  it('refuses separators that cannot be told apart', () => {
+  it('rejects separators that cannot be told apart', () => {
     expect(() => lineFormat({ 'headers.separator': '\t' })).toThrow(
       'headers.delimiter and headers.separator may not be equal',
     )
@@ -96,7 +96,7 @@ describe('linesOf', () => {
     [['\n\n'], ['', '']],
     [['a\u2028b\n'], ['a\u2028b']],
     [[], []],
-  ])('cuts %o at every kind of line end', async (chunks, lines) => {
+  ])('splits %o at every kind of line ending', async (chunks, lines) => {
     expect(await cut(chunks.map((chunk) => Buffer.from(chunk)))).toEqual(lines)
   })
 

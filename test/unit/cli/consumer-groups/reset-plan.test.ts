@@ -22,7 +22,7 @@ describe('a reset plan', () => {
     )
   })
 
-  it('refuses words where numbers belong, and a file without lines', () => {
+  it('rejects words where numbers belong, and a file without lines', () => {
     expect(() => parsePlan('a,b,c,d', 'g', vi.fn())).toThrow(
       'Cannot deserialize value of type `int`',
     )

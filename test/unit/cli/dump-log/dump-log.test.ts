@@ -1,5 +1,5 @@
-// Goal: dump-log prints what Apache Kafka's own tool prints. Method: files that Kafka 4.3.1 wrote, and its output of
-// them, are kept as vectors; `ROOT` in them is the folder of the files.
+// Compares dump-log with the saved output of Kafka 4.3.1's tool, on files that Kafka wrote.
+// `ROOT` in the saved output stands for the directory of the files.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -64,7 +64,7 @@ describe('dump-log', () => {
     expect(ended.stderr).toBe(stderr.replaceAll('ROOT/', ''))
   })
 
-  it('says that a batch was changed, and goes on', async () => {
+  it('reports a corrupt batch and continues', async () => {
     const bytes = Buffer.from(files[`txn/${ZERO}.log`]!, 'base64')
     bytes[80]! ^= 1
     write(`changed/${ZERO}.log`, bytes)
@@ -73,7 +73,7 @@ describe('dump-log', () => {
     expect(found).toEqual(['false', 'true', 'true', 'true', 'true', 'true'])
   })
 
-  it('tells offsets that do not follow each other', async () => {
+  it('reports non-consecutive offsets', async () => {
     const bytes = Buffer.from(files[`txn/${ZERO}.log`]!, 'base64')
     write(`gap/${ZERO}.log`, Buffer.concat([bytes.subarray(0, 112), bytes.subarray(190)]))
     const { stderr } = await dump(['--deep-iteration', '--files', `gap/${ZERO}.log`])
@@ -86,7 +86,7 @@ describe('dump-log', () => {
     [['--nosuch'], 'nosuch is not a recognized option\n'],
     [['--files'], 'Option files requires an argument\n'],
     [['--print-data-log', '--value-decoder-class', 'foo', '--files', `${ZERO}.log`], 'foo\n'],
-  ])('ends with 1 and a line for %o', async (args, message) => {
+  ])('exits with 1 and a line for %o', async (args, message) => {
     expect(await dump(args)).toMatchObject({ code: 1, stderr: message })
   })
 

@@ -18,7 +18,7 @@ describe('levels of features', () => {
     expect(() => metadataLevel('4.4')).toThrow(/^Unknown metadata\.version '4\.4'\. Supported/)
   })
 
-  it('are what a release begins with', () => {
+  it('match the defaults of a release', () => {
     expect(versionMapping('4.0').slice(0, 3)).toEqual([
       'metadata.version=25 (4.0)',
       'kraft.version=1',
@@ -33,7 +33,7 @@ describe('levels of features', () => {
     }
   })
 
-  it('may need others', () => {
+  it('may have dependencies', () => {
     const of = (text: string): readonly string[] => featureDependencies(parseFeatureLevel(text))
     expect(of('group.version=1')).toEqual(['group.version=1 has no dependencies.'])
     expect(of('eligible.leader.replicas.version=1')[1]).toBe('    metadata.version=23 (4.0-IV1)')

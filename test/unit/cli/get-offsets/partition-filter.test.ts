@@ -29,7 +29,7 @@ describe('filterByRules', () => {
     expect(wanted(rules)).toEqual(expected)
   })
 
-  it('refuses another form', () => {
+  it('rejects another form', () => {
     expect(() => filterByRules('a:x')).toThrow(
       'org.apache.kafka.tools.TerseException: Invalid rule specification: a:x',
     )
@@ -37,11 +37,11 @@ describe('filterByRules', () => {
 })
 
 describe('filterByLists', () => {
-  it('means all when nothing is given', () => {
+  it('matches everything by default', () => {
     expect(filterByLists(null, null).isWanted({ topic: 'x', partition: 9 })).toBe(true)
   })
 
-  it('means some partitions of some topics, internal ones left out on request', () => {
+  it('selects topics and partitions, and can exclude internal topics', () => {
     const filter = filterByLists('a,__.*', '0,2')
     expect([0, 1, 2].map((partition) => filter.isWanted({ topic: 'a', partition }))).toEqual([
       true,

@@ -17,7 +17,7 @@ describe('--to-datetime', () => {
     ['2026-01-31T12:00', /^Unparseable date: "2026-01-31T12:00Z"$/],
     ['2026-02-30T12:00:00.000', /^Unparseable date/],
     ['2026-01-31T25:00:00.000', /^Unparseable date/],
-  ])('refuses %s', (text, message) => {
+  ])('rejects %s', (text, message) => {
     expect(() => parseDateTime(text)).toThrow(message)
   })
 })
@@ -33,7 +33,7 @@ describe('--by-duration', () => {
     expect(parseDuration(text)).toBe(ms)
   })
 
-  it.each(['1h', 'P', 'PT', 'PT1', ''])('refuses "%s"', (text) => {
+  it.each(['1h', 'P', 'PT', 'PT1', ''])('rejects "%s"', (text) => {
     expect(() => parseDuration(text)).toThrow('Text cannot be parsed to a Duration')
   })
 })

@@ -75,7 +75,7 @@ describe('parseArguments', () => {
       'one of the arguments --bootstrap-server/-b --bootstrap-controller/-C is required',
     ],
     ['show --id x', 'argument --id/-i: could not convert \'x\' to Integer (For input string: "x")'],
-  ])('refuses "%s"', (line, message) => {
+  ])('rejects "%s"', (line, message) => {
     expect(problem(line)).toBe(message)
   })
 

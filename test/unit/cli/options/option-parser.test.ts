@@ -53,11 +53,11 @@ describe('parseOptions', () => {
     ['-x', 'x is not a recognized option'],
     ['-xyz=3', 'x is not a recognized option'],
     ['--topic', 'Option topic requires an argument'],
-  ])('refuses %s', (line, message) => {
+  ])('rejects %s', (line, message) => {
     expect(() => parse(line)).toThrow(message)
   })
 
-  it('keeps the order and refuses one value of two', () => {
+  it('keeps the order and rejects one value of two', () => {
     const options = parse('--topic a --list --topic b')
     expect(options.names).toEqual(['topic', 'list', 'topic'])
     expect(options.values('topic')).toEqual(['a', 'b'])

@@ -44,7 +44,7 @@ describe('the file of a new controller', () => {
       { 'controller.listener.names': 'OTHER' },
       'Cannot find information about controller listener name: OTHER',
     ],
-  ])('is refused with %o', (change, message) => {
+  ])('is rejected with %o', (change, message) => {
     const entries = Object.entries({ ...VALID, ...change }).filter(
       ([, value]) => value !== undefined,
     )

@@ -22,7 +22,7 @@ const QUORUM: QuorumDescription = {
 }
 
 describe('quorumStatus', () => {
-  it('tells the greatest lag and who votes', () => {
+  it('reports the maximum lag and the voters', () => {
     expect(quorumStatus('abc', QUORUM)).toEqual([
       'ClusterId:              abc',
       'LeaderId:               2',
@@ -36,7 +36,7 @@ describe('quorumStatus', () => {
     ])
   })
 
-  it('tells no time that is not known, and none when the leader is last', () => {
+  it('reports no lag time if it is unknown or the leader is the slowest', () => {
     const unknown = { ...QUORUM, voters: [replica(1, 80, -1), replica(2, 100, 1000)] }
     expect(quorumStatus('abc', unknown)[5]).toBe('MaxFollowerLagTimeMs:   -1')
     const alone = { ...QUORUM, voters: [replica(2, 100, 1000)] }
@@ -55,7 +55,7 @@ describe('quorumReplication', () => {
     ])
   })
 
-  it('tells how long ago, unless a clock is wrong', () => {
+  it('prints relative times, and rejects clock drift', () => {
     expect(quorumReplication(QUORUM, 1100)[1]).toContain('100 ms ago')
     expect(() => quorumReplication(QUORUM, 950)).toThrow(
       'Error while computing relative time, possible drift in system clock.\n' +

@@ -41,7 +41,7 @@ describe('the file of a reassignment', () => {
     ],
     ['{"version":2}', 'Not supported version field value 2'],
     ['xx', 'is not valid JSON'],
-  ])('is refused as %s', (text, message) => {
+  ])('is rejected as %s', (text, message) => {
     expect(() => parseReassignmentToExecute(text)).toThrow(message)
   })
 

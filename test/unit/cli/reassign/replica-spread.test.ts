@@ -5,7 +5,7 @@ import { spreadReplicas } from '../../../../cli/reassign/replica-spread.ts'
 const PLAIN = [3, 1, 2].map((id) => ({ id, rack: null }))
 
 describe('spreadReplicas', () => {
-  it('goes round the brokers, and shifts the others every round', () => {
+  it('places leaders round-robin and shifts the followers each round', () => {
     expect(spreadReplicas(PLAIN, 7, 2, () => 0)).toEqual([
       [1, 2],
       [2, 3],
@@ -19,7 +19,7 @@ describe('spreadReplicas', () => {
     expect(spreadReplicas([{ id: 7, rack: null }], 2, 1, () => 0)).toEqual([[7], [7]])
   })
 
-  it('refuses more replicas than brokers', () => {
+  it('rejects more replicas than brokers', () => {
     expect(() => spreadReplicas(PLAIN, 1, 4, () => 0)).toThrow(
       'The target replication factor of 4 cannot be reached because only 3 broker(s) are registered or some ' +
         'brokers have all their log directories cordoned.',

@@ -18,19 +18,19 @@ describe('the throttles of a reassignment', () => {
     ],
   )
 
-  it('name those that send and those that receive, in the order of text', () => {
+  it('list source and destination replicas in lexical order', () => {
     expect(throttledReplicas(moves, 'sources')).toEqual(new Map([['t', '0:1,0:2,10:1,10:2']]))
     expect(throttledReplicas(moves, 'destinations')).toEqual(new Map([['t', '0:4,10:3']]))
   })
 
-  it('keep those of a move that nobody mentions', () => {
+  it('include a reassignment that is already in progress', () => {
     const kept = movesOf([{ ...t(5), replicas: [1, 2], adding: [2], removing: [] }], [], [])
     expect(kept).toEqual([{ ...t(5), sources: [1], destinations: [2] }])
   })
 })
 
 describe('the lines of --verify and --list', () => {
-  it('tell of partitions', () => {
+  it('report partition reassignments', () => {
     const wanted = { ...t(0), replicas: [2, 3] }
     expect([null, [2, 3], [1]].map((now) => partitionStateText(wanted, now))).toEqual([
       'Reassignment of partition t-0 is still in progress.',
@@ -45,7 +45,7 @@ describe('the lines of --verify and --list', () => {
     )
   })
 
-  it('tell of replicas between directories', () => {
+  it('report moves between log directories', () => {
     const replica = { ...t(0), broker: 3, path: '/new' }
     const tell = (current: string | null, future: string | null): string =>
       moveStateText(replica, moveState({ current, future }, replica.path))

@@ -25,7 +25,7 @@ describe('the credential of --add-scram', () => {
     )
   })
 
-  it('makes a salt of its own for each', () => {
+  it('generates a new salt each time', () => {
     const text = 'SCRAM-SHA-512=[name="alice",iterations=5000,password=a]b]'
     const [one, two] = [scramCredential(text), scramCredential(text)]
     expect(one).toMatchObject({ name: 'alice', mechanism: 2, iterations: 5000 })
@@ -57,7 +57,7 @@ describe('the credential of --add-scram', () => {
     ],
     [`${SHA_256}[name=a,password=]`, 'Empty key'],
     [`${SHA_256}[name=a,password=x,foo=1,bar=2]`, 'Unknown SCRAM configurations: bar, foo'],
-  ])('refuses %s as Kafka does', (text, message) => {
+  ])('rejects %s as Kafka does', (text, message) => {
     expect(() => scramCredential(text)).toThrow(new KafketteError('FORMAT', message))
   })
 })

@@ -57,7 +57,7 @@ describe('the options of topics', () => {
     expect(check(line).problem).toBe(problem)
   })
 
-  it('warn of what has no effect', () => {
+  it('warn about options that have no effect', () => {
     expect(check('--bootstrap-server b --create --topic a --delete-config x').told).toEqual([
       'delete-config option is no longer supported and deprecated since version 4.0. ' +
         'The config will be fully removed in future releases.',
@@ -77,7 +77,7 @@ describe('parseReplicaAssignment', () => {
     ['1:1,2:3', 'Partition replica lists may not contain duplicate entries: 1'],
     ['1:2,2', 'Partition 1 has different replication factor: [2]'],
     ['1:x', 'For input string: "x"'],
-  ])('refuses %s', (text, message) => {
+  ])('rejects %s', (text, message) => {
     expect(() => parseReplicaAssignment(text)).toThrow(message)
   })
 })

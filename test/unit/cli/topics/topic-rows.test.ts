@@ -28,7 +28,7 @@ describe('the rows of topics --describe', () => {
       ['min.insync.replicas', '1'],
       ['retention.ms', '1000'],
     ])
-    // All settings of a topic, as brokers answer them: the order depends on how many there are.
+    // Every topic config, as a broker returns them, because the order depends on their number.
     const configs = [...topicConfigDef.keys.keys()].map((name) =>
       config(name, set.get(name) ?? 'x', set.has(name) ? 1 : 5),
     )
@@ -39,7 +39,7 @@ describe('the rows of topics --describe', () => {
     expect(topicRow({ ...topic, id: ZERO_UUID }, [], null)).not.toContain('TopicId')
   })
 
-  it('show a partition, without a leader, without knowledge of eligible leaders, and on the move', () => {
+  it('show a partition that is leaderless, has no ELR or is being reassigned', () => {
     expect(partitionRow('t', PARTITION, null)).toBe(
       '\tTopic: t\tPartition: 0\tLeader: 2\tReplicas: 2,3,1\tIsr: 2,3\tElr: \tLastKnownElr: 1',
     )
@@ -50,7 +50,7 @@ describe('the rows of topics --describe', () => {
     )
   })
 
-  it('count replicas that are to stay', () => {
+  it('exclude adding replicas from the replication factor', () => {
     expect(replicationFactor(PARTITION, MOVE)).toBe(2)
     expect(replicationFactor({ ...PARTITION, replicas: [2, 5] }, MOVE)).toBe(2)
     expect(replicationFactor(PARTITION, null)).toBe(3)
