@@ -14,14 +14,14 @@ import {
   failureReason,
   planReportJson,
   planReportText,
-  storyMarkdown,
+  timelineMarkdown,
   verdictLine,
 } from './lib/plan-report-text.ts'
-import { carryOut, type PlanReport, type RunChoice } from './lib/plan-run.ts'
+import { runScenario, type PlanReport, type RunChoice } from './lib/plan-run.ts'
 import { runOptions, type RunFlags, type RunOptions } from './lib/run-options.ts'
 import type { Play, Scenario, ScenarioResult } from './lib/scenario.ts'
-import { Story } from './lib/story.ts'
-import { canRunTwin, runTwin } from './lib/twins.ts'
+import { LiveTimeline } from './lib/story.ts'
+import { canRunNegativeControl, runNegativeControl } from './lib/twins.ts'
 
 const FAILURE_EXIT_CODE = 1
 const USAGE_EXIT_CODE = 2
@@ -98,7 +98,7 @@ function runAs(scenario: Scenario, options: RunOptions): Promise<boolean> {
 
 async function runOnce(scenario: Scenario, options: RunOptions): Promise<boolean> {
   const plan = scenario.plan(options.seeds.first)
-  const { report } = await carryOut(
+  const { report } = await runScenario(
     scenario,
     options.isJittered ? jittered(plan) : plan,
     choiceOf(options),
@@ -116,7 +116,7 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
   const failed: PlanReport[] = []
   for (let seed = first; seed <= last; seed += 1) {
     const plan = jittered(scenario.plan(seed))
-    const { report } = await carryOut(scenario, plan, { ...choiceOf(options), seed })
+    const { report } = await runScenario(scenario, plan, { ...choiceOf(options), seed })
     if (report.verdict === 'pass') continue
     failed.push(report)
     writeOut(report, options)
@@ -140,7 +140,7 @@ async function runMany(scenario: Scenario, options: RunOptions): Promise<boolean
 
 async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolean> {
   const choice = choiceOf(options)
-  const twins = scenario.twins.filter((twin) => canRunTwin(twin, choice))
+  const twins = scenario.twins.filter((twin) => canRunNegativeControl(twin, choice))
   if (twins.length === 0) {
     throw new ConfigError(
       `Scenario "${scenario.name}" has no negative controls in ${options.mode} mode`,
@@ -148,7 +148,7 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
   }
   const reports = []
   for (const twin of twins) {
-    const report = await runTwin(scenario, twin, choice)
+    const report = await runNegativeControl(scenario, twin, choice)
     reports.push(report)
     if (options.isJson) continue
     const mark = report.isAsItShould ? colors.green('ok  ') : colors.red('FAIL')
@@ -169,7 +169,7 @@ async function runTwins(scenario: Scenario, options: RunOptions): Promise<boolea
 }
 
 async function runPlay(scenario: Scenario, play: Play, options: RunOptions): Promise<boolean> {
-  const story = new Story({ isSilent: options.isJson })
+  const story = new LiveTimeline({ isSilent: options.isJson })
   let result: ScenarioResult | null = null
   let error: string | null = null
   try {
@@ -219,5 +219,5 @@ function writeOut(report: PlanReport, { outDirectory }: RunOptions): void {
   writeFileSync(join(outDirectory, 'verdict.json'), `${planReportJson(report)}\n`)
   const entries = report.history.map((entry) => JSON.stringify(entry))
   writeFileSync(join(outDirectory, 'history.jsonl'), `${entries.join('\n')}\n`)
-  writeFileSync(join(outDirectory, 'story.md'), storyMarkdown(report))
+  writeFileSync(join(outDirectory, 'story.md'), timelineMarkdown(report))
 }

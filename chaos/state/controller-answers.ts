@@ -9,7 +9,7 @@ const ISR_EVENTS: ReadonlySet<string> = new Set(['partition.isr-shrunk', 'partit
  * The controller commits an ISR change before it responds, so a leader's partition epoch is never
  * ahead of the committed metadata. Otherwise a controller failover could lose the change.
  */
-export class ControllerAnswersCheck implements StateCheck {
+export class ControllerResponsesCheck implements StateCheck {
   readonly invariants = ['Q13'] as const
   readonly #watch: ReplicaWatch
   readonly #metadata: MetadataWatch

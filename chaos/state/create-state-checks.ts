@@ -1,7 +1,7 @@
 import { AcknowledgementsCheck } from './acknowledgements.ts'
 import { BrokerEpochsCheck } from './broker-epochs.ts'
 import { CommittedPrefixCheck } from './committed-prefix.ts'
-import { ControllerAnswersCheck } from './controller-answers.ts'
+import { ControllerResponsesCheck } from './controller-answers.ts'
 import { CoordinatorDecisionsCheck } from './coordinator-decisions.ts'
 import {
   CoordinatorReplayCheck,
@@ -54,7 +54,7 @@ export function createStateChecks(state: ClusterState, report: StateReport): Sta
     highWatermarks,
     replicas,
     new QuorumCommitsCheck(metadata, elections),
-    new ControllerAnswersCheck(replicas, metadata),
+    new ControllerResponsesCheck(replicas, metadata),
     isr,
     new IsrCompletenessCheck(metadata, replicas),
     new BrokerEpochsCheck(metadata),

@@ -1,4 +1,4 @@
-import { calendarOf } from '../api/data/calendar.ts'
+import { formatDateStrings } from '../api/data/calendar.ts'
 
 /** A herder operation that a request may have to wait for (Java's Stage). */
 export interface Stage {
@@ -19,5 +19,5 @@ export function stageText({ description, startedMs, completedMs }: Stage): strin
 
 /** Formats a time like Java's Instant, which omits a zero fraction. */
 function instant(ms: number): string {
-  return calendarOf(ms).timestamp.replace('.000Z', 'Z')
+  return formatDateStrings(ms).timestamp.replace('.000Z', 'Z')
 }

@@ -1,7 +1,7 @@
 import {
   copiesLines,
-  leavesInOrder,
-  leavingsOf,
+  shutsDownCleanly,
+  shutdownTimes,
   movesOf,
   sunkLines,
   taskRunsOf,
@@ -43,7 +43,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
   chaos: '14s',
   profile: 'connect',
   expect: [
-    leavesInOrder(6),
+    shutsDownCleanly(6),
     shows('tasks begin in many generations', (evidence) => {
       const starts = taskRunsOf(evidence).filter(({ operation }) => operation.op === 'task-started')
       const { size } = new Set(starts.map(({ operation }) => operation.generation))
@@ -55,7 +55,7 @@ export const connectRebalanceStorm = scenario('connect-rebalance-storm', {
     shows(
       'lines arrive in the storm',
       (evidence) => {
-        const times = leavingsOf(evidence)
+        const times = shutdownTimes(evidence)
         const [fromMs, untilMs] = [times[1] ?? 0, times.at(-1) ?? 0]
         const history = evidence.history.filter(({ atMs }) => atMs > fromMs && atMs < untilMs)
         const count = sunkLines({ ...evidence, history })

@@ -1,4 +1,4 @@
-import { copiesLines, leavesInOrder, taskRunsOf } from '../lib/connect-evidence.ts'
+import { copiesLines, shutsDownCleanly, taskRunsOf } from '../lib/connect-evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, connectWorkers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -30,7 +30,7 @@ export const connectRollingBounce = scenario('connect-rolling-bounce', {
   profile: 'connect',
   expect: [
     copiesLines(100),
-    leavesInOrder(3),
+    shutsDownCleanly(3),
     shows('tasks begin again after each kill', (evidence) => {
       const incarnations = new Set(taskRunsOf(evidence).map(({ process }) => process))
       const isMet = ['worker-1/2', 'worker-2/2', 'worker-3/2'].some((each) =>

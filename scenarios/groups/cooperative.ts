@@ -2,7 +2,7 @@ import { chaosBeginMs } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { ownershipsOf, processesAll, revocationsOf } from '../lib/group-evidence.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5, 6, 7]
 /** On real processes, the first member briefly owns every partition while the group forms. */
@@ -60,7 +60,7 @@ export const cooperative = scenario('cooperative', {
       says: 'The group leader receives each member’s first subscription, with outdated owned partitions.',
       plant: 'subscription-of-the-first-join',
       seeds: 5,
-      mustFail: ['G7', 'G1', 'G6', ...STUCK],
+      mustFail: ['G7', 'G1', 'G6', ...LIVENESS_INVARIANTS],
     },
     {
       name: 'an eager assignor',

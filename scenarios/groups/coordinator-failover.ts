@@ -3,7 +3,7 @@ import { shows, sometimes } from '../lib/expectation.ts'
 import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 
 /**
  * The group coordinator is killed during a rebalance, and again between commits. Generations must
@@ -59,7 +59,7 @@ export const coordinatorFailover = scenario('coordinator-failover', {
       says: 'A new coordinator does not load the records above its high watermark.',
       plant: 'uncommitted-not-loaded',
       seeds: 5,
-      mustFail: ['G5', 'G4', 'G2', 'G6', ...STUCK, 'CRASH'],
+      mustFail: ['G5', 'G4', 'G2', 'G6', ...LIVENESS_INVARIANTS, 'CRASH'],
     },
   ],
 })

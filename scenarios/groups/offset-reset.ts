@@ -1,6 +1,6 @@
 import type { HistoryEntry } from '../../checker/history/history.ts'
 import type { CommitOperation } from '../../checker/history/operation.ts'
-import { endedSends, type Evidence, type Mode } from '../lib/evidence.ts'
+import { completedSends, type Evidence, type Mode } from '../lib/evidence.ts'
 import { shows } from '../lib/expectation.ts'
 import { at, c3, coordinatorOf, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -73,7 +73,7 @@ function wrongTimes(evidence: Evidence): readonly string[] {
   for (const { kind, atMs, operation } of evidence.history) {
     if (kind === 'invoke' && operation.op === 'send') invokedMs.set(operation.value, atMs)
   }
-  const sends = endedSends(evidence).filter(({ kind }) => kind === 'ok')
+  const sends = completedSends(evidence).filter(({ kind }) => kind === 'ok')
   return resets(evidence).flatMap(({ operation, of }) => {
     const { resetTo, partition, offset, sinceMs = 0 } = operation
     if (resetTo !== 'time') return []

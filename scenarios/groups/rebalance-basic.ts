@@ -2,7 +2,7 @@ import { shows, sometimes } from '../lib/expectation.ts'
 import { generationsOf, getsWhatWasAcked, processesAll } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 
 const KAFKAJS = {
   groupId: 'k',
@@ -55,7 +55,7 @@ export const rebalanceBasic = scenario('rebalance-basic', {
       name: 'one assignment for all',
       says: 'Every member receives the first assignment in the leader’s SyncGroup request.',
       plant: 'assignments-by-place',
-      mustFail: ['G1', 'G6', ...STUCK],
+      mustFail: ['G1', 'G6', ...LIVENESS_INVARIANTS],
     },
   ],
 })

@@ -9,7 +9,7 @@ import {
 import { kafkajs } from '../lib/kafkajs-clients.ts'
 import { at, c3, group, producers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { togetherOn } from '../lib/span.ts'
+import { faultOverlap } from '../lib/span.ts'
 
 /** The kafkajs members run as separate clients, so that one can be paused. */
 const KAFKAJS = { groupId: 'k', members: 1, sessionTimeoutMs: 1500, everyMs: 300 } as const
@@ -84,7 +84,7 @@ function losses(evidence: Evidence, groupId: string, member: string): number {
 
 /** Counts the partitions that `member` reads while the other kafkajs consumer is paused. */
 function partitionsReadBy(evidence: Evidence, member: string): number {
-  const sleep = togetherOn(evidence, ({ row }) => row.target === 'kjs-a')
+  const sleep = faultOverlap(evidence, ({ row }) => row.target === 'kjs-a')
   const partitions = new Set<number>()
   for (const { atMs, process, operation } of evidence.history) {
     if (sleep === null || atMs < sleep.fromMs || atMs > sleep.untilMs) continue

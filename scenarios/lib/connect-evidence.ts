@@ -47,13 +47,13 @@ export function copiesLines(least: number): Expectation {
 }
 
 /** The times at which workers shut down cleanly for a planned restart. */
-export function leavingsOf({ events }: Evidence): readonly number[] {
+export function shutdownTimes({ events }: Evidence): readonly number[] {
   return events.flatMap(({ atMs, event }) => (event.kind === 'workload.worker-left' ? [atMs] : []))
 }
 
-export function leavesInOrder(least: number): Expectation {
+export function shutsDownCleanly(least: number): Expectation {
   return shows(`at least ${least} times a worker ends in order`, (evidence) => {
-    const { length } = leavingsOf(evidence)
+    const { length } = shutdownTimes(evidence)
     return { isMet: length >= least, detail: `${length}` }
   })
 }

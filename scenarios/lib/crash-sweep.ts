@@ -3,7 +3,7 @@ import type { Plan } from '../../checker/plan/plan.ts'
 import { runPlan } from '../../chaos/run/run-plan.ts'
 import type { FiredFault, RunResult } from '../../chaos/run/run-result.ts'
 import { Trace } from '../../src/sim/trace.ts'
-import type { HeardEvent } from './evidence.ts'
+import type { ObservedEvent } from './evidence.ts'
 import { tornPrefix } from './legal-prefix.ts'
 
 /** The kinds of crash. Each is tried after every disk operation. */
@@ -66,13 +66,13 @@ class Sum {
 export function crashSweep(
   plan: Plan,
   options: CrashSweepOptions,
-  onHeard: (heard: HeardEvent) => void,
+  onHeard: (heard: ObservedEvent) => void,
 ): RunResult {
   const sum = new Sum()
   let last: RunResult | null = null
   for (const ending of ENDINGS) {
     for (let operation = 1; operation <= MAX_OPERATIONS; operation += 1) {
-      const events: HeardEvent[] = []
+      const events: ObservedEvent[] = []
       const result = runPlan(crashing(plan, ending, operation, options), {
         onEvent: (event) => events.push({ atMs: event.atMs, event }),
       })
@@ -107,7 +107,7 @@ function crashing(
 /** Fails an otherwise passing run if the recovered log is not a valid prefix. */
 function withPrefix(
   result: RunResult,
-  events: readonly HeardEvent[],
+  events: readonly ObservedEvent[],
   kind: FaultKind,
   { node, topic }: CrashSweepOptions,
 ): RunResult {
@@ -128,19 +128,19 @@ function withPrefix(
 }
 
 /** Data covered by a successful fsync must survive any crash. */
-function lostDurable(events: readonly HeardEvent[]): string | null {
+function lostDurable(events: readonly ObservedEvent[]): string | null {
   const found = events.find(({ event }) => event.kind === 'log.behind-recovery-point')
   if (found === undefined) return null
   const { topic, partition, ...fields } = found.event.fields
   return `${String(topic)}-${String(partition)} lost data that had been synced: ${JSON.stringify(fields)}`
 }
 
-function crashedAtMs(events: readonly HeardEvent[], node: string): number | null {
+function crashedAtMs(events: readonly ObservedEvent[], node: string): number | null {
   const found = events.find(({ event }) => event.kind === 'node.crashed' && event.node === node)
   return found?.atMs ?? null
 }
 
-function shifted({ atMs, event }: HeardEvent, byMs: number): HeardEvent {
+function shifted({ atMs, event }: ObservedEvent, byMs: number): ObservedEvent {
   return { atMs: atMs + byMs, event: { ...event, atMs: event.atMs + byMs } }
 }
 

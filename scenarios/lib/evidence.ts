@@ -9,7 +9,7 @@ export const MODES = ['sim', 'real', 'kafka'] as const
 export type Mode = (typeof MODES)[number]
 
 /** A node event with the time at which it was received, on the history's clock. */
-export interface HeardEvent {
+export interface ObservedEvent {
   readonly atMs: number
   readonly event: NodeEvent
 }
@@ -19,12 +19,12 @@ export interface Evidence {
   readonly mode: Mode
   readonly plan: Plan
   readonly history: readonly HistoryEntry[]
-  readonly events: readonly HeardEvent[]
+  readonly events: readonly ObservedEvent[]
   readonly fired: readonly FiredFault[]
   readonly probes: Readonly<Record<string, number>>
 }
 
-export interface EndedSend {
+export interface CompletedSend {
   readonly atMs: number
   readonly process: string
   readonly kind: 'ok' | 'fail' | 'info'
@@ -43,8 +43,8 @@ export function firstFaultMs({ fired }: Evidence): number | null {
 }
 
 /** All completed sends, in completion order. */
-export function endedSends({ history }: Evidence): readonly EndedSend[] {
-  const ended: EndedSend[] = []
+export function completedSends({ history }: Evidence): readonly CompletedSend[] {
+  const ended: CompletedSend[] = []
   for (const { atMs, process, kind, operation } of history) {
     if (operation.op === 'send' && kind !== 'invoke') ended.push({ atMs, process, kind, operation })
   }
@@ -66,7 +66,7 @@ export function finalValues({ history }: Evidence, topic?: string): readonly str
 /** Acknowledged values that the final read did not find. */
 export function lostValues(evidence: Evidence, acks?: -1 | 0 | 1): readonly string[] {
   const present = new Set(finalValues(evidence))
-  return endedSends(evidence)
+  return completedSends(evidence)
     .filter(({ kind, operation }) => kind === 'ok' && (acks ?? operation.acks) === operation.acks)
     .map(({ operation }) => operation.value)
     .filter((value) => !present.has(value))

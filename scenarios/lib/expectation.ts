@@ -1,9 +1,9 @@
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
 import {
   chaosBeginMs,
-  endedSends,
+  completedSends,
   firstFaultMs,
-  type EndedSend,
+  type CompletedSend,
   type Evidence,
   type Mode,
 } from './evidence.ts'
@@ -91,9 +91,9 @@ export function shows(
 }
 
 /** Expects at least one completed send that matches. */
-export function showsSend(name: string, fits: (send: EndedSend) => boolean): Expectation {
+export function showsSend(name: string, fits: (send: CompletedSend) => boolean): Expectation {
   return shows(name, (evidence) => {
-    const count = endedSends(evidence).filter(fits).length
+    const count = completedSends(evidence).filter(fits).length
     return { isMet: count > 0, detail: `${count} sends` }
   })
 }
@@ -134,7 +134,7 @@ export function ackedBy(topic: string, partition: number): Condition {
   return {
     says: `${topic}-${partition} acknowledges acks=all`,
     firstMs: (evidence, fromMs) =>
-      endedSends(evidence).find(
+      completedSends(evidence).find(
         ({ atMs, kind, operation }) =>
           atMs >= fromMs &&
           kind === 'ok' &&

@@ -1,4 +1,4 @@
-import { endedSends, finalValues, firstFaultMs, lostValues, type Evidence } from './evidence.ts'
+import { completedSends, finalValues, firstFaultMs, lostValues, type Evidence } from './evidence.ts'
 import type { Figure } from './scenario.ts'
 
 /** The metrics that every report includes. */
@@ -13,7 +13,7 @@ export const STANDARD_FIGURES: readonly Figure[] = [
 ]
 
 function countOf(evidence: Evidence, kind: 'ok' | 'fail' | 'info'): number {
-  return endedSends(evidence).filter((send) => send.kind === kind).length
+  return completedSends(evidence).filter((send) => send.kind === kind).length
 }
 
 function duplicates(evidence: Evidence): number {
@@ -26,7 +26,7 @@ function longestGap(evidence: Evidence): string {
   const fromMs = firstFaultMs(evidence) ?? 0
   const lastMs = new Map<string, number>()
   let longestMs = 0
-  for (const { atMs, kind, operation } of endedSends(evidence)) {
+  for (const { atMs, kind, operation } of completedSends(evidence)) {
     if (kind !== 'ok' || operation.acks !== -1) continue
     const key = `${operation.topic}-${operation.partition}`
     const beforeMs = lastMs.get(key)

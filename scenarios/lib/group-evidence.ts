@@ -1,5 +1,5 @@
 import type { OwnershipOperation } from '../../checker/history/operation.ts'
-import { endedSends, finalValues, type Evidence } from './evidence.ts'
+import { completedSends, finalValues, type Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 import { listOf } from './outcome.ts'
 import { chaosSpan } from './span.ts'
@@ -81,7 +81,7 @@ export function getsWhatWasAcked(name: string): Expectation {
   return shows(`${name} gets what was acknowledged`, (evidence) => {
     const processed = processedBy(evidence, name)
     const untilMs = chaosSpan(evidence).untilMs - ON_THE_WAY_MS
-    const missing = endedSends(evidence)
+    const missing = completedSends(evidence)
       .filter(({ kind, atMs }) => kind === 'ok' && atMs < untilMs)
       .map(({ operation }) => operation.value)
       .filter((value) => !processed.has(value))

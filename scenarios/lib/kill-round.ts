@@ -7,7 +7,7 @@ import type { History } from './history.ts'
 import type { KafkajsWorkload } from './kafkajs-workload.ts'
 import { logEndOffset } from './log-end.ts'
 import type { Round } from './round.ts'
-import type { Story } from './story.ts'
+import type { LiveTimeline } from './story.ts'
 import { until } from './until.ts'
 
 /** Time for the leader to respond to fetches that were in flight when the followers were paused. */
@@ -24,7 +24,7 @@ export interface Truncation {
 
 export interface KillRound {
   readonly title: string
-  readonly story: Story
+  readonly story: LiveTimeline
   readonly cluster: Cluster
   readonly view: ClusterView
   readonly watch: ControllerWatch
@@ -48,30 +48,30 @@ export async function killRound(round: KillRound): Promise<Round> {
   const killedMs = story.nowMs()
   await cluster.broker(leader).kill()
   resumeOthers(round)
-  story.tell(
+  story.log(
     `Broker ${leader} was killed with SIGKILL after ${history.acks.length} acknowledged records`,
   )
   const newLeader = await view.newLeader(topic, partition, leader)
-  story.tell(`Broker ${newLeader} was elected leader of ${name} from the ISR`)
+  story.log(`Broker ${newLeader} was elected leader of ${name} from the ISR`)
   const unavailableMs = await until(
     { what: `an acknowledgement from ${name} after the kill`, timeoutMs: 15_000 },
     () => history.unavailableMs(partition, killedMs),
   )
-  story.tell(`Writes to ${name} resumed after ${Math.round(unavailableMs)} ms`)
+  story.log(`Writes to ${name} resumed after ${Math.round(unavailableMs)} ms`)
   if (round.watch.controllerId !== leader) {
-    story.tell(
+    story.log(
       `The active controller is broker ${round.watch.controllerId} (epoch ${round.watch.epoch})`,
     )
   }
   const restartedMs = story.nowMs()
   await cluster.broker(leader).start()
-  story.tell(`Broker ${leader} restarted with the same port and data directory`)
+  story.log(`Broker ${leader} restarted with the same port and data directory`)
   await view.fullIsr(round.topics, cluster.brokers.length)
   const backInIsrMs = story.nowMs() - restartedMs
   const truncations = round.truncations.filter(({ brokerId }) => brokerId === leader)
   const records = truncations.reduce((sum, { from, to }) => sum + from - to, 0)
-  story.tell(`Broker ${leader} truncated ${records} unacknowledged records and caught up`)
-  story.tell(`Broker ${leader} rejoined the ISR of every partition`)
+  story.log(`Broker ${leader} truncated ${records} unacknowledged records and caught up`)
+  story.log(`Broker ${leader} rejoined the ISR of every partition`)
   return {
     title: round.title,
     killed: leader,
@@ -103,7 +103,7 @@ async function leaveUnreplicatedTail(round: KillRound): Promise<void> {
       return end !== null && end >= wanted
     },
   ).catch(() => null)
-  story.tell(
+  story.log(
     `Brokers ${others.map(({ id }) => id).join(' and ')} were paused, so broker ${leader} cannot replicate new records`,
   )
 }

@@ -1,4 +1,4 @@
-import { endedSends, finalValues, firstFaultMs, lostValues, type Evidence } from './evidence.ts'
+import { completedSends, finalValues, firstFaultMs, lostValues, type Evidence } from './evidence.ts'
 import { shows, type Expectation } from './expectation.ts'
 import { chaosSpan } from './span.ts'
 
@@ -19,7 +19,7 @@ export const LOSES_NOTHING: Expectation = shows('no acked record is lost', (evid
 
 /** Every send is acknowledged, possibly after retries. */
 export const NO_SEND_FAILS: Expectation = shows('no send fails', (evidence) => {
-  const failed = endedSends(evidence).filter(({ kind }) => kind !== 'ok')
+  const failed = completedSends(evidence).filter(({ kind }) => kind !== 'ok')
   const [first] = failed
   const why = first === undefined ? '' : `, the first with ${first.operation.error ?? first.kind}`
   return { isMet: failed.length === 0, detail: `${failed.length} unacknowledged${why}` }

@@ -50,7 +50,7 @@ export function planReportJson(report: PlanReport): string {
 }
 
 /** The complete timeline as a Markdown table. */
-export function storyMarkdown(report: PlanReport): string {
+export function timelineMarkdown(report: PlanReport): string {
   const rows = report.timeline.map(
     ({ atMs, text, state }) =>
       `| ${seconds(atMs)} | ${text} | ${state === null ? ' | | |' : `${state.leader} | ${state.isr.join(' ')} | ${state.highWatermark} | ${state.epoch} |`}`,

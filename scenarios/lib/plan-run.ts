@@ -13,7 +13,7 @@ import { runOnStage } from '../../chaos/real/run-on-stage.ts'
 import { ProbeCounter } from '../../chaos/run/probe-counter.ts'
 import type { RunResult } from '../../chaos/run/run-result.ts'
 import { startKafkaStage } from '../../chaos/apache-kafka/start-kafka-stage.ts'
-import type { Evidence, HeardEvent, Mode } from './evidence.ts'
+import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import { STANDARD_FIGURES } from './figures.ts'
 import { kafkajsClients } from './kafkajs-clients.ts'
 import type { Scenario } from './scenario.ts'
@@ -58,7 +58,7 @@ export interface PlanReport {
   readonly history: readonly HistoryEntry[]
 }
 
-export interface CarriedOut {
+export interface ScenarioRun {
   readonly report: PlanReport
   readonly evidence: Evidence
 }
@@ -67,13 +67,13 @@ export interface CarriedOut {
 const RARELY_EXERCISED: ReadonlySet<InvariantId> = new Set<InvariantId>(['D4'])
 
 /** Runs one plan of a scenario and evaluates its invariants and expectations. */
-export async function carryOut(
+export async function runScenario(
   scenario: Scenario,
   plan: Plan,
   choice: RunChoice,
-): Promise<CarriedOut> {
+): Promise<ScenarioRun> {
   const startedMs = performance.now()
-  const events: HeardEvent[] = []
+  const events: ObservedEvent[] = []
   const probes = new ProbeCounter(PROBES, () => undefined)
   const result = await runIn(scenario, plan, choice, (heard) => {
     events.push(heard)
@@ -127,7 +127,7 @@ async function runIn(
   scenario: Scenario,
   plan: Plan,
   choice: RunChoice,
-  onHeard: (heard: HeardEvent) => void,
+  onHeard: (heard: ObservedEvent) => void,
 ): Promise<RunResult> {
   if (choice.mode === 'sim') {
     if (scenario.simPlay !== null) return scenario.simPlay(plan, onHeard)

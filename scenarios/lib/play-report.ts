@@ -5,7 +5,7 @@ import { displayName } from './display-names.ts'
 import { checkLine } from './plan-report-text.ts'
 import type { Round } from './round.ts'
 import type { ScenarioResult } from './scenario.ts'
-import type { StoryLine } from './story.ts'
+import type { TimelineEntry } from './story.ts'
 
 /** Without this, the table library colours its borders even when writing to a file. */
 const PLAIN = { head: [], border: [] }
@@ -19,7 +19,7 @@ export interface Report {
   readonly result: ScenarioResult | null
   /** The error that aborted the scenario. */
   readonly error: string | null
-  readonly story: readonly StoryLine[]
+  readonly story: readonly TimelineEntry[]
 }
 
 export function reportText(report: Report): string {

@@ -32,11 +32,11 @@ import type { RunResult } from '../../chaos/run/run-result.ts'
 import { assert } from '../../src/base/assert.ts'
 import type { Check, Tally } from './checks.ts'
 import { parseDurationMs, type Duration } from '../../fixture/duration.ts'
-import type { Evidence, HeardEvent, Mode } from './evidence.ts'
+import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
 import type { Round } from './round.ts'
-import type { Story } from './story.ts'
+import type { LiveTimeline } from './story.ts'
 
 export const SECTIONS = {
   A: 'Replication and failover',
@@ -57,12 +57,12 @@ export interface Figure {
 }
 
 /** The liveness invariants, one of which fails when a cluster does not recover. */
-export const STUCK = ['L1', 'L2', 'L3', 'L4', 'L5', 'L8'] as const
+export const LIVENESS_INVARIANTS = ['L1', 'L2', 'L3', 'L4', 'L5', 'L8'] as const
 
 /**
  * A negative control: a variant of the scenario with one deliberate defect that must be detected.
  */
-export interface Twin {
+export interface NegativeControl {
   readonly name: string
   /** One sentence that describes the defect and its consequence. */
   readonly says: string
@@ -103,17 +103,17 @@ export interface ScenarioDefinition {
   readonly figures?: readonly Figure[]
   /** The partition that the timeline follows. Default: partition 0 of the first topic. */
   readonly watch?: { readonly topic: string; readonly partition: number }
-  readonly twins?: readonly Twin[]
+  readonly twins?: readonly NegativeControl[]
   readonly play?: Play
   readonly simPlay?: SimPlay | null
   readonly bulk?: Bulk | null
 }
 
 /** A custom simulated run, such as one that repeats the plan for every crash point. */
-export type SimPlay = (plan: Plan, onHeard: (heard: HeardEvent) => void) => RunResult
+export type SimPlay = (plan: Plan, onHeard: (heard: ObservedEvent) => void) => RunResult
 
 /** A custom run on real processes, which writes its own timeline. */
-export type Play = (story: Story) => Promise<ScenarioResult>
+export type Play = (story: LiveTimeline) => Promise<ScenarioResult>
 
 export interface Scenario {
   readonly name: string
@@ -128,7 +128,7 @@ export interface Scenario {
   readonly invariants: readonly InvariantId[]
   readonly figures: readonly Figure[]
   readonly watch: { readonly topic: string; readonly partition: number }
-  readonly twins: readonly Twin[]
+  readonly twins: readonly NegativeControl[]
   /** Replaces the plan in `real` mode. */
   readonly play: Play | null
   /** Replaces the standard runner in `sim` mode. */
@@ -138,7 +138,7 @@ export interface Scenario {
 }
 
 /** A custom run on real processes with a configurable number of records. */
-export type Bulk = (story: Story, records: number) => Promise<ScenarioResult>
+export type Bulk = (story: LiveTimeline, records: number) => Promise<ScenarioResult>
 
 /** The result of a `play` or `bulk` run. */
 export interface ScenarioResult {

@@ -1,5 +1,5 @@
 import type { FiredFault } from '../../chaos/run/run-result.ts'
-import { chaosBeginMs, endedSends, type EndedSend, type Evidence } from './evidence.ts'
+import { chaosBeginMs, completedSends, type CompletedSend, type Evidence } from './evidence.ts'
 
 /** An interval, in milliseconds since the start of the run. */
 export interface Span {
@@ -8,7 +8,10 @@ export interface Span {
 }
 
 /** The interval in which all matching faults were active, or null if they never overlapped. */
-export function togetherOn({ fired }: Evidence, fits: (fault: FiredFault) => boolean): Span | null {
+export function faultOverlap(
+  { fired }: Evidence,
+  fits: (fault: FiredFault) => boolean,
+): Span | null {
   const faults = fired.filter((fault) => !fault.isIdle && fits(fault))
   if (faults.length === 0) return null
   const fromMs = Math.max(...faults.map(({ atMs }) => atMs))
@@ -32,10 +35,10 @@ export function after(span: Span | null, skippedMs: number): Span | null {
 export function acksIn(
   evidence: Evidence,
   span: Span | null,
-  fits: (send: EndedSend) => boolean = () => true,
-): readonly EndedSend[] {
+  fits: (send: CompletedSend) => boolean = () => true,
+): readonly CompletedSend[] {
   if (span === null) return []
-  return endedSends(evidence).filter(
+  return completedSends(evidence).filter(
     (send) =>
       send.kind === 'ok' && send.atMs >= span.fromMs && send.atMs < span.untilMs && fits(send),
   )

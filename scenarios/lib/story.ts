@@ -1,6 +1,6 @@
 import { colors } from '../../src/real/colors.ts'
 
-export interface StoryLine {
+export interface TimelineEntry {
   /** Milliseconds since the scenario began. */
   readonly atMs: number
   readonly text: string
@@ -11,8 +11,8 @@ interface Printer {
 }
 
 /** Records the timeline of a scenario and prints each line as it happens. */
-export class Story {
-  readonly lines: StoryLine[] = []
+export class LiveTimeline {
+  readonly lines: TimelineEntry[] = []
   readonly #startedMs = performance.now()
   readonly #isSilent: boolean
   #bar: Printer | null = null
@@ -30,7 +30,7 @@ export class Story {
     return performance.now() - this.#startedMs
   }
 
-  tell(text: string): void {
+  log(text: string): void {
     const line = { atMs: Math.round(this.nowMs()), text }
     this.lines.push(line)
     this.#print(`${colors.dim(`${seconds(line.atMs)} s`)}  ${text}\n`)

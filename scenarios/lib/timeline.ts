@@ -1,7 +1,7 @@
 import { faultName, type FaultKind } from '../../checker/plan/fault.ts'
 import type { NodeEvent } from '../../src/ports/events.ts'
 import type { FiredFault } from '../../chaos/run/run-result.ts'
-import { chaosBeginMs, endedSends, type Evidence } from './evidence.ts'
+import { chaosBeginMs, completedSends, type Evidence } from './evidence.ts'
 
 /** The state of the partition that the timeline follows. */
 export interface PartitionState {
@@ -178,7 +178,7 @@ function watermarkMoments(evidence: Evidence, watched: Watched): readonly Moment
 /** The first failed send for each combination of error and acks, with the number of failures. */
 function sendMoments(evidence: Evidence): readonly Moment[] {
   const firsts = new Map<string, { readonly atMs: number; count: number; who: string }>()
-  for (const { atMs, process, kind, operation } of endedSends(evidence)) {
+  for (const { atMs, process, kind, operation } of completedSends(evidence)) {
     if (kind === 'ok') continue
     const acks = operation.acks === -1 ? 'all' : String(operation.acks)
     const key = `${operation.error ?? 'an error'} with acks=${acks}`

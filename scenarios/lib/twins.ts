@@ -3,13 +3,13 @@ import { messageOf } from '../../src/base/errors.ts'
 import { plantedStart } from '../../chaos/mutants/planted-process.ts'
 import { LaunchedProcess } from '../../chaos/process/launched-process.ts'
 import { displayName, failureLabel } from './display-names.ts'
-import { carryOut, type CarriedOut, type PlanReport, type RunChoice } from './plan-run.ts'
-import type { Scenario, Twin } from './scenario.ts'
+import { runScenario, type ScenarioRun, type PlanReport, type RunChoice } from './plan-run.ts'
+import type { Scenario, NegativeControl } from './scenario.ts'
 
 const RUN = fileURLToPath(new URL('../run.ts', import.meta.url))
 
 /** The result of a twin: a negative control that is expected to fail. */
-export interface TwinReport {
+export interface NegativeControlReport {
   readonly twin: string
   readonly says: string
   readonly isAsItShould: boolean
@@ -23,11 +23,11 @@ type ChildReport = Pick<PlanReport, 'verdict' | 'broken' | 'expectations'> & {
 }
 
 /** Tries the twin's seeds in order until one fails as expected. */
-export async function runTwin(
+export async function runNegativeControl(
   scenario: Scenario,
-  twin: Twin,
+  twin: NegativeControl,
   choice: RunChoice,
-): Promise<TwinReport> {
+): Promise<NegativeControlReport> {
   const seeds = twin.seeds ?? 1
   let detail = ''
   for (let seed = choice.seed; seed < choice.seed + seeds; seed += 1) {
@@ -39,28 +39,32 @@ export async function runTwin(
 }
 
 /** A mutant needs its own process, which only simulation mode provides. */
-export function canRunTwin(twin: Twin, { mode }: RunChoice): boolean {
+export function canRunNegativeControl(twin: NegativeControl, { mode }: RunChoice): boolean {
   return twin.plant === undefined || mode === 'sim'
 }
 
-type Attempt = Pick<TwinReport, 'isAsItShould' | 'detail'>
+type Attempt = Pick<NegativeControlReport, 'isAsItShould' | 'detail'>
 
-async function attempt(scenario: Scenario, twin: Twin, choice: RunChoice): Promise<Attempt> {
+async function attempt(
+  scenario: Scenario,
+  twin: NegativeControl,
+  choice: RunChoice,
+): Promise<Attempt> {
   if (twin.plant !== undefined) {
-    const report = await runPlanted(scenario.name, twin.plant, choice.seed)
+    const report = await runWithMutant(scenario.name, twin.plant, choice.seed)
     return typeof report === 'string'
       ? { isAsItShould: false, detail: report }
       : failuresOf(twin, report)
   }
   const plan = scenario.plan(choice.seed)
-  const done = await carryOut(scenario, twin.change?.(plan) ?? plan, choice)
+  const done = await runScenario(scenario, twin.change?.(plan) ?? plan, choice)
   const failures = failuresOf(twin, { ...done.report, checks: done.report.outcomes })
   return twin.mustFail !== undefined && !failures.isAsItShould
     ? failures
     : shown(twin, done, failures)
 }
 
-function failuresOf({ mustFail = [] }: Twin, report: ChildReport): Attempt {
+function failuresOf({ mustFail = [] }: NegativeControl, report: ChildReport): Attempt {
   const broken = new Set<string>()
   if (report.broken !== null) broken.add(report.broken)
   for (const { invariant, verdict } of report.checks)
@@ -80,7 +84,11 @@ function labels(names: readonly string[], separator = ', '): string {
   return names.map(failureLabel).join(separator)
 }
 
-function shown({ mustShow }: Twin, { evidence }: CarriedOut, failures: Attempt): Attempt {
+function shown(
+  { mustShow }: NegativeControl,
+  { evidence }: ScenarioRun,
+  failures: Attempt,
+): Attempt {
   if (mustShow === undefined) return failures
   const judged = mustShow.map((each) => ({ name: each.name, ...each.judge(evidence) }))
   const missing = judged.filter(({ isMet }) => isMet !== true)
@@ -98,7 +106,7 @@ function shown({ mustShow }: Twin, { evidence }: CarriedOut, failures: Attempt):
 }
 
 /** Runs the scenario in a process that has the mutant applied. A string describes a failure. */
-async function runPlanted(
+async function runWithMutant(
   name: string,
   plant: string,
   seed: number,

@@ -3,7 +3,7 @@ import { chaosBeginMs, type Evidence } from '../lib/evidence.ts'
 import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, cluster, otherController, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
+import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 const BACK_MS = 10_000
 /** The quorum leader notices the lost majority only after the fetch timeout. */
@@ -80,7 +80,7 @@ export const controllerMajorityLoss = scenario('controller-majority-loss', {
 /** From the resignation of the remaining controller until the others restart. */
 function withoutQuorum(evidence: Evidence): Span | null {
   return after(
-    togetherOn(evidence, ({ row }) => row.kind === 'crash'),
+    faultOverlap(evidence, ({ row }) => row.kind === 'crash'),
     RESIGN_MS,
   )
 }

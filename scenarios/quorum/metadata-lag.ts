@@ -12,7 +12,7 @@ import {
 } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
-import { acksIn, after, togetherOn } from '../lib/span.ts'
+import { acksIn, after, faultOverlap } from '../lib/span.ts'
 
 /** Time for the session to expire and the first election to finish. */
 const MOVED_MS = 3000
@@ -39,7 +39,7 @@ export const metadataLag = scenario('metadata-lag', {
   expect: [
     within('4s', leaderChange('t', 0)),
     shows('the partition moves twice meanwhile', (evidence) => {
-      const span = togetherOn(evidence, ({ row }) => row.kind === 'cut')
+      const span = faultOverlap(evidence, ({ row }) => row.kind === 'cut')
       const moves = span === null ? 0 : epochsBegun(evidence, 't', span)
       return { isMet: moves >= 2, detail: `${moves} new leader epochs in the topic` }
     }),
@@ -47,7 +47,7 @@ export const metadataLag = scenario('metadata-lag', {
     shows('what clients sent to it goes to another leader', (evidence) => {
       const moved = evidence.probes['produce.leader-lost-while-waiting'] ?? 0
       const span = after(
-        togetherOn(evidence, ({ row }) => row.kind === 'cut'),
+        faultOverlap(evidence, ({ row }) => row.kind === 'cut'),
         MOVED_MS,
       )
       const acked = acksIn(evidence, span, ({ operation }) => operation.partition === 0).length

@@ -35,7 +35,7 @@ import { killRound, type Truncation } from '../lib/kill-round.ts'
 import { readBack } from '../lib/read-back.ts'
 import type { Round } from '../lib/round.ts'
 import { scenario, type ScenarioResult } from '../lib/scenario.ts'
-import type { Story } from '../lib/story.ts'
+import type { LiveTimeline } from '../lib/story.ts'
 import { until } from '../lib/until.ts'
 
 const ORDERS = 'orders'
@@ -110,7 +110,7 @@ export const failover = scenario('failover', {
 
 /** The processes and clients of a run in `real` mode. */
 class FailoverRun {
-  readonly #story: Story
+  readonly #story: LiveTimeline
   readonly #directory = mkdtempSync(join(tmpdir(), 'kafkette-failover-'))
   readonly #sinkPath = join(this.#directory, 'sink.txt')
   readonly #history = new History()
@@ -124,7 +124,7 @@ class FailoverRun {
   })
   readonly #disposals: (() => Promise<void> | void)[] = []
 
-  constructor(story: Story) {
+  constructor(story: LiveTimeline) {
     this.#story = story
   }
 
@@ -154,7 +154,7 @@ class FailoverRun {
     })
     this.#disposals.push(() => cluster.stop())
     const places = cluster.brokers.map(({ id, port, pid }) => `${id} (port ${port}, pid ${pid})`)
-    this.#story.tell(`Brokers ${places.join(', ')} started in ${Math.round(cluster.startMs)} ms`)
+    this.#story.log(`Brokers ${places.join(', ')} started in ${Math.round(cluster.startMs)} ms`)
     return cluster
   }
 
@@ -189,11 +189,11 @@ class FailoverRun {
     await cluster.admin.topics.untilBrokersKnow(
       [ORDERS, LINES].map((name) => ({ name, id: ZERO_UUID })),
     )
-    this.#story.tell(
+    this.#story.log(
       `Created topics ${ORDERS} and ${LINES} with replication factor 3 and min.insync.replicas=2`,
     )
     await workload.start()
-    this.#story.tell(`Started ${KEYS} kafkajs producers (acks=all) and a group of 2 consumers`)
+    this.#story.log(`Started ${KEYS} kafkajs producers (acks=all) and a group of 2 consumers`)
     return workload
   }
 
@@ -260,19 +260,19 @@ class FailoverRun {
     this.#story.heading('Stop the producers and verify the data')
     await workload.stopProducing()
     this.#file.stop()
-    this.#story.tell(
+    this.#story.log(
       `${history.acks.length} records were acknowledged, and the source file has ${this.#file.lineCount} lines`,
     )
     const log = await readBack(workload.kafka, ORDERS)
     await until({ what: 'the group to consume every acknowledged record', timeoutMs: 15_000 }, () =>
       history.acks.every((ack) => history.consumed.has(valueOf(ack))),
     )
-    this.#story.tell('The consumer group consumed every acknowledged record')
+    this.#story.log('The consumer group consumed every acknowledged record')
     await until(
       { what: 'Connect to copy every line', timeoutMs: 20_000, state: () => connect.output },
       () => !connect.isRunning || linesOf(this.#sinkPath).length >= this.#file.lineCount,
     )
-    this.#story.tell(`Connect copied ${linesOf(this.#sinkPath).length} lines to the sink file`)
+    this.#story.log(`Connect copied ${linesOf(this.#sinkPath).length} lines to the sink file`)
     return {
       tally: tallyOf(history, log),
       rounds,

@@ -1,7 +1,7 @@
 import { sometimes, shows } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
 import { at, c3, leaderOf, producers, readers, replicaOf, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 import { chaosSpan } from '../lib/span.ts'
 
 /** Short sessions, so that a leader is replaced before its clients time out. */
@@ -75,7 +75,7 @@ export const fastDoubleFailover = scenario('fast-double-failover', {
       says: 'A follower truncates to the leader’s end of an epoch that ends earlier in its own log.',
       plant: 'cut-at-the-leaders-end-of-another-epoch',
       seeds: 10,
-      mustFail: ['R3', 'R1', 'R2', 'R14', 'D9', ...STUCK, 'CRASH'],
+      mustFail: ['R3', 'R1', 'R2', 'R14', 'D9', ...LIVENESS_INVARIANTS, 'CRASH'],
     },
   ],
 })

@@ -1,8 +1,8 @@
 import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
-import { endedSends } from '../lib/evidence.ts'
+import { completedSends } from '../lib/evidence.ts'
 import { listOf, repeatedValues } from '../lib/outcome.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 
 /**
  * As in Apache Kafka, producer state loaded from disk has only each producer's last batch. With
@@ -50,7 +50,7 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
       return { isMet: repeated.length === 0, detail: `duplicates: ${listOf(repeated)}` }
     }),
     shows('no repeat is called a gap', (evidence) => {
-      const refused = endedSends(evidence).filter(
+      const refused = completedSends(evidence).filter(
         ({ operation }) =>
           operation.expects !== 'gap' && operation.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       )
@@ -64,7 +64,7 @@ export const idempotenceAcrossFailover = scenario('idempotence-across-failover',
       says: 'Producer state survives a truncation, so a retry of a removed batch is dropped as a duplicate.',
       plant: 'producer-state-kept-over-truncation',
       seeds: 10,
-      mustFail: ['P4', 'P1', 'P2', 'D1', 'D6', ...STUCK, 'CRASH'],
+      mustFail: ['P4', 'P1', 'P2', 'D1', 'D6', ...LIVENESS_INVARIANTS, 'CRASH'],
     },
     {
       name: '45 to duplicates',

@@ -3,7 +3,7 @@ import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
 import { losesAcked, LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
+import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 /** Time for in-flight responses to arrive after the leader is isolated. */
 const IN_FLIGHT_MS = 50
@@ -66,5 +66,5 @@ export const isolatedLeader = scenario('isolated-leader', {
 })
 
 function isolation(evidence: Evidence): Span | null {
-  return togetherOn(evidence, ({ row }) => row.kind === 'cut')
+  return faultOverlap(evidence, ({ row }) => row.kind === 'cut')
 }

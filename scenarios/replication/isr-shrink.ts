@@ -1,7 +1,7 @@
 import { isrSize, shows, within } from '../lib/expectation.ts'
 import { at, c3, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, togetherOn } from '../lib/span.ts'
+import { acksIn, after, faultOverlap } from '../lib/span.ts'
 
 const LAG_MS = 1500
 /** The leader checks for lagging followers every half of `replica.lag.time.max.ms`. */
@@ -29,7 +29,7 @@ export const isrShrink = scenario('isr-shrink', {
       const acked = acksIn(
         evidence,
         after(
-          togetherOn(evidence, () => true),
+          faultOverlap(evidence, () => true),
           SHRUNK_MS,
         ),
       )

@@ -1,4 +1,4 @@
-import { endedSends } from '../lib/evidence.ts'
+import { completedSends } from '../lib/evidence.ts'
 import { leaderChange, shows, sometimes, within } from '../lib/expectation.ts'
 import { getsWhatWasAcked } from '../lib/group-evidence.ts'
 import { kafkajs } from '../lib/kafkajs-clients.ts'
@@ -27,7 +27,7 @@ export const kafkajsInTheBox = scenario('kafkajs-in-the-box', {
   chaos: '12s',
   expect: [
     shows('kafkajs sends and is acknowledged', (evidence) => {
-      const acked = endedSends(evidence).filter(({ kind }) => kind === 'ok')
+      const acked = completedSends(evidence).filter(({ kind }) => kind === 'ok')
       return { isMet: acked.length > 50, detail: `${acked.length} acknowledged` }
     }),
     getsWhatWasAcked('box'),

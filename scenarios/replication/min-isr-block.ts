@@ -1,5 +1,5 @@
 import { ackedBy, shows, showsSend, within } from '../lib/expectation.ts'
-import { chaosBeginMs, endedSends, type Evidence } from '../lib/evidence.ts'
+import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
 import { at, cluster, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -63,7 +63,7 @@ export const minIsrBlock = scenario('min-isr-block', {
 function acksAlone(evidence: Evidence, acks: -1 | 1): number {
   const undone = evidence.fired.map(({ row, atMs }) => atMs + (row.untilMs ?? Infinity) - row.atMs)
   const fromMs = chaosBeginMs(evidence) + ALONE_MS
-  return endedSends(evidence).filter(
+  return completedSends(evidence).filter(
     ({ atMs, kind, operation }) =>
       kind === 'ok' && operation.acks === acks && atMs > fromMs && atMs < Math.min(...undone),
   ).length

@@ -1,5 +1,5 @@
 import type { Fault } from '../../checker/plan/fault.ts'
-import { chaosBeginMs, endedSends, type Evidence } from '../lib/evidence.ts'
+import { chaosBeginMs, completedSends, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { epochsBegun } from '../lib/partition-events.ts'
 import { at, c3, producers, readers, topic } from '../lib/plan-builders.ts'
@@ -70,7 +70,7 @@ function every(stepMs: number, lastMs: number): readonly number[] {
 function acksBySecond(evidence: Evidence): readonly number[] {
   const beginMs = chaosBeginMs(evidence)
   const counts = Array.from({ length: CHAOS_MS / 1000 }, () => 0)
-  for (const { atMs, kind } of endedSends(evidence)) {
+  for (const { atMs, kind } of completedSends(evidence)) {
     const second = Math.floor((atMs - beginMs) / 1000)
     const before = counts[second]
     if (kind === 'ok' && before !== undefined) counts[second] = before + 1

@@ -1,5 +1,5 @@
 import { shows, sometimes } from '../lib/expectation.ts'
-import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
 
@@ -34,7 +34,7 @@ export const reorderAttempt = scenario('reorder-attempt', {
       return { isMet: count === 0, detail: `${count} records out of order` }
     }),
     shows('everything sent arrives', (evidence) => {
-      const open = endedSends(evidence).filter(
+      const open = completedSends(evidence).filter(
         ({ kind, operation }) => kind !== 'ok' && operation.expects === undefined,
       ).length
       return { isMet: open === 0, detail: `${open} without an ack` }

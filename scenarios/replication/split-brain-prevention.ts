@@ -3,7 +3,7 @@ import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, cluster, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { acksIn, after, togetherOn, type Span } from '../lib/span.ts'
+import { acksIn, after, faultOverlap, type Span } from '../lib/span.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4]
 const MINORITY = ['n1', 'n2', 'left', 'left-reader']
@@ -57,7 +57,7 @@ function isolate(name: string): Fault {
 }
 
 function split(evidence: Evidence): Span | null {
-  return togetherOn(evidence, ({ row }) => row.kind === 'cut')
+  return faultOverlap(evidence, ({ row }) => row.kind === 'cut')
 }
 
 function isOf(client: string): (send: { readonly process: string }) => boolean {

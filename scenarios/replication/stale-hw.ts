@@ -1,5 +1,5 @@
 import type { HistoryEntry } from '../../checker/history/history.ts'
-import type { Evidence, HeardEvent } from '../lib/evidence.ts'
+import type { Evidence, ObservedEvent } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import {
   at,
@@ -96,7 +96,7 @@ export const staleHw = scenario('stale-hw', {
 })
 
 /** Leader epoch 0 starts when the topic is created. */
-function isNewLeader({ event: { kind, fields } }: HeardEvent): boolean {
+function isNewLeader({ event: { kind, fields } }: ObservedEvent): boolean {
   const isBegun = kind === 'partition.leader-changed' && fields['role'] === 'leader'
   return isBegun && fields['topic'] === 't' && Number(fields['leaderEpoch']) > 0
 }

@@ -1,5 +1,5 @@
 import { COMPACTED, EAGER_CLEANER } from './compaction.ts'
-import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { c3, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -64,6 +64,6 @@ function finalOf(evidence: Evidence, producer: string): number {
 }
 
 function ackedOf(evidence: Evidence, producer: string): number {
-  const sends = endedSends(evidence).filter(({ kind }) => kind === 'ok')
+  const sends = completedSends(evidence).filter(({ kind }) => kind === 'ok')
   return sends.filter(({ operation }) => operation.value.startsWith(producer)).length
 }

@@ -1,4 +1,4 @@
-import { endedSends, finalValues, type Evidence } from '../lib/evidence.ts'
+import { completedSends, finalValues, type Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, c3, leaderOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
@@ -73,7 +73,7 @@ export const compaction = scenario('compaction', {
 })
 
 function ackedCount(evidence: Evidence): number {
-  return endedSends(evidence).filter(({ kind }) => kind === 'ok').length
+  return completedSends(evidence).filter(({ kind }) => kind === 'ok').length
 }
 
 function readBy({ history }: Evidence, reader: string): number {

@@ -2,7 +2,7 @@ import { crashSweep } from '../lib/crash-sweep.ts'
 import type { Evidence } from '../lib/evidence.ts'
 import { shows, sometimes } from '../lib/expectation.ts'
 import { at, cluster, producers, topic } from '../lib/plan-builders.ts'
-import { scenario, STUCK } from '../lib/scenario.ts'
+import { scenario, LIVENESS_INVARIANTS } from '../lib/scenario.ts'
 
 const NODE = 'n1'
 /** Long enough for appends, segment rolls, checkpoints, retention and re-creating a topic. */
@@ -68,7 +68,7 @@ export const crashEverywhere = scenario('crash-everywhere', {
       name: 'a disk that lies',
       says: 'fsync makes nothing durable, so a power cut loses data that the broker relied on.',
       change: (plan) => ({ ...plan, faults: [at(0, 'lying-fsync', NODE), ...plan.faults] }),
-      mustFail: ['D9', 'Q2', 'Q3', 'R13', 'P4', 'CRASH', ...STUCK, 'unavailable'],
+      mustFail: ['D9', 'Q2', 'Q3', 'R13', 'P4', 'CRASH', ...LIVENESS_INVARIANTS, 'unavailable'],
     },
   ],
 })

@@ -3,7 +3,7 @@ import { isrSize, shows, sometimes, within } from '../lib/expectation.ts'
 import { LOSES_NOTHING } from '../lib/outcome.ts'
 import { at, c3, followerOf, producers, readers, topic } from '../lib/plan-builders.ts'
 import { scenario } from '../lib/scenario.ts'
-import { after, togetherOn, type Span } from '../lib/span.ts'
+import { after, faultOverlap, type Span } from '../lib/span.ts'
 
 /** The lag timeout plus the time to detect it. */
 const LEAVES_MS = 5000
@@ -61,7 +61,7 @@ export const slowDisk = scenario('slow-disk', {
 })
 
 function stall(evidence: Evidence): Span | null {
-  return togetherOn(evidence, ({ row }) => row.kind === 'slow-node')
+  return faultOverlap(evidence, ({ row }) => row.kind === 'slow-node')
 }
 
 /** The sorted latencies of acknowledged sends that started within the span. */

@@ -30,7 +30,7 @@ export function splitDays(epochMs: number | bigint): readonly [days: number, ofD
   return [Number(epochMs / BigInt(DAY_MS)) + carry, msOfDay]
 }
 
-export function calendarOf(epochMs: number | bigint): DateStrings {
+export function formatDateStrings(epochMs: number | bigint): DateStrings {
   const [days, msOfDay] = splitDays(epochMs)
   const { year, month, day } = civilFromDays(days)
   const clock = [3_600_000, 60_000, 1000]
@@ -45,7 +45,7 @@ export function calendarOf(epochMs: number | bigint): DateStrings {
 
 /** Formats as Connect does: a time before 1970-01-02, a date at midnight, otherwise a timestamp. */
 export function formatConnectDate(epochMs: number | bigint): string {
-  const strings = calendarOf(epochMs)
+  const strings = formatDateStrings(epochMs)
   if (epochMs < DAY_MS) return strings.time
   return splitDays(epochMs)[1] === 0 ? strings.date : strings.timestamp
 }

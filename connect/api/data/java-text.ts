@@ -1,4 +1,4 @@
-import { calendarOf } from './calendar.ts'
+import { formatDateStrings } from './calendar.ts'
 import { getFloatHint } from './float-hints.ts'
 import { Decimal, exactMsOf, Instant } from './logical.ts'
 import type { Schema } from './schema.ts'
@@ -17,7 +17,7 @@ export function javaText(value: Value, schema: Schema | null = null): string {
   if (Buffer.isBuffer(value)) return value.toString('utf8')
   if (typeof value === 'number') return numberText(value, schema)
   if (typeof value !== 'object') return String(value)
-  if (value instanceof Instant) return calendarOf(exactMsOf(value)).javaDate
+  if (value instanceof Instant) return formatDateStrings(exactMsOf(value)).javaDate
   if (value instanceof Decimal) return decimalText(value)
   if (value instanceof Struct) return structText(value)
   if (isMap(value)) {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { CoordinatorType, type Client } from '../../../src/client/index.ts'
 import type { Cluster } from '../../../fixture/index.ts'
-import type { Story } from '../story.ts'
+import type { LiveTimeline } from '../story.ts'
 import { until } from '../until.ts'
 import { coordinatorOf } from './coordinator-lookup.ts'
 import type { CopyProcess } from './copy-process.ts'
@@ -13,7 +13,7 @@ const CALM_MS = 1500
 export interface KillCycleOptions {
   readonly cluster: Cluster
   readonly client: Client
-  readonly story: Story
+  readonly story: LiveTimeline
   readonly copiers: readonly CopyProcess[]
   readonly into: string
   readonly isOver: () => boolean
@@ -35,7 +35,7 @@ export async function killInTurn(options: KillCycleOptions): Promise<Kills> {
     switch (turn % 5) {
       case 0:
       case 3:
-        story.tell(`Sending SIGKILL to copier ${id} (pid ${copier.pid})`)
+        story.log(`Sending SIGKILL to copier ${id} (pid ${copier.pid})`)
         copier.kill()
         kills.copiers += 1
         break
@@ -71,7 +71,7 @@ async function killBroker(
     offsets: `the group coordinator of ${id}`,
   }[role]
   const broker = cluster.broker(victim)
-  story.tell(`Sending SIGKILL to broker ${victim} (pid ${broker.pid}), ${description}`)
+  story.log(`Sending SIGKILL to broker ${victim} (pid ${broker.pid}), ${description}`)
   await broker.kill()
   await pause(DOWN_MS)
   await broker.start()

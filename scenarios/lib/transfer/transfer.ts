@@ -9,7 +9,7 @@ import { NodeNetwork } from '../../../src/real/node-network.ts'
 import { NodeRandom } from '../../../src/real/node-random.ts'
 import type { Check } from '../checks.ts'
 import type { ScenarioResult } from '../scenario.ts'
-import type { Story } from '../story.ts'
+import type { LiveTimeline } from '../story.ts'
 import { until } from '../until.ts'
 import { CopyProcess } from './copy-process.ts'
 import { killInTurn, type Kills } from './kill-cycle.ts'
@@ -26,7 +26,7 @@ const LIMIT_MS = 3_600_000
  * Copies `count` records exactly once between two topics on a real cluster, while copiers, leaders
  * and coordinators are repeatedly killed.
  */
-export async function transfer(story: Story, count: number): Promise<ScenarioResult> {
+export async function transfer(story: LiveTimeline, count: number): Promise<ScenarioResult> {
   const directory = mkdtempSync(join(tmpdir(), 'kafkette-transfer-'))
   const copiers: CopyProcess[] = []
   try {
@@ -40,7 +40,7 @@ export async function transfer(story: Story, count: number): Promise<ScenarioRes
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
       },
     })
-    story.tell(`Started ${BROKERS} broker processes with logs on disk`)
+    story.log(`Started ${BROKERS} broker processes with logs on disk`)
     const client = createClient({
       bootstrapServers: cluster.bootstrapServers,
       ports: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom() },
@@ -57,14 +57,14 @@ export async function transfer(story: Story, count: number): Promise<ScenarioRes
 }
 
 class Transfer {
-  readonly #story: Story
+  readonly #story: LiveTimeline
   readonly #cluster: Cluster
   readonly #client: Client
   readonly #count: number
   readonly #copiers: CopyProcess[]
 
   constructor(
-    story: Story,
+    story: LiveTimeline,
     cluster: Cluster,
     client: Client,
     count: number,
@@ -91,11 +91,11 @@ class Transfer {
     await this.#withProgress('written', (progress) =>
       writeNumbers({ ...this.#numbers(FROM), onProgress: (done) => progress.show(done, '') }),
     )
-    this.#story.tell(`Wrote ${this.#count} numbered records to topic ${FROM}`)
+    this.#story.log(`Wrote ${this.#count} numbered records to topic ${FROM}`)
     const fromMs = this.#story.nowMs()
     const kills = await this.#copy()
     const tookMs = this.#story.nowMs() - fromMs
-    this.#story.tell(`All offsets are committed; reading topic ${INTO}`)
+    this.#story.log(`All offsets are committed; reading topic ${INTO}`)
     const found = await this.#withProgress('read back', (progress) =>
       readNumbers({ ...this.#numbers(INTO), onProgress: (done) => progress.show(done, '') }),
     )
@@ -113,7 +113,7 @@ class Transfer {
         into: INTO,
       }
       const copier = new CopyProcess(task, (why) => {
-        this.#story.tell(`${task.transactionalId} exited and is restarting: ${why}`)
+        this.#story.log(`${task.transactionalId} exited and is restarting: ${why}`)
       })
       this.#copiers.push(copier)
     }

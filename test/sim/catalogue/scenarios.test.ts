@@ -1,11 +1,11 @@
 // Every scenario that can be simulated meets its expectations with seed 1, and repeats its trace.
 import { expect, it } from 'vitest'
-import { carryOut, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
+import { runScenario, type PlanReport } from '../../../scenarios/lib/plan-run.ts'
 import type { Scenario } from '../../../scenarios/lib/scenario.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 async function run(scenario: Scenario): Promise<PlanReport> {
-  return (await carryOut(scenario, scenario.plan(CHOICE.seed), CHOICE)).report
+  return (await runScenario(scenario, scenario.plan(CHOICE.seed), CHOICE)).report
 }
 
 it.each(SIMULATED.map((scenario) => [scenario.name, scenario] as const))(

@@ -1,6 +1,6 @@
 // A twin is a scenario with a weaker setting or a planted bug. Each must fail in its expected way.
 import { expect, it } from 'vitest'
-import { runTwin } from '../../../scenarios/lib/twins.ts'
+import { runNegativeControl } from '../../../scenarios/lib/twins.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 const TWINS = SIMULATED.flatMap((scenario) => scenario.twins.map((twin) => ({ scenario, twin })))
@@ -9,7 +9,7 @@ for (const { scenario, twin } of TWINS) {
   // A planted bug runs in its own process, so those twins can overlap.
   const options = { concurrent: twin.plant !== undefined }
   it(`${scenario.name} fails with the twin "${twin.name}"`, options, async () => {
-    const { isAsItShould, detail } = await runTwin(scenario, twin, CHOICE)
+    const { isAsItShould, detail } = await runNegativeControl(scenario, twin, CHOICE)
     expect([isAsItShould, detail]).toEqual([true, detail])
   })
 }

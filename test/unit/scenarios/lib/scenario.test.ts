@@ -5,7 +5,7 @@ import type { SendOperation } from '../../../../checker/history/operation.ts'
 import { validatePlan } from '../../../../checker/plan/validate-plan.ts'
 import { PROBES } from '../../../../chaos/probes/index.ts'
 import { SCENARIOS } from '../../../../scenarios/catalogue.ts'
-import type { Evidence, HeardEvent } from '../../../../scenarios/lib/evidence.ts'
+import type { Evidence, ObservedEvent } from '../../../../scenarios/lib/evidence.ts'
 import {
   ackedBy,
   isrSize,
@@ -55,7 +55,11 @@ function send(
   return { index: 0, atMs, process: 'producer-1', kind, of: 0, operation }
 }
 
-function heard(atMs: number, kind: string, fields: HeardEvent['event']['fields']): HeardEvent {
+function heard(
+  atMs: number,
+  kind: string,
+  fields: ObservedEvent['event']['fields'],
+): ObservedEvent {
   return {
     atMs,
     event: { atMs, node: 'b1', kind, fields: { topic: 't', partition: 0, ...fields } },

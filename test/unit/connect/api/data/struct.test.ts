@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { calendarOf, daysFromCivil } from '../../../../../connect/api/data/calendar.ts'
+import { formatDateStrings, daysFromCivil } from '../../../../../connect/api/data/calendar.ts'
 import { javaText } from '../../../../../connect/api/data/java-text.ts'
 import {
   Decimal,
@@ -162,14 +162,14 @@ describe('the calendar', () => {
       fc.property(days, fc.nat(86_399_999), (day, ofDay) => {
         const ms = day * 86_400_000 + ofDay
         const iso = new Date(ms).toISOString()
-        expect(calendarOf(ms).timestamp).toBe(iso)
+        expect(formatDateStrings(ms).timestamp).toBe(iso)
         const [year, month, date] = iso.slice(0, 10).split('-').map(Number)
         expect(daysFromCivil(year!, month!, date!)).toBe(day)
       }),
     )
     expect(daysFromCivil(2023, 2, 29)).toBeNull()
     expect(daysFromCivil(2024, 13, 1)).toBeNull()
-    expect(calendarOf(0).javaDate).toBe('Thu Jan 01 00:00:00 UTC 1970')
+    expect(formatDateStrings(0).javaDate).toBe('Thu Jan 01 00:00:00 UTC 1970')
   })
 })
 
