@@ -20,8 +20,8 @@ import {
 import { runScenario, type PlanReport, type RunChoice } from './lib/plan-run.ts'
 import { runOptions, type RunFlags, type RunOptions } from './lib/run-options.ts'
 import type { Play, Scenario, ScenarioResult } from './lib/scenario.ts'
-import { LiveTimeline } from './lib/story.ts'
-import { canRunNegativeControl, runNegativeControl } from './lib/twins.ts'
+import { LiveTimeline } from './lib/live-timeline.ts'
+import { canRunNegativeControl, runNegativeControl } from './lib/negative-controls.ts'
 
 const FAILURE_EXIT_CODE = 1
 const USAGE_EXIT_CODE = 2

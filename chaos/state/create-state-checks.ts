@@ -1,7 +1,7 @@
 import { AcknowledgementsCheck } from './acknowledgements.ts'
 import { BrokerEpochsCheck } from './broker-epochs.ts'
 import { CommittedPrefixCheck } from './committed-prefix.ts'
-import { ControllerResponsesCheck } from './controller-answers.ts'
+import { ControllerResponsesCheck } from './controller-responses.ts'
 import { CoordinatorDecisionsCheck } from './coordinator-decisions.ts'
 import {
   CoordinatorReplayCheck,

@@ -12,12 +12,12 @@ import { NodeClock } from '../../src/real/node-clock.ts'
 import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { keepHeapSmall } from '../connect/small-heap.ts'
-import { logUncaughtErrors } from '../connect/stray-errors.ts'
+import { logUncaughtErrors } from '../connect/uncaught-errors.ts'
 import { unknownOptionMessage } from '../connect/unknown-option.ts'
 import { workerClientEvents, workerLogging } from '../connect/worker-output.ts'
 import { logFormatOption, logLevelOption, type LogFlags } from '../log-flags.ts'
 import { printError } from '../print-problem.ts'
-import { listenForShutdown, type StopRequest } from '../until-asked-to-stop.ts'
+import { listenForShutdown, type StopRequest } from '../shutdown.ts'
 
 /** The exit codes of Kafka's connect-distributed.sh. */
 const USAGE = 1

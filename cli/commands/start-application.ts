@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
 import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { lazyPackage } from '../../src/base/lazy-package.ts'
-import type { StopRequest } from '../until-asked-to-stop.ts'
+import type { StopRequest } from '../shutdown.ts'
 
 /** Shells report a process killed by a signal as 128 plus the signal number. */
 const SIGNAL_BASE = 128

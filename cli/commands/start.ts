@@ -4,7 +4,7 @@ import { colors } from '../../src/real/colors.ts'
 import { choiceOption, logFormatOption, logLevelOption } from '../log-flags.ts'
 import type { Started, StartFlags } from '../start/launch.ts'
 import { banner, readyLine } from '../start/ready-output.ts'
-import { listenForShutdown, type StopRequest } from '../until-asked-to-stop.ts'
+import { listenForShutdown, type StopRequest } from '../shutdown.ts'
 import { startApplication } from './start-application.ts'
 
 const PORT = 9092

@@ -10,7 +10,7 @@ import { NodeNetwork } from '../../src/real/node-network.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { connectionWarnings } from '../connection-warnings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
-import { listenForShutdown } from '../until-asked-to-stop.ts'
+import { listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
 import type { ConsumerPlan } from './consumer-options.ts'
 

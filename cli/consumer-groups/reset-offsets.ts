@@ -20,7 +20,7 @@ import {
   type GroupReset,
   type NewOffset,
 } from '../offsets/new-offsets.ts'
-import { resolvePartitions } from '../offsets/wanted-partitions.ts'
+import { resolvePartitions } from '../offsets/topic-arguments.ts'
 import type { ParsedOptions } from '../options/option-parser.ts'
 import { UsageError } from '../tool-errors.ts'
 import { RESET_SCENARIOS } from './consumer-group-options.ts'

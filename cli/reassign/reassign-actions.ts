@@ -23,7 +23,7 @@ import {
   replicaKey,
   type AssignedReplicas,
 } from './reassignment-file.ts'
-import { spreadReplicas } from './replica-spread.ts'
+import { spreadReplicas } from './replica-placement.ts'
 import { clearThrottles, movesOf, throttleBrokers, throttleLogDirs } from './throttles.ts'
 
 const TERSE = 'org.apache.kafka.tools.TerseException'

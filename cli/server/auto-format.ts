@@ -3,7 +3,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { formatStorage } from '../../fixture/server/format-storage.ts'
 import { inspectDirectory, logDirectoriesOf } from '../../fixture/node/log-directories.ts'
 import { needsInitialVoters } from '../../fixture/server/server-node.ts'
-import { initialVoters } from '../storage/first-voters.ts'
+import { initialVoters } from '../storage/format-options.ts'
 
 /** The default of the apache/kafka image. A fixed ID lets the nodes of a Compose file agree. */
 const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'

@@ -6,7 +6,7 @@ import { parseServerProperties, ServerNode } from '../../fixture/server/server-n
 import { colors } from '../../src/real/colors.ts'
 import type { LogFlags } from '../log-flags.ts'
 import { printError, printWarning } from '../print-problem.ts'
-import { listenForShutdown } from '../until-asked-to-stop.ts'
+import { listenForShutdown } from '../shutdown.ts'
 import { formatIfNew } from './auto-format.ts'
 import { loggingFromVariables } from './kafka-variables.ts'
 import { loadServerProperties } from './server-properties.ts'

@@ -2,7 +2,7 @@ import { KafketteError, messageOf } from '../../src/base/errors.ts'
 import { randomUuid } from '../../src/base/uuid.ts'
 import { NodeRandom } from '../../src/real/node-random.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
-import type { FormatFlags } from './first-voters.ts'
+import type { FormatFlags } from './format-options.ts'
 
 /** Kafka's storage tool exits with 1 for every error. */
 const FAILED = 1
@@ -42,7 +42,7 @@ export async function runFormat(flags: FormatFlags): Promise<void> {
   await reportErrors(async () => {
     const { parseServerProperties } = await import('../../fixture/server/server-node.ts')
     const { formatStorage } = await import('../../fixture/server/format-storage.ts')
-    const { chosenFeatures, initialVoters } = await import('./first-voters.ts')
+    const { chosenFeatures, initialVoters } = await import('./format-options.ts')
     const { scramCredential } = await import('./scram-argument.ts')
     const config = parseServerProperties(readPropertiesFile(flags.config))
     const voters = initialVoters(config, flags)

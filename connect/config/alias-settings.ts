@@ -2,7 +2,7 @@ import type { ConfigKey } from '../../src/base/config-def.ts'
 import { validateNullableValue, type RawConfigValues } from '../../src/base/config-validation.ts'
 import { parseConfigValue } from '../../src/base/config-value.ts'
 import type { Plugin } from '../api/plugin-types.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { classesOf, versionProblem } from './plugin-settings.ts'
 

@@ -1,6 +1,6 @@
 import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 import { regexProblem } from '../api/regex-problem.ts'
 
 const COMMON = 'Common'

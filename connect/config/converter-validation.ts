@@ -6,7 +6,7 @@ import {
 } from '../../src/base/config-validation.ts'
 import type { Plugins } from '../plugins/plugins.ts'
 import { wrongKindMessage } from './alias-settings.ts'
-import { buildResult, type ValidationResult } from './checked-part.ts'
+import { buildResult, type ValidationResult } from './validation-result.ts'
 import { classesOf, classNamed, ownSettings, versionProblem } from './plugin-settings.ts'
 import type { WorkerConfig } from './worker-config.ts'
 

@@ -3,7 +3,7 @@ import { invalidValue, parseConfigValue } from '../../src/base/config-value.ts'
 import { ConfigError } from '../../src/base/errors.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
 import type { ConnectorPlugin } from '../api/plugin-types.ts'
-import { buildResult, type ValidationResult } from './checked-part.ts'
+import { buildResult, type ValidationResult } from './validation-result.ts'
 import { forbiddenByPolicy, overridePolicy } from './override-policy.ts'
 import type { ValidationContext } from './validation-context.ts'
 

@@ -1,7 +1,7 @@
 import { ConfigDef, type ConfigKey, type ConfigKeyMetadata } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigType, type ConfigValue } from '../../src/base/config-value.ts'
 import { clientConfigDefs } from '../../src/client/index.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 import { headerRulesProblem, listenersProblem } from './listener-settings.ts'
 
 type Row = readonly [

@@ -7,7 +7,7 @@ import type {
   SourceTask,
   SourceTaskContext,
 } from '../api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import { QUICKSTARTS, type GeneratorInput, type Quickstart } from './datagen-records.ts'
 import { NumberedTasksConnector } from './numbered-tasks.ts'

@@ -6,7 +6,7 @@ import type { Properties, SinkConnectorPlugin, SinkRecord, SinkTask } from '../a
 import { formattingSchema } from '../api/data/float-hints.ts'
 import { javaText } from '../api/data/java-text.ts'
 import { ConnectError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { openOwned } from './owned-file.ts'
 
 /** The approximate size of one write. */

@@ -10,9 +10,9 @@ import type {
 } from '../api/plugin-types.ts'
 import { STRING_SCHEMA } from '../api/data/schema.ts'
 import { ConnectError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { checkFileOffsets } from './file-stream-offsets.ts'
-import { LineSplitter } from './line-cutter.ts'
+import { LineSplitter } from './line-splitter.ts'
 import { openOwned } from './owned-file.ts'
 import { StandardInput } from './standard-input.ts'
 

@@ -1,6 +1,6 @@
 import { ConfigDef, type Config } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 import { findTemplateProblem } from './http-sink-url.ts'
 
 const HTTP = { group: 'HTTP', width: 'medium' } as const

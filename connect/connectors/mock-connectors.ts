@@ -7,7 +7,7 @@ import type {
   SinkConnectorPlugin,
   SourceConnectorPlugin,
 } from '../api/plugin-types.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const IDLE_MS = 100

@@ -17,10 +17,10 @@ import {
   structSchema,
 } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasksConnector } from './numbered-tasks.ts'
-import { Throttler } from './throughput.ts'
+import { Throttler } from './throttler.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const IDLE_MS = 1000

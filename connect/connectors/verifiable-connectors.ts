@@ -16,10 +16,10 @@ import { jsonText, type Json } from '../converters/json-text.ts'
 import { INT32_SCHEMA, INT64_SCHEMA, STRING_SCHEMA, structSchema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import type { Value } from '../api/data/value.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { sourceRecord } from '../api/source-record.ts'
 import { NumberedTasksConnector } from './numbered-tasks.ts'
-import { Throttler } from './throughput.ts'
+import { Throttler } from './throttler.ts'
 
 const PACKAGE = 'org.apache.kafka.connect.tools'
 const COMPLETE = structSchema({

@@ -9,8 +9,8 @@ import { DECIMAL_NAME } from '../api/data/logical.ts'
 import type { Schema } from '../api/data/schema.ts'
 import { NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { DataError } from '../api/errors.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
-import { schemaFromJson } from './json-schema-form.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
+import { schemaFromJson } from './json-schema-reader.ts'
 import {
   checkLimits,
   isJsonObject,
@@ -21,7 +21,7 @@ import {
   decodeUtf8,
   type Json,
 } from './json-text.ts'
-import { jsonToData } from './json-value-form.ts'
+import { jsonToData } from './json-value-reader.ts'
 import { JsonWriter } from './json-writer.ts'
 
 const SCHEMAS = { group: 'Schemas', width: 'medium' } as const

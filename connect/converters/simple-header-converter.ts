@@ -7,7 +7,7 @@ import type { Schema } from '../api/data/schema.ts'
 import { Struct } from '../api/data/struct.ts'
 import { isList, isMap, NULL_VALUE, type SchemaAndValue, type Value } from '../api/data/value.ts'
 import { parseHeaderText } from '../api/data/values.ts'
-import { CONNECT_VERSION } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION } from '../api/plugin-definition.ts'
 
 /** Kafka's default header converter. It writes strings and infers their types when reading. */
 export const simpleHeaderConverterPlugin: HeaderConverterPlugin = {

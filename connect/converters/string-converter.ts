@@ -9,7 +9,7 @@ import type {
 import { javaText } from '../api/data/java-text.ts'
 import { optionalSchema, type Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 
 const SCHEMA = optionalSchema('STRING')
 /** The Java charsets that Node supports. */

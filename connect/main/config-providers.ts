@@ -5,7 +5,7 @@ import { ConfigError } from '../../src/base/errors.ts'
 import { JavaPattern } from '../../src/base/patterns/java-pattern.ts'
 import type { ConfigProviderPlugin, ProvidedConfig, Properties } from '../api/plugin-types.ts'
 import { regexProblem } from '../api/regex-problem.ts'
-import { CONNECT_VERSION, setting } from '../api/plugin-facts.ts'
+import { CONNECT_VERSION, setting } from '../api/plugin-definition.ts'
 import { readPropertiesFile } from '../../src/real/properties-file.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'

@@ -3,7 +3,7 @@ import type { ConnectRecord, Transform } from '../api/plugin-types.ts'
 import { DatePattern } from '../api/data/date-pattern.ts'
 import { exactInteger } from '../api/data/java-number.ts'
 import { DataError } from '../api/errors.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 import { transformPlugin } from './side.ts'
 
 /** `TimestampRouter`: adds a record's timestamp to its topic name. */

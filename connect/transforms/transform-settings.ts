@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../../src/base/config-def.ts'
 import { invalidValue, type ConfigValue } from '../../src/base/config-value.ts'
 import { regexProblem } from '../api/regex-problem.ts'
-import { setting } from '../api/plugin-facts.ts'
+import { setting } from '../api/plugin-definition.ts'
 
 /** Shared by the transforms that read fields. */
 export const REPLACE_NULL: ConfigKey = setting(

@@ -7,7 +7,7 @@ import type { History } from './history.ts'
 import type { KafkajsWorkload } from './kafkajs-workload.ts'
 import { logEndOffset } from './log-end.ts'
 import type { Round } from './round.ts'
-import type { LiveTimeline } from './story.ts'
+import type { LiveTimeline } from './live-timeline.ts'
 import { until } from './until.ts'
 
 /** Time for the leader to respond to fetches that were in flight when the followers were paused. */

@@ -5,7 +5,7 @@ import { displayName } from './display-names.ts'
 import { checkLine } from './plan-report-text.ts'
 import type { Round } from './round.ts'
 import type { ScenarioResult } from './scenario.ts'
-import type { TimelineEntry } from './story.ts'
+import type { TimelineEntry } from './live-timeline.ts'
 
 /** Without this, the table library colours its borders even when writing to a file. */
 const PLAIN = { head: [], border: [] }

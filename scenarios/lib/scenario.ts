@@ -36,7 +36,7 @@ import type { Evidence, ObservedEvent, Mode } from './evidence.ts'
 import type { Expectation } from './expectation.ts'
 import { flat } from './plan-builders.ts'
 import type { Round } from './round.ts'
-import type { LiveTimeline } from './story.ts'
+import type { LiveTimeline } from './live-timeline.ts'
 
 export const SECTIONS = {
   A: 'Replication and failover',

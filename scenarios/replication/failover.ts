@@ -35,7 +35,7 @@ import { killRound, type Truncation } from '../lib/kill-round.ts'
 import { readBack } from '../lib/read-back.ts'
 import type { Round } from '../lib/round.ts'
 import { scenario, type ScenarioResult } from '../lib/scenario.ts'
-import type { LiveTimeline } from '../lib/story.ts'
+import type { LiveTimeline } from '../lib/live-timeline.ts'
 import { until } from '../lib/until.ts'
 
 const ORDERS = 'orders'

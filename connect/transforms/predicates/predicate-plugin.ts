@@ -1,6 +1,6 @@
 import type { Config, ConfigDef } from '../../../src/base/config-def.ts'
 import type { Predicate, PredicatePlugin } from '../../api/plugin-types.ts'
-import { CONNECT_VERSION } from '../../api/plugin-facts.ts'
+import { CONNECT_VERSION } from '../../api/plugin-definition.ts'
 
 export function predicatePlugin(
   name: string,

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { SourceMap, SourceRecord, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { fileStreamSourcePlugin } from '../../../../connect/connectors/file-stream-source.ts'
-import { LineSplitter } from '../../../../connect/connectors/line-cutter.ts'
+import { LineSplitter } from '../../../../connect/connectors/line-splitter.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-file-source-'))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { spreadReplicas } from '../../../../cli/reassign/replica-spread.ts'
+import { spreadReplicas } from '../../../../cli/reassign/replica-placement.ts'
 
 const PLAIN = [3, 1, 2].map((id) => ({ id, rack: null }))
 

@@ -1,7 +1,7 @@
 import { DataError } from '../api/errors.ts'
 import { Schema, type Field, type SchemaType } from '../api/data/schema.ts'
 import { isJsonArray, isJsonObject, type Json } from './json-text.ts'
-import { jsonToValue } from './json-value-form.ts'
+import { jsonToValue } from './json-value-reader.ts'
 import { JSON_TYPES } from './json-writer.ts'
 
 type JsonObject = { readonly [name: string]: Json }

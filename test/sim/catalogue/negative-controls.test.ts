@@ -1,6 +1,6 @@
 // A twin is a scenario with a weaker setting or a planted bug. Each must fail in its expected way.
 import { expect, it } from 'vitest'
-import { runNegativeControl } from '../../../scenarios/lib/twins.ts'
+import { runNegativeControl } from '../../../scenarios/lib/negative-controls.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
 
 const TWINS = SIMULATED.flatMap((scenario) => scenario.twins.map((twin) => ({ scenario, twin })))
