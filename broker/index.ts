@@ -20,7 +20,6 @@ export type {
   QuorumView,
   ShareShardView,
   TransactionShardView,
-  TransactionView,
 } from './inspect/node-view.ts'
 export { ResourceType } from './metadata/configs-image.ts'
 export { isInternalTopic } from './metadata/topic-name.ts'
@@ -34,8 +33,8 @@ export {
   NEW_CLUSTER_FEATURES,
   SUPPORTED_FEATURES,
 } from './metadata/features.ts'
-export { logPathsOf, type LogPaths } from './storage/node-directories.ts'
-export { META_FILE, readMeta, writeMeta, type NodeIdentity } from './storage/node-identity.ts'
+export { logPathsOf } from './storage/node-directories.ts'
+export { META_FILE, readMeta, writeMeta } from './storage/node-identity.ts'
 export {
   API_NAMES,
   ERROR_CODES,

@@ -166,7 +166,7 @@ async function execute(
   }
 }
 
-export function reportOnStderr(error: Error, _phase: ToolPhase, io: ToolIo): void {
+function reportOnStderr(error: Error, _phase: ToolPhase, io: ToolIo): void {
   io.err(executionMessage(error))
 }
 

@@ -22,16 +22,9 @@ import { MemoryStatusStore } from './store/memory-status-store.ts'
 import { createWorkerLogger, type WorkerEvent } from './common/worker-event.ts'
 
 export type * from './api/plugin-types.ts'
-export type { Schema, SchemaType, SchemaOptions, Field } from './api/data/schema.ts'
-export type { SchemaAndValue, Value } from './api/data/value.ts'
-export {
-  ConnectError,
-  DataError,
-  ForwardError,
-  RequestError,
-  RetriableConnectError,
-} from './api/errors.ts'
-export type { ConnectorReport, Herder, InstanceReport, TaskReport } from './herder/herder.ts'
+
+export { ConnectError, ForwardError, RequestError, RetriableConnectError } from './api/errors.ts'
+export type { ConnectorReport, Herder } from './herder/herder.ts'
 export type { RestAddress, RestApi } from './herder/rest-api.ts'
 export type { InterWorkerClient } from './herder/distributed/inter-worker-client.ts'
 export { signatureOf, type RequestSigner } from './herder/distributed/request-signing.ts'
@@ -41,14 +34,13 @@ export type { OffsetStore } from './store/offset-store.ts'
 export type { SourceOffset } from './store/offset-records.ts'
 export { readPropertiesFile } from '../src/real/properties-file.ts'
 export { readConnectorFile } from './main/properties-file.ts'
-export type { ConnectorStatus, TaskStatus } from './main/connector-status.ts'
+export type { ConnectorStatus } from './main/connector-status.ts'
 export {
   startDistributed,
   type DistributedPhase,
   type DistributedWorker,
-  type StartDistributedOptions,
 } from './main/start-distributed.ts'
-export type { RunState, TargetState } from './common/run-state.ts'
+export type { TargetState } from './common/run-state.ts'
 export type { WorkerEvent } from './common/worker-event.ts'
 
 /** The startup phase. Kafka's command exits with a different code for a failure in each. */

@@ -12,7 +12,7 @@ import { baseSettingOf, isDynamic } from './dynamic-config-rules.ts'
 import { brokerSettingOf, brokerSynonymsOf } from './topic-config-synonyms.ts'
 
 /** The source of a value (`configSource` in DescribeConfigs). */
-export const ConfigSource = {
+const ConfigSource = {
   TOPIC: 1,
   DYNAMIC_BROKER: 2,
   DYNAMIC_DEFAULT_BROKER: 3,

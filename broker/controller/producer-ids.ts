@@ -8,7 +8,7 @@ import { isCurrentBroker } from './broker-heartbeat.ts'
 import type { ControlContext } from './control-context.ts'
 import type { ControllerResult } from './controller-result.ts'
 
-export const PRODUCER_ID_BLOCK_SIZE = 1000
+const PRODUCER_ID_BLOCK_SIZE = 1000
 
 /** Handles AllocateProducerIds (KIP-730). Each block is allocated only once. */
 export function allocateProducerIds(

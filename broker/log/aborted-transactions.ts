@@ -4,7 +4,7 @@ import type { Disk } from '../../src/ports/disk.ts'
 import { EntryFile } from './entry-file.ts'
 import { segmentFileName } from './log-file-names.ts'
 
-export const ABORTED_ENTRY_BYTES = 34
+const ABORTED_ENTRY_BYTES = 34
 const VERSION = 0
 const PRODUCER_FIELD = 2
 const FIRST_OFFSET_FIELD = 10

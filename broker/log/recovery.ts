@@ -54,7 +54,7 @@ export function recoverLog(options: RecoveryOptions): RecoveredLog {
 }
 
 /** Applies the batches in [from, to) to `state`. Both offsets must be batch boundaries. */
-export function replayProducers(
+function replayProducers(
   segments: readonly Segment[],
   from: Offset,
   to: Offset,

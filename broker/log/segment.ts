@@ -63,7 +63,7 @@ export interface SegmentRead {
 }
 
 /** A compacted topic must roll within max.compaction.lag.ms. */
-export function segmentMsMax(config: LogConfig): number {
+function segmentMsMax(config: LogConfig): number {
   const { cleanupPolicy, maxCompactionLagMs, segmentMs } = config
   const isBounded = cleanupPolicy.includes('compact') && maxCompactionLagMs > 0
   return isBounded ? Math.min(maxCompactionLagMs, segmentMs) : segmentMs

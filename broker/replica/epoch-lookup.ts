@@ -36,7 +36,7 @@ export function lookUpEpoch(partition: Partition, entry: EpochEntry): EpochResul
   }
 }
 
-export function epochFailure(entry: EpochEntry, error: ErrorCode): EpochResult {
+function epochFailure(entry: EpochEntry, error: ErrorCode): EpochResult {
   const { topic, partition } = entry
   return { topic, partition, error, leaderEpoch: -1, endOffset: -1 }
 }

@@ -124,7 +124,7 @@ export function lookUpOffset(
   }
 }
 
-export function offsetFailure(
+function offsetFailure(
   entry: Pick<ListOffsetsEntry, 'topic' | 'partition'>,
   error: ErrorCode,
 ): ListOffsetsResult {

@@ -66,7 +66,7 @@ export function reportOf(
   }
 }
 
-export function replayCommand(seed: number, swarm: Swarm): string {
+function replayCommand(seed: number, swarm: Swarm): string {
   return `npm run sim -- --seed ${seed} ${swarmFlags(swarm).join(' ')}`
 }
 

@@ -45,7 +45,7 @@ export async function shrinkCommand(options: SimOptions, plan: Plan): Promise<bo
   return false
 }
 
-export function reportFile(file: string): string {
+function reportFile(file: string): string {
   return file.replace(/(?:\.json)?$/, '.md')
 }
 

@@ -21,4 +21,3 @@ export const PROBES: readonly EventProbe[] = [
 ]
 
 export type { EventProbe } from './event-probe.ts'
-export type { Probe } from './probe.ts'

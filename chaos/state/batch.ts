@@ -1,7 +1,6 @@
 import { ControlType, controlTypeOf } from '../../src/wire/control-record.ts'
 import {
   BATCH_HEADER_BYTES,
-  batchBaseOffset,
   batchSizeBytes,
   isBatchCrcValid,
   readBatchHeader,
@@ -65,7 +64,7 @@ export function readBatch(bytes: Buffer, position: number, chain: number): Batch
   }
 }
 
-export { batchBaseOffset, batchSizeBytes, isBatchCrcValid }
+export { batchSizeBytes, isBatchCrcValid }
 
 /** The index of the first batch that ends after `offset`, or the length if there is none. */
 export function indexAt(batches: readonly Batch[], offset: number): number {

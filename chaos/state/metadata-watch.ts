@@ -11,7 +11,7 @@ import { LogGhost, type LogProblem } from './log-ghost.ts'
 import { nodeIdOf } from './node-names.ts'
 import type { ClusterState, StateCheck, StateReport } from './state-check.ts'
 
-export const METADATA_TOPIC = '__cluster_metadata'
+const METADATA_TOPIC = '__cluster_metadata'
 
 /** A node's quorum state after its last event. */
 export interface QuorumGhost {

@@ -11,7 +11,7 @@ export interface FaultScope {
   readonly workload: readonly WorkloadPlan[]
 }
 
-export function groupIdsOf({ workload }: FaultScope): readonly string[] {
+function groupIdsOf({ workload }: FaultScope): readonly string[] {
   return workload.flatMap((plan) => ('groupId' in plan ? [plan.groupId] : []))
 }
 

@@ -82,4 +82,4 @@ export function checkHistory(evidence: HistoryEvidence): readonly CheckOutcome[]
   return RULES.map((rule) => outcomeOf(rule, history))
 }
 
-export type { CheckOutcome, HistoryCheck, HistoryEvidence, Violation } from './history-check.ts'
+export type { CheckOutcome, HistoryCheck, HistoryEvidence } from './history-check.ts'

@@ -53,7 +53,7 @@ const INCLUDE_FENCED: ArgumentSpec = {
   description: 'Include fenced brokers.',
 }
 
-export const CLUSTER_TOOL: ArgumentTool = {
+const CLUSTER_TOOL: ArgumentTool = {
   name: 'cluster',
   about: 'The Kafka cluster tool.',
   oneOf: [],

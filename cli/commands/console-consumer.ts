@@ -2,7 +2,7 @@ import { CONSUMER_OPTIONS } from '../console/consumer-flags.ts'
 import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
 import type { ToolCommand } from '../kafka-tool.ts'
 
-export const consoleConsumerTool: PlainTool = {
+const consoleConsumerTool: PlainTool = {
   name: 'console-consumer',
   summary: 'Consume records and print them (kafka-console-consumer.sh).',
   about: 'This tool helps to read data from Kafka topics and outputs it to standard output.',

@@ -2,7 +2,7 @@ import { plainToolCommand, type PlainTool } from '../kafka-tool.ts'
 import { PRODUCER_OPTIONS, producerPlan } from '../console/producer-options.ts'
 import type { ToolCommand } from '../kafka-tool.ts'
 
-export const consoleProducerTool: PlainTool = {
+const consoleProducerTool: PlainTool = {
   name: 'console-producer',
   summary: 'Send each line of standard input as a record (kafka-console-producer.sh).',
   about: 'This tool helps to read data from standard input and publish it to Kafka.',

@@ -20,7 +20,7 @@ const DRY_RUN: ArgumentSpec = {
   description: 'Print the change without applying it.',
 }
 
-export const METADATA_QUORUM_TOOL: ArgumentTool = {
+const METADATA_QUORUM_TOOL: ArgumentTool = {
   name: 'metadata-quorum',
   about: 'This tool describes kraft metadata quorum status.',
   oneOf: [

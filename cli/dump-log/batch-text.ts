@@ -21,7 +21,7 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const DELETE_HORIZON_BIT = 1 << 6
 const SEQUENCES = 0x8000_0000
 
-export function timestampTypeOf({ timestampType }: BatchHeader): string {
+function timestampTypeOf({ timestampType }: BatchHeader): string {
   return timestampType === 0 ? 'CreateTime' : 'LogAppendTime'
 }
 

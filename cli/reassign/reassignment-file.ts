@@ -5,7 +5,7 @@ import { checkJsonVersion, JsonInput, parseJson } from '../json-input.ts'
 import { ToolError } from '../tool-errors.ts'
 
 /** Lets the broker choose the log directory. */
-export const ANY_LOG_DIR = 'any'
+const ANY_LOG_DIR = 'any'
 
 export interface AssignedReplicas extends TopicPartition {
   readonly replicas: readonly BrokerId[]

@@ -32,7 +32,7 @@ const ALL_KINDS: readonly Plugin['kind'][] = [
 ]
 
 /** Kafka defines this setting for every converter. */
-export const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', null, {
+const CONVERTER_TYPE = setting('converter.type', 'string', undefined, 'low', null, {
   documentation: 'Whether keys, values or headers are converted. The worker sets this.',
 })
 

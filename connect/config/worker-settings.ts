@@ -478,7 +478,7 @@ function countProblem(name: string, problem: string): (value: ConfigValue) => st
 }
 
 /** The Java names of the supported HMAC algorithms. */
-export const MAC_ALGORITHMS = [
+const MAC_ALGORITHMS = [
   'HmacMD5',
   'HmacSHA1',
   'HmacSHA224',

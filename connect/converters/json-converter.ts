@@ -80,7 +80,7 @@ interface ParsedEnvelope {
 }
 
 /** Writes compact UTF-8 JSON. */
-export class JsonConverter implements Converter, HeaderConverter {
+class JsonConverter implements Converter, HeaderConverter {
   readonly #hasSchemas: boolean
   readonly #cacheSize: number
   readonly #replacesNull: boolean

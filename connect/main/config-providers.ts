@@ -14,7 +14,7 @@ const ALLOWLIST_PATTERN = 'allowlist.pattern'
 const PATHS_CONFIG = new ConfigDef([setting(ALLOWED_PATHS, 'list', null, 'high')])
 
 /** Reads keys from a Java properties file: `${file:/run/secrets.properties:password}`. */
-export const fileConfigProviderPlugin: ConfigProviderPlugin = {
+const fileConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.FileConfigProvider`,
   version: CONNECT_VERSION,
@@ -31,7 +31,7 @@ export const fileConfigProviderPlugin: ConfigProviderPlugin = {
 }
 
 /** Reads the files in a directory, keyed by name: `${directory:/run/secrets:password}`. */
-export const directoryConfigProviderPlugin: ConfigProviderPlugin = {
+const directoryConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.DirectoryConfigProvider`,
   version: CONNECT_VERSION,
@@ -48,7 +48,7 @@ export const directoryConfigProviderPlugin: ConfigProviderPlugin = {
 }
 
 /** Reads environment variables: `${env:PASSWORD}`. */
-export const envConfigProviderPlugin: ConfigProviderPlugin = {
+const envConfigProviderPlugin: ConfigProviderPlugin = {
   kind: 'config-provider',
   className: `${PACKAGE}.EnvVarConfigProvider`,
   version: CONNECT_VERSION,

@@ -1,2 +1,2 @@
 export { HttpInterWorkerClient } from './http-inter-worker-client.ts'
-export { RestServer, type RestServerOptions } from './rest-server.ts'
+export { RestServer } from './rest-server.ts'

@@ -38,7 +38,7 @@ export function needsNewTasks(state: ConnectorState, configs: readonly Propertie
   )
 }
 
-export function taskClassOf(plugin: ConnectorPlugin): string {
+function taskClassOf(plugin: ConnectorPlugin): string {
   return plugin.taskClassName ?? plugin.className.replace(/Connector$/, 'Task')
 }
 

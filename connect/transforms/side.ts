@@ -4,7 +4,7 @@ import type { Schema } from '../api/data/schema.ts'
 import type { SchemaAndValue, Value } from '../api/data/value.ts'
 import { CONNECT_VERSION } from '../api/plugin-definition.ts'
 
-export const TRANSFORMS = 'org.apache.kafka.connect.transforms.'
+const TRANSFORMS = 'org.apache.kafka.connect.transforms.'
 
 /** Accesses the key for a transform such as `Cast$Key`, or the value for `Cast$Value`. */
 export interface Side {

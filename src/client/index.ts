@@ -6,41 +6,25 @@ import { Producer } from './producer/producer.ts'
 import { ShareConsumer } from './share/share-consumer.ts'
 
 export { Admin } from './admin/admin.ts'
-export type {
-  ClusterDescription,
-  CreatedTopic,
-  NewTopic,
-  RequestOptions,
-  TopicListing,
-} from './admin/admin.ts'
-export type { AdminResponse, AdminTarget } from './admin/admin-channel.ts'
-export type { EndpointDescription, EndpointsDescription } from './admin/admin-cluster.ts'
-export type {
-  ConfigSynonym,
-  DescribedConfig,
-  ResourceAlteration,
-} from './admin/admin-config-resources.ts'
+export type { NewTopic } from './admin/admin.ts'
+
+export type { EndpointDescription } from './admin/admin-cluster.ts'
+export type { DescribedConfig, ResourceAlteration } from './admin/admin-config-resources.ts'
 export { AlterOperation, ConfigResourceType } from './admin/admin-configs.ts'
-export type { ConfigAlteration, ConfigEntry, ConfigResource } from './admin/admin-configs.ts'
+export type { ConfigResource } from './admin/admin-configs.ts'
 export type {
   ConsumerGroupDescription,
   ConsumerMemberDescription,
   PartitionLag,
 } from './admin/admin-consumer-groups.ts'
-export type { FeatureChange, FeaturesDescription } from './admin/admin-features.ts'
-export type {
-  GroupDescription,
-  GroupListing,
-  GroupMemberDescription,
-} from './admin/admin-groups.ts'
-export type { LogDirDescription, LogDirReplica, ReplicaPlacement } from './admin/admin-log-dirs.ts'
+export type { FeaturesDescription } from './admin/admin-features.ts'
+export type { GroupListing } from './admin/admin-groups.ts'
+export type { LogDirDescription } from './admin/admin-log-dirs.ts'
 export type { QuorumDescription, QuorumEndpoint, QuorumReplica } from './admin/admin-quorum.ts'
 export type {
   QuotaDescription,
-  QuotaEntity,
   QuotaEntityType,
   QuotaFilter,
-  ScramDescription,
   ScramUpsertion,
 } from './admin/admin-quotas.ts'
 export type {
@@ -49,52 +33,27 @@ export type {
   NewPartitionReassignment,
 } from './admin/admin-reassignments.ts'
 export type { OffsetFound, RecordsToDelete } from './admin/admin-records.ts'
-export type {
-  ShareGroupDescription,
-  ShareMemberDescription,
-  SharePartitionOffset,
-} from './admin/admin-share-groups.ts'
-export type {
-  PartitionDescription,
-  PartitionIncrease,
-  TopicDescription,
-} from './admin/admin-topics.ts'
-export type {
-  ProducerDescription,
-  TransactionDescription,
-  TransactionListing,
-  TransactionToAbort,
-} from './admin/admin-transactions.ts'
-export {
-  clientConfigDefs,
-  parseClientConfig,
-  type ClientKind,
-  type Properties,
-} from './client-config.ts'
+export type { ShareGroupDescription, SharePartitionOffset } from './admin/admin-share-groups.ts'
+export type { PartitionDescription, TopicDescription } from './admin/admin-topics.ts'
+export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
+export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
 export type { ClientPorts } from './client-ports.ts'
-export { ClientConnection, type ClientConnectionOptions } from './network/connection.ts'
+export { ClientConnection } from './network/connection.ts'
 export { Cluster } from './network/cluster.ts'
-export { Consumer, type RebalanceListener, type SubscribeTo } from './consumer/consumer.ts'
-export { ConsumerCore } from './consumer/consumer-core.ts'
+export { Consumer, type RebalanceListener } from './consumer/consumer.ts'
+
 export type { ConsumerRecord } from './consumer/consumer-record.ts'
 export { Coordinator, CoordinatorType } from './network/coordinator.ts'
 export {
   GroupMember,
   type AssignmentInput,
-  type GroupMemberHandler,
-  type GroupMemberOptions,
   type GroupProtocol,
   type JoinResult,
 } from './consumer/group-member.ts'
-export type { ConsumerGroupMetadata, OffsetAndMetadata } from './consumer/group-offsets.ts'
+export type { OffsetAndMetadata } from './consumer/group-offsets.ts'
 export { isRetriableError, KafkaError, UnsupportedVersionError } from './kafka-error.ts'
-export type { ClusterNode, PartitionMetadata, TopicMetadata } from './network/metadata.ts'
-export {
-  OffsetSpec,
-  type IsolationLevel,
-  type ListOffsetsResult,
-  type OffsetQuery,
-} from './consumer/offset-lookup.ts'
+
+export { OffsetSpec, type IsolationLevel } from './consumer/offset-lookup.ts'
 export { Producer } from './producer/producer.ts'
 export type { AcknowledgeType } from './share/share-acknowledgements.ts'
 export { ShareConsumer } from './share/share-consumer.ts'

@@ -1,6 +1,6 @@
 import type { SimRandom } from './sim-random.ts'
 
-export const SECTOR_BYTES = 512
+const SECTOR_BYTES = 512
 
 /**
  * The effect of a power cut on unsynced data. With `ordered`, a prefix survives, torn at a sector

@@ -19,7 +19,7 @@ const MAX_TIMESTAMP_AT = 35
 const SEQUENCES = 0x8000_0000
 
 export const CODEC_MASK = 0b111
-export const LOG_APPEND_TIME_BIT = 1 << 3
+const LOG_APPEND_TIME_BIT = 1 << 3
 export const TRANSACTIONAL_BIT = 1 << 4
 export const CONTROL_BIT = 1 << 5
 /** Set by the log cleaner when the base timestamp is the delete horizon (KIP-534). */

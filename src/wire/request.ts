@@ -76,7 +76,7 @@ export function decodeResponse<Req, Res>(
 }
 
 /** The returned reader is positioned at the start of the body. */
-export function decodeResponseHeader(
+function decodeResponseHeader(
   api: Api<unknown, unknown>,
   version: number,
   frame: Buffer,

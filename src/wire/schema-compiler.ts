@@ -68,7 +68,7 @@ return { encode: encode${root}, decode: decode${root} }`
   return { source, referenced: program.referenced }
 }
 
-/** The helpers that generated code calls. */
+/** @public The helpers that generated code calls. The build imports them for inlined codecs. */
 export const RUNTIME = {
   EMPTY_BYTES,
   isDefault,

@@ -58,7 +58,7 @@ export function isFlexible(schema: MessageSchema<unknown>, version: number): boo
   return version >= schema.flexibleFrom
 }
 
-export function isValidVersion(schema: MessageSchema<unknown>, version: number): boolean {
+function isValidVersion(schema: MessageSchema<unknown>, version: number): boolean {
   return version >= schema.validVersions[0] && version <= schema.validVersions[1]
 }
 

@@ -44,7 +44,7 @@ describe('node:test', () => {
   it('fails a test whose fault never fired', async () => {
     const project = withTests(await UserProject.shared())
     const output = await project.run('node --test-reporter=tap runners/unfired/node.test.mts', 1)
-    expect(output).toMatch(/^not ok 1 - unfired$.*no client sent a Produce.*^ok 2 - next$/ms)
+    expect(output).toMatch(/^not ok 1 - unfired$.*no client sent any Produce.*^ok 2 - next$/ms)
   })
 })
 
@@ -113,7 +113,7 @@ describe.each([
     const config = { testRegex: 'jest.test.cjs', testEnvironment: 'kafkette/jest' }
     project.write('runners/unfired/jest.config.json', config)
     expect(await jest('runners/unfired', '', 1)).toMatch(
-      /● unfired.*no client sent a Produce.*^Tests: +1 failed, 1 passed/ms,
+      /● unfired.*no client sent any Produce.*^Tests: +1 failed, 1 passed/ms,
     )
   })
 

@@ -295,7 +295,7 @@ function errorFieldsOnly(_: string, value: unknown): unknown {
   return value
 }
 
-export function stateOf(differences: readonly FoundDifference[]): PairState {
+function stateOf(differences: readonly FoundDifference[]): PairState {
   if (differences.length === 0) return 'equal'
   if (differences.some(({ tolerated }) => tolerated === null)) return 'different'
   return differences.some(({ tolerated }) => tolerated?.isOpen === true) ? 'open' : 'tolerated'

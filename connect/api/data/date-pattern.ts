@@ -4,7 +4,7 @@ import { DatePatternReader, type PatternPart } from './date-pattern-reader.ts'
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX'
 
 /** A pattern that SimpleDateFormat would reject. */
-export class DatePatternError extends Error {}
+class DatePatternError extends Error {}
 
 /** Java's SimpleDateFormat, for English and UTC only: `yyyy-MM-dd'T'HH:mm:ss.SSSX`. */
 export class DatePattern {

@@ -118,7 +118,7 @@ export function decimalSchema(scale: number, options: SchemaOptions = {}): Schem
 }
 
 /** Throws `DataError` if the Decimal schema has no valid `scale` parameter. */
-export function scaleOf(schema: Schema): number {
+function scaleOf(schema: Schema): number {
   const text = schema.parameters?.scale ?? ''
   if (!/^-?\d{1,9}$/.test(text)) {
     throw new DataError(

@@ -251,7 +251,7 @@ export class TransactionRequests {
   }
 }
 
-export function severityOf(operation: Operation, error: Error): Severity {
+function severityOf(operation: Operation, error: Error): Severity {
   if (!(error instanceof KafkaError)) return isRetriableError(error) ? 'retry' : 'fatal'
   switch (error.errorCode) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

@@ -39,7 +39,7 @@ import {
 import { decodeFromBuffer, encodeToBuffer, type Api, type Input } from '../../../src/wire/schema.ts'
 import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 
-export const CLUSTER_ID = 'a-cluster-id-of-22-cha'
+const CLUSTER_ID = 'a-cluster-id-of-22-cha'
 
 /** A record as it stands in the metadata log. */
 export interface LoggedRecord {
@@ -59,7 +59,7 @@ export interface ControlWorldOptions {
 }
 
 /** What tests need to know of the configs: the topic settings of Kafka and one list of brokers. */
-export const testConfigRules: ConfigRules = {
+const testConfigRules: ConfigRules = {
   validate: (resourceType, values) => {
     for (const [name, value] of resourceType === ResourceType.TOPIC ? values : []) {
       const message = topicConfigDef.problemWith(name, value)

@@ -80,7 +80,7 @@ export interface GroupWorldOptions {
 }
 
 /** `foo` and `bar` with ten partitions each. */
-export const KNOWN_TOPICS: TopicDirectory = directoryOf([
+const KNOWN_TOPICS: TopicDirectory = directoryOf([
   knownTopic('foo', FOO_ID, 10),
   knownTopic('bar', BAR_ID, 10),
 ])

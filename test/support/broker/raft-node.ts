@@ -210,7 +210,7 @@ export class RaftNode {
 }
 
 /** The directory id of a node's metadata log. */
-export function directoryOf(nodeId: number): string {
+function directoryOf(nodeId: number): string {
   const bytes = Buffer.alloc(16, 7)
   bytes.writeUInt32BE(nodeId, 12)
   return uuidFromBytes(bytes)

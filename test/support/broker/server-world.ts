@@ -20,7 +20,7 @@ import { heartbeatApi } from '../../../src/wire/messages/12-heartbeat.ts'
 import { correlationIdOf, encodeRequest } from '../../../src/wire/request.ts'
 import type { Input } from '../../../src/wire/schema.ts'
 
-export const SERVER_ADDRESS = { host: 'server', port: 9092 }
+const SERVER_ADDRESS = { host: 'server', port: 9092 }
 
 /** One request that a handler of the world holds until the test answers it. */
 export interface HeldRequest {

@@ -31,7 +31,7 @@ import { appendAsFollower } from '../../../broker/replica/follower/follower-appe
 import { onFollowerFetch } from '../../../broker/replica/isr-changes.ts'
 
 export const TOPIC = 'orders'
-export const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
+const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] }
 
@@ -284,7 +284,7 @@ export class StateBench implements StateReport {
 }
 
 /** A log's bytes from `offset` on. */
-export function bytesOf(log: PartitionLog, offset: number): Buffer {
+function bytesOf(log: PartitionLog, offset: number): Buffer {
   const endOffset = log.logEndOffset
   const { records } = log.read({ offset, maxBytes: 1_000_000, minOneBatch: true, endOffset })
   return Buffer.from(records)

@@ -26,7 +26,7 @@ import { ConfigDef } from '../../../src/base/config-def.ts'
 import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 
-export const COUNTING_SOURCE = 'test.CountingSourceConnector'
+const COUNTING_SOURCE = 'test.CountingSourceConnector'
 /** Nobody answers any more. */
 const ANSWER_MS = 5000
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'

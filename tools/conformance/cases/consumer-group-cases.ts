@@ -27,7 +27,7 @@ const staying: Body = {
 }
 
 /** Creates a consumer group with one member that owns all of `data`. */
-export const CONSUMER_JOINED: Step = {
+const CONSUMER_JOINED: Step = {
   key: 68,
   version: 1,
   body: joining,
