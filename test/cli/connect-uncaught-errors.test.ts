@@ -12,7 +12,7 @@ const root = mkdtempSync(join(tmpdir(), 'test-stray-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
 it.each(['connect-standalone', 'connect-distributed'])(
-  '%s tells of them and goes on',
+  '%s logs uncaught errors and keeps running',
   async (command) => {
     await using k = await startCluster()
     const file = join(root, `${command}.properties`)
@@ -38,8 +38,8 @@ it.each(['connect-standalone', 'connect-distributed'])(
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ 'connector.class': 'test.StrayConnector' }),
     })
-    await worker.text(/goes on: Error: a stray rejection\n.*stray-plugin/, 'stderr')
-    await worker.text(/goes on: Error: a stray throw\n.*stray-plugin/, 'stderr')
+    await worker.text(/keeps running: Error: a stray rejection\n.*stray-plugin/, 'stderr')
+    await worker.text(/keeps running: Error: a stray throw\n.*stray-plugin/, 'stderr')
     expect((await fetch(`${url}/`)).status).toBe(200)
     worker.kill('SIGTERM')
     expect((await worker.end()).code).toBe(0)
