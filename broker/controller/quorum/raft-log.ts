@@ -1,5 +1,10 @@
 import { assert } from '../../../src/base/assert.ts'
-import { CommittedLossError, DiskError, type DiskErrorCode } from '../../../src/base/errors.ts'
+import {
+  CommittedLossError,
+  DiskError,
+  CorruptionError,
+  type DiskErrorCode,
+} from '../../../src/base/errors.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 import type { EventSink } from '../../../src/ports/events.ts'
@@ -93,11 +98,13 @@ export class RaftLog {
   /** Appends one batch and returns its last offset. Throws `DiskError`. */
   appendAsLeader(batch: Buffer, epoch: LeaderEpoch): Offset {
     const expected = this.endOffset
-    const result = this.#log.appendAsLeader(batch, {
-      leaderEpoch: epoch,
-      nowMs: this.#clock.wallMs(),
-      origin: 'raft',
-    })
+    const result = withDiskErrors(() =>
+      this.#log.appendAsLeader(batch, {
+        leaderEpoch: epoch,
+        nowMs: this.#clock.wallMs(),
+        origin: 'raft',
+      }),
+    )
     assert(result.error === ErrorCode.NONE, `The leader append failed: ${errorName(result.error)}`)
     assert(result.baseOffset === expected, 'The leader must append at the log end offset')
     this.flush()
@@ -106,7 +113,9 @@ export class RaftLog {
 
   /** Returns an error if the batches are corrupt or do not continue the log. Throws `DiskError`. */
   appendAsFollower(batches: Buffer, epoch: LeaderEpoch): ErrorCode {
-    const { error } = this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch)
+    const { error } = withDiskErrors(() =>
+      this.#log.appendAsFollower(batches, this.#clock.wallMs(), epoch),
+    )
     this.flush()
     return error
   }
@@ -114,12 +123,13 @@ export class RaftLog {
   /** Reads batches below `limit`, up to `maxBytes` but at least one. Throws `DiskError`. */
   read(offset: Offset, limit: Offset, maxBytes: number): Buffer {
     if (offset >= limit) return Buffer.alloc(0)
-    const { error, records } = this.#log.read({
+    const { error, failure, records } = this.#log.read({
       offset,
       maxBytes: Math.min(maxBytes, MAX_READ_BYTES),
       minOneBatch: true,
       endOffset: limit,
     })
+    if (failure !== undefined) throw asDiskError(failure)
     assert(error === ErrorCode.NONE, `Cannot read offset ${offset}: ${errorName(error)}`)
     return records
   }
@@ -257,4 +267,17 @@ export class RaftLog {
 
 function diskError(code: DiskErrorCode): DiskError {
   return new DiskError(code, 'Failed to sync the metadata log')
+}
+
+/** The quorum handles corrupt stored data like a failed disk. */
+function asDiskError(error: unknown): unknown {
+  return error instanceof CorruptionError ? new DiskError('EIO', error.message) : error
+}
+
+function withDiskErrors<T>(append: () => T): T {
+  try {
+    return append()
+  } catch (error) {
+    throw asDiskError(error)
+  }
 }

@@ -44,7 +44,7 @@ describe('a file that is replaced', () => {
     replaceFile(disk, 'd/c', Buffer.from('old'))
     for (const operation of ['open', 'append', 'rename'] as const) {
       node.disk.failNext(operation, 'ENOSPC')
-      expect(() => replaceFile(disk, 'd/c', Buffer.from('new'))).toThrow(/planted/)
+      expect(() => replaceFile(disk, 'd/c', Buffer.from('new'))).toThrow(/injected fault/)
       expect(readFile(disk, 'd/c')?.toString()).toBe('old')
     }
     replaceFile(disk, 'd/c', Buffer.from('new'))

@@ -301,12 +301,12 @@ describe('a disk or store that fails', () => {
     expect(cluster.runUntilLeader().id).not.toBe(leader.id)
   })
 
-  it('on append does the same, and the append throws', () => {
+  it('takes a leader out when an append fails, and throws the disk error', () => {
     const { cluster, leader } = started()
     cluster.world.node(nameOf(leader.id)).disk.failNext('append', 'ENOSPC')
-    expect(() => cluster.proposeTo(leader)).toThrow(/Metadata log I\/O failed/)
+    expect(() => cluster.proposeTo(leader)).toThrow(expect.objectContaining({ code: 'ENOSPC' }))
     expect(leader.fault).toBeNull()
-    // The disk would take it now, and it would be a record of a term that is over.
+    // The disk works again, but the leader is about to resign.
     const { logEndOffset } = leader.raft
     cluster.proposeTo(leader)
     expect(leader.raft.logEndOffset).toBe(logEndOffset)
@@ -314,13 +314,13 @@ describe('a disk or store that fails', () => {
     expect(leader.activeEpoch).toBeNull()
   })
 
-  it('on the read for a waiting fetch does the same, and the append still succeeds', () => {
+  it('takes a leader out when the read for a waiting fetch fails, without failing the append', () => {
     const { cluster, leader } = started()
     cluster.world.runFor(20)
     cluster.world.node(nameOf(leader.id)).disk.failNext('read', 'EIO')
     expect(() => cluster.proposeTo(leader)).not.toThrow()
     cluster.world.runUntil(() => leader.fault !== null, 100)
-    expect(leader.fault?.message).toMatch(/cannot read offset/)
+    expect(leader.fault?.message).toMatch(/__cluster_metadata-0.*read failed/)
     expect(leader.activeEpoch).toBeNull()
     expect(cluster.runUntilLeader().id).not.toBe(leader.id)
   })
