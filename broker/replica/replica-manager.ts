@@ -112,11 +112,6 @@ export class ReplicaManager {
     })
   }
 
-  /** The number of requests in each purgatory. */
-  get waitingCounts(): { readonly produce: number; readonly fetch: number } {
-    return { produce: this.#steps.producePurgatory.size, fetch: this.#steps.fetchPurgatory.size }
-  }
-
   get directories(): LogDirectories {
     return this.#options.directories
   }

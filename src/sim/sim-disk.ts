@@ -184,7 +184,7 @@ export class SimDisk {
     return true
   }
 
-  damages(): readonly DiskCorruption[] {
+  corruptions(): readonly DiskCorruption[] {
     return [...this.tree.files()].flatMap(([path, file]) =>
       file.corruptions.map((corruption) => ({ path, ...corruption })),
     )
@@ -192,7 +192,7 @@ export class SimDisk {
 
   /** Removes all corruption. */
   repairAll(): void {
-    const corruptions = this.damages().length
+    const corruptions = this.corruptions().length
     if (corruptions === 0) return
     for (const [, file] of this.tree.files()) file.repair()
     this.#options.trace('disk.repaired', { damages: corruptions })

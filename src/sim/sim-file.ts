@@ -23,10 +23,6 @@ export class SimFile {
     return this.#cached.size
   }
 
-  get durableSize(): number {
-    return this.#durable.size
-  }
-
   /** Serves as the `mark` for `settle`. */
   get operationCount(): number {
     return this.#settledCount + this.#pending.length

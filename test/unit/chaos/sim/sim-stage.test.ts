@@ -137,7 +137,8 @@ describe('a simulated stage', () => {
   it('never damages the last whole copy, unless it is told to', () => {
     const staged = new StageWorld()
     const damaged = (): number =>
-      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.damages().length > 0).length
+      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.corruptions().length > 0)
+        .length
     // Something must be in the logs: the metadata of the consumers' offsets is not, so records are written by hand.
     for (const name of ['b1', 'b2', 'b3']) {
       const path = 't-0/00000000000000000000.log'

@@ -231,16 +231,16 @@ describe('corruption', () => {
     file.append([Buffer.from('abc')])
     expect(node.disk.flipBit('d/f', 1, 0)).toBe(true)
     expect(textOf(node, 'd/f')).toBe('acc')
-    expect(node.disk.damages()).toEqual([
+    expect(node.disk.corruptions()).toEqual([
       { path: 'd/f', kind: 'flipped-bit', position: 1, length: 1 },
     ])
     expect(file.read(2, 1).toString()).toBe('c')
     node.disk.repairAll()
-    expect([textOf(node, 'd/f'), node.disk.damages()]).toEqual(['abc', []])
+    expect([textOf(node, 'd/f'), node.disk.corruptions()]).toEqual(['abc', []])
     node.disk.flipBit('d/f', 1, 0)
     file.truncate(1)
     file.append([Buffer.from('bc')])
-    expect([textOf(node, 'd/f'), node.disk.damages()]).toEqual(['abc', []])
+    expect([textOf(node, 'd/f'), node.disk.corruptions()]).toEqual(['abc', []])
     for (const [path, byte] of [
       ['d/f', 3],
       ['d', 0],

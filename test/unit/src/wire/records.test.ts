@@ -1,9 +1,7 @@
-import { crc32 } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WireError } from '../../../../src/base/errors.ts'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
-import { compress } from '../../../../src/wire/compression/index.ts'
 import {
   coordinatorKeyType,
   decodeCoordinatorKey,
@@ -18,7 +16,6 @@ import {
   isRetriable,
 } from '../../../../src/wire/error-codes.ts'
 import { coordinatorPartition, javaHash } from '../../../../src/base/java-hash.ts'
-import { readLegacyMessageSet } from '../../../../src/wire/legacy-message-set.ts'
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
@@ -30,11 +27,7 @@ import {
   offsetCommitValue,
 } from '../../../../src/wire/records/group-coordinator.ts'
 import { metadataRecordSchemas } from '../../../../src/wire/records/metadata.ts'
-import {
-  arbitraryMessage,
-  valueOrWireError,
-  versionsOf,
-} from '../../../support/client/wire-arbitraries.ts'
+import { arbitraryMessage, versionsOf } from '../../../support/client/wire-arbitraries.ts'
 
 describe('a metadata record', () => {
   it('is filled with defaults and has the newest version', () => {
@@ -93,71 +86,6 @@ describe('a coordinator record', () => {
       expect(value.readInt16BE(0)).toBe(version)
       expect(decodeCoordinatorValue(offsetCommitValue, value)).toMatchObject({ offset: 5 })
     }
-  })
-})
-
-/** One message of the old format; a timestamp makes it magic 1. */
-function legacyMessage(
-  offset: number,
-  value: Buffer,
-  options: { timestampMs?: number; attributes?: number } = {},
-): Buffer {
-  const isMagic1 = options.timestampMs !== undefined
-  const body = Buffer.alloc((isMagic1 ? 10 : 2) + 8 + value.length)
-  body[0] = isMagic1 ? 1 : 0
-  body[1] = options.attributes ?? 0
-  if (isMagic1) body.writeBigInt64BE(BigInt(options.timestampMs!), 2)
-  body.writeInt32BE(-1, isMagic1 ? 10 : 2)
-  body.writeInt32BE(value.length, isMagic1 ? 14 : 6)
-  value.copy(body, isMagic1 ? 18 : 10)
-  const head = Buffer.alloc(16)
-  head.writeBigInt64BE(BigInt(offset))
-  head.writeInt32BE(body.length + 4, 8)
-  head.writeUInt32BE(crc32(body), 12)
-  return Buffer.concat([head, body])
-}
-
-describe('a message set of an old broker', () => {
-  const [a, b] = [Buffer.from('a'), Buffer.from('b')]
-
-  it('is read without timestamps in magic 0', () => {
-    const set = Buffer.concat([legacyMessage(5, a), legacyMessage(6, b)])
-    expect(readLegacyMessageSet(set).map((each) => [each.offset, each.timestampMs])).toEqual([
-      [5, -1],
-      [6, -1],
-    ])
-  })
-
-  it.each([1, 2, 3] as const)('is decompressed with codec %i and relative offsets', (codec) => {
-    const inner = Buffer.concat([
-      legacyMessage(0, a, { timestampMs: 10 }),
-      legacyMessage(1, b, { timestampMs: 11 }),
-    ])
-    const value = compress(codec, inner)
-    const wrapper = legacyMessage(101, value, { timestampMs: 11, attributes: codec })
-    const records = readLegacyMessageSet(wrapper)
-    expect(records.map((each) => [each.offset, each.timestampMs])).toEqual([
-      [100, 10],
-      [101, 11],
-    ])
-    const appended = legacyMessage(101, value, { timestampMs: 99, attributes: codec | 8 })
-    expect(readLegacyMessageSet(appended).map((each) => each.timestampMs)).toEqual([99, 99])
-    const nested = legacyMessage(3, compress(codec, wrapper), { timestampMs: 1, attributes: codec })
-    expect(() => readLegacyMessageSet(nested)).toThrow(WireError)
-  })
-
-  it('ignores a truncated message and rejects a wrong CRC', () => {
-    const set = Buffer.concat([legacyMessage(5, a), legacyMessage(6, b)])
-    expect(readLegacyMessageSet(set.subarray(0, set.length - 1))).toHaveLength(1)
-    set[set.length - 1]! ^= 1
-    expect(() => readLegacyMessageSet(set)).toThrow(/CRC/)
-  })
-
-  it('gives records or a WireError for any bytes', () => {
-    const property = fc.property(fc.uint8Array({ maxLength: 80 }), (array) => {
-      valueOrWireError(() => readLegacyMessageSet(Buffer.from(array)))
-    })
-    fc.assert(property)
   })
 })
 

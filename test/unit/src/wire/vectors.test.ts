@@ -16,7 +16,6 @@ import {
   encodeCoordinatorValue,
 } from '../../../../src/wire/coordinator-record.ts'
 import { coordinatorPartition } from '../../../../src/base/java-hash.ts'
-import { readLegacyMessageSet } from '../../../../src/wire/legacy-message-set.ts'
 import { metadataRequest } from '../../../../src/wire/messages/03-metadata.ts'
 import {
   apiVersionsApi,
@@ -200,18 +199,6 @@ describe('control batches of Java', () => {
 })
 
 describe('messages of Java', () => {
-  it('reads a message set of magic 1', () => {
-    expect(readLegacyMessageSet(bytesOf('legacy_v1'))).toEqual([
-      {
-        offset: 42,
-        timestampMs: BASE_TIMESTAMP,
-        key: Buffer.from('k1'),
-        value: Buffer.from('value-1'),
-        headers: [],
-      },
-    ])
-  })
-
   it.each([0, 2, 3, 4])('reads and writes an ApiVersions request of version %i', (version) => {
     const bytes = bytesOf(`apiversions_req_v${version}`)
     const header = decodeRequestHeader(bytes)
