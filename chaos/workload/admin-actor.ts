@@ -16,11 +16,11 @@ import {
 
 const REQUEST_TIMEOUT_MS = 2000
 const CLOSING_MS = 100
-/** More topics than this are not kept at once: each costs every broker something. */
+/** Limits the number of live topics, because each one adds load on every broker. */
 const TOPICS_MAX = 4
 const PARTITIONS_MAX = 3
 
-/** Creates, describes and deletes topics of its own, `<process>-0`, `<process>-1`, ... */
+/** Creates, describes and deletes its own topics: `<process>-0`, `<process>-1`, ... */
 export function createAdminActor(plan: AdminPlan, context: WorkloadContext): Actor {
   return new WorkloadActor(plan.name, context, (life) => new AdminLife(plan, life))
 }
@@ -29,7 +29,7 @@ class AdminLife implements Life {
   readonly #plan: AdminPlan
   readonly #context: LifeContext
   readonly #link: ClientLink
-  /** Created for all that is known, oldest first. */
+  /** Topics that may exist, oldest first. */
   readonly #topics: string[] = []
   #created = 0
   #open: { readonly index: number; readonly operation: AdminOperation } | null = null
@@ -75,7 +75,7 @@ class AdminLife implements Life {
     this.#link.after(delayMs, 'admin.next', () => this.#act())
   }
 
-  /** One thing at a time, so that the order of the operations is known. */
+  /** Runs one operation at a time, so that their order is known. */
   #act(): void {
     if (this.#isStopped) return
     const { random } = this.#context
@@ -88,7 +88,7 @@ class AdminLife implements Life {
 
   #create(): void {
     const { random, process } = this.#context
-    // Topic names have no slash; later lives have one in their process name.
+    // Topic names cannot contain a slash, but the process name has one after a restart.
     const name = `${process.replace('/', '.')}-${this.#created}`
     this.#created += 1
     this.#topics.push(name)
@@ -126,7 +126,7 @@ class AdminLife implements Life {
     })
   }
 
-  /** Not in the history: there is no promise about what other brokers already know. */
+  /** Not recorded in the history, because a broker's metadata may be stale. */
   #describe(name: string): void {
     this.#isDescribing = true
     const call = {

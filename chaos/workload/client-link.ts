@@ -7,7 +7,7 @@ import type { Timer } from '../../src/ports/clock.ts'
 import type { Address } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 
-/** Between two tries of anything; short, since a chaos run is short. */
+/** The backoff is short because chaos runs are short. */
 const RETRY_MS = 50
 const RETRY_MAX_MS = 400
 const METADATA_MAX_AGE_MS = 5000
@@ -38,8 +38,8 @@ interface Endpoint {
 }
 
 /**
- * What the clients of a workload share: connections, a view of the cluster, timers. It sends single requests and
- * never repeats one by itself, so that an actor knows about every attempt. Once closed, no callback runs.
+ * The connections, metadata and timers of a workload client. The link never retries a request, so
+ * the actor sees every attempt. No callback runs after the link is closed.
  */
 export class ClientLink {
   readonly cluster: Cluster
@@ -84,7 +84,7 @@ export class ClientLink {
     return this.#ports.clock.monoMs()
   }
 
-  /** The leader, when it is known and can be reached now; otherwise null, and the metadata are asked for again. */
+  /** Returns null and requests a metadata update if the leader is unknown or unreachable. */
   leaderOf(topic: string, partition: number): PartitionLeader | null {
     const known = this.cluster.metadata.partition(topic, partition)
     if (known !== null && known.leader >= 0 && this.cluster.canReach(known.leader)) {
@@ -98,7 +98,7 @@ export class ClientLink {
     return this.cluster.metadata.topic(topic)?.id ?? ZERO_UUID
   }
 
-  /** How many partitions the topic is known to have; 0 while it is not known. */
+  /** Returns 0 while the topic is unknown. */
   partitionCount(topic: string): number {
     return this.cluster.metadata.topic(topic)?.partitions.length ?? 0
   }
@@ -120,7 +120,7 @@ export class ClientLink {
     })
   }
 
-  /** Takes over what an answer told of a newer leader (KIP-951), and asks for the rest. */
+  /** Applies the leader hint of a response (KIP-951) and requests a metadata update. */
   learnLeader(
     topic: string,
     partition: number,
@@ -138,7 +138,7 @@ export class ClientLink {
     this.updater.requestUpdate()
   }
 
-  /** An offset was committed in this leader epoch: no older leader is asked for it. */
+  /** Records the leader epoch of a committed offset, so that no older leader is queried for it. */
   sawEpoch(topic: string, partition: number, leaderEpoch: number): void {
     const { metadata } = this.cluster
     if (metadata.updateLastSeenEpoch(topic, partition, leaderEpoch)) this.updater.requestUpdate()
@@ -153,7 +153,6 @@ export class ClientLink {
     this.#timers.add(timer)
   }
 
-  /** Ends all connections and timers. */
   close(): void {
     if (this.#isClosed) return
     this.abandon()
@@ -163,7 +162,7 @@ export class ClientLink {
     this.cluster.close()
   }
 
-  /** The machine is gone: nothing that is still called back from it may have an effect. */
+  /** Suppresses all remaining callbacks after the client's machine has crashed. */
   abandon(): void {
     this.#isClosed = true
   }

@@ -17,14 +17,11 @@ import { createTransactionalActor } from './transactions/transactional-actor.ts'
 import type { WorkloadContext } from './workload-actor.ts'
 
 export interface CreateActorsContext extends WorkloadContext {
-  /** Makes the actors of `kafkajs` plans, whose sandbox is no part of the core. */
+  /** Injected because the kafkajs sandbox is not part of the core. */
   readonly createKafkajs?: (plan: KafkajsProgramPlan, context: WorkloadContext) => readonly Actor[]
 }
 
-/**
- * The clients of one line of a plan. Each is on a machine of its own, named after it. Throws `ConfigError` for a
- * `kafkajs` plan without `createKafkajs`.
- */
+/** Creates the clients of one workload entry. Each runs on its own machine, named after it. */
 export function createActors(plan: WorkloadPlan, context: CreateActorsContext): readonly Actor[] {
   if (usesKafkajs(plan)) {
     if (context.createKafkajs === undefined) {

@@ -1,6 +1,6 @@
 const SEPARATOR = '#'
 
-/** A line of a numbered source, as the value of its record. */
+/** A numbered line from a source task, used as a record value. */
 export interface Line {
   readonly task: string
   readonly sequence: number
@@ -10,7 +10,6 @@ export function encodeLine({ task, sequence }: Line): string {
   return `${task}${SEPARATOR}${sequence}`
 }
 
-/** Null for a text that is no line. */
 export function decodeLine(text: string): Line | null {
   const parts = /^(.+)#(\d+)$/.exec(text)
   const [, task, sequence] = parts ?? []

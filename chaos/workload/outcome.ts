@@ -2,19 +2,22 @@ import { ConnectionError, KafketteError, TimeoutError } from '../../src/base/err
 import { KafkaError } from '../../src/client/kafka-error.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 
-/** How an operation that did not succeed ended. A wrong `fail` is a false alarm, a wrong `info` hides a bug. */
+/**
+ * `fail` had no effect; `info` may have. A wrong `fail` is a false alarm, a wrong `info` hides a
+ * bug.
+ */
 export type Unsuccessful = 'fail' | 'info'
 
 type Reasons = ReadonlyMap<number, string>
 
 /**
- * Produce errors that say: nothing was appended by this request and nothing will be. Everything that is not listed
- * is `info`, above all
- * - NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: refused before the append, or told to
- *   a request that had appended and was waiting for its replicas when leadership or topic went away;
- * - REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS_AFTER_APPEND: appended, and it may be committed later;
- * - KAFKA_STORAGE_ERROR, UNKNOWN_SERVER_ERROR: it may have failed after the bytes reached the file;
- * - DUPLICATE_SEQUENCE_NUMBER: an earlier attempt was appended, at an offset that is not told.
+ * Produce errors that guarantee that the request appended nothing and never will. All other errors
+ * are `info`, notably:
+ * - NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: also returned after the
+ *   append, if leadership moves or the topic is deleted while the request awaits replication.
+ * - REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS_AFTER_APPEND: the batch may be committed later.
+ * - KAFKA_STORAGE_ERROR, UNKNOWN_SERVER_ERROR: the bytes may already have reached the file.
+ * - DUPLICATE_SEQUENCE_NUMBER: an earlier attempt was appended at an unknown offset.
  */
 const SEND_REFUSALS: Reasons = new Map([
   [ErrorCode.NOT_ENOUGH_REPLICAS, 'checked before the append (19, not 20)'],
@@ -40,8 +43,8 @@ const SEND_REFUSALS: Reasons = new Map([
 ])
 
 /**
- * OffsetCommit errors that leave the committed offset as it was. NOT_COORDINATOR and COORDINATOR_NOT_AVAILABLE
- * are `info`: they also stand for a write that was appended and whose commit was not waited for to the end.
+ * OffsetCommit errors that leave the committed offset unchanged. NOT_COORDINATOR and
+ * COORDINATOR_NOT_AVAILABLE are `info`: they can also follow an append that is not yet committed.
  */
 const COMMIT_REFUSALS: Reasons = new Map([
   [ErrorCode.ILLEGAL_GENERATION, 'membership is checked before the append'],
@@ -64,8 +67,8 @@ const COMMIT_REFUSALS: Reasons = new Map([
 ])
 
 /**
- * CreateTopics and DeleteTopics errors of a first attempt that changed nothing. REQUEST_TIMED_OUT,
- * NOT_CONTROLLER and UNKNOWN_SERVER_ERROR may come after the records were written: `info`.
+ * CreateTopics and DeleteTopics errors that mean a first attempt changed nothing.
+ * REQUEST_TIMED_OUT, NOT_CONTROLLER and UNKNOWN_SERVER_ERROR are `info`: they can follow the write.
  */
 const ADMIN_REFUSALS: Reasons = new Map([
   [ErrorCode.TOPIC_ALREADY_EXISTS, 'looked up before the change'],
@@ -90,15 +93,14 @@ const TABLES = { send: SEND_REFUSALS, commit: COMMIT_REFUSALS, admin: ADMIN_REFU
 export type OutcomeTable = keyof typeof TABLES
 
 /**
- * The class of one attempt's error. Of an operation with several attempts, `fail` needs that every one was a
- * refusal: one attempt that may have taken effect makes the whole `info`.
+ * Classifies the error of one attempt. A retried operation is `fail` only if every attempt was
+ * rejected; one attempt that may have taken effect makes it `info`.
  */
 export function outcomeOf(table: OutcomeTable, error: Error): Unsuccessful {
   if (!(error instanceof KafkaError)) return 'info'
   return TABLES[table].has(error.errorCode) ? 'fail' : 'info'
 }
 
-/** An error as histories name it: Kafka's name, `TIMEOUT` or `DISCONNECTED`. */
 export function errorNameOf(error: Error): string {
   if (error instanceof TimeoutError) return 'TIMEOUT'
   if (error instanceof ConnectionError) return 'DISCONNECTED'
@@ -106,7 +108,6 @@ export function errorNameOf(error: Error): string {
   return 'UNKNOWN'
 }
 
-/** The error of an answer's code; null for NONE. */
 export function errorOfCode(code: number): KafkaError | null {
   return code === ErrorCode.NONE ? null : new KafkaError(code)
 }

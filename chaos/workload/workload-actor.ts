@@ -5,38 +5,33 @@ import type { Random } from '../../src/ports/random.ts'
 import type { History } from '../../checker/history/history.ts'
 import type { Actor } from '../run/stage.ts'
 
-/** What all actors of a run are given. */
 export interface WorkloadContext {
   readonly history: History
-  /** Addresses that clients begin with. */
   readonly bootstrap: readonly Address[]
   readonly random: Random
 }
 
-/** What one life of an actor is given. */
 export interface LifeContext extends WorkloadContext {
   readonly ports: NodePorts
-  /** The name in the history: `name`, then `name/2`, `name/3`. */
+  /** The process name in the history: `name`, then `name/2`, `name/3` after restarts. */
   readonly process: string
-  /** From 1. */
+  /** The incarnation number, starting at 1. */
   readonly number: number
 }
 
-/** An actor between two crashes. */
+/** One incarnation of an actor, from a start to the next crash. */
 export interface Life {
-  /** As of `Actor`. */
   calm?(): void
-  /** Begins nothing new. */
+  /** Starts no new operations. */
   stop(): void
-  /** What is still under way; null when nothing is. */
+  /** Describes the work still in flight, or returns null if there is none. */
   pending(): string | null
-  /** The client crashed: what is open ends as `info`, and nothing is done any more. */
+  /** Called when the client has crashed. Open operations complete as `info`. */
   abandon(): void
-  /** Of a client that follows topics: what it has not read yet; see `WorkloadActor.lagBehind`. */
   lagBehind?(ends: ReadonlyMap<string, number>): string | null
 }
 
-/** Gives an actor one life after the other. */
+/** An actor that creates a new incarnation on every start. */
 export class WorkloadActor implements Actor {
   readonly name: string
   readonly #context: WorkloadContext
@@ -71,7 +66,6 @@ export class WorkloadActor implements Actor {
     if (this.#isStopped) this.#life.stop()
   }
 
-  /** The name of its life in the history. */
   get #process(): string {
     return this.#lives <= 1 ? this.name : `${this.name}/${this.#lives}`
   }
@@ -91,8 +85,8 @@ export class WorkloadActor implements Actor {
   }
 
   /**
-   * For L4 and L5: whether a running reader or group has got to these end offsets (by `topicPartitionKey`, as
-   * `FinalReader.ends` has them). What is still missing; null when nothing is, or it reads none of these.
+   * For the liveness checks: describes how far a reader or group lags behind `ends`, which is keyed
+   * by `topicPartitionKey`. Returns null if it has caught up or reads none of these partitions.
    */
   lagBehind(ends: ReadonlyMap<string, number>): string | null {
     return this.#life?.lagBehind?.(ends) ?? null

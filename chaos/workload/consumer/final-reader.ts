@@ -21,11 +21,11 @@ const RETRY_MS = 100
 export interface FinalReaderPlan {
   readonly name: string
   readonly topics: readonly string[]
-  /** Default: everything is read. */
+  /** Defaults to `read_uncommitted`. */
   readonly isolation?: PollOperation['isolation']
 }
 
-/** The complete reads that a plan needs: with transactions what is committed is another view. */
+/** A plan with transactions needs a second final read, with `read_committed`. */
 export function finalReadersOf({ topics, workload }: Plan): readonly FinalReaderPlan[] {
   const names = topics.map(({ name }) => name)
   const all: FinalReaderPlan = { name: 'final', topics: names }
@@ -36,13 +36,12 @@ export function finalReadersOf({ topics, workload }: Plan): readonly FinalReader
 
 type Extent = 'start' | 'end'
 
-/** A topic's partitions as they are being read. */
 class TopicRead {
   readonly #topic: string
   readonly #context: LifeContext
   readonly #link: ClientLink
   readonly #fetcher: PartitionFetcher
-  /** Null until the topic is known: then its partitions are what is read, no matter what is added. */
+  /** Null until the topic is known. Partitions added after that are not read. */
   #partitionCount: number | null = null
   readonly #ends = new Map<number, number>()
   readonly #done = new Set<number>()
@@ -70,7 +69,6 @@ class TopicRead {
     this.#begin()
   }
 
-  /** What is missing; null when every partition was read to its end. */
   pending(): string | null {
     const count = this.#partitionCount
     if (count === null) return `the final read does not know topic ${this.#topic}`
@@ -105,7 +103,7 @@ class TopicRead {
     for (let partition = 0; partition < count; partition += 1) this.#ask(partition, 'end')
   }
 
-  /** First the end, then the start: what is deleted in between is not waited for. */
+  /** Queries the end offset before the start offset, to skip records deleted in between. */
   #ask(partition: number, extent: Extent): void {
     const again = (): void => {
       this.#link.after(RETRY_MS, 'final.ask', () => this.#ask(partition, extent))
@@ -181,8 +179,8 @@ class FinalReaderLife implements Life {
 }
 
 /**
- * The complete read after the heal (purpose `final`): every partition that a topic has, from its start to the end
- * that it had when it was asked. Every partition has at least one entry, also an empty one.
+ * Reads every partition after the faults are healed, from its log start offset to its end offset at
+ * query time. Records at least one poll per partition, even if the partition is empty.
  */
 export class FinalReader implements Actor {
   readonly name: string
@@ -204,23 +202,20 @@ export class FinalReader implements Actor {
     this.#actor.start(ports)
   }
 
-  /** Gives up what is not read yet. */
   stop(): void {
     this.#isStopped = true
     this.#actor.stop()
   }
 
-  /** Every partition was read to its end. */
   done(): boolean {
     return this.#isStarted && this.#actor.pending() === null
   }
 
-  /** The end offsets found so far, by `topicPartitionKey`; all of them when it is done. */
+  /** End offsets by `topicPartitionKey`. The map is complete once `done()` is true. */
   ends(): ReadonlyMap<string, number> {
     return this.#life?.ends() ?? new Map()
   }
 
-  /** What is still to be read; null when nothing is, or when it was stopped. */
   pending(): string | null {
     if (this.#isStopped) return null
     return this.#isStarted ? this.#actor.pending() : 'the final read has not begun'

@@ -17,8 +17,8 @@ export interface OffsetQuery {
 }
 
 /**
- * One ListOffsets of one partition, recorded from its invocation to its end. A query changes nothing, so one
- * without an answer is a `fail` too. False, with `done` not called, when no leader can be reached now.
+ * Sends one ListOffsets request and records it in the history. A query has no effect, so a lost
+ * response also counts as `fail`. Returns false, without calling `done`, if no leader is reachable.
  */
 export function queryOffset(
   query: OffsetQuery,

@@ -11,10 +11,9 @@ import {
 } from '../workload-actor.ts'
 
 const CLOSING_MS = 100
-/** Every so many rounds the start of the log is asked for instead of its end. */
 const EARLIEST_EVERY = 5
 
-/** Asks for the latest offsets again and again, and now and then for the earliest. */
+/** Polls the latest offsets, and occasionally the earliest. */
 export function createOffsetsWatcherActor(
   plan: OffsetsWatcherPlan,
   context: WorkloadContext,

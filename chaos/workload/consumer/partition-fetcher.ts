@@ -16,14 +16,13 @@ import { errorNameOf, errorOfCode } from '../outcome.ts'
 import { queryOffset } from './offset-query.ts'
 import { decodePayload } from '../../../checker/history/payload.ts'
 
-/** Since this version topics of Fetch are named by id. */
+/** First Fetch version that identifies topics by ID. */
 const TOPIC_ID_VERSION = 13
-/** Since this version consumers say where they are. */
+/** First Fetch version with the consumer's rack. */
 const RACK_VERSION = 11
 const FETCH_BYTES = 1_048_576
 const PARTITION_BYTES = 65_536
 const RETRY_MS = 60
-/** Between two fetches of a reader that is behind. */
 const CATCH_UP_MS = 2
 
 export interface PartitionFetcherOptions {
@@ -35,25 +34,24 @@ export interface PartitionFetcherOptions {
   readonly purpose: PollOperation['purpose']
   readonly isolation: PollOperation['isolation']
   readonly everyMs: number
-  /** Leaders may send it to a follower in this rack (KIP-392). */
+  /** Lets the leader redirect fetches to a follower in this rack (KIP-392). */
   readonly rack?: string
   /**
-   * Called with records before they are recorded and the position moves; the partition rests until `proceed`, and
-   * nothing happens to the records when that is not called or the partition was taken away.
+   * Receives records before they are recorded and the position advances. The partition is paused
+   * until `proceed` is called, and the records are dropped if it is unassigned before then.
    */
   readonly gate?: (batch: GatedBatch) => void
-  /** Records came, in order, and the position is behind them. */
+  /** Receives records in order, with the position after them. */
   readonly onRecords?: (partition: number, records: readonly ReadRecord[], position: number) => void
-  /** An answer without an error, with or without records. */
+  /** Called for every successful fetch, even an empty one. */
   readonly onProgress?: (partition: number, position: number, highWatermark: number) => void
 }
 
-/** Records that came and were not taken yet. */
 export interface GatedBatch {
   readonly partition: number
   readonly records: readonly ReadRecord[]
   readonly nextOffset: number
-  /** False when the partition was taken away since, or given anew. */
+  /** False if the partition has since been unassigned or reassigned. */
   isCurrent(): boolean
   proceed(): void
 }
@@ -61,23 +59,22 @@ export interface GatedBatch {
 interface Assigned {
   readonly partition: number
   position: number
-  /** The topic as it was when the position was valid; another id is another log. */
+  /** The topic ID for which `position` is valid. */
   topicId: string | null
-  /** No poll of this assignment was recorded. */
+  /** No poll has been recorded for this assignment yet. */
   isFirst: boolean
   isBusy: boolean
-  /** Of the fetch before; an error is recorded once in a row. */
+  /** The previous fetch's error. Consecutive identical errors are recorded once. */
   lastError: string | null
-  /** Not fetched before this. */
   retryAtMs: number
-  /** Where the leader wants it to be read from, until something is wrong there; null: the leader. */
+  /** The preferred read replica, used until it fails. Null means the leader. */
   follower: number | null
 }
 
 /**
- * Fetches the partitions it was given, each from its own position, and records what came. At most one request
- * is under way per broker. Errors never move a position; only OFFSET_OUT_OF_RANGE does, to the earliest offset
- * (`auto.offset.reset=earliest`), which begins a new assignment in the history.
+ * Fetches the assigned partitions and records the results, with at most one fetch in flight per
+ * broker. The only error that moves a position is OFFSET_OUT_OF_RANGE: it resets to the earliest
+ * offset (`auto.offset.reset=earliest`) and starts a new assignment in the history.
  */
 export class PartitionFetcher {
   readonly #options: PartitionFetcherOptions
@@ -93,7 +90,6 @@ export class PartitionFetcher {
     this.#tickIn(0)
   }
 
-  /** Requests without an answer. */
   get openCount(): number {
     return this.#busyBrokers.size + this.#openQueries
   }
@@ -102,7 +98,6 @@ export class PartitionFetcher {
     return [...this.#assigned.keys()]
   }
 
-  /** Begins a new assignment of the partition. */
   assign(partition: number, position: number): void {
     this.#assigned.set(partition, {
       partition,
@@ -125,7 +120,7 @@ export class PartitionFetcher {
     return this.#assigned.get(partition)?.position ?? null
   }
 
-  /** Fetches no more; what is under way is still recorded. */
+  /** Responses to in-flight fetches are still recorded. */
   stop(): void {
     this.#isStopped = true
   }
@@ -215,7 +210,7 @@ export class PartitionFetcher {
     if (problem === null) return this.#onData(assigned, answer)
     const wasFollower = assigned.follower !== null
     this.#onError(assigned, problem)
-    // A follower may have less than was read elsewhere; the leader knows what is out of range.
+    // A follower may lag behind the position, so only the leader's error triggers a reset.
     if (problem.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !wasFollower) this.#reset(assigned)
   }
 
@@ -250,7 +245,7 @@ export class PartitionFetcher {
   #take(assigned: Assigned, answer: PartitionData, { records, nextOffset }: Decoded): void {
     const { isolation, history, process, onRecords, onProgress } = this.#options
     assert(nextOffset >= assigned.position, 'the fetch position must not decrease')
-    // Markers and aborted records are passed over without a word; where to go on is news all the same.
+    // Control and aborted records are skipped, but the history still needs the new position.
     const isPastLast = nextOffset > (records.at(-1)?.offset ?? assigned.position - 1) + 1
     if (records.length > 0 || assigned.isFirst || isPastLast) {
       const isCommitted = isolation === 'read_committed'
@@ -270,7 +265,7 @@ export class PartitionFetcher {
     if (records.length > 0 && nextOffset < answer.highWatermark) this.#hurry()
   }
 
-  /** There is more to read: whoever is behind does not pause between two fetches. */
+  /** Skips the usual pause between fetches when there is more to read. */
   #hurry(): void {
     if (this.#isHurried) return
     this.#isHurried = true
@@ -308,7 +303,7 @@ export class PartitionFetcher {
       if (isAsked) this.#openQueries += 1
       else link.after(RETRY_MS, 'reader.reset', again)
     }
-    // Kept busy, so that nothing is fetched from the position that does not exist.
+    // Marking the partition busy prevents fetches from the invalid position.
     assigned.isBusy = true
     again()
   }
@@ -333,7 +328,6 @@ interface Decoded {
   readonly nextOffset: number
 }
 
-/** Throws `KafkaError` CORRUPT_MESSAGE and `WireError`. */
 function decode(
   { topic, isolation }: Pick<PartitionFetcherOptions, 'topic' | 'isolation'>,
   { partition, position }: Assigned,
@@ -355,7 +349,6 @@ function decode(
   return { records, nextOffset: data.nextOffset }
 }
 
-/** What an answer about one topic says of a partition; null when it says nothing. */
 function answerOf({ responses }: FetchResponse, partition: number): PartitionData | null {
   for (const { partitions } of responses) {
     for (const answer of partitions) if (answer.partitionIndex === partition) return answer
@@ -363,7 +356,7 @@ function answerOf({ responses }: FetchResponse, partition: number): PartitionDat
   return null
 }
 
-/** A topic of the same name made anew: another log, from its begin. */
+/** The topic was re-created under the same name, so its new log is read from the beginning. */
 function restart(assigned: Assigned): void {
   assigned.position = 0
   assigned.isFirst = true

@@ -13,7 +13,7 @@ import {
 export const READ_TIMEOUT_MS = 2000
 const CLOSING_MS = 100
 
-/** Reads partitions from the start, outside any group, and goes on reading; each life begins again. */
+/** Consumes partitions without a group. Each incarnation starts from the beginning. */
 export function createReaderActor(plan: ReaderPlan, context: WorkloadContext): Actor {
   return new WorkloadActor(plan.name, context, (life) => new ReaderLife(plan, life))
 }

@@ -3,7 +3,7 @@ import { Admin, type ClientPorts, type Properties } from '../../../src/client/in
 
 const LATEST_TIMESTAMP = -1
 
-/** Where the log of each partition of a topic ends now for those who read it, by `topicPartitionKey`. */
+/** Returns each partition's end offset as consumers see it, keyed by `topicPartitionKey`. */
 export async function topicEnds(
   topic: string,
   properties: Properties,

@@ -23,7 +23,7 @@ import type { LifeContext } from '../workload-actor.ts'
 
 const METADATA_TIMEOUT_MS = 2000
 const RETRY_MS = 100
-/** One round in so many is followed by a commit of the generation before. */
+/** One in this many rebalances is followed by a commit with the previous generation. */
 const PROBE_ONE_IN = 3
 const PROBED_PARTITION = 0
 const FENCED = 'FENCED_INSTANCE_ID'
@@ -37,21 +37,21 @@ export interface MembershipOptions {
   readonly partitions: GroupPartitions
 }
 
-/** The rounds of a classic group: JoinGroup, SyncGroup, and an assignor of the members, eager or cooperative. */
+/** Membership under the classic protocol, with an eager or cooperative client-side assignor. */
 export class ClassicMembership implements Membership {
   readonly #options: MembershipOptions
   readonly #plan: GroupPlan
   readonly #link: ClientLink
   readonly #partitions: GroupPartitions
   readonly #member: GroupMember
-  /** Who it was in the last round: the member itself forgets that when it is told that it is out. */
+  /** The identity in the last generation, which `GroupMember` forgets when it is removed. */
   #lastIdentity: CommitIdentity | null = null
   #isRejoining = false
-  /** Counts attempts to get into a round; what belongs to an older one is stale. */
+  /** Counts join attempts, to detect stale callbacks. */
   #attempt = 0
   #isLeader = false
   #roundPartitions = 0
-  /** It leaves, or another has its group.instance.id. */
+  /** The member is leaving, or another member has taken its `group.instance.id`. */
   #isEnding = false
 
   constructor(options: MembershipOptions) {
@@ -170,7 +170,7 @@ export class ClassicMembership implements Membership {
     )
   }
 
-  /** A new round: an eager member gives up everything first, a cooperative one keeps what it has. */
+  /** An eager member revokes all partitions before rejoining; a cooperative member keeps them. */
   #rejoin(): void {
     if (this.#isEnding || this.#isRejoining || this.#link.isClosed) return
     this.#isRejoining = true
@@ -198,9 +198,11 @@ export class ClassicMembership implements Membership {
       .map(({ partition }) => partition)
       .sort((a, b) => a - b)
     const before = partitions.generation
-    // What it claimed and did not get goes to nobody until it joins again, also if it has lost it meanwhile.
+    // A partition that this member claimed but was not assigned stays unassigned until the member
+    // rejoins, even if the member has lost it in the meantime.
     const holdsUpOthers = partitions.owned.some((partition) => !assigned.includes(partition))
-    // Who missed a generation does not know to whom that gave what it has: it goes on from what is committed.
+    // Another member may have owned the partitions in a missed generation, so resume from the
+    // committed offsets.
     if (before >= 0 && round.generation > before + 1) {
       partitions.release('lost', partitions.owned, before)
     }
@@ -209,7 +211,8 @@ export class ClassicMembership implements Membership {
     this.#lastIdentity = this.#member.identity
     partitions.release('revoked', revoked, before)
     partitions.take(assigned, round.generation)
-    // Among members of KIP-848 its generation is an epoch, and an older one counts for what it has had since then.
+    // In a KIP-848 group the generation is a member epoch, and an old epoch remains valid for
+    // partitions that the member has owned since then.
     const hasHadProbed = [...assigned, ...revoked].includes(PROBED_PARTITION)
     if (!hasMemberEpochs(this.#plan) || !hasHadProbed) this.#probeOldGeneration(before)
     if (this.#isCooperative && holdsUpOthers) this.#rejoin()
@@ -228,13 +231,13 @@ export class ClassicMembership implements Membership {
     if (errorNameOf(error) === FENCED) this.#onFenced()
   }
 
-  /** Its name is another's now, and it goes; or a late request of its own took it, and it comes again. */
+  /** Stops if another member took the instance ID. Rejoins if its own delayed request fenced it. */
   #onFenced(): void {
     if (this.#plan.late?.takesOver === true) this.#isEnding = true
     else this.#link.after(RETRY_MS, 'group.rejoin', () => this.#rejoin())
   }
 
-  /** The generation before has ended with this round: a commit of it must be refused (as in `#onLost`). */
+  /** Sends a commit with the previous generation, which the coordinator must reject. */
   #probeOldGeneration(generation: number): void {
     const { identity } = this.#member
     const isOlder = generation >= 0 && generation < identity.generation
@@ -257,7 +260,7 @@ export class ClassicMembership implements Membership {
     })
   }
 
-  /** The leader shares out again when the topic has grown, as Java's consumers do. */
+  /** The leader triggers a rebalance when the topic gains partitions, as the Java consumer does. */
   #onMetadata(): void {
     if (!this.#isLeader || this.#link.isClosed || this.#partitions.generation < 0) return
     if (this.#link.partitionCount(this.#plan.topic) > this.#roundPartitions) this.#rejoin()

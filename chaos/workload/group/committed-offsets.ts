@@ -9,7 +9,7 @@ import type { CommitOperation, CommittedOperation } from '../../../checker/histo
 import type { ClientLink } from '../client-link.ts'
 import { errorNameOf, outcomeOf } from '../outcome.ts'
 
-/** Since this version topics of OffsetCommit are named by id, since 7 there are static members. */
+/** Later OffsetCommit versions identify topics by ID. */
 const LAST_VERSION_WITH_NAMES = 9
 const INSTANCE_VERSION = 7
 
@@ -19,7 +19,7 @@ export interface CommittedOffsetsOptions {
   readonly history: History
   readonly process: string
   readonly topic: string
-  /** Commits are recorded under member epochs (KIP-848). */
+  /** Records the generation of each commit as a member epoch (KIP-848). */
   readonly isMemberEpoch?: boolean
 }
 
@@ -28,7 +28,7 @@ interface Invoked<Op> {
   readonly operation: Op
 }
 
-/** Commits and reads the offsets of a group, one entry a partition, each request tried once. */
+/** Commits and fetches group offsets without retries, recording one operation per partition. */
 export class CommittedOffsets {
   readonly #options: CommittedOffsetsOptions
   readonly #open = new Set<Invoked<CommitOperation | CommittedOperation>>()
@@ -37,7 +37,7 @@ export class CommittedOffsets {
     this.#options = options
   }
 
-  /** `done` gets the first error, after all entries were ended. */
+  /** Calls `done` with the first error, after completing every operation in the history. */
   commit(
     offsets: ReadonlyMap<number, number>,
     identity: CommitIdentity,
@@ -71,7 +71,7 @@ export class CommittedOffsets {
     })
   }
 
-  /** `done` gets the offsets by partition, -1 where nothing is committed. */
+  /** A partition without a committed offset maps to -1. */
   read(
     partitions: readonly number[],
     done: (error: Error | null, offsets: ReadonlyMap<number, number>) => void,
@@ -105,7 +105,6 @@ export class CommittedOffsets {
     })
   }
 
-  /** The client crashed, or ends with questions open. */
   abandon(): void {
     const { history, process } = this.#options
     for (const { index, operation } of this.#open) {
@@ -150,7 +149,7 @@ export class CommittedOffsets {
     const partitions = [...offsets].map(([partitionIndex, committedOffset]) => ({
       partitionIndex,
       committedOffset,
-      // Read from a leader of this epoch, or of an earlier one.
+      // The records were read from a leader of this epoch or an earlier one.
       committedLeaderEpoch:
         link.cluster.metadata.partition(topic, partitionIndex)?.leaderEpoch ?? -1,
       committedMetadata: '',

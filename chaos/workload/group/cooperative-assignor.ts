@@ -1,15 +1,14 @@
-/** What a member of a cooperative group says when it joins. */
 export interface CooperativeMember {
   readonly memberId: string
-  /** What it has, as of `generation`. */
+  /** The partitions that the member owned in `generation`. */
   readonly owned: readonly number[]
   readonly generation: number
 }
 
 /**
- * Shares out the partitions of one topic: evenly, each member keeping what it has as far as its share allows. A
- * partition that moves is given to nobody in this round: its owner gives it up first, and the next round hands it
- * on (the contract of Kafka's CooperativeStickyAssignor, KIP-429).
+ * Assigns one topic's partitions evenly, leaving them with their owners where possible. A partition
+ * that moves stays unassigned for one rebalance, so that its owner can revoke it first. This is the
+ * contract of Kafka's CooperativeStickyAssignor (KIP-429).
  */
 export function assignCooperatively(
   partitionCount: number,
@@ -40,7 +39,7 @@ export function assignCooperatively(
   return target
 }
 
-/** Gives each to the member with the fewest, but what still belongs to another only counts. */
+/** Picks the least loaded member. A partition that another member owns is counted but withheld. */
 function handOut(
   partitions: readonly number[],
   target: ReadonlyMap<string, number[]>,
@@ -58,7 +57,7 @@ function handOut(
   }
 }
 
-/** Who has what; of two that say so the one of the newer generation, of the same generation neither. */
+/** If two members claim a partition, the newer generation wins. In a tie, neither owns it. */
 function ownersOf(
   members: readonly CooperativeMember[],
   partitionCount: number,

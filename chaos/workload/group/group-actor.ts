@@ -15,7 +15,7 @@ import {
 const WATCH_MS = 400
 const CLOSING_MS = 100
 
-/** The members `name-1`, `name-2`, ..., and `name-watch`, which reads the committed offsets from outside. */
+/** Creates the members `name-1`, `name-2`, ... and the non-member `name-watch`. */
 export function createGroupActors(plan: GroupPlan, context: WorkloadContext): readonly Actor[] {
   const progress = new GroupProgress(plan.groupId, plan.topic)
   const members = Array.from({ length: plan.members }, (_, index) => {
@@ -34,7 +34,7 @@ export function createGroupActors(plan: GroupPlan, context: WorkloadContext): re
   return [...members, watcher]
 }
 
-/** Reads the committed offsets of the whole topic again and again (G4). */
+/** Polls the group's committed offsets, so that the checker can compare them with the commits. */
 class GroupWatcherLife implements Life {
   readonly #plan: GroupPlan
   readonly #context: LifeContext

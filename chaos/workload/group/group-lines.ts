@@ -1,22 +1,20 @@
 import { encodeLine, type Line } from '../line.ts'
 
-/** A source task's part in the lines of its group. */
 export interface LineSource {
   readonly process: string
-  /** Emitted and neither stored nor dropped. */
+  /** Lines emitted but not yet acknowledged or dropped. */
   underWay: number
 }
 
-/** The lines that went through the workers of a Connect group, as somebody would know who sees all of them. */
+/** Tracks lines from source to sink across all workers of a Connect cluster. */
 export class GroupLines {
-  /** No more lines are wanted. */
+  /** Tells the sources to stop emitting. */
   isClosed = false
   readonly #sources = new Set<LineSource>()
   readonly #arrived = new Set<string>()
-  /** In Kafka, and not at the sink yet. */
+  /** Lines written to Kafka that have not reached the sink. */
   readonly #expected = new Set<string>()
 
-  /** The sink has got a line. */
   get hasCopied(): boolean {
     return this.#arrived.size > 0
   }
@@ -31,7 +29,6 @@ export class GroupLines {
     this.#sources.delete(source)
   }
 
-  /** The process is gone, with what its sources had under way. */
   abandon(process: string): void {
     for (const source of [...this.#sources]) if (source.process === process) this.end(source)
   }
@@ -47,7 +44,7 @@ export class GroupLines {
     this.#expected.delete(text)
   }
 
-  /** A line that is on its way; null when there is none. */
+  /** Describes a line that is still in flight, or returns null if there is none. */
   underWay(): string | null {
     for (const { process, underWay } of this.#sources) {
       if (underWay > 0) return `${underWay} lines of ${process} are not acknowledged`

@@ -14,18 +14,17 @@ export const GROUP_REQUEST_TIMEOUT_MS = 2000
 
 type State = 'running' | 'stopping' | 'over'
 
-/** One member of a group, as its plan has it. */
 export interface MemberOfPlan {
   readonly plan: GroupPlan
-  /** From 1. */
+  /** Starts at 1. */
   readonly number: number
   readonly progress: GroupProgress
 }
 
 /**
- * One life of a member of a consumer group: joins, reads what it is assigned from the committed offsets, commits,
- * heeds rebalances, leaves and comes back (churn). The membership protocol is that of our client; what is
- * committed when, and with which generation, is decided and recorded here.
+ * One incarnation of a consumer group member, which periodically leaves and rejoins (churn).
+ * Kafkette's client runs the membership protocol. The workload decides which offsets to commit,
+ * when, and with which generation, and records those commits.
  */
 export class GroupMemberLife implements Life {
   readonly #plan: GroupPlan
@@ -78,7 +77,6 @@ export class GroupMemberLife implements Life {
     else link.after(joinAfterMs, 'group.join-later', () => this.#begin())
   }
 
-  /** Stays in the group from now on. */
   calm(): void {
     this.#isCalm = true
   }
@@ -88,7 +86,7 @@ export class GroupMemberLife implements Life {
     this.#state = 'stopping'
     this.#partitions.stop()
     this.#membership.end(() => this.#end())
-    // A coordinator that cannot be reached is not waited for: the session ends by itself.
+    // Do not wait for an unreachable coordinator: the session will expire anyway.
     this.#link.after(2 * GROUP_REQUEST_TIMEOUT_MS, 'group.leave-limit', () => this.#end())
   }
 

@@ -19,25 +19,24 @@ export interface GroupPartitionsOptions {
   readonly link: ClientLink
   readonly coordinator: Coordinator
   readonly progress: GroupProgress
-  /** Partitions stay while rounds go by: cooperative members, and all of KIP-848. */
+  /** Partitions are kept across rebalances, as with cooperative assignors and KIP-848. */
   readonly areKept: boolean
-  /** Who commits now; null while it is not in its round. */
+  /** Returns null while the member is not in the current generation. */
   readonly committer: () => CommitIdentity | null
   readonly onCommitError: (error: Error) => void
 }
 
 /**
- * What a member of a group has: read from the committed offsets on, processed, committed, given up. All of it is
- * recorded; who shares out, and when, is the membership's matter.
+ * Consumes, commits and revokes a member's partitions, and records each step in the history. The
+ * `Membership` decides when the assignment changes.
  */
 export class GroupPartitions {
   readonly #options: GroupPartitionsOptions
   readonly #offsets: CommittedOffsets
   readonly #fetcher: PartitionFetcher
-  /** Assigned and not given up, with the generation that last confirmed them. */
   #owned: readonly number[] = []
   #generation = -1
-  /** Next offsets of what was processed, and what of it is committed. */
+  /** The processed and committed positions, by partition. */
   readonly #processed = new Map<number, number>()
   readonly #committed = new Map<number, number>()
   #isCommitting = false
@@ -81,7 +80,7 @@ export class GroupPartitions {
     return this.#owned
   }
 
-  /** Of the last round in which it was given something, or nothing; -1 before, and after `forgetGeneration`. */
+  /** The generation of the last assignment; -1 before the first and after `forgetGeneration`. */
   get generation(): number {
     return this.#generation
   }
@@ -94,7 +93,7 @@ export class GroupPartitions {
     this.#generation = -1
   }
 
-  /** `all` is what it has from now on; what is new among it begins at the committed offset. */
+  /** `all` is the full new assignment. Added partitions start at their committed offsets. */
   take(all: readonly number[], generation: number): void {
     const added = all.filter((partition) => !this.#owned.includes(partition))
     this.#owned = all
@@ -103,7 +102,7 @@ export class GroupPartitions {
     this.#readCommitted(added, generation)
   }
 
-  /** Lets go of partitions whose offsets are committed, or of all that was lost. */
+  /** Drops partitions without committing. */
   release(
     op: 'revoked' | 'lost',
     partitions: readonly number[],
@@ -120,9 +119,9 @@ export class GroupPartitions {
     this.#note(op, partitions, generation, isLeaving)
   }
 
-  /** Stops reading `partitions`, commits, and lets go. `isLeaving`: the member does not come to the next round. */
+  /** Stops fetching, commits and revokes. `isLeaving` means that the member will not rejoin. */
   giveUp(partitions: readonly number[], isLeaving: boolean, done: () => void): void {
-    // Nothing is processed any more that the last commit would not cover.
+    // Stop fetching first, so that the final commit covers every processed record.
     for (const partition of partitions) this.#fetcher.unassign(partition)
     this.commitChanged(() => {
       const still = partitions.filter((partition) => this.#owned.includes(partition))
@@ -152,31 +151,28 @@ export class GroupPartitions {
     })
   }
 
-  /** A commit that must be refused: `identity` is of a generation, or a membership, that is over. */
+  /** Sends a commit with a stale generation or member ID, which the coordinator must reject. */
   probe(identity: CommitIdentity, partition: number): void {
     this.#probes += 1
     const offsets = new Map([[partition, PROBE_OFFSET + this.#probes]])
     this.#offsets.commit(offsets, identity, 'refused', () => undefined)
   }
 
-  /** Reads nothing new. */
   stop(): void {
     this.#isStopped = true
     this.#fetcher.stop()
   }
 
-  /** What is open ends as unknown. */
   abandon(): void {
     this.#isStopped = true
     this.#offsets.abandon()
   }
 
-  /** Goes on from the committed offset of each partition that is new here, or from the start. */
   #readCommitted(partitions: readonly number[], generation: number): void {
     if (partitions.length === 0) return
     const { link, areKept } = this.#options
     this.#offsets.read(partitions, (error, offsets) => {
-      // A later round may have left the partitions here.
+      // The member may still own the partitions after a later rebalance.
       const still = partitions.filter((each) => this.#owned.includes(each))
       if (this.#isStopped || still.length === 0) return
       if (!areKept && generation !== this.#generation) return
@@ -198,7 +194,7 @@ export class GroupPartitions {
     this.#options.progress.processed(partition, position)
   }
 
-  /** At most once: what came is processed when its commit was acknowledged, so that no other gets it again. */
+  /** At-most-once delivery: processes the batch only after its commit is acknowledged. */
   #commitFirst(batch: GatedBatch, done: () => void): void {
     if (this.#isStopped || !batch.isCurrent()) return
     const committer = this.#options.committer()
@@ -212,7 +208,8 @@ export class GroupPartitions {
         this.#committed.set(partition, nextOffset)
         return done()
       }
-      // Whether it counts is not known: only another try tells, or the next owner's read.
+      // The commit may have taken effect. Only a retry or the next owner's offset fetch can show
+      // that.
       if (!this.#isStopped) this.#options.onCommitError(error)
       again()
     })

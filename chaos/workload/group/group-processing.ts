@@ -13,14 +13,11 @@ export interface GroupProcessingOptions {
   readonly plan: GroupPlan
   readonly context: LifeContext
   readonly link: ClientLink
-  /** Stores the position behind the batch; `done` is called when that was acknowledged. */
+  /** Commits the position after the batch, and calls `done` once the commit is acknowledged. */
   readonly commitFirst: (batch: GatedBatch, done: () => void) => void
 }
 
-/**
- * What the application of a member does with records that came, before they count as processed: commit them first, take
- * its time, and deal with what it cannot read.
- */
+/** Simulates the consuming application: early commits, processing time and poison records. */
 export class GroupProcessing {
   readonly #options: GroupProcessingOptions
   #buried = 0
@@ -29,7 +26,6 @@ export class GroupProcessing {
     this.#options = options
   }
 
-  /** Records are processed as they come. */
   get isPlain(): boolean {
     const { commit, processMs = 0, poison } = this.#options.plan
     return commit === 'after-processing' && processMs === 0 && poison === undefined
@@ -51,13 +47,13 @@ export class GroupProcessing {
   #finish(batch: GatedBatch): void {
     const { poison } = this.#options.plan
     const bad = poison === undefined ? [] : batch.records.filter(({ value }) => isPoison(value))
-    // A member that cannot get past a record tries it again and again, and its partition stands still.
+    // Models a consumer that retries a poison record forever, which stalls the partition.
     if (bad.length > 0 && poison === 'block') return
     if (poison === 'dead-letter') this.#bury(batch, bad)
     else batch.proceed()
   }
 
-  /** What cannot be read goes to another topic before the position may move: nothing is lost, some may come twice. */
+  /** Dead-letters poison records before advancing, so they may be duplicated but are never lost. */
   #bury(batch: GatedBatch, [record, ...others]: readonly ReadRecord[]): void {
     if (!batch.isCurrent()) return
     if (record === undefined) return batch.proceed()

@@ -1,6 +1,6 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 
-/** How far the members of a group have processed its topic, all together. */
+/** The highest position that any member of the group has processed, per partition. */
 export class GroupProgress {
   readonly #group: string
   readonly #topic: string
@@ -16,7 +16,6 @@ export class GroupProgress {
     this.#positions.set(partition, Math.max(before, position))
   }
 
-  /** A partition that was not processed up to its end; null when all were. */
   lagBehind(ends: ReadonlyMap<string, number>): string | null {
     const prefix = topicPartitionKey(this.#topic, 0).slice(0, -1)
     for (const [key, end] of ends) {

@@ -3,17 +3,16 @@ import type { Life, LifeContext } from '../workload-actor.ts'
 
 const REQUEST_TIMEOUT_MS = 2000
 
-/** What one round is given. */
 export interface GroupTool {
   readonly admin: Admin
   readonly context: LifeContext
-  /** The client crashed meanwhile: nothing is noted any more. */
+  /** True once the client has crashed. Nothing may be recorded after that. */
   readonly isGone: () => boolean
 }
 
 /**
- * A client that does one thing after the other with the admin client, as the command-line tools for groups do. `act` is
- * one round; what fails there goes into the history, nothing is thrown. Told to stop, it makes `lastRounds` more.
+ * Calls `act` periodically with an admin client, like Kafka's consumer group tools. `act` must
+ * record failures in the history instead of throwing. It runs `lastRounds` more times after `stop`.
  */
 export class GroupToolLife implements Life {
   readonly #tool: GroupTool
@@ -86,7 +85,6 @@ export class GroupToolLife implements Life {
   }
 }
 
-/** The value, or the error that came instead. */
 export async function valueOrError<T>(answer: Promise<T>): Promise<T | Error> {
   try {
     return await answer

@@ -7,10 +7,10 @@ import { GroupToolLife, valueOrError, type GroupTool } from './group-tool-life.t
 import { errorNameOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
-/** Members are told to stop in the same moment, and commit once more. */
+/** Extra rounds after `stop`, because the members stop at the same time and commit once more. */
 const LAST_LOOKS = 5
 
-/** Asks for the lag of a group again and again, as `consumer-groups --describe` does. */
+/** Polls a group's lag, like `consumer-groups --describe`. */
 export function createLagWatcherActor(plan: LagWatcherPlan, context: WorkloadContext): Actor {
   const act = (tool: GroupTool): Promise<void> => look(plan, tool)
   return new WorkloadActor(

@@ -1,17 +1,17 @@
 import type { CommitIdentity } from '../../../src/client/consumer/group-offsets.ts'
 
-/** How a member of the workload takes part in its group, under one of the two protocols. */
+/** Group membership under either the classic or the consumer protocol. */
 export interface Membership {
-  /** Who commits now; null while it is not in its round. */
+  /** Null while the member is not in the current generation. */
   readonly committer: CommitIdentity | null
-  /** Nothing is under way: the time for the commits that come by the clock. */
+  /** No rebalance is in progress, so periodic commits may run. */
   readonly isSettled: boolean
   begin(): void
   onCommitError(error: Error): void
-  /** Gives everything up, leaves, and joins again. */
+  /** Revokes all partitions, leaves the group and rejoins. */
   churn(): void
-  /** Gives everything up and leaves for good. */
+  /** Revokes all partitions and leaves the group permanently. */
   end(done: () => void): void
-  /** Ends its timers without a word. */
+  /** Cancels timers without notifying the coordinator. */
   close(): void
 }

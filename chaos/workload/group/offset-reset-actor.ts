@@ -8,15 +8,15 @@ import { errorNameOf, outcomeOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
 const TARGETS = ['earliest', 'time', 'offset', 'latest'] as const
-/** How long ago the time is that offsets are reset to. */
+/** How far back a reset by timestamp goes. */
 const SINCE_MS = 1500
 
 type Target = (typeof TARGETS)[number]
 type Offsets = readonly (TopicPartition & { readonly offset: number })[]
 
 /**
- * Resets the offsets of a group without members to the start, a time, an offset and the end in turn, and tries the
- * same with a group that has members, which must be refused; as `consumer-groups --reset-offsets` does.
+ * Resets the offsets of an empty group to each of `TARGETS` in turn, like `consumer-groups
+ * --reset-offsets`. Also tries to reset an active group, which must be rejected.
  */
 export function createOffsetResetActor(plan: OffsetResetPlan, context: WorkloadContext): Actor {
   return new WorkloadActor(plan.name, context, (life) => {
@@ -40,11 +40,11 @@ async function resetInactive(
   const timestampMs = Math.floor(ports.clock.wallMs()) - SINCE_MS
   const offsets = await valueOrError(offsetsFor(admin, wanted, target, timestampMs))
   if (offsets instanceof Error || isGone()) return
-  // Counted from the commit: to find the offsets may have taken a while.
+  // Measured at commit time, because the offset lookup may have been slow.
   const sinceMs = Math.floor(ports.clock.wallMs()) - timestampMs
   const more = { resetTo: target, ...(target === 'time' ? { sinceMs } : {}) }
   if (!(await commit(groupId, offsets, more, tool))) return
-  // What the group has now is what it was given (G4).
+  // Read the offsets back, so that the checker can compare them with the commit.
   const asked = wanted.map((each) => {
     const operation = { op: 'committed', group: groupId, ...each } as const
     return { operation, index: history.invoke(process, operation) }
@@ -62,7 +62,6 @@ async function resetInactive(
   }
 }
 
-/** While the group has members its offsets are theirs. */
 async function probeActive(
   { activeGroupId, topic, partitions }: OffsetResetPlan,
   tool: GroupTool,
@@ -74,7 +73,6 @@ async function probeActive(
   await commit(activeGroupId, offsets, { expects: 'refused' }, tool)
 }
 
-/** Whether it went well. */
 async function commit(
   group: string,
   offsets: Offsets,
@@ -127,7 +125,7 @@ async function offsetsFor(
       earliest: from,
       latest: to,
       offset: Math.floor((from + to) / 2),
-      // Nothing is that young: the end.
+      // If no record is that recent, use the end offset.
       time: found < 0 ? to : found,
     }
     return { topic, partition, offset: offsets[target] }

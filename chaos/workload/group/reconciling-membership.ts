@@ -5,10 +5,10 @@ import type { GroupPartitions } from './group-partitions.ts'
 import type { Membership } from './membership.ts'
 
 const RETRY_MS = 100
-/** One new epoch in so many is followed by a commit of the one before. */
+/** One in this many epoch bumps is followed by a commit with the previous epoch. */
 const PROBE_ONE_IN = 3
 
-/** A member under the consumer protocol (KIP-848): the coordinator shares out, and partitions move one by one. */
+/** Membership under the consumer protocol (KIP-848), with incremental server-side assignment. */
 export class ReconcilingMembership implements Membership {
   readonly #options: MembershipOptions
   readonly #partitions: GroupPartitions
@@ -75,7 +75,6 @@ export class ReconcilingMembership implements Membership {
     this.#member.close()
   }
 
-  /** Gives up what is to go, then takes over what is new, then says so. */
   #reconcile(): void {
     const { target, membership } = this.#member
     if (target === null || this.#isReconciling || this.#isAway) return
@@ -90,7 +89,7 @@ export class ReconcilingMembership implements Membership {
       partitions.take(wanted, this.#member.epoch)
       this.#probeOldEpoch(before, [...wanted, ...revoked])
       this.#member.acknowledge(target)
-      // A target that came meanwhile.
+      // A new target assignment may have arrived in the meantime.
       this.#reconcile()
     }
     if (revoked.length === 0) goOn()
@@ -104,7 +103,7 @@ export class ReconcilingMembership implements Membership {
     if (!this.#isAway) this.#beginLater()
   }
 
-  /** An epoch that is over is good for no partition but those that the member has had since then. */
+  /** An old epoch is valid only for partitions that the member has owned since then. */
   #probeOldEpoch(epoch: number, ownOnes: readonly number[]): void {
     const { context, link, plan } = this.#options
     const { identity } = this.#member

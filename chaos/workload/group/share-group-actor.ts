@@ -23,7 +23,7 @@ import {
 const POLL_MS = 300
 const CLOSE_MS = 1000
 
-/** The leader did not carry them out: the record is given to somebody again. */
+/** Errors that mean the leader did not apply the acknowledgement, so the record is redelivered. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.SHARE_SESSION_NOT_FOUND,
   ErrorCode.INVALID_SHARE_SESSION_EPOCH,
@@ -35,7 +35,7 @@ const GROUP_SETTINGS = {
   'share.delivery.count.limit': String(SHARE_DELIVERY_LIMIT),
 }
 
-/** Members of a share group that accept whatever they are given. */
+/** Creates share group members that accept every record. */
 export function createShareGroupActors(
   plan: ShareGroupPlan,
   context: WorkloadContext,
@@ -56,7 +56,7 @@ class ShareMemberLife implements Life {
   readonly #context: LifeContext
   readonly #properties: Properties
   readonly #consumer: ShareConsumer
-  /** Delivered and accepted, but no leader has answered yet; by partition and offset. */
+  /** Accepted records whose acknowledgement has no response yet, keyed by partition and offset. */
   readonly #unanswered = new Map<string, SharedRecordOperation>()
   #isStopped = false
   #isGone = false
@@ -95,7 +95,7 @@ class ShareMemberLife implements Life {
     return this.#isOver || this.#isGone ? null : `${this.#context.process} is in its group`
   }
 
-  /** A leader may have taken what this member has accepted, without anybody to tell. */
+  /** The leader may have applied the pending acknowledgements, so their outcome is unknown. */
   abandon(): void {
     this.#isGone = true
     for (const operation of this.#unanswered.values()) this.#note(operation)
@@ -122,7 +122,10 @@ class ShareMemberLife implements Life {
     this.#isOver = true
   }
 
-  /** The group begins with the first record, whoever of its members is first. */
+  /**
+   * Every member sets the group config, so the group starts at the earliest offset whichever joins
+   * first.
+   */
   async #configure(): Promise<void> {
     const admin = new Admin(this.#properties, this.#context.ports)
     const resource = { type: ConfigResourceType.GROUP, name: this.#plan.groupId }

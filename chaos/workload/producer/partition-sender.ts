@@ -16,11 +16,11 @@ import {
 
 const CODECS = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 } as const
 const RETRY_MS = 60
-/** A batch is given up after so many request time-outs (as Kafka's 2 minutes are to 30 s). */
+/** The delivery timeout in request timeouts. Kafka's defaults (120 s, 30 s) have the same ratio. */
 const DELIVERY_TIMEOUTS = 4
-/** Between two probes of a partition there are so many acknowledged batches, and up to as many more. */
+/** Probes are at least this many acknowledged batches apart, and fewer than twice as many. */
 const PROBE_EVERY = 4
-/** So far beyond the next one that no honest batch ever gets this sequence. */
+/** A sequence gap so large that no regular batch ever reaches the probe's sequence number. */
 const GAP = 1_000_000_000
 
 export interface PartitionSenderOptions {
@@ -30,38 +30,37 @@ export interface PartitionSenderOptions {
   readonly history: History
   readonly process: string
   readonly random: Random
-  /** Null: not idempotent. */
+  /** Null if the producer is not idempotent. */
   readonly producerId: number | null
   readonly nextRecord: () => BatchRecord
 }
 
-/** What a partition's newest acknowledged batch was. */
 interface Acknowledged {
   readonly options: SentBatchOptions
   readonly offset: number
 }
 
 /**
- * Sends the batches of one partition. Without idempotence each is tried once. With it, up to `inFlight` are under
- * way; after an error that a retry may help, nothing new is sent until all are back, then those without an
- * acknowledgement go out again in order, with the bytes and sequences they had. When one of them cannot be saved
- * (no attempt in time succeeded, its sequence is refused), what is open ends and the partition goes on with the
- * next producer epoch at sequence 0, as Kafka's client bumps its epoch (KIP-360). Epochs are per partition
- * here: brokers keep them so.
+ * Sends the batches of one partition. Without idempotence, each batch is attempted once.
+ *
+ * With idempotence, a retriable error pauses the sender until all in-flight requests complete. It
+ * then resends the unacknowledged batches, unchanged and in order. If a batch expires or its
+ * sequence is rejected, the sender gives up on all open batches and bumps the epoch, restarting at
+ * sequence 0 (KIP-360). Epochs are per partition here, which is how brokers track them.
  */
 export class PartitionSender {
   readonly #options: PartitionSenderOptions
-  /** Sent and not ended, in the order of their sequences. */
+  /** Open batches, in sequence order. */
   #window: SentBatch[] = []
   #epoch = 0
   #nextSequence = 0
-  /** Something is to be sent again. */
+  /** A batch must be resent. */
   #isRecovering = false
-  /** A batch of the sequence is lost. */
+  /** A batch was lost, so the epoch must be bumped. */
   #isBroken = false
   #isRetryTimed = false
   #isStopped = false
-  /** Of the present epoch. */
+  /** The last acknowledged batch of the current epoch. */
   #newest: Acknowledged | null = null
   #probe: SentBatch | null = null
   #batchesToProbe: number
@@ -71,7 +70,6 @@ export class PartitionSender {
     this.#batchesToProbe = this.#drawProbeDistance()
   }
 
-  /** Batches without an end. */
   get openCount(): number {
     return this.#window.length + (this.#probe === null ? 0 : 1)
   }
@@ -82,7 +80,6 @@ export class PartitionSender {
     return this.#window.length < this.#options.plan.inFlight
   }
 
-  /** Sends a new batch; false when it cannot now. */
   sendNew(): boolean {
     const { plan, partition, link, nextRecord } = this.#options
     if (!this.canSend || link.leaderOf(plan.topic, partition) === null) return false
@@ -95,7 +92,6 @@ export class PartitionSender {
     return true
   }
 
-  /** What is under way ends, nothing new begins. */
   stop(): void {
     this.#isStopped = true
   }
@@ -126,7 +122,7 @@ export class PartitionSender {
 
   #send(batch: SentBatch, done: (error: Error | null, offset: number) => void): boolean {
     const { link, plan, partition, random } = this.#options
-    // Sometimes the broker gives up first (REQUEST_TIMED_OUT), sometimes the client (no answer).
+    // Varies which side times out first: the broker (REQUEST_TIMED_OUT) or the client.
     const brokerTimeoutMs = Math.ceil(plan.requestTimeoutMs / (1 + random.below(2)))
     const { topic, acks } = plan
     return sendOnce(link, { topic, partition, acks, records: batch.bytes, brokerTimeoutMs }, done)
@@ -161,7 +157,7 @@ export class PartitionSender {
     }
     const isSequence =
       code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || code === ErrorCode.UNKNOWN_PRODUCER_ID
-    // Behind a batch that is to be repeated, a gap is what there is; it goes away with the repeat.
+    // A sequence gap is expected after a batch that awaits a retry. The retry closes the gap.
     const isRetried = isSequence
       ? this.#window[0] !== batch
       : code === ErrorCode.NONE || isRetriable(code)
@@ -169,7 +165,6 @@ export class PartitionSender {
     else this.#isBroken = true
   }
 
-  /** Goes on when all that was sent is back. */
   #settle(): void {
     if (this.#window.some((batch) => batch.isUnderWay)) return
     if (this.#isBroken) return this.#beginEpoch()
@@ -224,7 +219,7 @@ export class PartitionSender {
     return PROBE_EVERY + this.#options.random.below(PROBE_EVERY)
   }
 
-  /** The partition is idle and has an acknowledged batch of this epoch. */
+  /** Requires an idle partition with an acknowledged batch in the current epoch. */
   #beginProbe(): void {
     const newest = this.#newest
     const { random, nextRecord } = this.#options
@@ -242,7 +237,7 @@ export class PartitionSender {
         return this.#sendProbe({ records: [nextRecord()], stamp, expects: 'gap' })
       }
       case 2: {
-        // Without an older epoch there is nothing to fence: then the epoch grows, for a later probe.
+        // There is no older epoch to fence yet, so bump the epoch for a later probe.
         if (this.#epoch === 0) return this.#beginEpoch()
         const stamp = this.#stamp(0, this.#epoch - 1)
         return this.#sendProbe({ records: [nextRecord()], stamp, expects: 'fenced' })

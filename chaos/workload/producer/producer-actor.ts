@@ -15,11 +15,11 @@ import {
 
 const RETRY_MS = 100
 const IN_FLIGHT_MAX = 5
-/** Between two batches once the faults are over: a follower that is far behind can get to the end. */
+/** Minimum mean batch interval after the faults end, so that lagging followers can catch up. */
 const CALM_EVERY_MS = 300
 const TRANSACTION_TIMEOUT_MS = 60_000
 
-/** Sends unique values to partitions in turn; one producer session a life. */
+/** Sends unique values to the partitions round-robin, in one producer session per incarnation. */
 export function createProducerActor(plan: ProducerPlan, context: WorkloadContext): Actor {
   assert(plan.inFlight >= 1 && plan.inFlight <= IN_FLIGHT_MAX, `inFlight is ${plan.inFlight}`)
   assert(plan.partitions.length > 0, `producer ${plan.name} has no partitions`)
@@ -46,7 +46,7 @@ class ProducerLife implements Life {
       requestTimeoutMs: plan.requestTimeoutMs,
       topics: [plan.topic],
     })
-    // A producer without acknowledgements cannot know where its sequence broke, so Kafka's refuses the pair.
+    // With acks=0 a producer cannot detect a sequence gap, so Kafka disallows idempotence.
     if (plan.idempotent && plan.acks !== 0) this.#askForId()
     else this.#begin(null)
   }
@@ -105,7 +105,7 @@ class ProducerLife implements Life {
     this.#wait(1)
   }
 
-  /** Some batches at once, so that they overtake and repeat each other, then a pause that keeps the rate. */
+  /** Pauses after a burst to keep the average rate. Bursts provoke reordering and duplicates. */
   #wait(batches: number): void {
     const { random } = this.#context
     const jitter = 500 + random.below(1001)

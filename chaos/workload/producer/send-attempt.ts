@@ -4,7 +4,7 @@ import { ConnectionError } from '../../../src/base/errors.ts'
 import type { ClientLink } from '../client-link.ts'
 import { errorOfCode } from '../outcome.ts'
 
-/** Since this version topics of Produce are named by id. */
+/** First Produce version that identifies topics by ID. */
 const TOPIC_ID_VERSION = 13
 
 export interface SendAttempt {
@@ -12,14 +12,14 @@ export interface SendAttempt {
   readonly partition: number
   readonly acks: -1 | 0 | 1
   readonly records: Buffer
-  /** What the broker is given to replicate it. */
+  /** How long the broker may wait for replication. */
   readonly brokerTimeoutMs: number
 }
 
-/** `offset` is that of the first record, -1 for acks=0 or with an error. */
+/** `offset` is the base offset, or -1 for acks=0 or on error. */
 export type SendDone = (error: Error | null, offset: number) => void
 
-/** Sends one batch once. False, with `done` not called, when no leader can be reached now. */
+/** Returns false, without calling `done`, if no leader is reachable. */
 export function sendOnce(link: ClientLink, attempt: SendAttempt, done: SendDone): boolean {
   const { topic, partition, acks, records, brokerTimeoutMs } = attempt
   const leader = link.leaderOf(topic, partition)

@@ -7,7 +7,7 @@ import { encodePayload } from '../../../checker/history/payload.ts'
 
 const SEQUENCES = 0x8000_0000
 
-/** Before it is told: then nothing of it changes any more. */
+/** An operation that is not yet recorded. Recorded operations must not change. */
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] }
 
 export interface BatchRecord {
@@ -25,10 +25,10 @@ export interface SentBatchOptions {
   readonly valueBytes: number
   readonly codec: CodecId
   readonly timestampMs: number
-  /** Null: not idempotent. */
+  /** Null if the producer is not idempotent. */
   readonly stamp: BatchStamp | null
   readonly expects?: NonNullable<SendOperation['expects']>
-  /** Of `expects: 'duplicate'`. */
+  /** Set only with `expects: 'duplicate'`. */
   readonly originalOffset?: number
 }
 
@@ -38,12 +38,11 @@ export interface BatchStamp {
   readonly baseSequence: number
 }
 
-/** A batch on its way, with its records' entries in the history: invoked when it is made, ended once. */
+/** A batch whose records are invoked in the history on construction and completed exactly once. */
 export class SentBatch {
   readonly options: SentBatchOptions
   readonly bytes: Buffer
   readonly beganMs: number
-  /** An attempt was made and not answered yet. */
   isUnderWay = false
   readonly #invoked: readonly { readonly index: number; readonly operation: SendOperation }[]
   #mayHaveHappened = false
@@ -70,27 +69,25 @@ export class SentBatch {
     return ((stamp?.baseSequence ?? -1) + records.length - 1) % SEQUENCES
   }
 
-  /** An attempt failed; there may be another. */
   noteFailure(error: Error): void {
     this.#lastError = error
     if (outcomeOf('send', error) === 'info') this.#mayHaveHappened = true
   }
 
-  /** The first record's offset; -1 for acks=0. */
+  /** `baseOffset` is -1 for acks=0. */
   succeed(baseOffset: number): void {
     this.#end('ok', (operation, place) => {
       operation.offset = baseOffset < 0 ? -1 : baseOffset + place
     })
   }
 
-  /** Ends with what is known from all attempts; without any it was never sent. */
+  /** Completes as `info` if any attempt may have been appended, otherwise as `fail`. */
   giveUp(): void {
     const error = this.#lastError === null ? 'NOT_SENT' : errorNameOf(this.#lastError)
     const isUnknown = this.#mayHaveHappened || this.isUnderWay
     this.#endBadly(isUnknown ? 'info' : 'fail', error)
   }
 
-  /** The client crashed. */
   abandon(): void {
     if (!this.#isEnded) this.#endBadly('info', 'CLIENT_CRASHED')
   }
@@ -116,7 +113,7 @@ export class SentBatch {
   }
 }
 
-/** The sequence number after `count` records; it wraps as Kafka's does. */
+/** Wraps at 2^31, as Kafka's sequence numbers do. */
 export function sequenceAfter(sequence: number, count: number): number {
   return (sequence + count) % SEQUENCES
 }

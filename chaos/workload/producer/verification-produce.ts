@@ -16,7 +16,7 @@ const DEFAULT_TIMEOUT_MS = 2000
 export interface VerificationPlan {
   readonly name: string
   readonly topics: readonly string[]
-  /** 2 s. */
+  /** Defaults to 2 s. */
   readonly requestTimeoutMs?: number
 }
 
@@ -24,7 +24,7 @@ class VerificationLife implements Life {
   readonly #context: LifeContext
   readonly #link: ClientLink
   readonly #requestTimeoutMs: number
-  /** Partitions without an acknowledged record, and the last error of each; null while its topic is not known. */
+  /** The last error of each partition without an acknowledged record, and of each unknown topic. */
   readonly #missing = new Map<string, string>()
   readonly #open = new Set<SentBatch>()
   #sent = 0
@@ -139,8 +139,8 @@ class VerificationLife implements Life {
 }
 
 /**
- * After the heal: a fresh acks=all send to every partition must succeed (L3). Each try is a value of its own,
- * so it can be told from one that was appended late.
+ * Checks that every partition accepts an acks=all send after the faults are healed. Each attempt
+ * uses a unique value, which distinguishes it from an earlier attempt that was appended late.
  */
 export class VerificationProduce implements Actor {
   readonly name: string
@@ -163,7 +163,6 @@ export class VerificationProduce implements Actor {
     this.#actor.stop()
   }
 
-  /** Every partition took a record. */
   done(): boolean {
     return this.#isStarted && this.#actor.pending() === null
   }

@@ -18,21 +18,20 @@ const RETRY_MS = 100
 const FETCH_EVERY_MS = 50
 const MOST_RECORDS = 200
 
-/** Copies a topic into another, with the offsets of what it has read in the transaction of the copies. */
+/** Copies one topic to another, committing the consumed offsets in the same transaction. */
 export function createCopierActor(plan: CopierPlan, context: WorkloadContext): Actor {
   return new WorkloadActor(plan.name, context, (life) => new CopierLife(plan, life))
 }
 
-/** What was read of a partition and is not copied yet. */
+/** Records fetched from a partition but not yet copied. */
 interface Waiting {
   readonly records: ReadRecord[]
-  /** Behind the last of them, and behind what no reader is shown. */
+  /** The offset after these records and any skipped control or aborted records. */
   position: number
 }
 
 /**
- * One life of a copier: a session, the committed offsets, then transactions of what has come. Whatever fails begins
- * again at the committed offsets. Told to stop, it goes on to the end of what is there.
+ * Resumes from the committed offsets after any failure. After `stop`, it drains the input topic.
  */
 class CopierLife implements Life {
   readonly #plan: CopierPlan
@@ -42,7 +41,7 @@ class CopierLife implements Life {
   readonly #fetcher: PartitionFetcher
   #session: TransactionalSession | null = null
   readonly #waiting = new Map<number, Waiting>()
-  /** Partitions that were read to their end since it was told to stop. */
+  /** Partitions read to their end since `stop`. */
   readonly #drained = new Set<number>()
   #sessions = 0
   #copies = 0
@@ -128,14 +127,14 @@ class CopierLife implements Life {
     this.#after(RETRY_MS, () => this.#beginSession())
   }
 
-  /** Nothing is read until the next `#resume`. */
+  /** Pauses fetching until the next `#resume`. */
   #rest(): void {
     for (const partition of this.#plan.partitions) this.#fetcher.unassign(partition)
     this.#waiting.clear()
     this.#drained.clear()
   }
 
-  /** From the committed offsets on, which no open transaction can change any more. */
+  /** Resumes from the committed offsets, which no open transaction can change at this point. */
   #resume(): void {
     this.#rest()
     const { partitions } = this.#plan
@@ -201,7 +200,7 @@ class CopierLife implements Life {
     })
   }
 
-  /** The commit is answered before its offsets count: they have to be waited for. */
+  /** EndTxn returns before the offsets take effect, so an immediate reread has to wait for them. */
   #isToReread(): boolean {
     const { rereadPermille = 0 } = this.#plan
     return rereadPermille > 0 && this.#context.random.below(1000) < rereadPermille

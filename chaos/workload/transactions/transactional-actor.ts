@@ -10,12 +10,12 @@ import {
 } from '../workload-actor.ts'
 
 const RETRY_MS = 100
-/** Between two transactions once the faults are over. */
+/** Minimum mean interval between transactions after the faults end. */
 const CALM_EVERY_MS = 400
-/** After its time-out a transaction stays open until the coordinator has looked. */
+/** Exceeds 100 because an expired transaction stays open until the coordinator's next check. */
 const LATE_PERCENT = 150
 const MOST_AMOUNT = 100
-/** One commit in so many is asked for before the sends are acknowledged. */
+/** One in this many transactions is ended before its sends are acknowledged. */
 const HURRIED_ONE_IN = 3
 
 interface AddressedValue {
@@ -28,7 +28,7 @@ interface Zombie {
   readonly isOpen: boolean
 }
 
-/** Transactions one after the other, in as many sessions as it takes. */
+/** Runs transactions sequentially, starting a new producer session when it is fenced. */
 export function createTransactionalActor(plan: TransactionalPlan, context: WorkloadContext): Actor {
   assert(plan.partitions.length > 0, `${plan.name} has no partitions`)
   return new WorkloadActor(plan.name, context, (life) => new TransactionalLife(plan, life))
@@ -38,11 +38,11 @@ class TransactionalLife implements Life {
   readonly #plan: TransactionalPlan
   readonly #context: LifeContext
   #session: TransactionalSession | null = null
-  /** Lost its id to the present session, with a transaction of its own open or between two. */
+  /** The previous session, fenced by the current one during or between transactions. */
   #zombie: Zombie | null = null
   #sessions = 0
   #values = 0
-  /** Sessions that nobody uses any more and that have not ended yet. */
+  /** Discarded sessions that are still closing. */
   #closing = 0
   #isCalm = false
   #isStopped = false
@@ -73,7 +73,7 @@ class TransactionalLife implements Life {
 
   #beginSession(): void {
     if (this.#isStopped) {
-      // Nobody takes over its id any more.
+      // No new session will fence the zombie, so close it here.
       this.#close(this.#zombie?.session ?? null)
       this.#zombie = null
       return this.#end()
@@ -98,7 +98,7 @@ class TransactionalLife implements Life {
     })
   }
 
-  /** The session is over: the id was taken over, or its time-out has fenced it. */
+  /** Replaces a session that was fenced by another producer or by a transaction timeout. */
   #replace(): void {
     this.#close(this.#session)
     this.#session = null
@@ -158,7 +158,7 @@ class TransactionalLife implements Life {
     }))
   }
 
-  /** One account (a partition) gives what another gets: all amounts together are 0 at any time. */
+  /** Moves an amount between two accounts (partitions), so that all amounts always sum to 0. */
   #transfer(): AddressedValue[] {
     const { partitions } = this.#plan
     const { random } = this.#context
@@ -186,14 +186,14 @@ class TransactionalLife implements Life {
     else session.end(false, (last) => (last === 'ended' ? this.#next() : this.#replace()))
   }
 
-  /** Another producer takes over the id; the one before does not know. */
+  /** Starts a new producer with the same transactional ID, without notifying the old one. */
   #takeOver(session: TransactionalSession, isOpen: boolean): void {
     this.#zombie = { session, isOpen }
     this.#session = null
     this.#beginSession()
   }
 
-  /** It goes on as if nothing had happened, and must not get anywhere (T4). */
+  /** The zombie continues as if it had not been fenced. Its commit must not succeed. */
   #wake({ session, isOpen }: Zombie): void {
     const { topic, partitions } = this.#plan
     this.#zombie = null

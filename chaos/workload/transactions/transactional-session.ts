@@ -7,14 +7,14 @@ import { encodePayload } from '../../../checker/history/payload.ts'
 import { errorNameOf } from '../outcome.ts'
 import type { LifeContext } from '../workload-actor.ts'
 
-/** A batch is given up after so many request time-outs, as Kafka's 2 minutes are to 30 s. */
+/** The delivery timeout in request timeouts. Kafka's defaults (120 s, 30 s) have the same ratio. */
 const DELIVERY_TIMEOUTS = 4
-/** The smallest segments that a plan has take a batch of this size, and a transaction has several. */
+/** Small enough to fit in a plan's smallest segment and to give a transaction several batches. */
 const BATCH_BYTES = 800
-/** No call is given up: whoever asked for an end has to hear what became of it. */
+/** Effectively unlimited, because the caller must learn the outcome of every commit or abort. */
 const MAX_BLOCK_MS = 3_600_000
 const CLOSE_LIMIT_MS = 4000
-/** The client did not even ask the cluster. */
+/** Errors that the client raises without sending a request. */
 const REFUSED_HERE: ReadonlySet<string> = new Set([
   'ABORTABLE_TRANSACTION',
   'ILLEGAL_STATE',
@@ -25,7 +25,7 @@ const NO_MEMBER = { generation: -1, memberId: '', groupInstanceId: null }
 export interface TransactionalSessionOptions {
   readonly context: LifeContext
   readonly transactionalId: string
-  /** Unique in a run; also the client id. */
+  /** Unique within a run. Also used as the client ID. */
   readonly name: string
   readonly timeoutMs: number
   readonly requestTimeoutMs: number
@@ -41,12 +41,12 @@ export interface TransactionalRecord {
   readonly copyOf?: string
 }
 
-/** How the end of a transaction went: over as asked, to be aborted, or the session is. */
+/** `ended`: success. `failed`: the transaction must be aborted. `over`: the session is unusable. */
 export type Ending = 'ended' | 'failed' | 'over'
 
 /**
- * One producer with a transactional id, from its initialisation to its end, with everything that it asks for in the
- * history. It is our client, used by callbacks; its retries are its own, so that what fails may have happened.
+ * A Kafkette transactional producer that records every operation in the history. The producer
+ * retries internally, so a failed operation may still have taken effect.
  */
 export class TransactionalSession {
   readonly name: string
@@ -88,12 +88,11 @@ export class TransactionalSession {
     this.#transactions = present(this.#producer.transactions, 'transactions of a transactional id')
   }
 
-  /** Sends without an end. */
   get openSends(): number {
     return this.#openSends
   }
 
-  /** Takes over the id. */
+  /** Initializes the producer, which fences earlier sessions with the same transactional ID. */
   begin(done: (isReady: boolean) => void): void {
     const { history, process } = this.#options.context
     const { transactionalId } = this.#options
@@ -106,7 +105,7 @@ export class TransactionalSession {
     })
   }
 
-  /** False when the session is over. */
+  /** Returns false if the session is no longer usable. */
   beginTransaction(): boolean {
     if (this.#transactions.begin() !== null) return false
     this.#count += 1
@@ -143,13 +142,13 @@ export class TransactionalSession {
       this.#openSends -= 1
       if (error !== null) return endBadly(context, index, operation, error)
       const offset = metadata?.offset ?? -1
-      // Of a repeat that the broker no longer knows the place of, only that it is there is known.
+      // The broker acknowledged a duplicate but no longer knows its offset.
       if (offset < 0) history.end(index, process, 'info', { ...operation, error: 'NO_OFFSET' })
       else history.end(index, process, 'ok', { ...operation, offset })
     })
   }
 
-  /** Offsets of a group without members: the transactional id alone tells who may commit them. */
+  /** The group has no members, so only the transactional ID fences these commits. */
   sendOffsets(
     group: string,
     offsets: readonly OffsetAndMetadata[],
@@ -177,7 +176,6 @@ export class TransactionalSession {
     })
   }
 
-  /** Asks for the end of the open transaction. After `failed` it is to be aborted. */
   end(isCommit: boolean, done: (ending: Ending) => void): void {
     const { context, transactionalId } = this.#options
     const { history, process } = context
@@ -202,7 +200,7 @@ export class TransactionalSession {
     else this.#transactions.abort(ended)
   }
 
-  /** Ends the producer; what it has open is aborted, if that can be done soon. */
+  /** Aborts any open transaction, if that is possible within `CLOSE_LIMIT_MS`. */
   close(done: () => void): void {
     this.#producer.shutDown(CLOSE_LIMIT_MS, done)
   }
@@ -213,7 +211,7 @@ export class TransactionalSession {
   }
 }
 
-/** Only what was never sent is known not to be there. */
+/** Only a record that was never sent is known to be absent from the log. */
 function endBadly(
   { history, process }: LifeContext,
   index: number,
