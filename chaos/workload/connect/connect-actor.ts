@@ -21,11 +21,10 @@ import {
 
 const RETRY_MS = 300
 const RESTART_MS = 1000
-/** Between two looks at what it waits for. */
 const TICK_MS = 50
 const FLUSH_MS = 500
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
-/** For the worker's clients; short, since a chaos run is short. */
+/** Timeouts and backoffs are short because chaos runs are short. */
 const CLIENT_SETTINGS: Properties = {
   'request.timeout.ms': '2000',
   'retry.backoff.ms': '50',
@@ -34,7 +33,7 @@ const CLIENT_SETTINGS: Properties = {
   'reconnect.backoff.max.ms': '400',
   'metadata.max.age.ms': '5000',
 }
-/** A batch must fit into the smallest segments there are: 1 KiB. */
+/** A batch must fit in the smallest segment size, 1 KiB. */
 const PRODUCER_SETTINGS: Properties = { 'batch.size': '512' }
 const CONSUMER_SETTINGS: Properties = {
   'session.timeout.ms': '6000',
@@ -43,11 +42,12 @@ const CONSUMER_SETTINGS: Properties = {
 }
 
 /**
- * A standalone Connect worker, the real one, with a numbered source into the topic and a sink that collects from
- * it. It lives on promises: a simulated run with it must be driven by `runUntilAsync`. Source offsets are in the
- * store of the worker's node; what reached the sink is in the history, as if the sink were another machine.
- * Told to stop, it ends the source, lets the sink come to the end of the topic, and only then stops. A worker with
- * a task that failed is started again, as somebody would who looks after it.
+ * Runs a real standalone Connect worker with a numbered source and a collecting sink on one topic.
+ * The worker uses promises, so a simulation must drive it with `runUntilAsync`.
+ *
+ * Source offsets live in the node's store. Sink output goes to the history, as if the sink were an
+ * external system. On `stop`, the source ends and the sink drains the topic before the worker shuts
+ * down. If a task fails, the worker is restarted, as an operator would do.
  */
 export function createConnectActor(plan: ConnectPlan, context: WorkloadContext): Actor {
   const progress = new GroupProgress(`connect-${plan.name}-sink`, plan.topic)
@@ -62,9 +62,9 @@ class ConnectLife implements Life {
   #isStopped = false
   #isOver = false
   #isAbandoned = false
-  /** Lines of this worker that are on their way to Kafka. */
+  /** Lines that the current worker has emitted but Kafka has not acknowledged. */
   #lines = { underWay: 0 }
-  /** What it waits for, as far as it is known. */
+  /** The last known reason for waiting. */
   #problem: string | null = null
 
   constructor(plan: ConnectPlan, context: LifeContext, progress: GroupProgress) {
@@ -89,7 +89,7 @@ class ConnectLife implements Life {
     this.#isOver = true
   }
 
-  /** What the sink has not got of a topic with these ends; also that it cannot, because a task does not run. */
+  /** Also reports a connector or task that is not running. */
   lagBehind(ends: ReadonlyMap<string, number>): string | null {
     if (this.#worker === null) {
       const why = this.#problem === null ? '' : `: ${this.#problem}`
@@ -100,7 +100,7 @@ class ConnectLife implements Life {
     return this.#progress.lagBehind(ends)
   }
 
-  /** Of a life that was abandoned no clock ticks any more, so that this stays where it is. */
+  /** After a crash this incarnation's clock stops, so the loop never resumes. */
   async #run(): Promise<void> {
     for (;;) {
       const worker = await this.#untilDone(() => this.#startWorker())
@@ -110,15 +110,14 @@ class ConnectLife implements Life {
       await worker.stop()
       this.#worker = null
       if (isDone) break
-      // Nothing else starts a task again that has failed.
+      // Only a worker restart brings a failed task back.
       await this.#wait(RESTART_MS)
     }
     this.#isOver = true
   }
 
   /**
-   * Until it is told to stop, the source's lines are in Kafka, and the sink has everything that is there then.
-   * False when something of it failed before.
+   * Runs until `stop`, then drains the source and sink. Returns false if a task or connector fails.
    */
   async #work(worker: StandaloneWorker): Promise<boolean> {
     if (!(await this.#holds(worker, () => this.#isStopped))) return false
@@ -136,7 +135,7 @@ class ConnectLife implements Life {
     })
   }
 
-  /** Waits until the condition holds; false when a part of the worker fails before that. */
+  /** Waits for the condition. Returns false if a connector or task fails first. */
   async #holds(worker: StandaloneWorker, condition: () => boolean): Promise<boolean> {
     for (;;) {
       const failed = partsOf(worker).filter(({ state }) => state === 'FAILED')
@@ -149,7 +148,7 @@ class ConnectLife implements Life {
     }
   }
 
-  /** No broker answers, or the topic is not there yet. */
+  /** Retries, because the brokers may be unreachable or the topic may not exist yet. */
   async #untilDone<T>(attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
@@ -255,7 +254,6 @@ interface Part {
   readonly reason: string
 }
 
-/** The connectors and tasks of a worker. */
 function partsOf(worker: StandaloneWorker): readonly Part[] {
   return worker.status().flatMap(({ connector, state, reason, tasks }) => [
     { name: connector, state, reason: reason ?? '' },

@@ -24,18 +24,17 @@ declare module '../../../src/ports/events.ts' {
 }
 
 const RETRY_MS = 300
-/** Between two looks at what it waits for. */
 const TICK_MS = 50
 
-/** What the workers of a group have in common for who looks at them from outside. */
+/** Harness state shared by all workers of a group. */
 interface Group {
   readonly script: ConnectScript
   readonly lines: GroupLines
 }
 
 /**
- * Distributed Connect workers, the real ones, each on a machine of its own. Told to stop, sources give no more lines, the
- * sink gets what is on its way, and then the workers leave one by one.
+ * Runs real distributed Connect workers, each on its own machine. On `stop`, the sources stop
+ * emitting, the sink receives the lines in flight, and then the workers leave one by one.
  */
 export function createConnectGroupActors(
   plan: ConnectGroupPlan,
@@ -50,18 +49,18 @@ export function createConnectGroupActors(
 
 class WorkerLife implements Life {
   readonly #group: Group
-  /** Which worker of the group, from 1. */
+  /** Starts at 1. */
   readonly #number: number
   readonly #context: LifeContext
   readonly #operator: ConnectOperator
-  /** Tasks on this worker, with when they began. */
+  /** The start time of each task on this worker. */
   readonly #running = new Map<string, number>()
   #worker: DistributedWorker | null = null
   #isCalm = false
   #isStopped = false
   #isOver = false
   #isAbandoned = false
-  /** What it waits for, as far as it is known. */
+  /** The last known reason for waiting. */
   #problem: string | null = null
 
   constructor(group: Group, number: number, context: LifeContext) {
@@ -103,9 +102,9 @@ class WorkerLife implements Life {
     this.#group.script.abandon(this.#context.process)
   }
 
-  /** What the sink has not got yet; also that it cannot, because something does not run. */
+  /** Also reports a connector or task that is not running. */
   lagBehind(): string | null {
-    // One that has left in order has seen the end.
+    // A worker shuts down cleanly only after the sink has caught up.
     if (this.#isOver) return null
     const worker = this.#worker
     if (worker === null) {
@@ -116,7 +115,7 @@ class WorkerLife implements Life {
     return idlePartOf(worker.herder, script.plan) ?? lines.underWay()
   }
 
-  /** Of a life that was abandoned no clock ticks any more, so that this stays where it is. */
+  /** After a crash this incarnation's clock stops, so the loop never resumes. */
   async #run(): Promise<void> {
     let worker = await this.#startWorker()
     this.#worker = worker
@@ -151,7 +150,6 @@ class WorkerLife implements Life {
     return this.#worker
   }
 
-  /** What the script has under way; null: nothing. */
   #unsettledPart(): string | null {
     const { script } = this.#group
     if (script.hasSteps) return 'the plan has more steps'
@@ -215,7 +213,6 @@ class WorkerLife implements Life {
   }
 }
 
-/** A connector or task that does not run; null when all do. */
 function idlePartOf(herder: Herder, plan: ConnectGroupPlan): string | null {
   for (const connector of connectorNamesOf(plan)) {
     const report = reportOf(herder, connector)

@@ -4,7 +4,7 @@ import type { ConnectGroupPlan } from '../../../checker/plan/workload-plan.ts'
 
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 const MAX_REPLICAS = 3
-/** For all clients of a worker; short, since a chaos run is short. */
+/** Timeouts and backoffs are short because chaos runs are short. */
 const CLIENT_SETTINGS: Properties = {
   'request.timeout.ms': '2000',
   'retry.backoff.ms': '50',
@@ -14,7 +14,7 @@ const CLIENT_SETTINGS: Properties = {
   'metadata.max.age.ms': '5000',
 }
 
-/** The connect-distributed.properties of one worker. */
+/** Builds one worker's connect-distributed.properties. */
 export function connectGroupSettings(
   { name, exactlyOnce, delayMs }: ConnectGroupPlan,
   clientId: string,
@@ -54,7 +54,7 @@ export function connectGroupSettings(
   }
 }
 
-/** What one of several replicas has alone could be lost with it. */
+/** Requires two in-sync replicas where possible, so that losing one broker loses no writes. */
 function internalTopic(prefix: string, group: string, replicas: number): Properties {
   return {
     [`${prefix}.topic`]: `${group}-${prefix.slice(0, prefix.indexOf('.'))}`,

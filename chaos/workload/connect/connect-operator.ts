@@ -12,7 +12,6 @@ import type { ConnectGroupPlan, ConnectorStep } from '../../../checker/plan/work
 import type { ConnectScript } from './connect-script.ts'
 import { GROUP_SINK_CLASS, GROUP_SOURCE_CLASS } from './group-connectors.ts'
 
-/** Between two looks at the connectors. */
 const CARE_MS = 500
 const TARGETS = { pause: 'PAUSED', stop: 'STOPPED', resume: 'STARTED' } as const
 
@@ -22,14 +21,14 @@ export interface ConnectOperatorOptions {
   readonly history: History
   readonly clock: Clock
   readonly isAbandoned: () => boolean
-  /** Steps are about connectors at work, and wait for that: a cluster may be slow to start. */
+  /** Steps wait until data is flowing, because the cluster may be slow to start. */
   readonly hasCopied: () => boolean
 }
 
 /**
- * Does what the operator of a Connect group does, through the herder of one of its workers: makes the connectors,
- * changes their settings, starts again what has failed, follows the steps of the plan. What only the leader may do comes
- * to nothing on the others.
+ * Acts as the operator of a Connect cluster through one worker's herder. It creates and
+ * reconfigures connectors, restarts failed ones and runs the plan's steps. Leader-only requests
+ * have no effect on other workers.
  */
 export class ConnectOperator {
   readonly #options: ConnectOperatorOptions
@@ -42,7 +41,7 @@ export class ConnectOperator {
     this.#nextChangeMs = options.clock.monoMs() + changeEveryMs
   }
 
-  /** `isQuiet`: nothing is changed any more for the sake of change. */
+  /** `isQuiet` disables the periodic reconfiguration. */
   async care(herder: Herder, isQuiet: boolean): Promise<void> {
     const { clock, script } = this.#options
     const { plan } = script
@@ -89,7 +88,7 @@ export class ConnectOperator {
       const edition = Number(properties['edition'])
       history.note(process, { op: 'settings-read', connector, edition })
     } catch {
-      // A round is going on.
+      // A rebalance is in progress.
     }
   }
 
@@ -100,7 +99,7 @@ export class ConnectOperator {
     try {
       await herder.restart({ connector, onlyFailed: true, includeTasks: true })
     } catch {
-      // Another worker leads, or a round is going on: the next look comes soon.
+      // Another worker is the leader, or a rebalance is in progress. The next check retries.
       return
     }
     const { history, process, isAbandoned } = this.#options
@@ -135,12 +134,11 @@ export class ConnectOperator {
   }
 }
 
-/** The names of the source and of the sink. */
 export function connectorNamesOf({ name }: ConnectGroupPlan): readonly [string, string] {
   return [`${name}-source`, `${name}-sink`]
 }
 
-/** Null: there is no status yet, or no such connector. */
+/** Returns null if the connector does not exist or has no status yet. */
 export function reportOf(herder: Herder, connector: string): ConnectorReport | null {
   try {
     return herder.report(connector)

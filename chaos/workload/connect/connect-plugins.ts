@@ -11,21 +11,19 @@ import type {
 } from '../../../connect/index.ts'
 import { decodeLine, encodeLine, type Line } from '../line.ts'
 
-/** Lines of one poll, at most. */
 const POLL_LINES = 3
 
 export const NUMBERED_SOURCE_CLASS = 'chaos.NumberedSourceConnector'
 export const COLLECTING_SINK_CLASS = 'chaos.CollectingSinkConnector'
 
-/** Who gives a numbered source its lines, and hears where they got to. */
+/** Controls a numbered source and observes its progress. */
 export interface LineTap {
-  /** No more lines are wanted. */
   readonly isClosed: () => boolean
   onEmitted(): void
   onAcknowledged(): void
 }
 
-/** Settings of the source: `topic`, `every.ms`, `task.prefix`. */
+/** The connector's settings are `topic`, `every.ms` and `task.prefix`. */
 export function numberedSourcePlugin(tap: LineTap): SourceConnectorPlugin {
   return {
     kind: 'source',
@@ -49,7 +47,7 @@ export function numberedSourcePlugin(tap: LineTap): SourceConnectorPlugin {
   }
 }
 
-/** Numbers its lines from 0; goes on after the last one whose offset was stored. */
+/** Numbers lines from 0, and resumes after the last stored offset. */
 class NumberedSourceTask implements SourceTask {
   readonly #tap: LineTap
   #context: SourceTaskContext | null = null
@@ -107,7 +105,7 @@ class NumberedSourceTask implements SourceTask {
   }
 }
 
-/** A sink whose records are durable as soon as they were put: `onRecord` takes them, with the line if it is one. */
+/** A sink whose records are durable as soon as `put` passes them to `onRecord`. */
 export function collectingSinkPlugin(
   onRecord: (record: SinkRecord, line: Line | null) => void,
 ): SinkConnectorPlugin {

@@ -7,14 +7,14 @@ import type { Line } from '../line.ts'
 
 const SETTLED_MS = 1500
 
-/** What a plan has in store for its Connect workers, and how far that has come; they share one. */
+/** The planned steps, restarts and failures of a Connect cluster, shared by its workers. */
 export class ConnectScript {
   readonly plan: ConnectGroupPlan
-  /** Counts the settings that connectors were given. */
+  /** The last connector config version handed out. */
   #editions = 0
   #steps: readonly ConnectorStep[]
   readonly #restarts: Set<WorkerRestart>
-  /** The process that is about to carry out a step. */
+  /** The process that is executing a step. */
   #holder: string | null = null
   #misfortune: ConnectGroupPlan['misfortune']
   #beganMs: number | null = null
@@ -27,7 +27,7 @@ export class ConnectScript {
     this.#misfortune = plan.misfortune
   }
 
-  /** The first worker begins: times of the plan count from now. */
+  /** Plan times are relative to the start of the first worker. */
   begin(wallMs: number): void {
     this.#beganMs ??= wallMs
   }
@@ -37,12 +37,11 @@ export class ConnectScript {
     return this.#editions
   }
 
-  /** A connector has other settings now. */
   changed(wallMs: number): void {
     this.#changedMs = wallMs
   }
 
-  /** Tasks had time to begin with the last settings. */
+  /** Whether tasks have had time to start with the latest config. */
   isSettled(wallMs: number): boolean {
     return wallMs - this.#changedMs >= SETTLED_MS
   }
@@ -54,7 +53,7 @@ export class ConnectScript {
     return sinceMs >= 0 && sinceMs < sinkOutage.forMs
   }
 
-  /** What happens to a source task that has got to this line; it happens once. */
+  /** Returns the planned failure, only once, when source task 0 reaches the planned line. */
   takeMisfortune({ task, sequence }: Line): 'throw' | 'hang' | null {
     const planned = this.#misfortune
     if (planned === undefined || sequence < planned.line || !task.endsWith('-0')) return null
@@ -62,7 +61,6 @@ export class ConnectScript {
     return planned.how
   }
 
-  /** The restart of this worker that is due; each is given once. */
   takeRestart(wallMs: number, worker: number): WorkerRestart | null {
     const sinceMs = wallMs - (this.#beganMs ?? wallMs)
     for (const restart of this.#restarts) {
@@ -73,7 +71,7 @@ export class ConnectScript {
     return null
   }
 
-  /** The step that is due, unless another process has not ended the one before. Who has it calls `endStep`. */
+  /** Returns the due step unless another is in progress. The caller must then call `endStep`. */
   takeStep(wallMs: number, process: string): ConnectorStep | null {
     const [step, ...rest] = this.#steps
     if (this.#holder !== null || step === undefined) return null
@@ -83,13 +81,13 @@ export class ConnectScript {
     return step
   }
 
-  /** `left`: it could not be carried out here, and somebody else has to. */
+  /** `left` is a step that this worker could not execute. It is requeued for another worker. */
   endStep(left: ConnectorStep | null): void {
     this.#holder = null
     if (left !== null) this.#steps = [left, ...this.#steps]
   }
 
-  /** The process is gone, and its step with it. */
+  /** A step that the crashed process was executing is dropped. */
   abandon(process: string): void {
     if (this.#holder === process) this.#holder = null
   }

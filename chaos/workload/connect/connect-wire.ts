@@ -21,21 +21,21 @@ const HOST = '127.0.0.1'
 
 interface Request {
   readonly connector: string
-  /** Null: producers are to be fenced. */
+  /** Null in a request to fence zombie producers. */
   readonly configs: readonly Properties[] | null
   readonly algorithm: string | null
   readonly signature: string | null
 }
 
 interface Answer {
-  /** Of HTTP; 204 when it was done. */
+  /** An HTTP status code; 204 on success. */
   readonly status: number
   readonly message: string
 }
 
 /**
- * What Connect workers ask of each other, over the network port instead of HTTP: so their requests are subject to
- * faults, and the same in simulation and over sockets. A connection has one request.
+ * Carries inter-worker requests over the network port instead of HTTP, so that they are subject to
+ * faults and behave the same in simulation and over sockets. Each connection has one request.
  */
 export class ConnectWire implements RestApi, InterWorkerClient {
   readonly #ports: ClientPorts
@@ -157,7 +157,7 @@ export class ConnectWire implements RestApi, InterWorkerClient {
   }
 }
 
-/** What is signed. */
+/** Returns the bytes that the request signature covers. */
 function bodyOf(configs: readonly Properties[] | null): Buffer {
   return configs === null ? Buffer.alloc(0) : Buffer.from(JSON.stringify(configs))
 }

@@ -22,7 +22,6 @@ import { decodeLine, encodeLine } from '../line.ts'
 
 export const GROUP_SOURCE_CLASS = 'chaos.GroupSourceConnector'
 export const GROUP_SINK_CLASS = 'chaos.GroupSinkConnector'
-/** Lines of one poll, at most. */
 const POLL_LINES = 3
 const OUTAGE_RETRY_MS = 500
 
@@ -31,17 +30,16 @@ export interface GroupConnectorsOptions {
   readonly history: History
   readonly lines: GroupLines
   readonly script: ConnectScript
-  /** Of the worker group, as this worker knows it. */
+  /** The Connect group's generation, as this worker knows it. */
   readonly generation: () => number
-  /** Hears of each begin and end of a task on this worker. */
   readonly onRun: (task: string, isRunning: boolean) => void
-  /** The worker is gone: what it still does has no effect, and nobody sees it. */
+  /** True once the worker has crashed. Nothing that it does after that is recorded. */
   readonly isAbandoned: () => boolean
 }
 
 /**
- * A numbered source and a collecting sink whose tasks may run on any worker of a group, and tell in the history when
- * they begin and end, and with which edition of their settings.
+ * A numbered source and a collecting sink for distributed workers. Their tasks record each start
+ * and stop in the history, with the version of their config.
  */
 export function groupConnectors(options: GroupConnectorsOptions): readonly ConnectorPlugin[] {
   const source: SourceConnectorPlugin = {
@@ -63,7 +61,6 @@ export function groupConnectors(options: GroupConnectorsOptions): readonly Conne
   return [source, sink]
 }
 
-/** `tasks.max` tasks, each with its name. */
 function splitting() {
   let properties: Properties = {}
   return {
@@ -78,7 +75,6 @@ function splitting() {
   }
 }
 
-/** Says in the history when a task runs where. */
 class TaskRun {
   readonly #options: GroupConnectorsOptions
   #run: Omit<TaskRunOperation, 'op'> | null = null
@@ -181,7 +177,7 @@ class GroupSourceTask implements SourceTask {
   }
 }
 
-/** Its records are durable as soon as they were put, but every so manieth line, which it cannot use. */
+/** Records are durable once `put` returns, except that every `poison.every`th line is rejected. */
 class GroupSinkTask implements SinkTask {
   readonly #options: GroupConnectorsOptions
   readonly #run: TaskRun
@@ -220,7 +216,7 @@ class GroupSinkTask implements SinkTask {
     this.#run.end()
   }
 
-  /** It is in the dead letter queue then. */
+  /** Resolves once the record is in the dead letter queue. */
   async #refuse(record: SinkRecord): Promise<void> {
     const error = new Error('a line that the sink cannot use')
     await this.#context?.errantRecords?.report(record, error)

@@ -7,17 +7,19 @@ type Offset = SourceOffset['offset']
 const PREFIX = 'connect.offset/'
 
 /**
- * The source offsets of a standalone worker in the store of its node, in place of the file that a worker outside
- * of a world has: what was not synced can be lost with the power, what was outlives a crash.
+ * Keeps a standalone worker's source offsets in its node's store instead of a file. Synced writes
+ * survive a crash; unsynced writes can be lost in a power failure.
  */
 export class StoredOffsets implements OffsetStore {
   readonly #store: Store
   readonly #onStored: (offset: SourceOffset) => void
   #writes = 0
-  /** The number of the newest write that is durable, by key. */
+  /** The number of the latest durable write, by key. */
   readonly #durable = new Map<string, number>()
 
-  /** `onStored` is called when an offset has become durable, unless a later one of its part was before. */
+  /**
+   * Calls `onStored` when an offset becomes durable, unless a later write to its key already is.
+   */
   constructor(store: Store, onStored: (offset: SourceOffset) => void) {
     this.#store = store
     this.#onStored = onStored
@@ -58,7 +60,7 @@ export class StoredOffsets implements OffsetStore {
     })
   }
 
-  /** Syncs of one store may be answered in another order than they were asked for. */
+  /** Syncs may complete out of order. */
   #noteStored(offset: SourceOffset, number: number): void {
     const key = keyOf(offset.connector, offset.partition)
     if (number < (this.#durable.get(key) ?? 0)) return
