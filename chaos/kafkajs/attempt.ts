@@ -1,4 +1,4 @@
-/** Whether it went well; kafkajs has said in its log why not. */
+/** Returns whether the action succeeded. kafkajs logs its own errors. */
 export async function attempt(action: () => Promise<void>): Promise<boolean> {
   try {
     await action()
@@ -8,7 +8,7 @@ export async function attempt(action: () => Promise<void>): Promise<boolean> {
   }
 }
 
-/** Kafka's name of an error, or that of the class. */
+/** Returns Kafka's error name, or else the name of the error class. */
 export function nameOf(error: unknown): string {
   if (!(error instanceof Error)) return 'UNKNOWN'
   const { type } = error as Error & { readonly type?: string }

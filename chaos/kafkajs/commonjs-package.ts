@@ -14,30 +14,30 @@ interface CompiledModule {
   readonly resolve: (request: string) => string
 }
 
-/** What code of the package finds under these names instead of what Node has there. */
+/** Replacements for Node's globals and built-in modules. */
 export interface SandboxNames {
   readonly globals: Readonly<Record<string, unknown>>
-  /** By name as `require` is called with it; a module that is not here is refused. */
+  /** Keyed by `require` specifier. Requiring any other non-relative module throws. */
   readonly modules: Readonly<Record<string, unknown>>
 }
 
 /**
- * A CommonJS package, unmodified, that can be brought to life many times over, each time under other globals.
- * They are shadowed by function parameters; so the package sees them everywhere, and nothing outside it does.
- * The compiled functions hold no state and are shared by all lives.
+ * An unmodified CommonJS package that can be instantiated many times, each with its own globals.
+ * Function parameters shadow the globals, so only the package sees the replacements. The compiled
+ * functions are stateless and shared by all instances.
  */
 export class CommonjsPackage {
   readonly #entry: string
   readonly #globalNames: readonly string[]
   readonly #compiled = new Map<string, CompiledModule>()
 
-  /** `globalNames` are the names that every life has to give. */
+  /** Every call to `instantiate` must supply all of `globalNames`. */
   constructor(name: string, globalNames: readonly string[]) {
     this.#entry = createRequire(import.meta.url).resolve(name)
     this.#globalNames = globalNames
   }
 
-  /** Runs the package's main module anew, with all its modules, and returns what it exports. */
+  /** Evaluates the package with a fresh module cache and returns its exports. */
   instantiate(names: SandboxNames): unknown {
     const values = this.#globalNames.map((name) =>
       present(names.globals[name] ?? null, `the global ${name} of a sandbox`),
@@ -67,7 +67,7 @@ export class CommonjsPackage {
   #compile(file: string): CompiledModule {
     const known = this.#compiled.get(file)
     if (known !== undefined) return known
-    // In two layers, for a module may declare a name of its own that is also one of the globals.
+    // Two nested functions let a module declare a name that is also one of the globals.
     const source = `return function (${MODULE_PARAMETERS}) {${readFileSync(file, 'utf8')}\n}`
     const compiled: CompiledModule = {
       bind: compileFunction(source, [...this.#globalNames], { filename: file }) as BoundToGlobals,

@@ -8,7 +8,7 @@ import { KafkajsLife, type KafkajsExports } from './kafkajs-life.ts'
 import { SANDBOX_GLOBALS, sandboxNames } from './sandbox-globals.ts'
 import { SandboxProcess } from './sandbox-process.ts'
 
-/** Makes the kafkajs actors of plans; holds nothing but compiled code, so one serves all runs of a process. */
+/** A factory holds only compiled code, so all runs in a process can share one. */
 export type KafkajsFactory = (plan: KafkajsProgramPlan, context: WorkloadContext) => Actor
 
 /** Throws when kafkajs is not installed. */

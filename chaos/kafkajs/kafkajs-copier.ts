@@ -7,14 +7,14 @@ import type { KafkajsSandbox } from './kafkajs-life.ts'
 import { consumerConfigOf, kafkaConfigOf, lastCrashOf, pauseAbout } from './kafkajs-program.ts'
 import { KafkajsSessions } from './kafkajs-sessions.ts'
 
-/** The next life waits so long for the member of the last one. */
+/** Short, because a restarted copier must wait for its previous group member to expire. */
 const SESSION_TIMEOUT_MS = 2000
 const RETRY_MS = 100
 
 /**
- * One life of a copier that uses kafkajs: each batch of its consumer is a transaction, with `sendOffsets`. kafkajs cannot
- * ask for stable offsets (KIP-447), so a consumer that joins again may begin before a commit that is still under way.
- * Only offsets that are read after taking over the id count, and what lies before them is skipped.
+ * Copies each consumed batch in one kafkajs transaction, with `sendOffsets`. kafkajs cannot request
+ * stable offsets (KIP-447), so a rejoining consumer may start before a pending commit. The copier
+ * therefore fetches the offsets after fencing earlier producers, and skips records below them.
  */
 export class KafkajsCopier implements Life {
   readonly #plan: CopierPlan
@@ -22,9 +22,9 @@ export class KafkajsCopier implements Life {
   readonly #exit: () => void
   readonly #kafka: Kafka
   readonly #sessions: KafkajsSessions
-  /** By partition, what is to be copied next; null while there is no session. */
+  /** The next offset to copy, by partition. Null while there is no session. */
   #next: Map<number, number> | null = null
-  /** A consumer that was started again does not wait for its last batch. */
+  /** Serializes batches, because a restarted consumer does not wait for its previous batch. */
   #turn: Promise<void>
   #isStopped = false
   #isOver = false
@@ -86,7 +86,7 @@ export class KafkajsCopier implements Life {
     }
   }
 
-  /** Until the batch is committed. Whether a transaction that failed was, the next session learns from the offsets. */
+  /** Retries until committed. The offsets show whether a failed transaction committed after all. */
   async #copy({ topic, partition, messages }: Batch): Promise<void> {
     const { into, groupId, partitions, abortPermille, everyMs } = this.#plan
     if (!partitions.includes(partition)) return
@@ -125,7 +125,7 @@ export class KafkajsCopier implements Life {
     }
   }
 
-  /** Goes on to the end of what is there; then the program ends. */
+  /** Waits until the input is copied to its end offsets, then exits. */
   async #drain(): Promise<void> {
     const { topic, partitions } = this.#plan
     while (!this.#isOver) {
@@ -139,7 +139,7 @@ export class KafkajsCopier implements Life {
     this.#exit()
   }
 
-  /** By partition; null when there was no answer. */
+  /** Returns offsets by partition, or null if the request failed. */
   async #askOffsets(
     ask: (admin: Admin) => Promise<readonly PartitionOffset[]>,
   ): Promise<Map<number, number> | null> {

@@ -22,7 +22,6 @@ export interface KafkajsCodec {
   decompress(bytes: Buffer): Promise<Buffer>
 }
 
-/** The part of the package's exports that is used. */
 export interface KafkajsExports {
   readonly Kafka: new (config: KafkaConfig) => Kafka
   readonly logLevel: { readonly NOTHING: number; readonly DEBUG: number }
@@ -31,29 +30,27 @@ export interface KafkajsExports {
   readonly CompressionCodecs: Record<number, () => KafkajsCodec>
 }
 
-/** The library in a sandbox, and how to end the program that it is in. */
 export interface KafkajsSandbox {
   readonly kafkajs: KafkajsExports
   readonly exit: () => void
 }
 
-/** Less than what a run waits for clients that stop. */
+/** Shorter than the time that a run waits for clients to stop. */
 const LEAVING_LIMIT_MS = 15_000
-/** What becomes of a transaction whose program ends: less than a run waits for. */
+/** Short enough that an exited program's open transaction is aborted before the run ends. */
 const TRANSACTION_TIMEOUT_MS = 5000
-/** One transaction in so many is aborted on purpose. */
 const ABORTED_ONE_IN = 4
 const SESSION_TIMEOUT_MS = 6000
 const AUTO_COMMIT_INTERVAL_MS = 500
-/** What a consumer that was told to stop says of each fetch that it does not send. */
+/** A stopping consumer logs this for each fetch that it skips. */
 const FETCHES_NOTHING = 'consumer not running, exiting'
-/** So many in one moment are a loop without an end. */
+/** This many skipped fetches at the same clock time indicate an infinite loop. */
 const SPIN_FETCHES = 1000
 
 /**
- * One life of a program that uses kafkajs as its users do: a producer that awaits one send after the other, and
- * consumers of one group with automatic commits. Each send goes to one partition, for kafkajs 2.2.4 may drop a
- * partition of a send to several without a word when leaders move.
+ * A typical kafkajs application: a producer that awaits each send, and a consumer group with
+ * auto-commit. Each send targets one partition, because kafkajs 2.2.4 can silently drop a partition
+ * from a multi-partition send when leaders move.
  */
 export class KafkajsLife implements Life {
   readonly #plan: KafkajsPlan
@@ -91,7 +88,7 @@ export class KafkajsLife implements Life {
     if (this.#isStopped) return
     this.#isStopped = true
     this.#kafka.logger().setLogLevel(this.#sandbox.kafkajs.logLevel.DEBUG)
-    // kafkajs 2.2.4 may wait for itself for ever, above all while it rebalances; its users end the program then.
+    // kafkajs 2.2.4 can deadlock on disconnect, especially during a rebalance, so force an exit.
     this.#context.ports.clock.after(LEAVING_LIMIT_MS, 'kafkajs.leaving', () => this.#exit())
     for (const consumer of this.#consumers) {
       this.#leaving += 1
@@ -117,8 +114,8 @@ export class KafkajsLife implements Life {
   }
 
   /**
-   * After a send that failed kafkajs 2.2.4 gives its sequence number to the next record, which the broker then takes
-   * for a repeat if the first one has got there. So a producer is used up to its first failure.
+   * After a failed send, kafkajs 2.2.4 reuses the sequence number. If the failed send was appended,
+   * the broker drops the next record as a duplicate. So any failure replaces the producer.
    */
   async #produce(): Promise<void> {
     while (!this.#isOver()) {
@@ -128,7 +125,7 @@ export class KafkajsLife implements Life {
         isUsable = await this.#sendOne(producer)
         await this.#pause()
       }
-      // That may take for ever when a broker does not answer.
+      // Not awaited, because it can hang if a broker does not respond.
       void attempt(() => producer.disconnect())
       if (!isUsable) await this.#pause()
     }
@@ -148,7 +145,7 @@ export class KafkajsLife implements Life {
     })
   }
 
-  /** Transactions one after the other, a value for each partition in each. */
+  /** Each transaction writes one value to every partition. */
   async #transact(sessions: KafkajsSessions): Promise<void> {
     const { topic, partitions } = this.#plan
     const sends = partitions.map((partition) => ({ topic, partition, records: [{}] }))
@@ -180,8 +177,8 @@ export class KafkajsLife implements Life {
   }
 
   /**
-   * A consumer of kafkajs 2.2.4 that is told to stop while it makes new fetchers, because a broker came or went, never
-   * stops these: they ask for nothing again and again and let nothing else in the process run. Its users kill it.
+   * If a kafkajs 2.2.4 consumer is stopped while it re-creates its fetchers after a broker change,
+   * the new fetchers spin forever and starve the event loop. This kills it, as a user would.
    */
   #onLog({ log: { message } }: LogEntry): void {
     if (message !== FETCHES_NOTHING) return
@@ -191,7 +188,7 @@ export class KafkajsLife implements Life {
     this.#idleFetches += 1
     if (this.#idleFetches < SPIN_FETCHES) return
     this.#exit()
-    // Only this ends the loop.
+    // Throwing is the only way to break the loop.
     throw new Error('the program is over')
   }
 
@@ -205,7 +202,7 @@ export class KafkajsLife implements Life {
     })
   }
 
-  /** False when it is not known what became of it. */
+  /** Returns false if the send failed. */
   async #sendOne(producer: Producer): Promise<boolean> {
     const { topic, partitions, idempotent } = this.#plan
     const { history, process } = this.#context
@@ -229,11 +226,11 @@ export class KafkajsLife implements Life {
       const messages = [{ value: operation.value, key: null, partition }]
       const answers = await producer.send({ topic, messages, acks: -1 })
       const offset = Number(answers[0]?.baseOffset ?? -1)
-      // Of a repeated batch that the broker no longer knows, kafkajs reports no offset.
+      // kafkajs reports no offset for a duplicate batch whose offset the broker no longer knows.
       this.#endOpen(offset >= 0 ? 'ok' : 'info', offset >= 0 ? { offset } : { error: 'NO_OFFSET' })
       return true
     } catch (error) {
-      // kafkajs hides its retries: whether one of them got through is not known.
+      // kafkajs retries internally, so any attempt may have been appended.
       this.#endOpen('info', { error: nameOf(error) })
       return false
     }
@@ -272,7 +269,9 @@ export class KafkajsLife implements Life {
     })
   }
 
-  /** `next` has the offsets after the last records; where kafkajs goes on elsewhere is its own affair. */
+  /**
+   * `next` holds the expected positions. A batch that starts elsewhere counts as a new assignment.
+   */
   #onBatch(member: string, next: Map<number, number>, { batch }: EachBatchPayload): Promise<void> {
     const { topic, partition, messages, highWatermark } = batch
     const position = Number((batch as Batch & { readonly fetchedOffset: string }).fetchedOffset)

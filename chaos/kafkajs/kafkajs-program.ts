@@ -6,7 +6,7 @@ const CONNECTION_TIMEOUT_MS = 1500
 const RETRY = { initialRetryTime: 50, maxRetryTime: 500, retries: 20 }
 const HEARTBEAT_INTERVAL_MS = 500
 
-/** What all programs here tell kafkajs: its own times are too long for a run. */
+/** The default timeouts of kafkajs are too long for a chaos run. */
 export function kafkaConfigOf({ process, bootstrap }: LifeContext): KafkaConfig {
   return {
     clientId: process,
@@ -29,7 +29,7 @@ export function consumerConfigOf(groupId: string, sessionTimeoutMs: number): Con
   }
 }
 
-/** kafkajs starts a consumer again after some errors; after the others its users make a new one. */
+/** Resolves on a crash after which kafkajs does not restart the consumer. */
 export function lastCrashOf(consumer: Consumer): Promise<void> {
   return new Promise((resolve) => {
     consumer.on(consumer.events.CRASH, ({ payload }) => {

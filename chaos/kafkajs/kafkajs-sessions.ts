@@ -23,7 +23,7 @@ export interface KafkajsSessionsOptions {
   readonly partitioner: ICustomPartitioner
 }
 
-/** Records for one partition, in one send; their values are made up. */
+/** One send to one partition. The record values are generated. */
 export interface PlannedSend {
   readonly topic: string
   readonly partition: number
@@ -37,12 +37,12 @@ export interface PlannedTransaction {
 }
 
 /**
- * Transactional producers of kafkajs with one id, one after the other, and what they do in the history. It speaks the
- * protocol of before Kafka 4.0. After whatever fails its users make a new producer, which takes over the id.
+ * Successive kafkajs producers with one transactional ID, recorded in the history. kafkajs uses the
+ * transaction protocol from before Kafka 4.0. After any failure, a new producer fences the old one.
  */
 export class KafkajsSessions {
   readonly #options: KafkajsSessionsOptions
-  /** Begun and not ended, by index. */
+  /** Open operations by history index. */
   readonly #open = new Map<number, Recorded>()
   #producer: Producer | null = null
   #sessions = 0
@@ -53,7 +53,7 @@ export class KafkajsSessions {
     this.#options = options
   }
 
-  /** A new producer instead of the last one; false when it has not got the id. */
+  /** Replaces the producer. Returns false if the new one failed to initialize. */
   async begin(): Promise<boolean> {
     const { kafka, partitioner, transactionalId, timeoutMs } = this.#options
     this.close()
@@ -68,7 +68,8 @@ export class KafkajsSessions {
     })
     this.#producer = producer
     if (!(await attempt(() => producer.connect()))) return false
-    // kafkajs takes over the id with the first transaction; an empty one ends without a request.
+    // kafkajs initializes the producer ID in the first transaction. Aborting an empty transaction
+    // sends no request.
     return this.#record(
       [{ op: 'begin-session', transactionalId, session: this.#session }],
       async () => {
@@ -78,7 +79,9 @@ export class KafkajsSessions {
     )
   }
 
-  /** Whether it has ended as planned; if not, its producer is used up. */
+  /**
+   * Returns false if the transaction did not end as planned. The producer must then be replaced.
+   */
   async transact({ sends, offset, isCommit }: PlannedTransaction): Promise<boolean> {
     const producer = present(this.#producer, 'the producer of a session')
     const transaction = await producer.transaction().catch(() => null)
@@ -91,14 +94,14 @@ export class KafkajsSessions {
     return isWhole && hasEnded
   }
 
-  /** Does not wait: that may take for ever when a broker does not answer. */
+  /** Does not wait for the disconnect, which can hang if a broker does not respond. */
   close(): void {
     const producer = this.#producer
     this.#producer = null
     if (producer !== null) void attempt(() => producer.disconnect())
   }
 
-  /** Nobody hears any more what becomes of what is open. */
+  /** Completes all open operations as `info`. */
   giveUp(error: string): void {
     for (const index of this.#open.keys()) this.#settle(index, { error })
   }
@@ -131,7 +134,7 @@ export class KafkajsSessions {
     return this.#record(operations, async (indexes) => {
       const messages = operations.map(({ value }) => ({ value, key: null, partition }))
       const [answer] = await transaction.send({ topic, messages, acks: -1 })
-      // Of a repeated batch that the broker no longer knows, kafkajs reports no offset.
+      // kafkajs reports no offset for a duplicate batch whose offset the broker no longer knows.
       const base = Number(answer?.baseOffset ?? -1)
       for (const [place, index] of indexes.entries()) {
         this.#settle(index, base < 0 ? { error: 'NO_OFFSET' } : { offset: base + place })
@@ -162,7 +165,7 @@ export class KafkajsSessions {
     return this.#record([operation], () => (isCommit ? transaction.commit() : transaction.abort()))
   }
 
-  /** What the action does not settle itself ends with it. */
+  /** Operations that `action` does not settle itself complete with its outcome. */
   async #record(
     operations: readonly Recorded[],
     action: (indexes: readonly number[]) => Promise<void>,
@@ -183,7 +186,7 @@ export class KafkajsSessions {
     }
   }
 
-  /** kafkajs hides its retries: after an error it is not known whether one of them got through. */
+  /** An error is always `info`, because any of kafkajs's internal retries may have succeeded. */
   #settle(index: number, outcome: { readonly offset?: number; readonly error?: string }): void {
     const operation = this.#open.get(index)
     if (operation === undefined) return

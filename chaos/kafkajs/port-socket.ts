@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events'
 import type { Address, Connection } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 
-/** What a client program uses of `net.Socket`, over the network port of its node. */
+/** The subset of `net.Socket` that a client needs, implemented on the node's network port. */
 export class PortSocket extends EventEmitter {
   readonly #connection: Connection
   #isClosed = false

@@ -9,7 +9,9 @@ import type { NodePorts } from '../../src/ports/ports.ts'
 import type { SandboxNames } from './commonjs-package.ts'
 import { PortSocket } from './port-socket.ts'
 
-/** A program that asks for a timer in the past would spin through virtual time a millisecond a turn. */
+/**
+ * With Node's 1 ms, a program that keeps setting overdue timers would crawl through virtual time.
+ */
 const NEGATIVE_DELAY_MS = 50
 const UINT32 = 2 ** 32
 
@@ -32,7 +34,7 @@ export const SANDBOX_GLOBALS = [
 
 type Callback = (...values: unknown[]) => void
 
-/** What `setTimeout` returns in Node: an object, which may be asked not to keep the process alive. */
+/** Stands in for Node's `Timeout` object. */
 class SandboxTimer {
   timer: Timer | null = null
 
@@ -50,9 +52,9 @@ class SandboxTimer {
 }
 
 /**
- * The world as one life of a client program sees it: time, timers, chance and sockets are those of its node,
- * compression and hashing are the real ones made synchronous (Node would do them on threads whose order is
- * not ours). Timers end with the life, since the clock does.
+ * Builds the globals and modules of one client incarnation. Time, timers, randomness and sockets
+ * come from the node's ports, so timers stop when it crashes. Compression and hashing are real but
+ * synchronous, because Node's thread pool would make their order nondeterministic.
  */
 export function sandboxNames(ports: NodePorts): SandboxNames {
   const crypto = cryptoOf(ports)
@@ -119,7 +121,7 @@ function timersOf({ clock }: NodePorts): Record<string, unknown> {
   }
 }
 
-/** As Node has it: whole milliseconds, at least one. */
+/** As in Node, a delay is an integer of at least 1 ms. */
 function delayOf(delayMs: number | undefined): number {
   if (delayMs !== undefined && delayMs < 0) return NEGATIVE_DELAY_MS
   return Math.max(1, Math.trunc(delayMs ?? 0) || 1)
@@ -205,5 +207,5 @@ function refuseTls(): never {
 }
 
 function ignore(): void {
-  // What a program prints is nobody's evidence.
+  // The checks do not use the program's output.
 }

@@ -2,10 +2,7 @@ import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { Address, Connection, ConnectionHandler, Network } from '../../src/ports/network.ts'
 import type { NodePorts } from '../../src/ports/ports.ts'
 
-/**
- * A program's own share of its machine, which can be taken away from it, as the end of a process does: then its
- * connections are gone, and nothing calls it any more.
- */
+/** Wraps a node's ports so that `exit` can drop a program's timers, connections and callbacks. */
 export class SandboxProcess {
   readonly ports: NodePorts
   readonly #clock: Clock
@@ -81,7 +78,7 @@ export class SandboxProcess {
   }
 }
 
-/** What a program that is over gets, in case a promise of it still goes on. */
+/** Returned after `exit`, because the program's pending promises may still try to connect. */
 function deadConnection(remote: Address): Connection {
   return {
     local: remote,
@@ -95,5 +92,5 @@ function deadConnection(remote: Address): Connection {
 }
 
 function nothing(): void {
-  // Nobody is there to whom it would matter.
+  // The program has exited.
 }
