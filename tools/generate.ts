@@ -1,4 +1,4 @@
-/** Rewrites every generated file from the tables in tools/protocol and tools/configs: `npm run generate`. */
+/** `npm run generate`: rewrites every generated file. */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { apiCoverage } from './api-coverage.ts'
@@ -13,7 +13,7 @@ import { mutantReference } from './mutant-reference.ts'
 import { generateProtocol } from './protocol-files.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-/** Folders in which nothing but generated files lives. */
+/** Folders that contain only generated files. */
 const OWNED_FOLDERS = ['src/wire/messages', 'src/wire/records']
 
 const files = generateProtocol()

@@ -197,7 +197,7 @@ export function errorMessage(code: number): string {
 `
 }
 
-/** One row as the formatter would lay it out. */
+/** Formats a row as the formatter would. */
 function errorRow(error: ErrorRow): string {
   const message = error.message.includes("'") ? JSON.stringify(error.message) : `'${error.message}'`
   const values = [String(error.code), `'${error.name}'`, String(error.isRetriable), message]

@@ -23,7 +23,7 @@ export function bundledLicenses(modules: readonly string[]): string {
   return `${[head, ...new Set(texts.sort())].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`
 }
 
-/** Some packages have a package.json without a name in their folders too. */
+/** Skips the versionless package.json files that some packages have in subfolders. */
 function packageFolder(folder: string): string {
   const file = join(folder, 'package.json')
   const isPackage = existsSync(file) && readFileSync(file, 'utf8').includes('"version"')

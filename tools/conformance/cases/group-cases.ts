@@ -15,7 +15,7 @@ const joinBody: Body = {
   reason: 'conformance',
 }
 
-/** Version 1 needs no member id first. */
+/** JoinGroup v1 does not require a member ID from an earlier response. */
 const JOINED: Step = {
   key: 11,
   version: 1,

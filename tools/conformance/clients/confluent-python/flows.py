@@ -1,4 +1,4 @@
-"""Groups of both protocols and transactions by librdkafka: one line for each step, 1 on a failure."""
+"""Tests groups and transactions with librdkafka. Prints one line per step; exits 1 on failure."""
 
 import os
 import sys
@@ -54,7 +54,7 @@ def consumer(group, protocol, **settings):
 
 
 def read(member, seen):
-    """Reads and commits what is there; returns how many partitions the member has."""
+    """Polls and commits, and returns the number of assigned partitions."""
     messages = member.consume(100, 0.1)
     for message in messages:
         if message.error():
@@ -66,7 +66,7 @@ def read(member, seen):
 
 
 def two_members(protocol):
-    """A second member takes half, the first leaves, and nobody reads anything twice or never."""
+    """A second member joins and the first leaves. Every record must be read exactly once."""
     topic = create_topic(protocol, PARTITIONS)
     seen = []
     first = consumer(topic, protocol)
@@ -92,7 +92,7 @@ def transactional():
 
 
 def transactions():
-    """What is aborted is seen by nobody, offsets go along, and a zombie writes nothing."""
+    """Copies with transactional offsets. Aborted records stay invisible; a zombie is fenced."""
     source = create_topic("from", 1)
     target = create_topic("to", 1)
     send(source, 0, 10)

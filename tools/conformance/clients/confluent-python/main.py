@@ -1,4 +1,4 @@
-"""librdkafka by confluent-kafka for Python: one line for each step, 1 on a failure."""
+"""Tests librdkafka through confluent-kafka. Prints one line per step; exits 1 on failure."""
 
 import os
 import sys

@@ -12,7 +12,7 @@ const kafka: Kafka = new kafkajs.Kafka({
 })
 const admin = kafka.admin()
 
-/** Reads until `count` values are there. */
+/** Reads until `count` values have arrived. */
 async function read(consumer: Consumer, from: string, count: number): Promise<string[]> {
   const values: string[] = []
   await consumer.connect()
