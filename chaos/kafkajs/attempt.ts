@@ -1,4 +1,3 @@
-/** Returns whether the action succeeded. kafkajs logs its own errors. */
 export async function attempt(action: () => Promise<void>): Promise<boolean> {
   try {
     await action()
@@ -8,7 +7,6 @@ export async function attempt(action: () => Promise<void>): Promise<boolean> {
   }
 }
 
-/** Returns Kafka's error name, or else the name of the error class. */
 export function nameOf(error: unknown): string {
   if (!(error instanceof Error)) return 'UNKNOWN'
   const { type } = error as Error & { readonly type?: string }

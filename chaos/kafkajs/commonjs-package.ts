@@ -31,13 +31,11 @@ export class CommonjsPackage {
   readonly #globalNames: readonly string[]
   readonly #compiled = new Map<string, CompiledModule>()
 
-  /** Every call to `instantiate` must supply all of `globalNames`. */
   constructor(name: string, globalNames: readonly string[]) {
     this.#entry = createRequire(import.meta.url).resolve(name)
     this.#globalNames = globalNames
   }
 
-  /** Evaluates the package with a fresh module cache and returns its exports. */
   instantiate(names: SandboxNames): unknown {
     const values = this.#globalNames.map((name) =>
       present(names.globals[name] ?? null, `the global ${name} of a sandbox`),

@@ -125,7 +125,6 @@ export class KafkajsCopier implements Life {
     }
   }
 
-  /** Waits until the input is copied to its end offsets, then exits. */
   async #drain(): Promise<void> {
     const { topic, partitions } = this.#plan
     while (!this.#isOver) {
@@ -139,7 +138,6 @@ export class KafkajsCopier implements Life {
     this.#exit()
   }
 
-  /** Returns offsets by partition, or null if the request failed. */
   async #askOffsets(
     ask: (admin: Admin) => Promise<readonly PartitionOffset[]>,
   ): Promise<Map<number, number> | null> {

@@ -145,7 +145,6 @@ export class KafkajsLife implements Life {
     })
   }
 
-  /** Each transaction writes one value to every partition. */
   async #transact(sessions: KafkajsSessions): Promise<void> {
     const { topic, partitions } = this.#plan
     const sends = partitions.map((partition) => ({ topic, partition, records: [{}] }))
@@ -202,7 +201,6 @@ export class KafkajsLife implements Life {
     })
   }
 
-  /** Returns false if the send failed. */
   async #sendOne(producer: Producer): Promise<boolean> {
     const { topic, partitions, idempotent } = this.#plan
     const { history, process } = this.#context

@@ -42,7 +42,6 @@ export interface PlannedTransaction {
  */
 export class KafkajsSessions {
   readonly #options: KafkajsSessionsOptions
-  /** Open operations by history index. */
   readonly #open = new Map<number, Recorded>()
   #producer: Producer | null = null
   #sessions = 0
@@ -101,7 +100,6 @@ export class KafkajsSessions {
     if (producer !== null) void attempt(() => producer.disconnect())
   }
 
-  /** Completes all open operations as `info`. */
   giveUp(error: string): void {
     for (const index of this.#open.keys()) this.#settle(index, { error })
   }
@@ -165,7 +163,6 @@ export class KafkajsSessions {
     return this.#record([operation], () => (isCommit ? transaction.commit() : transaction.abort()))
   }
 
-  /** Operations that `action` does not settle itself complete with its outcome. */
   async #record(
     operations: readonly Recorded[],
     action: (indexes: readonly number[]) => Promise<void>,

@@ -20,7 +20,6 @@ const CLOSING_MS = 100
 const TOPICS_MAX = 4
 const PARTITIONS_MAX = 3
 
-/** Creates, describes and deletes its own topics: `<process>-0`, `<process>-1`, ... */
 export function createAdminActor(plan: AdminPlan, context: WorkloadContext): Actor {
   return new WorkloadActor(plan.name, context, (life) => new AdminLife(plan, life))
 }

@@ -84,7 +84,6 @@ export class ClientLink {
     return this.#ports.clock.monoMs()
   }
 
-  /** Returns null and requests a metadata update if the leader is unknown or unreachable. */
   leaderOf(topic: string, partition: number): PartitionLeader | null {
     const known = this.cluster.metadata.partition(topic, partition)
     if (known !== null && known.leader >= 0 && this.cluster.canReach(known.leader)) {
@@ -98,7 +97,6 @@ export class ClientLink {
     return this.cluster.metadata.topic(topic)?.id ?? ZERO_UUID
   }
 
-  /** Returns 0 while the topic is unknown. */
   partitionCount(topic: string): number {
     return this.cluster.metadata.topic(topic)?.partitions.length ?? 0
   }

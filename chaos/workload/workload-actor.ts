@@ -31,7 +31,6 @@ export interface Life {
   lagBehind?(ends: ReadonlyMap<string, number>): string | null
 }
 
-/** An actor that creates a new incarnation on every start. */
 export class WorkloadActor implements Actor {
   readonly name: string
   readonly #context: WorkloadContext

@@ -89,7 +89,6 @@ class ConnectLife implements Life {
     this.#isOver = true
   }
 
-  /** Also reports a connector or task that is not running. */
   lagBehind(ends: ReadonlyMap<string, number>): string | null {
     if (this.#worker === null) {
       const why = this.#problem === null ? '' : `: ${this.#problem}`
@@ -135,7 +134,6 @@ class ConnectLife implements Life {
     })
   }
 
-  /** Waits for the condition. Returns false if a connector or task fails first. */
   async #holds(worker: StandaloneWorker, condition: () => boolean): Promise<boolean> {
     for (;;) {
       const failed = partsOf(worker).filter(({ state }) => state === 'FAILED')

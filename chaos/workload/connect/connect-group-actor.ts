@@ -26,7 +26,6 @@ declare module '../../../src/ports/events.ts' {
 const RETRY_MS = 300
 const TICK_MS = 50
 
-/** Harness state shared by all workers of a group. */
 interface Group {
   readonly script: ConnectScript
   readonly lines: GroupLines
@@ -102,7 +101,6 @@ class WorkerLife implements Life {
     this.#group.script.abandon(this.#context.process)
   }
 
-  /** Also reports a connector or task that is not running. */
   lagBehind(): string | null {
     // A worker shuts down cleanly only after the sink has caught up.
     if (this.#isOver) return null

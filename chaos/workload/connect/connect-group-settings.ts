@@ -14,7 +14,6 @@ const CLIENT_SETTINGS: Properties = {
   'metadata.max.age.ms': '5000',
 }
 
-/** Builds one worker's connect-distributed.properties. */
 export function connectGroupSettings(
   { name, exactlyOnce, delayMs }: ConnectGroupPlan,
   clientId: string,

@@ -41,7 +41,6 @@ export class ConnectOperator {
     this.#nextChangeMs = options.clock.monoMs() + changeEveryMs
   }
 
-  /** `isQuiet` disables the periodic reconfiguration. */
   async care(herder: Herder, isQuiet: boolean): Promise<void> {
     const { clock, script } = this.#options
     const { plan } = script

@@ -16,14 +16,12 @@ const POLL_LINES = 3
 export const NUMBERED_SOURCE_CLASS = 'chaos.NumberedSourceConnector'
 export const COLLECTING_SINK_CLASS = 'chaos.CollectingSinkConnector'
 
-/** Controls a numbered source and observes its progress. */
 export interface LineTap {
   readonly isClosed: () => boolean
   onEmitted(): void
   onAcknowledged(): void
 }
 
-/** The connector's settings are `topic`, `every.ms` and `task.prefix`. */
 export function numberedSourcePlugin(tap: LineTap): SourceConnectorPlugin {
   return {
     kind: 'source',
@@ -47,7 +45,6 @@ export function numberedSourcePlugin(tap: LineTap): SourceConnectorPlugin {
   }
 }
 
-/** Numbers lines from 0, and resumes after the last stored offset. */
 class NumberedSourceTask implements SourceTask {
   readonly #tap: LineTap
   #context: SourceTaskContext | null = null

@@ -14,7 +14,6 @@ export class ConnectScript {
   #editions = 0
   #steps: readonly ConnectorStep[]
   readonly #restarts: Set<WorkerRestart>
-  /** The process that is executing a step. */
   #holder: string | null = null
   #misfortune: ConnectGroupPlan['misfortune']
   #beganMs: number | null = null
@@ -41,7 +40,6 @@ export class ConnectScript {
     this.#changedMs = wallMs
   }
 
-  /** Whether tasks have had time to start with the latest config. */
   isSettled(wallMs: number): boolean {
     return wallMs - this.#changedMs >= SETTLED_MS
   }
@@ -53,7 +51,6 @@ export class ConnectScript {
     return sinceMs >= 0 && sinceMs < sinkOutage.forMs
   }
 
-  /** Returns the planned failure, only once, when source task 0 reaches the planned line. */
   takeMisfortune({ task, sequence }: Line): 'throw' | 'hang' | null {
     const planned = this.#misfortune
     if (planned === undefined || sequence < planned.line || !task.endsWith('-0')) return null
@@ -87,7 +84,6 @@ export class ConnectScript {
     if (left !== null) this.#steps = [left, ...this.#steps]
   }
 
-  /** A step that the crashed process was executing is dropped. */
   abandon(process: string): void {
     if (this.#holder === process) this.#holder = null
   }

@@ -21,7 +21,6 @@ const RETRY_MS = 100
 export interface FinalReaderPlan {
   readonly name: string
   readonly topics: readonly string[]
-  /** Defaults to `read_uncommitted`. */
   readonly isolation?: PollOperation['isolation']
 }
 

@@ -13,7 +13,6 @@ import {
 const CLOSING_MS = 100
 const EARLIEST_EVERY = 5
 
-/** Polls the latest offsets, and occasionally the earliest. */
 export function createOffsetsWatcherActor(
   plan: OffsetsWatcherPlan,
   context: WorkloadContext,

@@ -41,7 +41,6 @@ export interface PartitionFetcherOptions {
    * until `proceed` is called, and the records are dropped if it is unassigned before then.
    */
   readonly gate?: (batch: GatedBatch) => void
-  /** Receives records in order, with the position after them. */
   readonly onRecords?: (partition: number, records: readonly ReadRecord[], position: number) => void
   /** Called for every successful fetch, even an empty one. */
   readonly onProgress?: (partition: number, position: number, highWatermark: number) => void
@@ -51,7 +50,6 @@ export interface GatedBatch {
   readonly partition: number
   readonly records: readonly ReadRecord[]
   readonly nextOffset: number
-  /** False if the partition has since been unassigned or reassigned. */
   isCurrent(): boolean
   proceed(): void
 }
@@ -265,7 +263,6 @@ export class PartitionFetcher {
     if (records.length > 0 && nextOffset < answer.highWatermark) this.#hurry()
   }
 
-  /** Skips the usual pause between fetches when there is more to read. */
   #hurry(): void {
     if (this.#isHurried) return
     this.#isHurried = true

@@ -37,7 +37,6 @@ export interface MembershipOptions {
   readonly partitions: GroupPartitions
 }
 
-/** Membership under the classic protocol, with an eager or cooperative client-side assignor. */
 export class ClassicMembership implements Membership {
   readonly #options: MembershipOptions
   readonly #plan: GroupPlan

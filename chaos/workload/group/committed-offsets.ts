@@ -37,7 +37,6 @@ export class CommittedOffsets {
     this.#options = options
   }
 
-  /** Calls `done` with the first error, after completing every operation in the history. */
   commit(
     offsets: ReadonlyMap<number, number>,
     identity: CommitIdentity,
@@ -71,7 +70,6 @@ export class CommittedOffsets {
     })
   }
 
-  /** A partition without a committed offset maps to -1. */
   read(
     partitions: readonly number[],
     done: (error: Error | null, offsets: ReadonlyMap<number, number>) => void,

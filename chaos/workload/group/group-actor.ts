@@ -15,7 +15,6 @@ import {
 const WATCH_MS = 400
 const CLOSING_MS = 100
 
-/** Creates the members `name-1`, `name-2`, ... and the non-member `name-watch`. */
 export function createGroupActors(plan: GroupPlan, context: WorkloadContext): readonly Actor[] {
   const progress = new GroupProgress(plan.groupId, plan.topic)
   const members = Array.from({ length: plan.members }, (_, index) => {

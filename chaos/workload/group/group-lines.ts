@@ -8,7 +8,6 @@ export interface LineSource {
 
 /** Tracks lines from source to sink across all workers of a Connect cluster. */
 export class GroupLines {
-  /** Tells the sources to stop emitting. */
   isClosed = false
   readonly #sources = new Set<LineSource>()
   readonly #arrived = new Set<string>()
@@ -44,7 +43,6 @@ export class GroupLines {
     this.#expected.delete(text)
   }
 
-  /** Describes a line that is still in flight, or returns null if there is none. */
   underWay(): string | null {
     for (const { process, underWay } of this.#sources) {
       if (underWay > 0) return `${underWay} lines of ${process} are not acknowledged`

@@ -21,7 +21,6 @@ export interface GroupPartitionsOptions {
   readonly progress: GroupProgress
   /** Partitions are kept across rebalances, as with cooperative assignors and KIP-848. */
   readonly areKept: boolean
-  /** Returns null while the member is not in the current generation. */
   readonly committer: () => CommitIdentity | null
   readonly onCommitError: (error: Error) => void
 }
@@ -36,7 +35,6 @@ export class GroupPartitions {
   readonly #fetcher: PartitionFetcher
   #owned: readonly number[] = []
   #generation = -1
-  /** The processed and committed positions, by partition. */
   readonly #processed = new Map<number, number>()
   readonly #committed = new Map<number, number>()
   #isCommitting = false
@@ -102,7 +100,6 @@ export class GroupPartitions {
     this.#readCommitted(added, generation)
   }
 
-  /** Drops partitions without committing. */
   release(
     op: 'revoked' | 'lost',
     partitions: readonly number[],

@@ -1,6 +1,5 @@
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
 
-/** The highest position that any member of the group has processed, per partition. */
 export class GroupProgress {
   readonly #group: string
   readonly #topic: string

@@ -1,6 +1,5 @@
 import type { CommitIdentity } from '../../../src/client/consumer/group-offsets.ts'
 
-/** Group membership under either the classic or the consumer protocol. */
 export interface Membership {
   /** Null while the member is not in the current generation. */
   readonly committer: CommitIdentity | null

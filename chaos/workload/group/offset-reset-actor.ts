@@ -8,7 +8,6 @@ import { errorNameOf, outcomeOf } from '../outcome.ts'
 import { WorkloadActor, type WorkloadContext } from '../workload-actor.ts'
 
 const TARGETS = ['earliest', 'time', 'offset', 'latest'] as const
-/** How far back a reset by timestamp goes. */
 const SINCE_MS = 1500
 
 type Target = (typeof TARGETS)[number]

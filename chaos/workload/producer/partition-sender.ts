@@ -54,7 +54,6 @@ export class PartitionSender {
   #window: SentBatch[] = []
   #epoch = 0
   #nextSequence = 0
-  /** A batch must be resent. */
   #isRecovering = false
   /** A batch was lost, so the epoch must be bumped. */
   #isBroken = false

@@ -74,14 +74,12 @@ export class SentBatch {
     if (outcomeOf('send', error) === 'info') this.#mayHaveHappened = true
   }
 
-  /** `baseOffset` is -1 for acks=0. */
   succeed(baseOffset: number): void {
     this.#end('ok', (operation, place) => {
       operation.offset = baseOffset < 0 ? -1 : baseOffset + place
     })
   }
 
-  /** Completes as `info` if any attempt may have been appended, otherwise as `fail`. */
   giveUp(): void {
     const error = this.#lastError === null ? 'NOT_SENT' : errorNameOf(this.#lastError)
     const isUnknown = this.#mayHaveHappened || this.isUnderWay

@@ -16,7 +16,6 @@ const DEFAULT_TIMEOUT_MS = 2000
 export interface VerificationPlan {
   readonly name: string
   readonly topics: readonly string[]
-  /** Defaults to 2 s. */
   readonly requestTimeoutMs?: number
 }
 

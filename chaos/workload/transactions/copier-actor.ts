@@ -23,7 +23,6 @@ export function createCopierActor(plan: CopierPlan, context: WorkloadContext): A
   return new WorkloadActor(plan.name, context, (life) => new CopierLife(plan, life))
 }
 
-/** Records fetched from a partition but not yet copied. */
 interface Waiting {
   readonly records: ReadRecord[]
   /** The offset after these records and any skipped control or aborted records. */
@@ -127,7 +126,6 @@ class CopierLife implements Life {
     this.#after(RETRY_MS, () => this.#beginSession())
   }
 
-  /** Pauses fetching until the next `#resume`. */
   #rest(): void {
     for (const partition of this.#plan.partitions) this.#fetcher.unassign(partition)
     this.#waiting.clear()

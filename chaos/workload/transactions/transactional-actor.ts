@@ -15,7 +15,6 @@ const CALM_EVERY_MS = 400
 /** Exceeds 100 because an expired transaction stays open until the coordinator's next check. */
 const LATE_PERCENT = 150
 const MOST_AMOUNT = 100
-/** One in this many transactions is ended before its sends are acknowledged. */
 const HURRIED_ONE_IN = 3
 
 interface AddressedValue {
@@ -42,7 +41,6 @@ class TransactionalLife implements Life {
   #zombie: Zombie | null = null
   #sessions = 0
   #values = 0
-  /** Discarded sessions that are still closing. */
   #closing = 0
   #isCalm = false
   #isStopped = false

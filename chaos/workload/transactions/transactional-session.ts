@@ -105,7 +105,6 @@ export class TransactionalSession {
     })
   }
 
-  /** Returns false if the session is no longer usable. */
   beginTransaction(): boolean {
     if (this.#transactions.begin() !== null) return false
     this.#count += 1
