@@ -1,4 +1,4 @@
-// Property tests try the same cases in every run, so that a commit passes or fails by what is in it. Other cases:
+// Property tests use a fixed seed so that results are reproducible. To try other cases:
 // PROPERTY_SEED=7 npm test -- --project unit
 import fc from 'fast-check'
 

@@ -13,7 +13,7 @@ import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 export const TOPIC_ID = 'TopicIdAAAAAAAAAAAAAAA'
 export const CLUSTER = 'ClusterAAAAAAAAAAAAAAA'
 
-/** A node as its handlers see it, with real metadata and settings; the rest only as far as a test gives it. */
+/** A node for testing API handlers. Metadata and configs are real; tests stub the rest. */
 export class ApiWorld {
   readonly image = new MetadataImage()
   readonly requestedTopics: string[] = []
@@ -102,7 +102,7 @@ export class ApiWorld {
     )
   }
 
-  /** What a client of this version gets: request and answer pass through the wire's form. */
+  /** Calls a handler, passing the request and response through the codec at this version. */
   ask<Req, Res>(
     handler: ApiHandler<Req, Res>,
     version: number,

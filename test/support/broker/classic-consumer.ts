@@ -8,12 +8,15 @@ import { ErrorCode } from '../../../src/wire/error-codes.ts'
 import type { GroupWorld, Held } from './group-world.ts'
 import type { JoinGroupResponse } from '../../../src/wire/messages/11-join-group.ts'
 
-/** A cooperative consumer of the classic protocol: keeps what it has while it joins, and gives up what it is not told. */
+/**
+ * A cooperative consumer of the classic protocol. It keeps its partitions while it rejoins, and
+ * revokes those that are no longer assigned to it.
+ */
 export class ClassicConsumer {
   memberId = ''
   generation = -1
   owned: readonly TopicPartition[] = []
-  /** What the last request was answered. */
+  /** The error code of the last response. */
   error = 0
   readonly #world: GroupWorld
   readonly #topics: readonly string[]
@@ -35,7 +38,7 @@ export class ClassicConsumer {
     return own.map(({ partition }) => partition).toSorted((a, b) => a - b)
   }
 
-  /** The next thing that such a client would send. */
+  /** Sends the client's next request. */
   step(): void {
     if (this.#joining?.isAnswered === true) return this.#joined(this.#joining.response)
     if (this.#joining !== null) return
@@ -81,7 +84,7 @@ export class ClassicConsumer {
     this.#note(errorCode)
   }
 
-  /** Ten partitions of `foo` to the members in turn. */
+  /** Assigns the ten partitions of `foo` round-robin. */
   #shareOut(memberIds: readonly string[]) {
     return memberIds.map((memberId, index) => {
       const own = Array.from({ length: 10 }, (_, partition) => partition).filter(

@@ -18,7 +18,7 @@ type TopicPartitions = readonly {
 
 const CLIENT = { clientId: 'client', clientHost: '/127.0.0.1' }
 
-/** One heartbeat, as the answer says of it. */
+/** Sends one heartbeat and returns the response. */
 export function heartbeat(
   world: GroupWorld,
   request: Input<ConsumerGroupHeartbeatRequest>,
@@ -37,7 +37,7 @@ export function describeConsumers(world: GroupWorld, groupId = 'g'): DescribedGr
   ).response.groups[0]!
 }
 
-/** A client that does what it is told: owns what it is assigned and gives up at once what it is not. */
+/** A client that adopts each assignment and revokes partitions immediately. */
 export class ConsumerClient {
   epoch = 0
   owned: TopicPartitions = []
@@ -55,12 +55,12 @@ export class ConsumerClient {
     this.#subscription = subscription
   }
 
-  /** Partitions of `foo`. */
+  /** The owned partitions of `foo`. */
   get foo(): readonly number[] {
     return this.owned.find(({ topicId }) => topicId === FOO_ID)?.partitions ?? []
   }
 
-  /** Fenced: it owns nothing and joins again. */
+  /** Drops all partitions and prepares to rejoin, as a fenced member does. */
   abandon(): void {
     this.epoch = 0
     this.owned = []
@@ -83,7 +83,7 @@ export class ConsumerClient {
   }
 }
 
-/** All send heartbeats until nothing changes any more. */
+/** Sends heartbeats from all clients until the assignment is stable. */
 export function settle(clients: readonly ConsumerClient[]): void {
   for (let round = 0; round < 20; round += 1) {
     const before = JSON.stringify(clients.map(({ epoch, owned }) => [epoch, owned]))

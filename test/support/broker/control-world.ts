@@ -41,7 +41,7 @@ import type { MetadataRecord } from '../../../src/wire/records/metadata.ts'
 
 const CLUSTER_ID = 'a-cluster-id-of-22-cha'
 
-/** A record as it stands in the metadata log. */
+/** A record in the metadata log. */
 export interface LoggedRecord {
   readonly record: MetadataRecord
   readonly offset: number
@@ -50,15 +50,15 @@ export interface LoggedRecord {
 
 export interface ControlWorldOptions {
   readonly seed?: number
-  /** Settings of the node by Kafka's names. */
+  /** Node configs, by their Kafka names. */
   readonly properties?: Readonly<Record<string, string>>
   readonly features?: ReadonlyMap<string, number>
-  /** Commit every batch as soon as it is appended; otherwise `commit` does. */
+  /** Whether batches commit as soon as they are appended. Otherwise, call `commit`. */
   readonly isCommitting?: boolean
   readonly isActive?: boolean
 }
 
-/** What tests need to know of the configs: the topic settings of Kafka and one list of brokers. */
+/** Minimal config rules: Kafka's topic configs and one list-valued broker config. */
 const testConfigRules: ConfigRules = {
   validate: (resourceType, values) => {
     for (const [name, value] of resourceType === ResourceType.TOPIC ? values : []) {
@@ -81,19 +81,19 @@ const testConfigRules: ConfigRules = {
     })),
 }
 
-/** The directory of a broker that has one. */
+/** The directory ID of a broker with a single log directory. */
 export function directoryOf(brokerId: number): Uuid {
   return uuidOf(0xd1, brokerId)
 }
 
-/** A uuid that tests can tell apart. */
+/** A deterministic UUID that is unique for each kind and number. */
 export function uuidOf(kind: number, number: number): Uuid {
   const bytes = Buffer.alloc(16, kind)
   bytes.writeUInt32BE(number, 12)
   return bytes.toString('base64url')
 }
 
-/** A controller on a simulated node over a log in memory, whose commitment the test decides. */
+/** A controller on a simulated node, with an in-memory log whose commits the test controls. */
 export class ControlWorld {
   readonly world: SimWorld
   readonly controller: Controller
@@ -101,9 +101,9 @@ export class ControlWorld {
   readonly batches: (readonly MetadataRecord[])[] = []
   readonly events: NodeEvent[] = []
   isCommitting: boolean
-  /** Set to make every append fail as on a node that leads no more. */
+  /** Makes every append fail as if the node had lost leadership. */
   isDeposed = false
-  /** Set to make every append fail with it. */
+  /** If set, every append fails with this error. */
   appendError: Error | null = null
   epoch = 1
   readonly #properties: Readonly<Record<string, string>>
@@ -142,7 +142,7 @@ export class ControlWorld {
     if (this.isCommitting) this.commit()
   }
 
-  /** Another epoch begins on the same node with what the log holds. */
+  /** Starts a new epoch on the same node, from the contents of the log. */
   failOver(): void {
     this.controller.resign()
     this.epoch += 1
@@ -157,12 +157,11 @@ export class ControlWorld {
     return this.log.at(-1)?.offset ?? -1
   }
 
-  /** The image of the active controller. */
   get image(): MetadataImage {
     return present(this.controller.image, 'the image of the active controller')
   }
 
-  /** The image that the log gives from its beginning. */
+  /** Builds an image by replaying the log from the start. */
   replayed(): MetadataImage {
     const image = new MetadataImage()
     for (const { record, offset, epoch } of this.log) image.apply(record, offset, epoch)
@@ -211,7 +210,7 @@ export class ControlWorld {
     }
   }
 
-  /** Lets the session of these brokers run out while the others go on. */
+  /** Expires the sessions of these brokers while the others keep sending heartbeats. */
   expire(...brokerIds: number[]): void {
     const others = [...this.image.brokers.keys()].filter((id) => !brokerIds.includes(id))
     for (let step = 0; step < 5; step += 1) {
@@ -279,7 +278,7 @@ export class ControlWorld {
   }
 }
 
-/** Everything that an image says, as plain data to compare. */
+/** The contents of an image as plain data, for comparison. */
 export function contentOf(image: MetadataImage): unknown {
   const topics = [...image.topicsById.values()].map(({ id, name, partitions }) => {
     assert(image.topicsByName.get(name)?.id === id, `${name} is found by name and by id`)
@@ -304,12 +303,12 @@ export function contentOf(image: MetadataImage): unknown {
   }
 }
 
-/** The request as a handler sees it after it went over the wire in this version. */
+/** Encodes and decodes a request at this version, as a handler would receive it. */
 export function fullRequest<Req, Res>(api: Api<Req, Res>, version: number, given: Input<Req>): Req {
   return decodeFromBuffer(api.request, version, encodeToBuffer(api.request, version, given))
 }
 
-/** The answer of an operation that is answered at once. */
+/** Returns the response of an operation that responds synchronously. */
 export function answerOf<Response>(
   ask: (respond: (response: Input<Response>) => void) => void,
 ): Input<Response> {

@@ -21,11 +21,11 @@ export interface FetchServerOptions {
   readonly network: Network
   readonly host: string
   readonly replicas: () => ReplicaManager
-  /** The name of a topic by its id; '' when it is unknown. */
+  /** Returns the name for a topic ID, or '' if it is unknown. */
   readonly topicName: (id: string) => string
 }
 
-/** Serves Fetch (by topic id) and ListOffsets over the network port, one request of a connection at a time. */
+/** Serves Fetch (by topic ID) and ListOffsets, one request at a time per connection. */
 export function startFetchServer(options: FetchServerOptions): void {
   const address = { host: options.host, port: 9092 }
   options.network.listen(

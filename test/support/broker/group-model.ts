@@ -13,7 +13,7 @@ import type { GroupWorld, Held } from './group-world.ts'
 
 const PARTITION_COUNT = 6
 const GROUP = 'g'
-/** Errors that promise that a commit has not been taken and never will be. */
+/** Errors that guarantee that an offset commit will never take effect. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -26,12 +26,12 @@ const FORGET_ID: ReadonlySet<number> = new Set([
   ErrorCode.FENCED_INSTANCE_ID,
 ])
 
-/** One consumer as the model drives it: a step at a time, never waiting for an answer. */
+/** A model consumer. It runs one step at a time and never blocks on a response. */
 class ModelClient {
   readonly instanceId: string | null
   memberId = ''
   generation = -1
-  /** Partitions it was assigned in its generation; null outside of one. */
+  /** The partitions assigned in its generation, or null if it is not in one. */
   owned: readonly number[] | null = null
   isIn = true
   join: Held<JoinGroupResponse> | null = null
@@ -42,7 +42,7 @@ class ModelClient {
     this.instanceId = instanceId
   }
 
-  /** Begins to join anew; an id that the coordinator refused is forgotten. */
+  /** Starts to rejoin, and drops the member ID if the coordinator rejected it. */
   restart(error: number): void {
     if (FORGET_ID.has(error)) this.memberId = ''
     this.owned = null
@@ -55,7 +55,7 @@ class ModelClient {
 interface Commit {
   readonly value: number
   readonly held: Held<OffsetCommitResponse>
-  /** The coordinator was at another generation, or did not know the member, when it was sent. */
+  /** Whether it was sent with the wrong generation or an unknown member ID. */
   readonly isStale: boolean
 }
 
@@ -65,19 +65,20 @@ interface Generation {
 }
 
 /**
- * Drives clients of one group through any order of events and checks the invariants G1 to G5 of
- * reliability/invariants.md after each. Throws at the first that is broken.
+ * Drives the clients of one group through any order of events. Throws on the first violation of
+ * `single-owner`, `generations-increase`, `stale-commits-rejected`, `committed-offset-current` or
+ * `group-state-matches-log`.
  */
 export class GroupModel {
   readonly world: GroupWorld
   readonly clients: readonly ModelClient[]
-  /** Who is behind a member id: the instance id of a static member. */
+  /** The identity behind each member ID, which is the instance ID for a static member. */
   readonly #identities = new Map<string, string>()
   readonly #generations = new Map<string, Generation>()
-  /** Who was told to own a partition, by generation and partition. */
+  /** The assigned owner, by generation and partition. */
   readonly #owners = new Map<string, string>()
   readonly #commits: Commit[] = []
-  /** SyncGroups of a generation that had passed when they were sent. */
+  /** SyncGroup requests that were sent for an old generation. */
   readonly #staleSyncs: Held<SyncGroupResponse>[] = []
   readonly #fetches: { readonly atLeast: number; readonly held: Held<OffsetFetchResponse> }[] = []
   #nextValue = 1
@@ -93,7 +94,7 @@ export class GroupModel {
     ]
   }
 
-  /** The client does the next thing it would do. */
+  /** Makes a client take its next step. */
   step(index: number): void {
     const client = this.#client(index)
     if (!client.isIn) client.isIn = true
@@ -114,7 +115,7 @@ export class GroupModel {
     this.#read(client)
   }
 
-  /** The client commits under the generation it believes in, or an older one. */
+  /** Commits an offset with the client's current generation or an older one. */
   commit(index: number, generationsAgo: number): void {
     const { memberId, generation } = this.#client(index)
     if (generation < 0) return
@@ -126,7 +127,7 @@ export class GroupModel {
     this.#commits.push({ value, held, isStale })
   }
 
-  /** The client asks again for the assignment of its generation or an older one. */
+  /** Repeats SyncGroup with the client's current generation or an older one. */
   syncAgain(index: number, generationsAgo: number): void {
     const { memberId, generation, instanceId } = this.#client(index)
     const claimed = generation - generationsAgo
@@ -147,7 +148,7 @@ export class GroupModel {
     client.isIn = false
   }
 
-  /** The process is gone without a word; the next step is that of a new one. */
+  /** Kills a client without a LeaveGroup. Its next step runs as a new process. */
   crash(index: number): void {
     const client = this.#client(index)
     client.restart(ErrorCode.UNKNOWN_MEMBER_ID)
@@ -155,7 +156,7 @@ export class GroupModel {
     client.isIn = false
   }
 
-  /** Looks at all answers that have come and checks everything that must hold now. */
+  /** Processes the responses that have arrived and checks the invariants. */
   check(): void {
     for (const client of this.clients) this.#read(client)
     this.#checkCommits()
@@ -163,7 +164,7 @@ export class GroupModel {
     this.#checkReplay()
   }
 
-  /** Nothing refused was ever written. */
+  /** Checks that no rejected commit is in the log. */
   checkLog(): void {
     const written = new Set<number>()
     for (const { key, value } of this.world.log.records(0)) {
@@ -179,7 +180,7 @@ export class GroupModel {
     }
   }
 
-  /** All clients run on without faults until the group is at rest. */
+  /** Runs all clients without faults until the group is stable. */
   settle(): void {
     for (let round = 0; round < 35; round += 1) {
       for (const index of this.clients.keys()) this.step(index)
@@ -330,7 +331,7 @@ export class GroupModel {
   }
 }
 
-/** Every partition to one member: byte n of an assignment is a partition. */
+/** Assigns each partition to one member. Each byte of an assignment is a partition number. */
 function assign(memberIds: readonly string[]): { memberId: string; assignment: Buffer }[] {
   return memberIds.map((memberId, index) => {
     const own = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition)
@@ -349,7 +350,7 @@ function sameText(a: unknown, b: unknown): boolean {
   return textOf(a) === textOf(b)
 }
 
-/** Plain text of nested data; maps in the order of their keys. */
+/** Serializes nested data, with maps sorted by key. */
 function textOf(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) =>
     each instanceof Map ? [...(each as Map<string | number, unknown>)].sort(byKey) : each,

@@ -41,7 +41,6 @@ const CLIENT: GroupClient = { clientId: 'client', clientHost: '/127.0.0.1' }
 export const FOO_ID: Uuid = 'Zm9vZm9vZm9vZm9vZm9vZg'
 export const BAR_ID: Uuid = 'YmFyYmFyYmFyYmFyYmFyYg'
 
-/** The settings of a broker with these properties. */
 export function brokerConfig(properties: Readonly<Record<string, string>> = {}): Config {
   return parseBrokerConfig({
     'node.id': '1',
@@ -53,7 +52,7 @@ export function brokerConfig(properties: Readonly<Record<string, string>> = {}):
 
 const PROPERTIES = brokerConfig()
 
-/** A request that was made, and its answer once it is there. */
+/** Holds the response to a request once it arrives. */
 export class Held<Response> {
   answers: Response[] = []
 
@@ -70,12 +69,12 @@ export class Held<Response> {
 export interface GroupWorldOptions {
   readonly seed?: number
   readonly config?: Partial<GroupConfig>
-  /** Partitions of `__consumer_offsets`, 1. */
+  /** The partition count of `__consumer_offsets`. Defaults to 1. */
   readonly partitionCount?: number
   readonly topics?: TopicDirectory
-  /** Properties of the broker that groups may have for themselves. */
+  /** Broker properties that group configs can override. */
   readonly properties?: Readonly<Record<string, string>>
-  /** Leave partition 0 unelected. */
+  /** Skips electing the coordinator for partition 0. */
   readonly isIdle?: boolean
 }
 
@@ -89,7 +88,7 @@ export function knownTopic(name: string, id: Uuid, partitionCount: number): Know
   return { id, name, partitionCount, racksOf: () => [] }
 }
 
-/** A directory of these topics, which may change. */
+/** A directory of these topics. The list may change later. */
 export function directoryOf(topics: readonly KnownTopic[], version = () => 1): TopicDirectory {
   return {
     byName: (name) => topics.find((topic) => topic.name === name) ?? null,
@@ -99,7 +98,7 @@ export function directoryOf(topics: readonly KnownTopic[], version = () => 1): T
   }
 }
 
-/** One group coordinator at a time over a log that stays, driven request by request in virtual time. */
+/** A group coordinator in virtual time, with a log that survives failovers. */
 export class GroupWorld {
   readonly world: SimWorld
   readonly log: MemoryCoordinatorLog
@@ -107,13 +106,13 @@ export class GroupWorld {
   readonly config: GroupConfig
   coordinator: GroupCoordinator
   leaderEpoch = 1
-  /** Settings of single groups, by group id. */
+  /** Group configs, by group ID. */
   readonly overrides = new Map<string, ReadonlyMap<string, string>>()
   readonly settingOf: GroupSetting
-  /** Stands for the transaction coordinator: says yes. */
+  /** A stub transaction coordinator that verifies every transaction. */
   verifyTransaction: GroupCoordinatorOptions['verifyTransaction'] = (_partition, _producer, done) =>
     done(ErrorCode.NONE, null)
-  /** Stands for the share coordinator and the leaders: has done what it is asked for, and knows of no offsets. */
+  /** A stub for the share coordinator and leaders. Requests succeed, and it has no offsets. */
   shareStates: GroupCoordinatorOptions['shareStates'] = {
     request: (_name, { partition }, _asked, done) =>
       done({ partition, errorCode: ErrorCode.NONE, errorMessage: null }),
@@ -168,7 +167,7 @@ export class GroupWorld {
     })
   }
 
-  /** Another broker becomes the coordinator; the old one learns of it. */
+  /** Moves the coordinator to another broker and notifies the old one. */
   failOver(options: { readonly losesTail?: boolean; readonly isLoading?: boolean } = {}): void {
     const old = this.coordinator
     this.leaderEpoch += 1
@@ -180,12 +179,12 @@ export class GroupWorld {
     if (options.isLoading !== true) this.run(1)
   }
 
-  /** What the log says, replayed from its begin into a shard of its own. */
+  /** Replays the log from the start into a new shard. */
   replayed(): PersistedGroups {
     return this.#replay().persisted()
   }
 
-  /** The same as canonical text. */
+  /** Like `replayed`, as a canonical string. */
   replayedDump(): string {
     return dumpOfGroups(this.#replay())
   }
@@ -208,7 +207,7 @@ export class GroupWorld {
     return shard
   }
 
-  /** Encodes and decodes the request and the answer in `version`, as a client would see them. */
+  /** Passes the request and the response through the codec at `version`. */
   call<Req, Res>(
     api: Api<Req, Res>,
     version: number,
@@ -247,7 +246,7 @@ export class GroupWorld {
     )
   }
 
-  /** Joins as a new dynamic member would: with the id that the first answer gave. */
+  /** Joins as a new dynamic member, retrying with the member ID from the first response. */
   joinNew(request: Input<JoinGroupRequest> = {}, version = 9): Held<JoinGroupResponse> {
     const { memberId } = this.join(request, version).response
     return this.join({ ...request, memberId }, version)
@@ -314,7 +313,7 @@ export class GroupWorld {
     return Number(this.fetch(groupId).response.groups[0]!.topics[0]!.partitions[0]!.committedOffset)
   }
 
-  /** A Stable group of members of the protocol `range`; the leader is first. */
+  /** Creates a Stable group with the `range` protocol. The leader is first. */
   stableGroup(
     size: number,
     groupId = 'g',

@@ -17,10 +17,10 @@ import type { AppendResult } from '../../../broker/log/append-result.ts'
 
 export const TOPIC_ID = 'm6n1kfcJSZOn0XtHBnxWdA'
 export const DIRECTORY = 'data/orders-0'
-/** The time of the world unless a test says otherwise. */
+/** The default current time. */
 export const NOW_MS = 1_700_000_000_000
 
-/** Opens a log on `disk` as after a kill; `overrides` says what is different. */
+/** Opens a log on `disk`, by default as after an unclean shutdown. */
 export function openLog(
   disk: Disk,
   overrides: Partial<Omit<PartitionLogOptions, 'config'>> & {
@@ -40,17 +40,17 @@ export function openLog(
     nowMs: NOW_MS,
     events: { emit: (kind, fields) => seen?.push({ atMs: 0, node: 'test', kind, fields }) },
     ...rest,
-    // What is tested here is the log; there is no coordinator to ask.
+    // These tests have no transaction coordinator to verify against.
     config: { ...DEFAULT_LOG_CONFIG, transactionVerificationEnabled: false, ...config },
   })
 }
 
 export interface BatchSketch extends Partial<Omit<BatchInput, 'records'>> {
-  /** Number of records; 1. */
+  /** The number of records. Defaults to 1. */
   readonly count?: number
-  /** Bytes in each value; 10. */
+  /** The size of each value. Defaults to 10. */
   readonly valueBytes?: number
-  /** Begins every value. */
+  /** The prefix of every value. */
   readonly text?: string
   readonly records?: BatchInput['records']
 }
@@ -83,7 +83,7 @@ export function marker(options: {
   })
 }
 
-/** Appends as a client in `leaderEpoch` (0). */
+/** Appends as a client. `leaderEpoch` defaults to 0. */
 export function append(
   log: PartitionLog,
   records: Buffer,
@@ -93,7 +93,7 @@ export function append(
   return log.appendAsLeader(records, { leaderEpoch, nowMs, origin: 'client' })
 }
 
-/** Appends what must be taken and returns its base offset. */
+/** Appends, expects success and returns the base offset. */
 export function appendOk(
   log: PartitionLog,
   records: Buffer,
@@ -104,7 +104,7 @@ export function appendOk(
   return result.baseOffset
 }
 
-/** As `appendOk`, for markers. */
+/** Appends a transaction marker as the leader. */
 export function appendMarker(log: PartitionLog, records: Buffer): AppendResult {
   return log.appendAsLeader(records, {
     leaderEpoch: Math.max(0, log.latestEpoch),
@@ -113,7 +113,7 @@ export function appendMarker(log: PartitionLog, records: Buffer): AppendResult {
   })
 }
 
-/** All records from `from` to the log end, by reads of at most `maxBytes`. */
+/** Reads all records from `from` to the log end, at most `maxBytes` at a time. */
 export function readAll(
   log: PartitionLog,
   from = log.logStartOffset,
@@ -146,14 +146,13 @@ export function headersOf(
   return headers
 }
 
-/** The bytes of every file below `directory`, by name. */
+/** The contents of every file in `directory`, by name. */
 export function filesOf(disk: Disk, directory = DIRECTORY): Map<string, Buffer> {
   const files = new Map<string, Buffer>()
   for (const name of disk.list(directory)) files.set(name, readWhole(disk, `${directory}/${name}`))
   return files
 }
 
-/** A disk with these files. */
 export function diskWith(files: ReadonlyMap<string, Buffer>, directory = DIRECTORY): MemoryDisk {
   const disk = new MemoryDisk()
   disk.makeDirectory(directory)
@@ -175,14 +174,13 @@ export function readWhole(disk: Disk, path: string): Buffer {
   return bytes
 }
 
-/** The promise of one flush. */
 export function flushed(log: PartitionLog): Promise<void> {
   return new Promise((resolve, reject) => {
     log.flush((error) => (error === null ? resolve() : reject(new Error(error))))
   })
 }
 
-/** Stores what a compaction needs stored, then compacts all that can be. False when there was nothing. */
+/** Persists the state that compaction needs, then compacts. Returns false if there was no work. */
 export async function compact(
   log: PartitionLog,
   options: {

@@ -29,9 +29,9 @@ interface MemoryPartition {
 }
 
 /**
- * The replicated log of a coordinator's topic, shared by all brokers of a test. Whoever holds the
- * newest epoch of a partition may append. Appends commit at once unless `isHeld`; then `commit` moves
- * the high watermark. `appendError` makes appends fail.
+ * An in-memory log for a coordinator's topic, shared by all brokers in a test. Only the newest
+ * leader epoch of a partition may append. Appends commit immediately unless `isHeld` is set, in
+ * which case `commit` advances the high watermark. `appendError` makes appends fail.
  */
 export class MemoryCoordinatorLog implements CoordinatorLog {
   isHeld = false
@@ -107,7 +107,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     return this.#partition(partition).highWatermark
   }
 
-  /** Moves the high watermark up to `offset`, the log end by default, and tells who waited for it. */
+  /** Advances the high watermark to `offset` (by default the log end) and notifies waiters. */
   commit(partition: number, offset = this.logEndOffset(partition)): void {
     const log = this.#partition(partition)
     log.highWatermark = Math.max(log.highWatermark, offset)
@@ -116,7 +116,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     }
   }
 
-  /** Another broker leads from now on; what is not committed is lost if `losesTail`. */
+  /** Elects a new leader. With `losesTail`, uncommitted batches are lost. */
   elect(partition: number, leaderEpoch: number, losesTail = false): void {
     const log = this.#partition(partition)
     log.leaderEpoch = leaderEpoch
@@ -131,7 +131,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     log.batches = log.batches.filter((batch) => batch.lastOffset >= offset)
   }
 
-  /** Appends bytes that no coordinator has written. */
+  /** Appends a batch directly, bypassing the coordinator. */
   inject(partition: number, batch: Buffer): void {
     this.append(partition, batch, this.#partition(partition).leaderEpoch)
   }

@@ -23,7 +23,7 @@ interface AnswerPartition {
 interface Entry {
   readonly baseOffset: number
   readonly epoch: number
-  /** Checksum of the log up to and with this batch. */
+  /** The checksum of the log up to and including this batch. */
   readonly chain: number
 }
 
@@ -34,9 +34,9 @@ interface CommittedEntry {
 }
 
 /**
- * The invariants of the controller quorum (Q1 to Q8, Q10, Q11), checked on what leaves a node and on what
- * is committed. A broken one throws with its number. The counters say how often each was really put to the
- * test.
+ * Checks the metadata quorum invariants against the messages that nodes send and the batches that
+ * they commit. A violation throws with the invariant's code. The counters record how often each
+ * invariant was exercised.
  */
 export class RaftChecker implements RaftProbe {
   readonly elected = new Map<number, number>()
@@ -50,11 +50,11 @@ export class RaftChecker implements RaftProbe {
   }
   readonly #votes = new Map<string, number>()
   readonly #epochs = new Map<number, number>()
-  /** Committed batches of all nodes, the first delivery of each. */
+  /** The first delivery of each committed batch, across all nodes. */
   readonly #committed: CommittedEntry[] = []
   readonly #committedNext = new Map<number, number>()
   readonly #highWatermarks = new Map<number, number>()
-  /** Checksum of a log up to and with the batch, by offset and epoch (R1). */
+  /** The checksum of the log up to and including each batch, by offset and epoch. */
   readonly #chains = new Map<string, number>()
 
   get committedEnd(): number {
@@ -68,7 +68,7 @@ export class RaftChecker implements RaftProbe {
     if (kind === 'quorum.committed') this.#onCommitted(nodeId, Number(fields['highWatermark']))
   }
 
-  /** A new life of a node: its log is read from offset 0 again. */
+  /** A restarted node reads its log from offset 0 again. */
   onStart(nodeId: number): void {
     this.#committedNext.set(nodeId, 0)
     this.#highWatermarks.set(nodeId, 0)
@@ -102,7 +102,7 @@ export class RaftChecker implements RaftProbe {
     }
   }
 
-  /** A snapshot is the fold of the log up to its end (Q9): here, all records below. */
+  /** Checks `snapshot-matches-log`. Here a snapshot holds every record below its end offset. */
   onSnapshot(nodeId: number, { endOffset, records }: CommittedSnapshot): void {
     const next = this.#committedNext.get(nodeId) ?? 0
     check(endOffset > next, `Q6: ${nodeId} went from ${next} back to a snapshot at ${endOffset}`)
@@ -116,10 +116,10 @@ export class RaftChecker implements RaftProbe {
     this.counts.snapshots += 1
   }
 
-  /** Log matching (R1, Q4) of one log with all that were seen, and completeness of what is committed (Q5). */
+  /** Checks `metadata-log-matching` against all logs seen, and `quorum-leader-completeness`. */
   checkLog(nodeId: number, log: PartitionLog, isComplete: boolean): void {
     const entries = entriesOf(log)
-    // What is before the start of a log is not in its checksums.
+    // The checksums cannot cover records below the log start offset.
     for (const { baseOffset, epoch, chain } of log.logStartOffset === 0 ? entries : []) {
       const place = `${baseOffset} of epoch ${epoch}`
       const known = this.#chains.get(place)
@@ -154,7 +154,7 @@ export class RaftChecker implements RaftProbe {
     this.#votes.set(key, candidate)
   }
 
-  /** What a node said of its epoch is never taken back, crash or not (Q3). */
+  /** Checks `quorum-epoch-monotonic`: a node's epoch never decreases, even across a crash. */
   #onEpoch(nodeId: number, epoch: number): void {
     const last = this.#epochs.get(nodeId) ?? 0
     check(epoch >= last, `Q3: ${nodeId} went from epoch ${last} back to ${epoch}`)
@@ -182,7 +182,7 @@ export class RaftChecker implements RaftProbe {
   }
 }
 
-/** One read may stop early, at the end of a segment. */
+/** Reads in a loop, because a read may stop at the end of a segment. */
 function entriesOf(log: PartitionLog): Entry[] {
   const entries: Entry[] = []
   let chain = 0

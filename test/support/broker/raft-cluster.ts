@@ -18,15 +18,15 @@ export const FAST_CONFIG: RaftConfig = {
 
 export interface RaftClusterOptions {
   readonly seed: number
-  /** Ids 1 to n. */
+  /** The number of voters. Their IDs start at 1. */
   readonly voters: number
-  /** Ids 101 and up. */
+  /** The number of observers. Their IDs start at 101. */
   readonly observers?: number
   readonly config?: Partial<RaftConfig>
   readonly fsyncLatency?: Latency
 }
 
-/** Raft nodes on simulated machines, talking over simulated links in real frames, under a checker. */
+/** Raft nodes that exchange real frames over a simulated network, with an invariant checker. */
 export class RaftCluster {
   readonly world: SimWorld
   readonly checker = new RaftChecker()
@@ -84,18 +84,18 @@ export class RaftCluster {
     this.world.node(nameOf(id)).crash({ losesUnsynced })
   }
 
-  /** All nodes lose their power at once, and start again. */
+  /** Cuts power to all nodes simultaneously, then restarts them. */
   cutPower(): void {
     for (const id of this.ids) this.crash(id, true)
     this.startAll()
   }
 
-  /** The same as soon as a node learns of a commit: the worst moment for what is not durable. */
+  /** Cuts power as soon as a node learns of a commit, the worst moment for unsynced data. */
   cutPowerOnNextCommit(): void {
     this.#cutsPowerOnCommit = true
   }
 
-  /** Stops a node in order; it is down when that is done. */
+  /** Starts a clean shutdown. The node is down once it completes. */
   stop(id: number, losesUnsynced = false): void {
     const node = this.#nodes.get(id)
     if (node === undefined || this.#stopping.has(node)) return
@@ -103,7 +103,7 @@ export class RaftCluster {
     node.raft.stop(() => this.crash(id, losesUnsynced))
   }
 
-  /** Crashes the nodes that are still busy with `stop`. */
+  /** Crashes the nodes that are still shutting down. */
   endStops(): void {
     for (const node of this.running) if (this.#stopping.has(node)) this.crash(node.id)
   }
@@ -122,7 +122,7 @@ export class RaftCluster {
     this.world.network.cut(nameOf(from), nameOf(to))
   }
 
-  /** Cuts both directions between one node and all others. */
+  /** Partitions one node from all others, in both directions. */
   isolate(id: number): void {
     for (const other of this.ids) {
       if (other === id) continue
@@ -135,14 +135,14 @@ export class RaftCluster {
     this.world.network.healAll()
   }
 
-  /** The node that leads the highest epoch and may append. */
+  /** The active leader with the highest epoch. */
   get leader(): RaftNode | null {
     const active = this.running.filter((node) => node.activeEpoch !== null)
     active.sort((a, b) => b.raft.epoch - a.raft.epoch)
     return active[0] ?? null
   }
 
-  /** Appends on every node that believes to lead, as its controller would; `size` pads the record. */
+  /** Appends on every node that considers itself the leader. `size` pads the record. */
   propose(size = 0): void {
     for (const node of this.running) {
       if (node.activeEpoch !== null) this.proposeTo(node, size)
@@ -186,7 +186,7 @@ export class RaftCluster {
     }
   }
 
-  /** Compares all logs; with `isComplete` each must hold all that is committed. */
+  /** Compares all logs. With `isComplete`, each must contain every committed batch. */
   checkLogs(isComplete: boolean): void {
     for (const node of this.running) this.checker.checkLog(node.id, node.log, isComplete)
   }

@@ -2,16 +2,16 @@ import type { SimRandom } from '../../../src/sim/sim-random.ts'
 import type { RaftCluster } from './raft-cluster.ts'
 
 export interface NemesisOptions {
-  /** Virtual time under faults. */
+  /** How long to inject faults, in virtual time. */
   readonly durationMs: number
-  /** Crashes may take unsynced bytes and store changes with them. */
+  /** Whether crashes may lose unsynced bytes and store changes. */
   readonly losesUnsynced: boolean
 }
 
 /**
- * Harasses a cluster with faults drawn from its seed (process and power crashes, restarts, one-way and
- * two-way cuts, a whole-cluster power cut, graceful stops) while records are appended, then heals it and
- * waits until it has converged.
+ * Injects seeded random faults while appending records, then heals the cluster and waits for it to
+ * converge. The faults are crashes, restarts, clean shutdowns, one-way and two-way network
+ * partitions, and power loss on one node or all.
  */
 export function harass(cluster: RaftCluster, options: NemesisOptions): void {
   const random = cluster.world.random('nemesis')
@@ -62,7 +62,7 @@ function misbehave(cluster: RaftCluster, random: SimRandom, losesUnsynced: boole
       if (losesUnsynced) cluster.cutPowerOnNextCommit()
       return
     default:
-      // A process that dies leaves unsynced bytes behind; the power cut that follows takes them.
+      // A process crash leaves unsynced bytes behind, which the following power cut loses.
       for (const id of cluster.ids) cluster.crash(id)
       cluster.startAll()
       cluster.world.runFor(random.below(20))

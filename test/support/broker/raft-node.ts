@@ -27,7 +27,7 @@ import { decodeMessage, type Api, type Input } from '../../../src/wire/schema.ts
 export const CONTROLLER_PORT = 9093
 export const CLUSTER_ID = 'raft-cluster-of-test-1'
 
-/** What a checker may see of the requests and answers between nodes. */
+/** Lets a checker observe the requests and responses between nodes. */
 export interface RaftProbe {
   onRequest(from: number, api: Api<unknown, unknown>, body: unknown): void
   onAnswer(from: number, api: Api<unknown, unknown>, request: unknown, answer: unknown): void
@@ -43,16 +43,16 @@ export interface RaftNodeOptions {
   readonly probe: RaftProbe
 }
 
-/** One life of a raft node on a simulated machine: a log on its disk, a server, connections to the voters. */
+/** One incarnation of a simulated Raft node: its log, server and connections to the voters. */
 export class RaftNode {
   readonly id: number
   readonly log: PartitionLog
   readonly raft: Raft
   readonly ports: NodePorts
-  /** Callbacks in the order in which they came, e.g. `leader 1 @2`, `activated 2`. */
+  /** The callbacks received, in order, such as `leader 1 @2` and `activated 2`. */
   readonly calls: string[] = []
   readonly committed: CommittedBatch[] = []
-  /** The state that the log describes: simply its records. */
+  /** The state machine, which is just the list of records. */
   #records: readonly MetadataRecord[] = []
   activeEpoch: number | null = null
   fault: Error | null = null
@@ -95,7 +95,7 @@ export class RaftNode {
     this.raft.start()
   }
 
-  /** Takes a snapshot of all that is committed here, and lets go what others have to fetch as a snapshot then. */
+  /** Snapshots the committed records with zero retention, so lagging nodes need a snapshot. */
   takeSnapshot(): void {
     const last = this.committed.at(-1)
     if (last === undefined) return
@@ -138,7 +138,7 @@ export class RaftNode {
     }
   }
 
-  /** Answers the requests of a connection one after the other, as a broker does. */
+  /** Handles the requests of a connection one at a time, as a broker does. */
   #accept(connection: Connection): ConnectionHandler {
     const queue: Buffer[] = []
     let isBusy = false

@@ -6,15 +6,15 @@ import { batchSizeBytes, readBatchHeader, readRecords } from '../../../src/wire/
 import type { Partition } from '../../../broker/replica/partition.ts'
 import type { ReplicaBroker, ReplicaCluster, Send } from './replica-cluster.ts'
 
-/** How often each invariant was looked at with something to find. */
+/** How often each invariant was exercised, by its code in docs/reference/invariants.md. */
 export type Evaluations = Record<
   'R1' | 'R2' | 'R5' | 'R7' | 'R8' | 'R10' | 'R14' | 'D1' | 'D8' | 'D9',
   number
 >
 
 /**
- * Watches a cluster for the invariants of `partition replication` and notes what breaks them. Logs must begin
- * at 0 (no retention). `trueHighWatermark` is the ghost: the highest one any leader has acted on.
+ * Checks the replication invariants and records violations. Logs must start at offset 0 (no
+ * retention). `trueHighWatermark` is the highest high watermark that any leader has acted on.
  */
 export class ReplicaChecks {
   readonly violations: string[] = []
@@ -33,7 +33,7 @@ export class ReplicaChecks {
   readonly #cluster: ReplicaCluster
   readonly #trueHighWatermark = new Map<string, Offset>()
   readonly #leaders = new Map<string, string>()
-  /** `key:offset:epoch` of a batch to the checksum of the log up to its end. */
+  /** The checksum of the log up to the end of each batch, by `key:offset:epoch`. */
   readonly #chains = new Map<string, number>()
   readonly #leaderHighWatermark = new Map<string, Offset>()
 
@@ -56,7 +56,7 @@ export class ReplicaChecks {
     return this.#trueHighWatermark.get(key) ?? 0
   }
 
-  /** The checks that read whole logs. */
+  /** Runs the checks that read entire logs. */
   atBarrier(): void {
     for (const broker of this.#upBrokers()) {
       for (const partition of broker.manager.partitions()) {
@@ -68,7 +68,7 @@ export class ReplicaChecks {
     this.#checkCommittedPrefixes()
   }
 
-  /** When a producer hears of success with acks=all (D8). */
+  /** Checks `acks-all-waits` when a producer receives a successful response. */
   onAck(send: Send, partition: Partition): void {
     if (send.acks !== -1 || send.result?.error !== ErrorCode.NONE) return
     this.evaluations.D8 += 1
@@ -81,7 +81,7 @@ export class ReplicaChecks {
     }
   }
 
-  /** After the cluster has become quiet: nothing acked is lost (D1) and replicas are equal (D9). */
+  /** Checks `acknowledged-writes-survive` and `replicas-converge` once the cluster is idle. */
   atEnd(sends: readonly Send[]): void {
     this.atBarrier()
     for (const state of this.#cluster.controller.states()) {
@@ -148,7 +148,7 @@ export class ReplicaChecks {
     }
   }
 
-  /** R14: an in-sync replica has all that is committed, so it has nothing to cut below that. */
+  /** Checks `safe-truncation`: an in-sync replica never truncates committed records. */
   #onTruncation(node: string, key: string, to: Offset): void {
     const state = this.#cluster.controller
       .states()
@@ -169,7 +169,7 @@ export class ReplicaChecks {
     }
   }
 
-  /** R1 and R3: the same offset and epoch mean the same log up to there; no gaps, no falling epochs. */
+  /** Checks `log-matching` and `offsets-increase`. */
   #checkChain(broker: ReplicaBroker, partition: Partition): void {
     const bytes = logBytes(partition)
     let chain = 0
@@ -200,7 +200,7 @@ export class ReplicaChecks {
     }
   }
 
-  /** R2: what two replicas both take for committed is the same. */
+  /** Checks `replicas-agree`: two replicas match below both of their high watermarks. */
   #checkCommittedPrefixes(): void {
     const brokers = this.#upBrokers()
     const [first] = brokers
@@ -221,7 +221,7 @@ export class ReplicaChecks {
     }
   }
 
-  /** R8: every living member of the controller's ISR has all that is committed. */
+  /** Checks `isr-completeness`: every live ISR member has every committed record. */
   #checkIsr(): void {
     for (const state of this.#cluster.controller.states()) {
       const key = `${state.topic}-${state.partition}`
@@ -282,7 +282,7 @@ export function valuesOf(bytes: Buffer): ReadonlyMap<Offset, string> {
   return values
 }
 
-/** The epochs that have records, with their first offsets, as text. */
+/** Formats the epochs that have records, with their start offsets. */
 function epochsOf(partition: Partition): string {
   const bytes = logBytes(partition)
   const starts: string[] = []

@@ -32,14 +32,14 @@ const DEFAULTS: Readonly<Record<string, string>> = {
 
 export interface ReplicaClusterOptions {
   readonly seed: number
-  /** Ids are 1, 2, ...; 3 brokers. */
+  /** The number of brokers, 3 by default. Their IDs start at 1. */
   readonly brokers?: number
   readonly properties?: Readonly<Record<string, string>>
-  /** Of a thousand AlterPartition requests, so many get an error instead of an answer, applied or not. */
+  /** AlterPartition requests per thousand that lose their response, whether applied or not. */
   readonly alterPartitionLossPermille?: number
 }
 
-/** One broker of the cluster: its machine, and the replica manager of its present life. */
+/** A broker's simulated node and the replica manager of its current incarnation. */
 export interface ReplicaBroker {
   readonly id: BrokerId
   readonly node: SimNode
@@ -47,13 +47,13 @@ export interface ReplicaBroker {
   publisher: MetadataPublisher
 }
 
-/** What a producer knows of one Produce. */
+/** The producer's view of one Produce request. */
 export interface Send {
   readonly value: string
   readonly acks: number
   readonly broker: BrokerId
   result: AppendResult | null
-  /** Called when the result is in. */
+  /** Called when the result arrives. */
   onResult: () => void
 }
 
@@ -62,7 +62,7 @@ export class ReplicaCluster {
   readonly world: SimWorld
   readonly controller: ScriptedController
   readonly brokers = new Map<BrokerId, ReplicaBroker>()
-  /** Called when a manager is made, before it starts. */
+  /** Called after a replica manager is created and before it starts. */
   onManager: (broker: ReplicaBroker) => void = () => {}
   readonly #options: ReplicaClusterOptions
 
@@ -108,7 +108,7 @@ export class ReplicaCluster {
     this.#boot(id, this.broker(id).node.restart())
   }
 
-  /** Ends the broker in order, then starts it again as after a clean shutdown. */
+  /** Shuts the broker down cleanly and restarts it. */
   restartCleanly(id: BrokerId): void {
     const broker = this.broker(id)
     let isClosed = false
@@ -148,7 +148,7 @@ export class ReplicaCluster {
     return send
   }
 
-  /** Fetches as a consumer; the holder gets the result when it comes. */
+  /** Fetches as a consumer. The result is stored in the returned holder when it arrives. */
   consume(
     id: BrokerId,
     entry: Partial<FetchEntry> & Pick<FetchEntry, 'topic' | 'fetchOffset'>,
@@ -168,7 +168,7 @@ export class ReplicaCluster {
     assert(this.world.runUntil(predicate, limitMs), `${what} within ${limitMs} ms`)
   }
 
-  /** All replicas live, in sync, and equal in log end and high watermark. */
+  /** Whether all replicas are live and in sync, with equal log ends and high watermarks. */
   isQuiet(): boolean {
     return this.controller.states().every((state) => {
       const parts = state.replicas.map((id) =>

@@ -22,7 +22,7 @@ export interface BenchOptions {
   readonly lagMs?: number
 }
 
-/** Broker 1 with one partition on a simulated disk; the other brokers and the controller are the test. */
+/** Broker 1 with one partition on a simulated disk. The test plays followers and controller. */
 export class PartitionBench {
   readonly world = new SimWorld({ seed: 7 })
   readonly partition: Partition
@@ -128,7 +128,7 @@ export class PartitionBench {
     return this.partition.appendAsLeader(batchOf(value), requiredAcks, 'client')
   }
 
-  /** A follower fetch of this offset, as far as the partition is concerned. */
+  /** Notifies the partition of a follower fetch at this offset. */
   fetched(brokerId: BrokerId, offset: Offset, brokerEpoch = 100 + brokerId): void {
     const { leaderEpoch } = this.partition
     onFollowerFetch(this.partition, {

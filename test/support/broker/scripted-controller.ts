@@ -13,7 +13,7 @@ import type { Input } from '../../../src/wire/schema.ts'
 import { MetadataImage, type PartitionState } from '../../../broker/metadata/image.ts'
 import type { PublishedBatch } from '../../../broker/metadata/publisher.ts'
 
-/** Where committed batches go; in order, late, never lost. */
+/** Receives every committed batch in order, after a delay. */
 export type BatchSink = (batch: PublishedBatch) => void
 
 interface Sink {
@@ -25,8 +25,8 @@ interface Sink {
 type AlteredPartition = Input<AlterPartitionRequest['topics'][number]['partitions'][number]>
 
 /**
- * A controller that never fails and writes its metadata log at once: the other half of replication,
- * for tests of the brokers' half. Rules of AlterPartition and elections as Kafka's controller has them.
+ * A stub controller for replication tests. It never fails, commits immediately, and follows Kafka's
+ * rules for AlterPartition and elections.
  */
 export class ScriptedController {
   readonly image = new MetadataImage()
@@ -40,7 +40,7 @@ export class ScriptedController {
     this.#random = random
   }
 
-  /** Delivers all later batches to `sink` with a delay of their own; gives those before. */
+  /** Returns the batches so far, and delivers later ones to `sink` after a random delay. */
   attach(id: BrokerId, sink: BatchSink): readonly PublishedBatch[] {
     this.#sinks.set(id, { sink, lastAtMs: 0, underWay: [] })
     return [...this.log]
@@ -50,7 +50,7 @@ export class ScriptedController {
     this.#sinks.delete(id)
   }
 
-  /** Registers a broker, fenced; it gives way as leader and in-sync replica first. Returns its epoch. */
+  /** Fences any earlier incarnation and registers the broker as fenced. Returns its epoch. */
   register(id: BrokerId): number {
     if (this.image.brokers.has(id)) this.fence(id)
     const epoch = this.image.lastOffset + 1
@@ -66,7 +66,7 @@ export class ScriptedController {
     return epoch
   }
 
-  /** The broker may lead and be in sync again; partitions without a leader get one. */
+  /** Unfences a broker and elects leaders for leaderless partitions. */
   unfence(id: BrokerId): void {
     const broker = present(this.image.brokers.get(id), `broker ${id}`)
     this.#commit([metadataRecord('UnfenceBrokerRecord', { id, epoch: broker.epoch })])
@@ -75,7 +75,7 @@ export class ScriptedController {
     }
   }
 
-  /** The broker is dead to the controller: out of every ISR but for a last member, its leaderships move. */
+  /** Moves the broker's leaderships and removes it from each ISR, unless it is the last member. */
   fence(id: BrokerId): void {
     const broker = present(this.image.brokers.get(id), `broker ${id}`)
     if (broker.isFenced) return
@@ -136,7 +136,7 @@ export class ScriptedController {
     this.#change(state, { leader })
   }
 
-  /** Gives the partition other replicas; the ISR keeps those of them that are in it. */
+  /** Replaces the replicas. The ISR keeps only members that are still replicas. */
   reassign(topic: string, partition: number, replicas: readonly BrokerId[]): void {
     const state = this.state(topic, partition)
     const isr = state.isr.filter((id) => replicas.includes(id))
@@ -247,7 +247,7 @@ export class ScriptedController {
       const atMs = Math.max(target.lastAtMs, this.#clock.monoMs() + this.#random.below(8))
       target.lastAtMs = atMs
       target.underWay.push(batch)
-      // Two times that are equal may be a microsecond apart as delays: the order is that of the list.
+      // Rounding can reorder timers with the same deadline, so the queue decides the order.
       this.#clock.after(atMs - this.#clock.monoMs(), 'controller.publish', () => {
         const first = target.underWay.shift()
         if (first !== undefined) target.sink(first)

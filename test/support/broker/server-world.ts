@@ -22,7 +22,7 @@ import type { Input } from '../../../src/wire/schema.ts'
 
 const SERVER_ADDRESS = { host: 'server', port: 9092 }
 
-/** One request that a handler of the world holds until the test answers it. */
+/** A request that the handler holds until the test responds. */
 export interface HeldRequest {
   readonly groupId: string
   readonly respond: Respond<HeartbeatResponse>
@@ -39,11 +39,11 @@ export interface ServerWorldOptions {
   readonly highWaterBytes?: number
   /** Whether clients wait for `acceptor.serve()`. */
   readonly isHeld?: boolean
-  /** Answer at once instead of holding. */
+  /** Whether to respond immediately instead of holding requests. */
   readonly answersAtOnce?: boolean
 }
 
-/** A real acceptor in a simulated network, with one API whose answers the test gives. */
+/** A real acceptor on a simulated network, with one API whose responses the test controls. */
 export class ServerWorld {
   readonly world: SimWorld
   readonly held: HeldRequest[] = []
@@ -61,7 +61,7 @@ export class ServerWorld {
       if (event.node === 'server') this.events.push(event)
     })
     const { network, clock, events } = this.world.node('server').ports
-    // The handlers of these tests need nothing of a node but its events and loggers.
+    // These handlers use only the node's events and loggers.
     const services = { events, brokerLoggers: new BrokerLoggers() } as unknown as NodeServices
     const handlers = options.handlers ?? [this.#handler(options.answersAtOnce ?? false)]
     this.budget = new RequestBudget(clock, options.maxQueuedBytes ?? -1)
@@ -85,7 +85,7 @@ export class ServerWorld {
     this.run()
   }
 
-  /** Time for everything under way to arrive. */
+  /** Runs long enough for in-flight data to arrive. */
   run(ms = 100): void {
     this.world.runFor(ms)
   }
@@ -114,7 +114,7 @@ export class ServerWorld {
   }
 }
 
-/** A client of bytes: sends what the test gives and keeps what comes back. */
+/** A client that sends raw bytes and records the frames that it receives. */
 export class RawSimClient {
   readonly frames: Buffer[] = []
   closes: (Error | null)[] = []

@@ -20,7 +20,7 @@ export const TOPIC_ID = 'Zm9vZm9vZm9vZm9vZm9vZg'
 const GROUP = 'g'
 const HOSTED = 0
 
-/** Batches as `0-4:2x1 5-9:0x1`: offsets, delivery state, delivery count. */
+/** Parses batches such as `0-4:2x1 5-9:0x1`: offsets, delivery state and delivery count. */
 export function batchesOf(text: string) {
   return text.split(' ').flatMap((part) => {
     const match = /^(\d+)-(\d+):(\d)x(\d+)$/.exec(part)
@@ -38,7 +38,7 @@ export function textOf(batches: ReturnType<typeof batchesOf>): string {
     .join(' ')
 }
 
-/** One share coordinator at a time over a log that stays. The topic has partitions 0 to 3. */
+/** A share coordinator with a log that survives failovers. The topic has partitions 0 to 3. */
 export class ShareCoordinatorWorld {
   readonly world: SimWorld
   readonly log: MemoryCoordinatorLog
@@ -132,7 +132,7 @@ export class ShareCoordinatorWorld {
     return told
   }
 
-  /** Another broker becomes the coordinator; the old one learns of it. */
+  /** Moves the coordinator to another broker and notifies the old one. */
   failOver(losesTail = false): void {
     const old = this.coordinator
     this.leaderEpoch += 1
@@ -174,7 +174,7 @@ export class ShareCoordinatorWorld {
   }
 }
 
-/** Code and text of the one partition that was asked for. */
+/** The error code and message of the only partition in the response. */
 function errorOf(answer: {
   readonly results?: readonly {
     readonly partitions?: readonly {

@@ -11,18 +11,18 @@ import { batchesOf, textOf } from './share-coordinator-world.ts'
 
 export interface SharePartitionWorldOptions {
   readonly startOffset?: number
-  /** What an earlier leader has persisted, as `0-4:2x1`. */
+  /** The state that an earlier leader persisted, such as `0-4:2x1`. */
   readonly persisted?: string
   readonly countLimit?: number
   readonly maxLocks?: number
   readonly lockMs?: number
 }
 
-/** One share partition over a log of which the test says what is read, and a persister that it can hold back. */
+/** A share partition with scripted log reads and a persister that the test can delay. */
 export class SharePartitionWorld {
   readonly world = new SimWorld({ seed: 1 })
   readonly share: SharePartition
-  /** What was persisted, as `from START complete COUNT: BATCHES`. */
+  /** The persisted writes, formatted as `from START complete COUNT: BATCHES`. */
   readonly written: string[] = []
   mayRenew = true
   isHeld = false
@@ -61,7 +61,7 @@ export class SharePartitionWorld {
     return present(this.share.window, 'a loaded share partition')
   }
 
-  /** Reads batches, as `0-4 5-9`, from where the share partition wants them; tells ranges as `0-9x1`. */
+  /** Acquires records from batches such as `0-4 5-9`. Returns ranges such as `0-9x1`. */
   acquire(
     memberId: string,
     log: string,
@@ -82,7 +82,10 @@ export class SharePartitionWorld {
     return ranges.map((r) => `${r.firstOffset}-${r.lastOffset}x${r.deliveryCount}`).join(' ')
   }
 
-  /** Types by offset or one for all: `acknowledge('m', 0, 4, [1])`. Empty while it waits to be persisted. */
+  /**
+   * Takes one acknowledge type per offset, or one for all: `acknowledge('m', 0, 4, [1])`. The
+   * returned array is empty until the change is persisted.
+   */
   acknowledge(
     memberId: string,
     firstOffset: number,
@@ -102,14 +105,14 @@ export class SharePartitionWorld {
     return told
   }
 
-  /** The persister answers what it has held back. */
+  /** Releases the persister's delayed responses. */
   answer(): void {
     const held = this.#held
     this.#held = []
     for (const done of held) done()
   }
 
-  /** Start, end, and what is in flight: `0..9 [0-4:1x1 5-9:0x1]`. */
+  /** The start offset, end offset and in-flight records, such as `0..9 [0-4:1x1 5-9:0x1]`. */
   state(): string {
     const { startOffset, endOffset, records } = this.window
     const parts = records.all.flatMap((batch) => batch.ranges())

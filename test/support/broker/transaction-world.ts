@@ -35,16 +35,16 @@ const FOO_ID = 'Zm9vZm9vZm9vZm9vZm9vZg'
 export interface TransactionWorldOptions {
   readonly seed?: number
   readonly config?: Partial<TransactionConfig>
-  /** transaction.version, 2. */
+  /** The `transaction.version` level. Defaults to 2. */
   readonly level?: number
 }
 
-/** What an answer was: the name of its error, or the producer it speaks of. */
+/** A response, summarized as its error name or its producer ID and epoch. */
 export type Told = string
 
 /**
- * One transaction coordinator at a time over a log that stays, with the leaders b1 and b2 as scripts: b1 leads foo-0 and
- * foo-2, b2 leads foo-1.
+ * A transaction coordinator with a log that survives failovers, and two stub leaders: b1 leads
+ * foo-0 and foo-2, and b2 leads foo-1.
  */
 export class TransactionWorld {
   readonly world: SimWorld
@@ -53,12 +53,12 @@ export class TransactionWorld {
   readonly leaders: readonly ScriptedBroker[]
   readonly events: NodeEvent[] = []
   readonly config: TransactionConfig
-  /** Markers that the leaders have taken, as `foo-0 commit 7/1 by 1`. */
+  /** The markers that the leaders accepted, such as `foo-0 commit 7/1 by 1`. */
   readonly markers: string[] = []
-  /** By which protocol each of them was written. */
+  /** The transaction version of each marker. */
   readonly protocols: number[] = []
   level: number
-  /** What leaders answer to a marker of a partition. */
+  /** The error that leaders return for a partition's marker. */
   markerError: (marker: WritableTxnMarker, topic: string, partition: number) => ErrorCode = () =>
     ErrorCode.NONE
   coordinator: TransactionCoordinator
@@ -93,13 +93,13 @@ export class TransactionWorld {
     return present(this.shard.transaction(transactionalId), `transaction ${transactionalId}`)
   }
 
-  /** State and producer of a transactional id, as `Ongoing 100/0`. */
+  /** The state and producer of a transactional ID, such as `Ongoing 100/0`. */
   state(transactionalId = 't'): string {
     const { state, producerId, producerEpoch } = this.transaction(transactionalId)
     return `${state} ${producerId}/${producerEpoch}`
   }
 
-  /** What the leader of a partition is from now on; the coordinator hears of it. */
+  /** Changes a partition's leader and notifies the coordinator. */
   moveLeader(partitionId: number, leader: number): void {
     this.api.apply(
       metadataRecord('PartitionChangeRecord', { partitionId, topicId: FOO_ID, leader }),
@@ -159,7 +159,7 @@ export class TransactionWorld {
     )
   }
 
-  /** Puts a transactional id at rest into the log and loads it; new producers begin at 300. */
+  /** Writes an Empty transaction to the log and loads it. New producer IDs start at 300. */
   writeEmpty(producer: string): void {
     const made = newTransaction(
       't',
@@ -173,7 +173,7 @@ export class TransactionWorld {
     this.failOver()
   }
 
-  /** Another broker becomes the coordinator; the old one learns of it. */
+  /** Moves the coordinator to another broker and notifies the old one. */
   failOver(options: { readonly losesTail?: boolean } = {}): void {
     const old = this.coordinator
     this.leaderEpoch += 1
@@ -190,7 +190,6 @@ export class TransactionWorld {
     return dumpOfTransactions(this.shard)
   }
 
-  /** What a replay of the log gives. */
   replayedDump(): string {
     const endOffset = this.log.logEndOffset(0)
     const read = (offset: number): Buffer => this.log.read(0, offset, 1000)
@@ -278,7 +277,7 @@ export class TransactionWorld {
   }
 }
 
-/** `7/1` as producer id and epoch. */
+/** Parses `7/1` into a producer ID and epoch. */
 export function identity(producer: string): { producerId: number; producerEpoch: number } {
   const [producerId = NaN, producerEpoch = NaN] = producer.split('/').map(Number)
   return { producerId, producerEpoch }

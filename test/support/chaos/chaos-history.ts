@@ -22,7 +22,7 @@ import type {
 
 export const TOPIC = 't-0'
 
-/** A plan of which only what a test names matters. */
+/** A plan with defaults for everything that the test does not specify. */
 export function planOf(
   parts: {
     readonly faults?: readonly Fault[]
@@ -94,7 +94,7 @@ type PollOptions = Partial<Omit<PollOperation, 'op' | 'position' | 'records'>>
 /** Offset, value, and a key when it has one. */
 export type Row = readonly [offset: number, value: string, key?: string]
 
-/** Writes a history by hand, one entry a millisecond. */
+/** Builds a scripted history, one entry per millisecond. */
 export class HistoryScript {
   #nowMs = 0
   readonly history = new History(() => (this.#nowMs += 1))
@@ -138,7 +138,7 @@ export class HistoryScript {
     return this.#end(send, 'info', { error })
   }
 
-  /** Sent, and acknowledged before anything else happens. */
+  /** Records a send that is acknowledged immediately. */
   acked(value: string, offset: number, options: SendOptions = {}): this {
     return this.ok(this.send(value, options), offset)
   }
@@ -270,7 +270,7 @@ export function outcome(
   return check.check(evidenceOf(script.history.entries, circumstances))
 }
 
-/** `valid 3`: the verdict, and how often it was looked at. */
+/** The verdict and the number of evaluations, such as `valid 3`. */
 export function verdict(...args: Parameters<typeof outcome>): string {
   const { verdict: answer, evaluated } = outcome(...args)
   return answer === 'valid' ? `${answer} ${evaluated}` : answer

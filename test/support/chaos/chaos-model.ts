@@ -11,7 +11,7 @@ interface Member {
   readonly positions: Map<number, number>
 }
 
-/** One producer's sends that are not decided yet, oldest first, by partition. */
+/** A send whose outcome is still pending. */
 interface Open {
   readonly handle: number
   readonly value: string
@@ -19,8 +19,9 @@ interface Open {
 }
 
 /**
- * Writes the history of a correct Kafka: two logs, to which everything is appended at once and committed, two
- * idempotent producers, a reader, a watcher of offsets and a group of two. `pick` decides what happens next.
+ * Generates the history of a correct Kafka cluster with two partitions that commit immediately, two
+ * idempotent producers, a reader, an offset watcher and a group of two. `pick` chooses the next
+ * step.
  */
 export class ModelRun {
   readonly script = new HistoryScript()
@@ -79,7 +80,7 @@ export class ModelRun {
     this.#open.push({ handle, value, partition })
   }
 
-  /** The oldest open send is appended and answered, or lost on either way, or refused. */
+  /** Completes the oldest pending send: it succeeds, is rejected, or loses a message. */
   #answer(): void {
     const next = this.#open.shift()
     if (next === undefined) return
@@ -142,7 +143,7 @@ export class ModelRun {
         this.script.committed(member.name, this.#committed[partition]!, partition)
       }
     }
-    // A member that has not heard of it yet: refused.
+    // A member that is still in the old generation is rejected.
     if (this.#generation > 1) this.script.commit('g-1', this.#generation - 1, 77, 'fail')
   }
 

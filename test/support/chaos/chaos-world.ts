@@ -11,7 +11,7 @@ type OperationOf<Op extends Operation['op'], Each = Operation> = Each extends Op
     : never
   : never
 
-/** Real brokers in a simulated world, a history, and actors on machines of their own. */
+/** Real brokers in a simulated world, with a history and one node per actor. */
 export class ChaosWorld {
   readonly cluster: SimCluster
   readonly history: History
@@ -50,7 +50,7 @@ export class ChaosWorld {
     actor.start(this.cluster.world.node(actor.name).ports)
   }
 
-  /** The client's machine dies and comes back `downMs` later. */
+  /** Crashes the client's node and restarts it after `downMs`. */
   crashClient(actor: Actor, downMs = 100): void {
     const node = this.cluster.world.node(actor.name)
     node.crash()
@@ -58,7 +58,7 @@ export class ChaosWorld {
     actor.start(node.restart())
   }
 
-  /** Waits until a stopped or finite actor has nothing open; its reason when it does not come to an end. */
+  /** Waits for a stopped or finite actor to finish. On timeout, returns what is still pending. */
   settle(actor: Actor, limitMs = 20_000): string | null {
     this.cluster.world.runUntil(() => actor.pending() === null, limitMs)
     return actor.pending()
@@ -91,12 +91,12 @@ export class ChaosWorld {
     ) as never
   }
 
-  /** Sends by their end. */
+  /** The sends with this outcome. */
   sends(kind: HistoryEntry['kind']): readonly SendOperation[] {
     return this.entries('send', kind).map(({ operation }) => operation)
   }
 
-  /** What polls of one purpose read of a partition, in their order. */
+  /** The values that polls with this purpose read from a partition, in order. */
   read(purpose: PollOperation['purpose'], partition: number, process?: string): readonly string[] {
     return this.entries('poll', 'ok')
       .filter((entry) => process === undefined || entry.process === process)
@@ -106,7 +106,7 @@ export class ChaosWorld {
   }
 }
 
-/** Every invocation has exactly one end, and ends only what was invoked. Texts of what is wrong. */
+/** Lists violations of the rule that invocations and completions pair up one to one. */
 export function historyProblems(entries: readonly HistoryEntry[]): readonly string[] {
   const problems: string[] = []
   const open = new Map<number, HistoryEntry>()

@@ -1,9 +1,9 @@
 import type { SeedOutcome } from '../../../chaos/campaign/seed-outcome.ts'
 import type { SeedRequest } from '../../../chaos/campaign/worker-messages.ts'
 
-// A runner for the workers of a campaign that runs nothing: the seed says how it ends.
+// A fake runner for campaign workers. The seed determines the outcome.
 
-/** A seed that passed, with some of it changed. */
+/** A passing outcome, with overrides. */
 export function outcome(seed: number, changes: Partial<SeedOutcome> = {}): SeedOutcome {
   return {
     seed,
@@ -25,7 +25,7 @@ export function outcome(seed: number, changes: Partial<SeedOutcome> = {}): SeedO
   }
 }
 
-/** Seeds from 900 on end badly: 901 fails, 902 dies, 903 hangs, 904 throws, 905 is slow. */
+/** Seed 901 fails, 902 crashes, 903 hangs, 904 throws and 905 is slow. */
 export async function runSeed({ seed }: Pick<SeedRequest, 'seed'>): Promise<SeedOutcome> {
   if (seed === 901) {
     const reason = `b2 lost offset ${seed} of t-0. More follows`

@@ -3,7 +3,6 @@ import type { Plan } from '../../../checker/plan/plan.ts'
 import type { ProducerPlan } from '../../../checker/plan/workload-plan.ts'
 import type { RunResult, Verdict } from '../../../chaos/run/run-result.ts'
 
-/** A producer that does nothing odd. */
 export function producerPlan(changes: Partial<ProducerPlan> = {}): ProducerPlan {
   return {
     kind: 'producer',
@@ -53,7 +52,7 @@ export function chaosPlan(changes: Partial<Plan> = {}): Plan {
   }
 }
 
-/** The outcome of a run that did not take place. */
+/** A fake run result. */
 export function runResult(
   plan: Plan,
   verdict: Verdict,

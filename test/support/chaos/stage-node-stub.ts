@@ -1,6 +1,6 @@
 import type { NodeAddresses, StageNode } from '../../../chaos/real/stage-node.ts'
 
-/** A node of a stage without a process: a test says when its start ends, and how. */
+/** A `StageNode` without a process. The test decides when and how its startup completes. */
 export class StageNodeStub implements StageNode {
   readonly id = 1
   readonly isVoter = true
@@ -12,7 +12,7 @@ export class StageNodeStub implements StageNode {
     controller: null,
   }
   readonly name: string
-  /** A start waits for the end of an earlier life: it has no process until `beginNow`. */
+  /** Makes a start wait for an earlier incarnation to exit. No process exists until `beginNow`. */
   isWaiting = false
   isUp = false
   starts = 0
@@ -47,7 +47,7 @@ export class StageNodeStub implements StageNode {
     this.#served.reject(new Error(reason))
   }
 
-  /** Resolves when the last start has ended and everybody has heard of it. */
+  /** Resolves once the last start has settled and its callbacks have run. */
   async settled(): Promise<void> {
     await this.#last.catch(() => undefined)
     await new Promise((resolve) => {

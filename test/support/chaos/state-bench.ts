@@ -35,7 +35,7 @@ const TOPIC_ID = 'AbcdefghijklmnopqrstuA'
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] }
 
-/** What a test lets a node say of itself; logs and replicas are real ones on simulated disks. */
+/** A node whose state the test sets. Its logs and replicas are real, on simulated disks. */
 export class BenchNode implements NodeView {
   readonly nodeId: number
   readonly isBroker = true
@@ -100,7 +100,7 @@ export class BenchNode implements NodeView {
     return []
   }
 
-  /** Hosts a replica of the topic's partition 0, or of another one's. */
+  /** Hosts a replica of partition 0 of `topic`. */
   host(topic = TOPIC, minIsr = 2, isCleanShutdown = false): Partition {
     const config = topicConfigOf(
       parseBrokerConfig({
@@ -145,7 +145,7 @@ export class BenchNode implements NodeView {
   }
 }
 
-/** All state checks over nodes whose every move is the test's. */
+/** Runs all state checks against nodes that the test drives step by step. */
 export class StateBench implements StateReport {
   readonly world = new SimWorld({ seed: 5 })
   readonly nodes = new Map<number, BenchNode>()
@@ -155,7 +155,7 @@ export class StateBench implements StateReport {
   isMetadataLost = false
   readonly history = new History(() => this.world.scheduler.nowMs)
   readonly checks: readonly StateCheck[]
-  /** A node is in the middle of a step until the test lets the checks look. */
+  /** Suppresses events while a node is being constructed. */
   #isQuiet = false
 
   constructor(options: { readonly readsFiles?: boolean; readonly nodes?: number } = {}) {
@@ -173,7 +173,7 @@ export class StateBench implements StateReport {
     for (let id = 1; id <= (options.nodes ?? 3); id += 1) this.begin(id)
   }
 
-  /** A new life of a node. */
+  /** Starts a new incarnation of a node. */
   begin(nodeId: number, life: { lostDisk?: boolean; lostTail?: boolean } = {}): BenchNode {
     this.#isQuiet = true
     const node = new BenchNode(this, nodeId)
@@ -194,7 +194,7 @@ export class StateBench implements StateReport {
     for (const check of this.checks) check.onEvent?.(event)
   }
 
-  /** The end of a step of each of these nodes. */
+  /** Runs the checks that follow a step of each of these nodes. */
   look(...nodeIds: number[]): void {
     for (const id of nodeIds) {
       for (const check of this.checks) check.afterNode?.(this.node(id))
@@ -225,12 +225,12 @@ export class StateBench implements StateReport {
     return this.counts.get(invariant) ?? 0
   }
 
-  /** Invariants that were found broken, each once, in the order of the finds. */
+  /** The violated invariants, without duplicates, in order of detection. */
   get broken(): readonly string[] {
     return [...new Set(this.messages.map((message) => message.slice(0, message.indexOf(':'))))]
   }
 
-  /** Three replicas, led by node 1 in epoch 1, seen by the checks. */
+  /** Creates three replicas, led by node 1 in epoch 1, and runs the checks. */
   replicas(): readonly Partition[] {
     const hosted = [1, 2, 3].map((id) => this.node(id).host())
     hosted.forEach((partition, index) => {
@@ -241,7 +241,7 @@ export class StateBench implements StateReport {
     return hosted
   }
 
-  /** Appends on the metadata log of a leader; looked at. */
+  /** Appends to a leader's metadata log and runs the checks. */
   write(nodeId: number, epoch: number, records: readonly MetadataRecord[]): number {
     const { log } = this.node(nodeId).quorum
     const values = records.map((record) => ({ key: null, value: encodeMetadataRecord(record) }))
@@ -252,14 +252,14 @@ export class StateBench implements StateReport {
     return base
   }
 
-  /** Copies what `from` has and `to` has not of the metadata log. */
+  /** Copies the metadata batches that `to` lacks from `from`. */
   replicate(from: number, to: number): void {
     const target = this.node(to).quorum.log
     target.appendAsFollower(bytesOf(this.node(from).quorum.log, target.logEndOffset), 1)
     this.look(to)
   }
 
-  /** The metadata leader has heard that all below is on a majority. */
+  /** Advances the high watermark of the metadata log. */
   commit(nodeId: number, highWatermark: number): void {
     const { quorum } = this.node(nodeId)
     quorum.highWatermark = highWatermark
@@ -310,7 +310,7 @@ export function stateOf(change: Partial<PartitionState>): PartitionState {
   }
 }
 
-/** A producer's batch; `sequence` -1: not idempotent. */
+/** A producer's batch. It is not idempotent if `sequence` is -1. */
 export function producedBatch(values: readonly string[], sequence = -1, epoch = 0): Buffer {
   const session =
     sequence === -1 ? {} : { producerId: 7, producerEpoch: epoch, baseSequence: sequence }
@@ -333,7 +333,7 @@ export function follow(follower: Partition, records: Buffer, highWatermark = 0):
   appendAsFollower(follower, { leaderEpoch, records, highWatermark, logStartOffset: 0 })
 }
 
-/** The leader hears a fetch of this offset. */
+/** Notifies the leader of a follower fetch at this offset. */
 export function fetched(leader: Partition, brokerId: number, offset: number): void {
   const brokerEpoch = 100 + brokerId
   const { leaderEpoch } = leader

@@ -3,13 +3,13 @@ import type { Admin } from '../../../src/client/index.ts'
 import { produceApi } from '../../../src/wire/messages/00-produce.ts'
 import { writeBatch } from '../../../src/wire/record-batch.ts'
 
-/** The newest version that names topics; it is also too old for the broker to tell the coordinator itself. */
+/** The last version before transaction version 2, in which the broker adds the partition itself. */
 const PRODUCE_VERSION = 11
 const TIMEOUT_MS = 5000
 
 /**
- * Leaves an open transaction in a partition of which no coordinator knows, as a delayed Produce of an old client could.
- * The brokers need `transaction.partition.verification.enable=false`.
+ * Creates a hanging transaction that no coordinator knows of, as a delayed Produce from an old
+ * client can. The brokers need `transaction.partition.verification.enable=false`.
  */
 export async function leaveTransactionOpen(
   admin: Admin,
@@ -20,7 +20,7 @@ export async function leaveTransactionOpen(
   const leader = described?.partitions[partition]?.leader ?? -1
   const records = writeBatch({
     records: [{ key: null, value: Buffer.from('open') }],
-    // Open for some time, also for who asks within the same millisecond.
+    // Backdated, so that the transaction has a nonzero age even within the same millisecond.
     timestampMs: Date.now() - 1000,
     producerId,
     producerEpoch: 0,

@@ -7,7 +7,7 @@ import type { Api, Input } from '../../../src/wire/schema.ts'
 
 const TIMEOUT_MS = 10_000
 
-/** One request over a TCP connection of its own. */
+/** Sends one request over a new TCP connection. */
 export function ask<Req, Res>(
   address: Address,
   api: Api<Req, Res>,
@@ -29,7 +29,7 @@ export function ask<Req, Res>(
   })
 }
 
-/** Sends bytes as they are and gives what came back until the broker closed the connection, or `wantedBytes`. */
+/** Sends raw bytes, then reads until the broker closes the connection or `wantedBytes` arrive. */
 export function sendBytes(
   address: Address,
   bytes: Buffer,

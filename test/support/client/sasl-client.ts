@@ -8,7 +8,7 @@ import type { Api, Input } from '../../../src/wire/schema.ts'
 
 export const CLOSED = 'closed'
 
-/** One connection that says what it is told to, also what no client should. Every answer may be `closed` instead. */
+/** A connection that can send invalid SASL exchanges. Any response may be `CLOSED` instead. */
 export class SaslClient {
   readonly #socket: Socket
   #received = Buffer.alloc(0)
@@ -79,11 +79,11 @@ export class SaslClient {
 
 export interface ScramProof {
   readonly last: string
-  /** What a server has to answer to it that knows the password. */
+  /** The server-final message expected from a server that knows the password. */
   readonly answer: string
 }
 
-/** A client's last words in SCRAM (RFC 5802), by hand: `bare` is what it said first, without the head. */
+/** Computes the SCRAM client-final message (RFC 5802). `bare` is client-first-message-bare. */
 export function scramProof(
   mechanismName: string,
   password: string,

@@ -4,7 +4,7 @@ import { settle } from '../sim/sim-promise.ts'
 
 export const ADMIN_TIMEOUT_MS = 3000
 
-/** An admin client of scripted brokers that know topic `t` with two partitions. */
+/** An admin client for scripted brokers that host topic `t` with two partitions. */
 export function scriptedAdmin(brokers = 1) {
   const scripted = new ScriptedCluster({ brokers })
   scripted.createTopic('t', 2)

@@ -19,7 +19,6 @@ import { decodeMessage, type Api, type Input } from '../../../src/wire/schema.ts
 
 const SIZE_PREFIX_BYTES = 4
 
-/** One request as a broker saw it. */
 export interface SeenRequest<Req> {
   readonly api: string
   readonly version: number
@@ -27,17 +26,17 @@ export interface SeenRequest<Req> {
   readonly clientId: string | null
   readonly body: Req
   readonly atMs: number
-  /** Counts the connections of the broker. */
+  /** The sequence number of the connection on this broker. */
   readonly connection: number
 }
 
 export interface Reply<Res> {
   (body: Input<Res>): void
-  /** Ends the connection without an answer. */
+  /** Closes the connection without a response. */
   drop(): void
-  /** Goes on without an answer, as for Produce with acks=0. */
+  /** Continues without a response, as for Produce with acks=0. */
   skip(): void
-  /** Answers with these bytes, framed but otherwise as they are. */
+  /** Responds with these raw bytes, adding only the size prefix. */
   raw(bytes: Buffer): void
 }
 
@@ -50,12 +49,12 @@ interface BrokerConnection {
   isBusy: boolean
 }
 
-/** Advertised ranges by api key, instead of all that the tables know. */
+/** Version ranges to advertise by API key, in place of the full supported ranges. */
 export type Ranges = ReadonlyMap<number, readonly [min: number, max: number]>
 
 /**
- * A broker that answers by script, with the real codec over any network. Like a real one it handles the requests of
- * a connection one after the other. A request without a handler drops the connection.
+ * A broker with scripted responses that uses the real codec on any network. Like a real broker, it
+ * handles one request at a time per connection. A request without a handler closes the connection.
  */
 export class ScriptedBroker {
   readonly address: Address
@@ -83,12 +82,12 @@ export class ScriptedBroker {
     return this.#open.size
   }
 
-  /** Answers an API from now on, instead of what was set before. */
+  /** Sets or replaces the handler for an API. */
   on<Req, Res>(api: Api<Req, Res>, handler: Handler<Req, Res>): void {
     this.#handlers.set(api.key, handler as Handler<unknown, unknown>)
   }
 
-  /** Lets the next requests of an API be handled by these, one each, and the handler set before after them. */
+  /** Uses each of these handlers for one request, then restores the previous handler. */
   next<Req, Res>(api: Api<Req, Res>, ...handlers: readonly Handler<Req, Res>[]): void {
     const usual = this.#handlers.get(api.key) as Handler<Req, Res> | undefined
     const queue = [...handlers]
@@ -102,7 +101,7 @@ export class ScriptedBroker {
     this.#ranges = ranges
   }
 
-  /** Finalized features that new connections are told of. */
+  /** Sets the finalized features that are reported to new connections. */
   finalize(features: Readonly<Record<string, number>>): void {
     this.#features = new Map(Object.entries(features))
   }
@@ -231,7 +230,7 @@ export class ScriptedBroker {
   }
 }
 
-/** The version 0 body that a broker sends to a client that is too new (KIP-511). */
+/** The version 0 ApiVersions response to a client that is too new (KIP-511). */
 function unsupportedVersion(request: SeenRequest<unknown>, newest: number): Buffer {
   const frame = encodeResponse(apiVersionsApi, 0, request.correlationId, {
     errorCode: ErrorCode.UNSUPPORTED_VERSION,

@@ -47,18 +47,19 @@ interface ScriptedTopic {
 }
 
 const PORT = 9092
-/** A Fetch that waits looks so often for what was appended. */
+/** How often a delayed Fetch polls for new records. */
 const FETCH_LOOK_MS = 5
 
 /**
- * Some scripted brokers that know one cluster: Metadata, Produce, Fetch, ListOffsets, FindCoordinator and
- * InitProducerId do the plain thing on logs in memory; everything can be overridden per broker. Broker n is `bn`.
+ * A cluster of scripted brokers with in-memory logs. Metadata, Produce, Fetch, ListOffsets,
+ * FindCoordinator and InitProducerId have default handlers, which tests can override per broker.
+ * The host name of broker n is `bn`.
  */
 export class ScriptedCluster {
   readonly world: SimWorld
   readonly brokers = new Map<number, ScriptedBroker>()
   readonly topics = new Map<string, ScriptedTopic>()
-  /** The broker that all groups are coordinated by. */
+  /** The broker that coordinates all groups. */
   coordinator = 1
   #nextProducerId = 1000
   #checksSequences = false
@@ -79,7 +80,6 @@ export class ScriptedCluster {
     return [...this.brokers.keys()].map((id) => `b${id}:${PORT}`).join()
   }
 
-  /** Ports of the machine that clients run on. */
   get clientNode(): SimNode {
     return this.world.node('client')
   }
@@ -92,7 +92,7 @@ export class ScriptedCluster {
     return this.brokers.get(id)!
   }
 
-  /** Leaders are given to the brokers in turn. */
+  /** Assigns leaders round-robin. */
   createTopic(name: string, partitionCount: number): void {
     const ids = [...this.brokers.keys()]
     const random = this.world.random(`topic ${name}`)
@@ -124,7 +124,7 @@ export class ScriptedCluster {
     return last === undefined ? startOffset : batchLastOffset(last, 0) + 1
   }
 
-  /** Appends as a leader does, without asking who the leader is. Returns the first offset. */
+  /** Appends a batch without checking leadership. Returns the base offset. */
   append(topic: string, partition: number, batch: Buffer): number {
     const state = this.partition(topic, partition)
     const baseOffset = this.endOffset(topic, partition)
@@ -134,7 +134,7 @@ export class ScriptedCluster {
     return baseOffset
   }
 
-  /** Appends values, one batch, a record each. */
+  /** Appends one batch with a record for each value. */
   fill(
     topic: string,
     partition: number,
@@ -160,12 +160,12 @@ export class ScriptedCluster {
     return name
   }
 
-  /** From now on batches with a producer id are checked as a broker does: duplicates, order, epochs. */
+  /** Enables a broker's duplicate, sequence and epoch checks for batches with a producer ID. */
   dropDuplicates(): void {
     this.#checksSequences = true
   }
 
-  /** What `produceApi` does: one partition of one request, stored. */
+  /** The default handling of one partition in a Produce request. */
   produce(topic: string, index: number, records: Buffer): Input<PartitionProduceResponse> {
     const header = readBatchHeader(records, 0)
     if (this.#checksSequences && header.producerId >= 0) {

@@ -24,8 +24,8 @@ interface Member {
 }
 
 /**
- * The least of a group coordinator: a round ends when every member has joined again. Sessions do not expire by
- * themselves, `kick` does that.
+ * A minimal group coordinator. A rebalance completes when every member has rejoined. Sessions
+ * expire only through `kick`.
  */
 export class ScriptedGroup {
   readonly members = new Map<string, Member>()
@@ -38,7 +38,7 @@ export class ScriptedGroup {
   readonly #assignments = new Map<string, Buffer>()
   #nextId = 1
 
-  /** Serves every group of the cluster, on each of its brokers that is the coordinator at the time. */
+  /** Serves all groups on whichever broker is currently the coordinator. */
   constructor(cluster: ScriptedCluster) {
     for (const [id, broker] of cluster.brokers) {
       const isElsewhere = (): boolean => cluster.coordinator !== id
@@ -102,7 +102,7 @@ export class ScriptedGroup {
     }
   }
 
-  /** The member's session is over. */
+  /** Expires the member's session. */
   kick(memberId: string): void {
     if (!this.members.delete(memberId)) return
     this.#prepare()

@@ -18,13 +18,13 @@ interface Member {
 const INTERVAL_MS = 100
 
 /**
- * A coordinator of KIP-848 for one topic: shares out in order of joining, and gives a partition to its next owner when
- * the last one has said that it is without it.
+ * A KIP-848 coordinator for one topic. It assigns partitions in join order, and moves a partition
+ * to its new owner only after the previous owner has revoked it.
  */
 export class ScriptedReconcilingGroup {
   readonly members = new Map<string, Member>()
   readonly offsets = new Map<string, number>()
-  /** What a commit is answered until this is NONE again. */
+  /** The error that offset commits return. */
   commitError: number = ErrorCode.NONE
   epoch = 0
   readonly #topicId: string
@@ -72,7 +72,7 @@ export class ScriptedReconcilingGroup {
     )
   }
 
-  /** The member's session is over. */
+  /** Expires the member's session. */
   kick(memberId: string): void {
     if (this.members.delete(memberId)) this.epoch += 1
   }

@@ -15,14 +15,12 @@ import * as transactionCoordinator from '../../../src/wire/records/transaction-c
 
 export type AnySchema = MessageSchema<unknown>
 
-/** Every message table there is. */
 export const allMessages: readonly AnySchema[] = [
   ...apis.flatMap((api) => [api.request, api.response]),
   ...schemasIn(data),
   ...schemasIn(header),
 ]
 
-/** Every record table there is. */
 export const allRecords: readonly AnySchema[] = [
   groupCoordinator,
   metadata,
@@ -37,7 +35,7 @@ export function versionsOf(schema: AnySchema): number[] {
   return Array.from({ length: max - min + 1 }, (_, index) => min + index)
 }
 
-/** What decoding bytes that may be anything must do: give a value or throw a `WireError`. */
+/** Checks that decoding arbitrary bytes either returns a value or throws a `WireError`. */
 export function valueOrWireError(decode: () => unknown): void {
   try {
     decode()
@@ -46,7 +44,7 @@ export function valueOrWireError(decode: () => unknown): void {
   }
 }
 
-/** A whole message: random where the version has the field, its default elsewhere. */
+/** A message with random values for the version's fields and defaults for the rest. */
 export function arbitraryMessage(
   schema: AnySchema,
   version: number,

@@ -48,7 +48,7 @@ const optional: fc.Arbitrary<SchemaAndValue> = fc
 
 const leaf = fc.oneof(primitive, logical, optional)
 
-/** Names that no JSON object moves to the front. */
+/** Field names. `__proto__` is excluded because it is special in JavaScript objects. */
 const name = fc.string({ minLength: 1, maxLength: 8 }).filter((text) => text !== '__proto__')
 
 /** Data of every type with its schema, two levels deep. */

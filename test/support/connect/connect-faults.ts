@@ -21,15 +21,15 @@ const SETTINGS = {
 
 export interface FaultsOptions {
   readonly seed: number
-  /** Made anew for each life of the worker. */
+  /** Called once for each incarnation of the worker. */
   readonly plugin: () => Plugin
   readonly isExactlyOnce: boolean
   readonly connector: Properties
 }
 
 /**
- * Three simulated brokers and a worker with one task. The worker is killed, or stands still while another takes its place and
- * then goes on, or a broker dies, as the seed says.
+ * Three simulated brokers and a worker with one task. The seed chooses each fault: the worker is
+ * killed, the worker pauses and resumes after it has been replaced, or a broker crashes.
  */
 export class ConnectFaults {
   readonly cluster: SimCluster
@@ -81,7 +81,7 @@ export class ConnectFaults {
     await this.cluster.world.runUntilAsync(() => false, ms, { settles: 'marked' })
   }
 
-  /** Begins the task on the present node, as a herder would that thinks the old one is gone. */
+  /** Starts the task on the current node, as a herder does once it presumes the old one dead. */
   start(): void {
     const node = this.#nodes[this.#current]!
     if (!node.isUp) node.restart()
@@ -96,7 +96,7 @@ export class ConnectFaults {
     await this.wait(this.client.admin().createTopics([topic]))
   }
 
-  /** Reads committed records of a topic until they are enough, and what comes a little later. */
+  /** Reads committed records until there are enough, then briefly waits for any extra ones. */
   async read(
     topic: string,
     isEnough: (records: readonly ConsumerRecord[]) => boolean,
@@ -115,7 +115,7 @@ export class ConnectFaults {
     return records
   }
 
-  /** Work, with something that goes wrong in each round. */
+  /** Runs the task and injects one fault per round. */
   async disturbFor(rounds: number): Promise<void> {
     for (let round = 0; round < rounds; round += 1) {
       await this.pass(200 + this.#random() * 1200)

@@ -12,7 +12,7 @@ import type {
 } from '../../../connect/api/plugin-types.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
 
-/** A record with the offset `at` of the source's only part, for topic `t`. */
+/** A record for topic `t`, at offset `at` of the only source partition. */
 export function sourceRecord(at: number, more: Partial<SourceRecord> = {}): SourceRecord {
   return {
     sourcePartition: { file: 'f' },
@@ -29,7 +29,7 @@ export function sourceRecord(at: number, more: Partial<SourceRecord> = {}): Sour
   }
 }
 
-/** A source whose tasks do what a test says; `Scripted` is its class. */
+/** A source connector with scripted tasks. Its class name is `Scripted`. */
 export function scriptedSource(
   poll: (
     context: SourceTaskContext,
@@ -80,7 +80,7 @@ export function scriptedSink(
   }
 }
 
-/** Gives the batches one after the other, then waits for ever. */
+/** Returns one batch per poll, then blocks forever. */
 export function batches(
   ...all: (readonly SourceRecord[] | null)[]
 ): (context: SourceTaskContext) => Promise<readonly SourceRecord[] | null> {

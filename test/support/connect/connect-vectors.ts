@@ -55,7 +55,7 @@ export class VectorReader {
     this.#encoded = schemas
   }
 
-  /** Kafka has schemas of lists and maps whose items have none; ours are no schema then. */
+  /** Returns null for array and map schemas without an item schema, which only Kafka allows. */
   schema(place: number | null | undefined): Schema | null {
     return place === null || place === undefined || this.#lacksItems(place)
       ? null
@@ -100,7 +100,7 @@ export class VectorReader {
     }
   }
 
-  /** `before` gives what a result leaves out because it is unchanged. */
+  /** `before` supplies the fields that a result omits because they are unchanged. */
   record(encoded: EncodedRecord, before: SinkRecord | null): SinkRecord {
     const pick = <T>(name: keyof EncodedRecord, read: () => T, old: T | undefined): T =>
       before !== null && encoded[name] === undefined ? old! : read()
@@ -154,7 +154,7 @@ export class VectorReader {
   }
 }
 
-/** Data as one line of text that shows every difference. The order of maps does not count: Java's HashMap has none. */
+/** Formats data as one line for comparison. Map order is ignored, as Java's HashMap has none. */
 export function dataText(value: Value): string {
   if (value === null || typeof value !== 'object') {
     return typeof value === 'string' ? JSON.stringify(value) : String(value)
@@ -190,7 +190,7 @@ export function schemaLine(schema: Schema | null): string {
   return `${type}${isOptional ? '?' : ''}${about.join('')}${given}${inner.length === 0 ? '' : `(${inner.join('; ')})`}`
 }
 
-/** One text for each part of a record. */
+/** Formats each field of a record as a string. */
 export function recordTexts(record: SinkRecord): unknown {
   return {
     topic: record.topic,
@@ -211,8 +211,8 @@ const OUR_ERRORS: Readonly<Record<string, string>> = {
 }
 
 /**
- * What an error of ours must look like. For a null pointer and its like it is enough that there is one; Java's
- * addresses of objects do not count.
+ * A matcher for the error that Kafkette must throw. Any error matches a NullPointerException or
+ * similar, and Java object addresses are ignored.
  */
 export function expectedError({ error, message }: VectorError): unknown {
   const name = OUR_ERRORS[error]

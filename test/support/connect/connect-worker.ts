@@ -14,14 +14,14 @@ import { settle, settleFor } from '../sim/sim-promise.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 
-/** A worker in simulated time over a Kafka in memory; it notes what its herder would hear. */
+/** A worker with virtual time and an in-memory Kafka. It records the calls to its herder. */
 export class WorkerFixture {
   readonly world = new SimWorld({ seed: 1 })
   readonly ports = this.world.node('worker').ports
   readonly kafka = new MemoryKafka(this.ports.clock)
   readonly offsets = new MemoryOffsets()
   readonly events: WorkerEvent[] = []
-  /** `c RUNNING`, `c-0 FAILED`, in order. */
+  /** State changes in order, such as `c RUNNING` and `c-0 FAILED`. */
   readonly states: string[] = []
   readonly traces: string[] = []
   readonly topics = new Set<string>()
@@ -91,7 +91,7 @@ export class WorkerFixture {
     return await settle(this.world, promise)
   }
 
-  /** The outcome of something that is to fail. */
+  /** Returns the error of a promise that is expected to reject. */
   async failure(promise: Promise<unknown>): Promise<Error> {
     return await this.wait(
       promise.then(

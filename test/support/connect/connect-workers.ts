@@ -27,11 +27,11 @@ import type { ClientPorts } from '../../../src/client/index.ts'
 import type { Clock } from '../../../src/ports/clock.ts'
 
 const COUNTING_SOURCE = 'test.CountingSourceConnector'
-/** Nobody answers any more. */
+/** The timeout for requests between workers. */
 const ANSWER_MS = 5000
 const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 
-/** A task that was started on a worker, and ended when `endMs` is not null. */
+/** One run of a task on a worker. `endMs` is null while it is running. */
 export interface TaskRun {
   readonly worker: string
   readonly task: string
@@ -47,12 +47,12 @@ export interface TestWorker {
   readonly events: WorkerEvent[]
 }
 
-/** Workers of one group in this process, without REST servers: they reach each other by their URLs directly. */
+/** An in-process group of workers. They call each other directly instead of through REST. */
 export class ConnectWorkers {
   readonly workers = new Map<string, TestWorker>()
   /** Every task that ran anywhere. */
   readonly runs: TaskRun[] = []
-  /** Who cannot be reached by the others. */
+  /** The workers that the others cannot reach. */
   readonly unreachable = new Set<string>()
   readonly #settings: Properties
 
@@ -60,7 +60,7 @@ export class ConnectWorkers {
     this.#settings = settings
   }
 
-  /** Makes a worker, which the test starts. */
+  /** Creates a worker without starting it. */
   create(name: string, ports: ClientPorts, own: Properties = {}): TestWorker {
     const events: WorkerEvent[] = []
     const emit = (event: WorkerEvent): void => void events.push(event)
@@ -107,7 +107,7 @@ export class ConnectWorkers {
     return loads
   }
 
-  /** The worker is gone without a word. */
+  /** Kills a worker without a clean shutdown. */
   kill(name: string, atMs: number): void {
     this.unreachable.add(name)
     this.workers.delete(urlOf(name))
@@ -194,7 +194,7 @@ export class ConnectWorkers {
   }
 }
 
-/** Settings of a connector whose tasks do nothing unless they have a topic. */
+/** The config of a connector whose tasks are idle unless a topic is set. */
 export function countingSource(name: string, tasks: number, more: Properties = {}): Properties {
   return {
     name,

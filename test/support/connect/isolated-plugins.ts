@@ -2,8 +2,8 @@ import type { SinkConnectorPlugin, SinkTaskContext } from '../../../connect/api/
 import { ConfigDef } from '../../../src/base/config-def.ts'
 
 /**
- * A sink that does with its thread what each record tells: `block`, `exit`, `throw`; anything else is fine. Its connector
- * blocks in the method that the setting `blocks` names; with `never`, the promise of its `validate` stays open.
+ * A sink that misbehaves on records with the value `block`, `exit` or `throw`. Its connector blocks
+ * in the method that the `blocks` config names. With `never`, `validate` never settles.
  */
 export const rudeSinkPlugin: SinkConnectorPlugin = {
   kind: 'sink',

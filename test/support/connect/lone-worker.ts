@@ -14,11 +14,11 @@ import type { ClientPorts } from '../../../src/client/index.ts'
 
 const STRING = 'org.apache.kafka.connect.storage.StringConverter'
 
-/** A worker of the group `g` without its herder: a test starts its only task. */
+/** A worker in group `g` without a herder. The test starts its only task. */
 export class LoneWorker {
   readonly states: string[] = []
   readonly traces: string[] = []
-  /** What it said. */
+  /** The worker's log messages. */
   readonly messages: string[] = []
   readonly #offsets: OffsetStore
   readonly worker: Worker

@@ -6,12 +6,12 @@ import type {
   TopicLog,
 } from '../../../connect/store/topic-log.ts'
 
-/** A topic of one partition in memory, with as many readers as a test opens. */
+/** An in-memory topic with one partition and any number of readers. */
 export class MemoryTopic {
   readonly records: LogRecord[] = []
   readonly #clock: Clock
   readonly #logs: MemoryTopicLog[] = []
-  /** What a send ends with; null: it is stored. */
+  /** Returns the error that fails a send, or null to store the record. */
   onSend: (record: NewLogRecord) => Error | null = () => null
 
   constructor(clock: Clock) {
@@ -23,7 +23,7 @@ export class MemoryTopic {
     return this.records.map(({ key, value }) => `${key!.toString()}=${value?.toString() ?? null}`)
   }
 
-  /** Key and value of the newest record of each key that has no tombstone. */
+  /** The newest value of each key, omitting deleted keys. */
   compacted(): ReadonlyMap<string, string> {
     const last = new Map<string, string>()
     for (const { key, value } of this.records) {

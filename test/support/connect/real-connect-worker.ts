@@ -18,7 +18,7 @@ export const realPorts = {
 type Rest =
   ConstructorParameters<typeof LoneWorker> extends [string, unknown, ...infer R] ? R : never
 
-/** On real ports, which can die as those of a process do under SIGKILL. */
+/** A worker with real I/O that a test can kill as if by SIGKILL. */
 export class RealWorker extends LoneWorker {
   readonly #life: ScopedPorts
 
@@ -33,7 +33,7 @@ export class RealWorker extends LoneWorker {
     this.#life = life
   }
 
-  /** No timer and no connection of it goes on. */
+  /** Stops all of the worker's timers and connections. */
   kill(): void {
     this.#life.kill()
   }

@@ -1,7 +1,7 @@
 import { RequestError } from '../../../connect/api/errors.ts'
 import type { Herder } from '../../../connect/herder/herder.ts'
 
-/** A herder that answers what a test says, and 404 to everything else. */
+/** A herder with scripted methods. All other methods fail with 404. */
 export function scriptedHerder(answers: Partial<Herder>): Herder {
   return new Proxy(answers as Herder, {
     get: (target, name) => {

@@ -1,7 +1,7 @@
 import type { SourceConnectorPlugin } from '../../../connect/api/plugin-types.ts'
 import { ConfigDef } from '../../../src/base/config-def.ts'
 
-/** A connector without tasks that throws and rejects where no call of its worker can catch it. */
+/** A connector without tasks that raises uncaught exceptions and unhandled rejections. */
 export const strayPlugin: SourceConnectorPlugin = {
   kind: 'source',
   className: 'test.StrayConnector',

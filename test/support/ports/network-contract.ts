@@ -9,7 +9,7 @@ export interface NetworkHarness extends PortHarness {
   readonly host: string
 }
 
-/** A handler that writes down all that happens to its connection. */
+/** A handler that records every event on its connection. */
 export class RecordingEnd {
   opens = 0
   drains = 0
@@ -48,7 +48,7 @@ export class RecordingEnd {
   }
 }
 
-/** Listens and waits until that is so; `accepted` grows with every connection. */
+/** Starts a listener and waits until it is ready. `accepted` collects its connections. */
 export async function listenOn(
   harness: NetworkHarness,
   port = 0,
@@ -91,7 +91,7 @@ export async function connected(
   return { listener, client, server: accepted[0]! }
 }
 
-/** What each `Network` does alike. */
+/** The contract tests for `Network` implementations. */
 export function describeNetwork(name: string, create: () => NetworkHarness): void {
   describe(`${name} as a network`, () => {
     const start = harnesses(create)

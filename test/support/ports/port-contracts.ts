@@ -6,9 +6,9 @@ import type { Random } from '../../../src/ports/random.ts'
 import type { Store } from '../../../src/ports/store.ts'
 import { PATIENCE_MS } from '../eventually.ts'
 
-/** What every harness of a port contract can do besides giving the port. */
+/** The members that all contract test harnesses share. */
 export interface PortHarness {
-  /** Lets the port work until the condition holds; rejects when it never does. */
+  /** Runs the port until the condition holds. Rejects if it never does. */
   readonly until: (condition: () => boolean) => Promise<void>
   readonly dispose: () => Promise<void> | void
 }
@@ -25,7 +25,7 @@ export interface ClockHarness extends PortHarness {
   readonly clock: Clock
 }
 
-/** `until` for ports that live in the event loop of this process. */
+/** `until` for ports that run on the real event loop. */
 export async function untilInEventLoop(condition: () => boolean): Promise<void> {
   const deadline = performance.now() + PATIENCE_MS
   while (!condition()) {
@@ -49,7 +49,7 @@ export function harnesses<H extends PortHarness>(create: () => H): () => H {
   }
 }
 
-/** What each `Disk` does alike. */
+/** The contract tests for `Disk` implementations. */
 export function describeDisk(name: string, create: () => DiskHarness): void {
   describe(`${name} as a disk`, () => {
     const start = harnesses(create)
@@ -234,7 +234,7 @@ export function describeDisk(name: string, create: () => DiskHarness): void {
   })
 }
 
-/** What each `Store` does alike. */
+/** The contract tests for `Store` implementations. */
 export function describeStore(name: string, create: () => StoreHarness): void {
   describe(`${name} as a store`, () => {
     const start = harnesses(create)
@@ -306,7 +306,7 @@ export function describeStore(name: string, create: () => StoreHarness): void {
   })
 }
 
-/** What each `Clock` does alike. */
+/** The contract tests for `Clock` implementations. */
 export function describeClock(name: string, create: () => ClockHarness): void {
   describe(`${name} as a clock`, () => {
     const start = harnesses(create)
@@ -368,7 +368,7 @@ export function describeClock(name: string, create: () => ClockHarness): void {
   })
 }
 
-/** What each `Random` does alike. */
+/** The contract tests for `Random` implementations. */
 export function describeRandom(name: string, create: () => Random): void {
   describe(`${name} as randomness`, () => {
     it('generates words, bounded integers and bytes', () => {

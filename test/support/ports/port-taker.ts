@@ -1,4 +1,4 @@
-// A process beside the test that looks for as many free ports as its argument says, and keeps them until it ends.
+// A child process that reserves as many free ports as its argument specifies, until it exits.
 import { findFreePort } from '../../../src/real/free-port.ts'
 
 const ports: number[] = []

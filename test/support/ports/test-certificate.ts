@@ -1,4 +1,7 @@
-/** Of `localhost` and 127.0.0.1, signed by itself, good until 2126. For tests only: the key is public. */
+/**
+ * A self-signed certificate for `localhost` and 127.0.0.1, valid until 2126. It is for tests only,
+ * because its private key is public.
+ */
 export const TEST_CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBnDCCAUGgAwIBAgIUTnMXMSsGNG5zOsjAl1i8jSrd8yswCgYIKoZIzj0EAwIw
 FDESMBAGA1UEAwwJbG9jYWxob3N0MCAXDTI2MTIxODA0NTIzOVoYDzIxMjYxMTI0
@@ -19,7 +22,7 @@ VlstYdX/greD9K6j5iarzfChNTJrWvkHWp6B0RFNl75U+5OjDN/dMtgr
 -----END PRIVATE KEY-----
 `
 
-/** Both as a PKCS12 store in base64; its password is `secret`. */
+/** The certificate and key as a base64 PKCS12 store with the password `secret`. */
 export const TEST_STORE =
   'MIIELAIBAzCCA+IGCSqGSIb3DQEHAaCCA9MEggPPMIIDyzCCAoIGCSqGSIb3DQEHBqCCAnMwggJvAgEAMIICaAYJKo' +
   'ZIhvcNAQcBMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAgLHUxP8V4kSwICCAAwDAYIKoZIhvcNAgkFADAd' +

@@ -16,7 +16,9 @@ export interface SimAddress {
 const TIMEOUT_MS = 2000
 const RETRY_MS = 50
 
-/** A client of callbacks only, so that a simulated run needs no promises: it asks again until it is answered. */
+/**
+ * A client that retries until it succeeds. It uses callbacks, so a simulation needs no promises.
+ */
 export class SimClient {
   readonly #ports: NodePorts
   readonly #bootstrap: readonly SimAddress[]

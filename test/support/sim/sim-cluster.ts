@@ -5,11 +5,11 @@ import { SimWorld } from '../../../src/sim/sim-world.ts'
 
 const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
-/** Ids of controllers that are nodes of their own follow it, as `c1` is 101. */
+/** The base for the IDs of dedicated controllers: `c1` is 101. */
 const CONTROLLER_ID_BASE = 100
 const CLUSTER_ID = 'SimulatedClusterAAAAAA'
 
-/** Short time-outs: a simulated minute costs, and nothing here is slow. */
+/** Short timeouts, which keep simulations fast. */
 const PROPERTIES: Readonly<Record<string, string>> = {
   'broker.heartbeat.interval.ms': '200',
   'broker.session.timeout.ms': '1500',
@@ -26,12 +26,12 @@ const PROPERTIES: Readonly<Record<string, string>> = {
 export interface SimClusterOptions {
   readonly seed: number
   readonly brokers: number
-  /** Controllers as nodes of their own, `c1` and so on; none: every broker is a controller too. */
+  /** The number of dedicated controllers (`c1`, ...). With none, nodes run in combined mode. */
   readonly controllers?: number
   readonly properties?: Readonly<Record<string, string>>
 }
 
-/** Whole nodes, the same code as over TCP and disk, in a simulated world. */
+/** Complete nodes that run the production code in a simulated world. */
 export class SimCluster {
   readonly world: SimWorld
   /** The brokers. */
@@ -57,7 +57,7 @@ export class SimCluster {
     for (const id of this.allIds) this.#start(id)
   }
 
-  /** Of the brokers. */
+  /** The broker IDs. */
   get ids(): readonly number[] {
     return this.nodes.map((_, index) => index + 1)
   }
@@ -71,7 +71,7 @@ export class SimCluster {
     return [...new Set([...this.controllerIds, ...this.ids])].toSorted((a, b) => a - b)
   }
 
-  /** The last node that the quorum is known to have elected. */
+  /** The most recently elected quorum leader. */
   get controllerId(): number {
     return this.#controllerId
   }
@@ -102,7 +102,7 @@ export class SimCluster {
     this.#start(id)
   }
 
-  /** Ends a node in order; `isEnded` tells when. */
+  /** Starts a clean shutdown. `isEnded` becomes true when it completes. */
   shutdown(id: number): { readonly isEnded: boolean } {
     const state = { isEnded: false }
     this.#running.get(id)!.shutdown('controlled', () => (state.isEnded = true))

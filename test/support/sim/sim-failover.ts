@@ -5,7 +5,6 @@ import { SimCluster } from './sim-cluster.ts'
 const TOPIC = 'orders'
 const RECORDS = 60
 
-/** What one run showed. */
 export interface SimFailover {
   readonly hash: string
   readonly rows: number
@@ -16,7 +15,7 @@ export interface SimFailover {
   readonly isr: readonly number[]
 }
 
-/** Produces record after record; half-way the leader of the partition is crashed and later restarted. */
+/** Produces records one at a time. The leader crashes halfway through and later restarts. */
 export function simFailover(
   seed: number,
   options: { readonly losesUnsynced: boolean },

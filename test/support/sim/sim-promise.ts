@@ -8,8 +8,8 @@ type Outcome<T> =
   | { readonly kind: 'error'; readonly error: unknown }
 
 /**
- * The value of a promise that only the simulated world can settle: runs one event after the other and lets promises
- * go on in between. Rejects as the promise does, or when it is open after `limitMs`.
+ * Awaits a promise that depends on the simulation, by running events and promise callbacks
+ * alternately. Rejects if the promise rejects or is still pending after `limitMs`.
  */
 export async function settle<T>(
   world: SimWorld,
@@ -32,7 +32,7 @@ export async function settle<T>(
   throw new Error(`not settled within ${MAX_STEPS} events`)
 }
 
-/** Runs the world for a while, with promises going on in between. */
+/** Runs the world for `ms`, letting promise callbacks run between events. */
 export async function settleFor(world: SimWorld, ms: number): Promise<void> {
   const limitUs = world.scheduler.nowUs + ms * 1000
   do await turn()
