@@ -64,7 +64,7 @@ class World {
     })
   }
 
-  /** Errors by partition of the topics that one marker is for. */
+  /** Writes one marker and returns the error for each partition. */
   end(
     marker: {
       readonly producerId?: number

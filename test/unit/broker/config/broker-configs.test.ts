@@ -1,4 +1,4 @@
-// What may change of a running broker, and the words of refusals, as Apache Kafka 4.3.1 has them.
+// Dynamic broker configs. The rules and error messages match Apache Kafka 4.3.1.
 import { describe, expect, it } from 'vitest'
 import { BrokerConfigs } from '../../../../broker/config/broker-configs.ts'
 import {

@@ -1,4 +1,4 @@
-// Values, sources and synonyms as Apache Kafka 4.3.1 gives them for the same properties.
+// The expected values, sources and synonyms match Apache Kafka 4.3.1 with the same properties.
 import { describe, expect, it } from 'vitest'
 import { BrokerConfigs } from '../../../../broker/config/broker-configs.ts'
 import {

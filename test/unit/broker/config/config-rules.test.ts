@@ -1,4 +1,4 @@
-// Refusals of settings of topics, groups and client metrics, in the words of Apache Kafka 4.3.1.
+// Validation of topic, group and client metrics configs. The messages match Apache Kafka 4.3.1.
 import { describe, expect, it } from 'vitest'
 import { BrokerConfigs } from '../../../../broker/config/broker-configs.ts'
 import { configRules } from '../../../../broker/config/config-rules.ts'

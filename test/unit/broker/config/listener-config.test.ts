@@ -109,7 +109,7 @@ describe('listenerPlan', () => {
   })
 })
 
-/** The settings of a node that is a broker only, or a controller only. */
+/** The configs of broker-only and controller-only nodes. */
 const BROKER = {
   'process.roles': 'broker',
   'node.id': '1',
@@ -123,7 +123,7 @@ const CONTROLLER = {
   listeners: 'CONTROLLER://c1:9093',
 }
 
-/** What is wrong with these settings; any other error than a `ConfigError` is thrown on. */
+/** Returns the message of the `ConfigError` for these properties. Rethrows other errors. */
 function refusal(properties: Readonly<Record<string, string>>): string {
   try {
     plan(properties)

@@ -106,14 +106,14 @@ describe('BrokerRegistration', () => {
     world.createTopic('t', [1, 2])
     world.world.runFor(5000)
     world.heartbeat(2)
-    // At the deadline, before its timer has run: register from a timer that was set earlier for the same time.
+    // Registers exactly at the session deadline, from a timer that fires before the expiry timer.
     const { clock } = world.world.node('controller').ports
     let brokerEpoch: number | undefined
     const before = world.log.length
     clock.after(4000, 'restart', () => {
       brokerEpoch = world.register(1, { incarnationId: OTHER_INCARNATION }).brokerEpoch
     })
-    // A little longer: a node runs one thing after the other.
+    // Runs slightly past the deadline, because a node handles events one at a time.
     world.world.runFor(4001)
     expect(brokerEpoch).toBe(
       world.log.findLast(({ record }) => record.type === 'RegisterBrokerRecord')!.offset,

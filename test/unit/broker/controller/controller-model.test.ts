@@ -7,12 +7,9 @@ import { assert } from '../../../../src/base/assert.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'
 import { contentOf, ControlWorld, uuidOf } from '../../../support/broker/control-world.ts'
 
-/**
- * Goal: whatever brokers, leaders and clients ask in whatever order, the metadata keeps R6, R8, R16 and Q14 of our
- * invariants, and the log alone tells the whole state (R5 follows from the epochs).
- * Method: random operations on a real controller over a log in memory, with late commits and changes of controllers;
- * after each step the invariants are checked against the state before it.
- */
+// Runs random operations, delayed commits and failovers on a controller with an in-memory log. Each
+// step must preserve `leader-epoch-monotonic`, `isr-completeness`, `valid-isr-changes` and
+// `one-broker-epoch`, and a replay of the log must reproduce the state.
 type Operation =
   | { readonly kind: 'register'; readonly broker: number; readonly isRestart: boolean }
   | {
@@ -148,7 +145,7 @@ class Model {
     }
   }
 
-  /** Every operation is answered at the latest when its controller resigns. */
+  /** Every operation must get a response by the time its controller resigns. */
   finish(): void {
     this.world.controller.resign()
     assert(this.answered === this.asked, `${this.asked} asked, ${this.answered} answered`)
@@ -182,7 +179,7 @@ class Model {
       assert(!isr.some(active), 'a partition with a living member of the ISR has a leader')
     } else {
       assert(isr.includes(leader), 'the leader is in the ISR')
-      // Only the last ISR of a leaderless partition may name brokers that are away.
+      // Only the last ISR of a leaderless partition may contain inactive brokers.
       assert(isr.every(active), 'the ISR has no fenced broker and none that shuts down')
     }
     const key = `${topicId} ${partition}`

@@ -14,7 +14,7 @@ const topicRequest = fullRequest(createTopicsApi, 7, {
   topics: [{ name: 't', numPartitions: 1, replicationFactor: 1 }],
 })
 
-/** Asks for the topic `t` and returns the error codes that have been answered so far. */
+/** Requests creation of topic `t`. The returned array collects the response's error codes. */
 function askForTopic(world: ControlWorld): number[] {
   const answers: number[] = []
   world.controller.createTopics(7, topicRequest, ({ topics }) => {

@@ -34,7 +34,7 @@ function errorsOf(
   )
 }
 
-/** Brokers 1 and 2; t-0 prefers 1, t-1 prefers 2; both are led by 2 after 1 was away. */
+/** t-0 prefers broker 1 and t-1 prefers broker 2, but 2 leads both because 1 was down. */
 function unbalanced(properties: Record<string, string> = {}): ControlWorld {
   const world = new ControlWorld({ properties })
   world.start(1, 2)
@@ -128,7 +128,7 @@ function allowUnclean(world: ControlWorld, topic: string): void {
 }
 
 describe('periodic elections', () => {
-  /** Lets time pass with living brokers. */
+  /** Advances time while these brokers send heartbeats. */
   function live(world: ControlWorld, seconds: number, ...brokerIds: number[]): void {
     for (let passed = 0; passed < seconds; passed += 2) {
       for (const id of brokerIds) world.heartbeat(id)

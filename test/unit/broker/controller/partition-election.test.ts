@@ -60,7 +60,7 @@ function change(given: Case): ReturnType<typeof partitionChange> {
   return partitionChange(requestOf(given))
 }
 
-/** What of a partition a change alters. */
+/** The partition state after the change, or null if nothing changes. */
 function afterwards(given: Case): PartitionState | null {
   const request = requestOf(given)
   const made = partitionChange(request)

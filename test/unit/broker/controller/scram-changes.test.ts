@@ -41,7 +41,7 @@ function stored(world: ControlWorld) {
 
 describe('AlterUserScramCredentials', () => {
   it('stores the keys of RFC 7677 and not the salted password', () => {
-    // The example of the RFC: user "user", password "pencil", whose exchange gives these two keys.
+    // The example from the RFC, with user "user" and password "pencil".
     const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64')
     const world = new ControlWorld()
     const saltedPassword = pbkdf2Sync('pencil', salt, 4096, 32, 'sha256')

@@ -25,7 +25,7 @@ function topicOf({ name = 't', numPartitions = 1, replicationFactor = 1, ...rest
   }
 }
 
-/** The error code of each topic asked for, in one request. */
+/** Creates the topics in one request and returns their error codes. */
 function errorsOf(world: ControlWorld, ...asked: Asked[]): number[] {
   return world.createTopics({ topics: asked.map(topicOf) }).map(({ errorCode }) => errorCode ?? -99)
 }
@@ -140,7 +140,7 @@ describe('CreateTopics', () => {
         { name: 'a.b' },
         { name: '__cluster_metadata' },
         { name: 'x_y' },
-        // Apache Kafka compares names with topics that are there, not with others of the request.
+        // Apache Kafka checks for collisions with existing topics only, not within the request.
         { name: 'x.y' },
       ),
     ).toEqual([
@@ -214,7 +214,7 @@ describe('CreateTopics', () => {
       { name: 'b', errorCode: ErrorCode.POLICY_VIOLATION },
     ])
     expect(results[0]?.errorMessage).toBe('Excessively large number of partitions per request.')
-    // The partitions fit, their topic's own record does not.
+    // The partition records fit within the limit, but the topic record exceeds it.
     expect(errorsOf(world, { numPartitions: 10_000 })).toEqual([ErrorCode.POLICY_VIOLATION])
     expect(world.log).toHaveLength(length)
     expect(errorsOf(world, { numPartitions: 9_999 })).toEqual([ErrorCode.NONE])

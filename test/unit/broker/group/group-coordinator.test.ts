@@ -168,7 +168,7 @@ describe('DeleteGroups', () => {
 describe('the group coordinator', () => {
   it('finds the partition of a group as Kafka does', () => {
     const { coordinator } = new GroupWorld({ partitionCount: 50 })
-    // Printed by Java; the last ones have negative hashes, the first of them is Integer.MIN_VALUE.
+    // Computed in Java. The last IDs have negative hashes, starting with Integer.MIN_VALUE.
     const expected = {
       a: 47,
       ab: 5,

@@ -128,7 +128,7 @@ describe('the initial delay', () => {
     const second = world.joinNew()
     world.run(999)
     expect(first.isAnswered).toBe(false)
-    // A member came during the delay, so there is another one.
+    // A member joined during the initial rebalance delay, so the delay is extended.
     world.run(3002)
     expect(first.response.members).toHaveLength(2)
     expect(second.response.members).toHaveLength(0)

@@ -1,5 +1,5 @@
-// Goal: the files of a partition that Apache Kafka wrote are a log of ours. Method: recorded files go through recovery,
-// and what is read then is compared with their bytes and with what Kafka's own kafka-dump-log.sh printed of them.
+// Recovers partition files that Apache Kafka wrote, and compares reads with the original bytes and
+// with the output of kafka-dump-log.sh.
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { appendOk, batch, diskWith, openLog, readAll } from '../../../support/broker/log-world.ts'

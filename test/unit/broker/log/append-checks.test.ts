@@ -18,7 +18,7 @@ import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker
 
 const HOUR_MS = 3_600_000
 
-/** Sends `records` to a fresh log and makes sure that a refusal leaves nothing behind. */
+/** Appends `records` to a new log, and checks that a rejected append leaves it empty. */
 function send(records: Buffer, config: Partial<LogConfig> = {}): AppendResult {
   const log = openLog(new MemoryDisk(), { config })
   const result = append(log, records)
@@ -30,7 +30,7 @@ function send(records: Buffer, config: Partial<LogConfig> = {}): AppendResult {
   return result
 }
 
-/** `records` with the field at `position` changed by `write` and the CRC made right again. */
+/** Copies `records`, applies `write` and recomputes the CRC. */
 function patched(records: Buffer, write: (bytes: Buffer) => void): Buffer {
   const bytes = Buffer.from(records)
   write(bytes)
@@ -73,7 +73,7 @@ describe('what a client sends', () => {
     expect(send(garbage).error).toBe(ErrorCode.UNKNOWN_SERVER_ERROR)
   })
 
-  // Apache Kafka 4.3.1 was sent these and answered so.
+  // The expected errors are those that Apache Kafka 4.3.1 returned for these batches.
   it.each([
     ['gzip', 1, gzipSync],
     ['zstd', 4, zstdCompressSync],
@@ -270,7 +270,7 @@ describe('timestamps', () => {
 
   it('of type LogAppendTime are not for clients to set', () => {
     const set = patched(batch(), (bytes) => bytes.writeInt16BE(8, 21))
-    // Where records have their own times the type is set right, as Kafka does.
+    // With CreateTime, the broker corrects the timestamp type, as Kafka does.
     expect(send(Buffer.from(set)).error).toBe(ErrorCode.NONE)
     const config = { messageTimestampType: 'LogAppendTime' } as const
     expect(send(set, config).error).toBe(ErrorCode.INVALID_TIMESTAMP)

@@ -1,6 +1,5 @@
-// Goal: a compaction that is cut short at any of its changes of the disk, by a kill or a power cut,
-// leaves a log that opens, ends where it ended and says of every key what it said before. Method:
-// simulated disks, a stop after each operation in turn, and the log opened with what was stored.
+// Interrupts a compaction after each disk operation in turn, with a crash or a power cut. The log
+// must reopen with the same end offset and the same latest value for every key.
 import { describe, expect, it } from 'vitest'
 import { CorruptionError } from '../../../../src/base/errors.ts'
 import type { Disk } from '../../../../src/ports/disk.ts'
@@ -25,7 +24,7 @@ const CONFIG: Partial<LogConfig> = {
   deleteRetentionMs: 0,
 }
 
-/** What the owner of a log keeps of it. */
+/** The state that the broker checkpoints for a log. */
 interface Stored {
   readonly recoveryPoint: number
   readonly cleanedTo: number
@@ -39,7 +38,7 @@ function storedOf({ recoveryPoint, cleanedTo, compactedTo }: PartitionLog): Stor
 function fill(log: PartitionLog, random: SimRandom, count: number): void {
   for (let index = 0; index < count; index += 1) {
     const records = Array.from({ length: 1 + random.below(3) }, () => ({
-      // Some keys come often, some stay for good where they are.
+      // Some keys are overwritten often and others rarely.
       key: Buffer.from(`k${random.below(random.below(2) === 0 ? 4 : 60)}`),
       value: random.below(4) === 0 ? null : Buffer.from(`v${random.below(1000)}`),
     }))
@@ -48,7 +47,7 @@ function fill(log: PartitionLog, random: SimRandom, count: number): void {
   log.updateHighWatermark(log.logEndOffset)
 }
 
-/** What the log says of each key; deleted ones are left out. */
+/** The latest value of each key, omitting deleted keys. */
 function meaning(log: PartitionLog): ReadonlyMap<string, string> {
   const values = new Map<string, string>()
   for (const { key, value } of readAll(log, log.logStartOffset, 100_000)) {
@@ -59,7 +58,7 @@ function meaning(log: PartitionLog): ReadonlyMap<string, string> {
   return new Map([...values].sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-/** Runs the compaction in simulated time, as long as the node lives. */
+/** Runs the compaction in virtual time until it finishes or the node crashes. */
 function runCompaction(world: SimWorld, log: PartitionLog, isUp: () => boolean): void {
   const range = log.compactor.cleanable(NOW_MS)
   log.compactor.prepare(range)
@@ -78,7 +77,7 @@ function runCompaction(world: SimWorld, log: PartitionLog, isUp: () => boolean):
   if (run.state === 'done') log.compactor.complete(run)
 }
 
-/** Returns false when the compaction was over before its `stopAt`-th change. */
+/** Returns false if the compaction finished before disk operation number `stopAt`. */
 function stopInCompaction(seed: number, stopAt: number, isPowerCut: boolean): boolean {
   const world = new SimWorld({ seed })
   const node = world.node('n')
@@ -122,7 +121,7 @@ function stopInCompaction(seed: number, stopAt: number, isPowerCut: boolean): bo
   try {
     runCompaction(world, log, () => node.isUp)
   } catch (error) {
-    // Else the node has gone in the middle of a step.
+    // An error is expected only if the node crashed during the step.
     if (node.isUp) throw error
   }
   if (node.isUp) return false
@@ -130,7 +129,7 @@ function stopInCompaction(seed: number, stopAt: number, isPowerCut: boolean): bo
   expect(log.logEndOffset, `stopped at ${stopAt}`).toBe(before.end)
   expect(meaning(log), `stopped at ${stopAt}`).toEqual(before.meaning)
   expect(disk.list(DIRECTORY).filter((name) => /cleaned|swap/.test(name))).toEqual([])
-  // And it goes on: new records, another compaction, another start.
+  // The log must still support appends, compaction and another restart.
   compactAll()
   const after = meaning(log)
   node.crash({ losesUnsynced: isPowerCut })

@@ -1,5 +1,5 @@
-// Goal: a partition that nobody writes to costs next to nothing, since a broker may have ten thousand. Method: a disk of the machine, and
-// what the log did to its files and descriptors.
+// An idle partition must be cheap, because a broker may host ten thousand. The tests inspect the
+// log's files and file descriptors on a real disk.
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ function flushed(log: PartitionLog): Promise<void> {
   return new Promise((resolve) => log.flush(() => resolve()))
 }
 
-/** Names of the log's files with what tells a file that was written anew. */
+/** Each file's name, inode, size and modification time, which reveal any rewrite. */
 function files(): readonly string[] {
   const directory = join(root, DIRECTORY)
   return readdirSync(directory).map((name) => {

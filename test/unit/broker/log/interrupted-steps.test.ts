@@ -1,6 +1,5 @@
-// Goal: a kill between any two steps of a roll, a truncation, a restart or a retention leaves a log
-// that opens with everything that it should have (fault B9). Method: a disk that stops working at
-// its k-th change, for every k; then the files are opened as they are.
+// Simulates a crash at each disk operation of a roll, a truncation, a restart or a retention pass.
+// The log must reopen without losing records that it should keep.
 import { describe, expect, it } from 'vitest'
 import { DiskError } from '../../../../src/base/errors.ts'
 import type { Disk, DiskFile } from '../../../../src/ports/disk.ts'
@@ -12,7 +11,7 @@ import { append, batch, NOW_MS, openLog, readAll } from '../../../support/broker
 const SIZE = batch({ valueBytes: 40 }).length
 const CONFIG = { segmentBytes: 3 * SIZE, indexIntervalBytes: SIZE, retentionMs: -1 }
 
-/** Passes on so many changes; every later one fails, as if the process were gone. */
+/** Allows `changesLeft` disk operations and fails the rest, as if the process had crashed. */
 class FailingDisk implements Disk {
   changesLeft = Infinity
   readonly #inner: Disk
@@ -104,7 +103,7 @@ function values(log: PartitionLog): readonly (string | undefined)[] {
   return readAll(log).map((record) => record.value?.toString().replace(/\.+$/, ''))
 }
 
-/** A log of ten records in segments of three, an epoch to every two records. */
+/** A log of ten records, with three per segment and two per leader epoch. */
 function filled(disk: Disk): PartitionLog {
   const log = openLog(disk, { config: CONFIG })
   for (let index = 0; index < 10; index += 1) addRecord(log, index)
@@ -118,7 +117,7 @@ function addRecord(log: PartitionLog, index: number): ErrorCode {
   return append(log, records, { leaderEpoch: index >> 1 }).error
 }
 
-/** Runs `deed` with a kill at each of its changes and shows what each leaves. */
+/** Runs `deed` with a crash at each disk operation in turn, and reopens the log each time. */
 function killAtEach(
   deed: (log: PartitionLog) => void,
   check: (opened: PartitionLog, log: PartitionLog) => void,

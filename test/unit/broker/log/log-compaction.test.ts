@@ -1,5 +1,4 @@
-// Goal: compaction keeps of each key the last record and nothing that a reader could miss, under the
-// same offsets. Method: fill logs whose outcome follows from Kafka's rules, compact, read.
+// Compaction must follow Kafka's rules and keep the latest record of each key at its offset.
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import {
@@ -54,7 +53,7 @@ function batches(log: PartitionLog): ReturnType<typeof headersOf> {
   return log.inspect().segments.flatMap(({ log: file }) => headersOf(file.read(0, file.size())))
 }
 
-/** Begins a new active segment, so that all before can be compacted. */
+/** Rolls a new active segment, so that all earlier records can be compacted. */
 function roll(log: PartitionLog): void {
   put(log, `filler=${'x'.repeat(log.config.segmentBytes - 90)}`)
 }
@@ -86,7 +85,7 @@ describe('compaction', () => {
     roll(log)
     await compact(log)
     expect(before).toBeGreaterThan(5)
-    // Segments are grouped by their size before, so a first pass halves nothing; the second joins.
+    // Segments are grouped by their size before compaction, so only the second pass merges them.
     put(log, 'a=again')
     roll(log)
     await compact(log)

@@ -1,6 +1,5 @@
-// Goal: what a log holds in memory can be compared with what its bytes say (P4, D9), and a difference shows.
-// Method: logs with producers, transactions, epochs, segments and truncations; then memory or bytes are changed.
-// The model test of the log compares both after every command of its random runs.
+// Comparing a log's in-memory state with its files must detect a change to either. The checks for
+// `producer-state-matches-log` and `replicas-converge` rely on this.
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { liveStateOf, rebuiltStateOf } from '../../../../broker/log/log-state.ts'
 import type { PartitionLog } from '../../../../broker/log/partition-log.ts'

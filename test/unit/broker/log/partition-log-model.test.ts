@@ -1,5 +1,4 @@
-// Goal: the log behaves as an array of batches does. Method: random commands on the log and on the
-// array; after each, everything that can be asked is compared.
+// Runs random commands on a log and on an array of batches, and compares the two after each.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
@@ -53,10 +52,7 @@ class Model {
     Object.assign(this, { batches: [], start: offset, end: offset, highWatermark: offset })
   }
 
-  /**
-   * By the definition: the largest epoch at most `epoch` that wrote something, and where the next
-   * began.
-   */
+  /** The largest epoch up to `epoch` that has records, and the start offset of the next epoch. */
   endOffsetFor(epoch: number): readonly [number, number] {
     const known = [...new Set(this.batches.map((item) => item.epoch))]
     const latest = known.at(-1)
@@ -281,7 +277,7 @@ describe('a power loss', () => {
       const random = SimRandom.ofSeed(seed).fork('workload')
       let log = openLog(node.ports.disk, { config: CONFIG })
       let written: string[] = []
-      // A truncation that was not synced may be undone: the log then is a former one.
+      // A truncation that was not synced may be lost, which restores an earlier version of the log.
       const versions: string[][] = []
       for (let life = 0; life < 4; life += 1) {
         const deeds = 5 + random.below(25)

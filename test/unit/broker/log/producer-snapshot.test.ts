@@ -21,7 +21,7 @@ const ENTRY: ProducerSnapshot = {
 }
 
 describe('a producer snapshot', () => {
-  // kafka-dump-log 4.3.1 reads such files of several producers; an entry has 46 bytes, not 50.
+  // kafka-dump-log 4.3.1 reads this layout, with 46 bytes per entry.
   it('has a header of 10 bytes and 46 for each producer', () => {
     const bytes = encodeSnapshot([ENTRY, { ...ENTRY, producerId: 6 }])
     expect(bytes.length).toBe(10 + 2 * 46)

@@ -25,7 +25,7 @@ function fresh(config: Partial<LogConfig> = {}): PartitionLog {
   return openLog(new MemoryDisk(), { config })
 }
 
-/** Sends `count` records of the producer from `baseSequence` on. */
+/** Appends `count` records, starting at `baseSequence`. */
 function send(
   log: PartitionLog,
   baseSequence: number,
@@ -198,7 +198,6 @@ describe('markers', () => {
   })
 })
 
-/** One step of the workload: which producer does what. */
 const step = fc.record({
   producerId: fc.integer({ min: 1, max: 4 }),
   deed: fc.constantFrom('send', 'send', 'send', 'plain', 'bump', 'commit', 'abort'),
@@ -206,7 +205,7 @@ const step = fc.record({
 })
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
-/** Does the steps; odd producers are transactional. */
+/** Runs the steps. Producers with odd IDs are transactional. */
 function work(log: PartitionLog, steps: readonly Step[]): void {
   for (const { producerId, deed, count } of steps) {
     const known = log.producerEntries().find((entry) => entry.producerId === producerId)

@@ -1,6 +1,5 @@
-// Goal: whatever a stop leaves in the files, the log opens with every whole batch before the first
-// bad one, or says that it cannot. Method: take the files of a good log, damage each place in turn,
-// open.
+// Corrupts a valid log at each position in turn. Recovery must keep every batch before the first
+// invalid one, or report that it cannot open the log.
 import { describe, expect, it } from 'vitest'
 import { CorruptionError } from '../../../../src/base/errors.ts'
 import type { NodeEvent } from '../../../../src/ports/events.ts'
@@ -138,7 +137,7 @@ describe('after a kill', () => {
       const opened = openLog(diskWith(new Map(files).set(name, damaged)), { config: CONFIG })
       const hit = headers.findLast((header) => header.position <= bit >> 3)!
       const field = (bit >> 3) - hit.position
-      // Base offset and epoch lie outside of the checksum.
+      // The CRC does not cover the base offset or the leader epoch.
       const isCovered = field >= 16 || (field >= 8 && field < 12)
       expect(opened.logEndOffset === hit.baseOffset || !isCovered).toBe(true)
       expect(() => readAll(opened)).not.toThrow()
@@ -175,7 +174,8 @@ describe('after a kill', () => {
     expect(opened.latestEpoch).toBe(log.epochAt(third.baseOffset - 1))
   })
 
-  // Compaction makes gaps only in what was synced, so a compacted topic (__consumer_offsets) is no exception.
+  // Compaction leaves gaps only in synced data, so this also applies to compacted topics such as
+  // __consumer_offsets.
   it.each(['delete', 'compact'])(
     'a lost end of an inner segment ends the log there: %s',
     (policy) => {
@@ -269,7 +269,7 @@ describe('below the recovery point', () => {
     const files = filesOf(disk)
     const inner = segmentNames(files)[1]!
     const bytes = Buffer.from(files.get(inner)!)
-    // The last byte of a batch that is not the last: only its CRC tells.
+    // Corrupts the last byte of the second-to-last batch, which only the CRC can detect.
     const { position, sizeBytes } = headersOf(bytes).at(-2)!
     bytes[position + sizeBytes - 1]! ^= 1
     const torn = Buffer.alloc(13)

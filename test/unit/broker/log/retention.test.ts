@@ -15,7 +15,7 @@ import {
 } from '../../../support/broker/log-world.ts'
 
 const SIZE = batch().length
-/** Two batches to a segment. */
+/** Two batches per segment. */
 const CONFIG = { segmentBytes: 2 * SIZE, retentionMs: -1 }
 
 /** Ten batches a second apart in five segments, all committed. */
@@ -102,7 +102,7 @@ describe('what producers did in segments that retention drops', () => {
   const fromProducer = (producerId: number, baseSequence: number): Buffer =>
     batch({ producerId, producerEpoch: 0, baseSequence })
 
-  /** Producer 1 is silent after offset 2; 2 goes on. */
+  /** Producer 1 stops writing after offset 2, and producer 2 continues. */
   function produced(disk: MemoryDisk): PartitionLog {
     const log = openLog(disk, { config: { ...CONFIG, segmentBytes: 5 * SIZE } })
     for (const sequence of [0, 1, 2]) appendOk(log, fromProducer(1, sequence))

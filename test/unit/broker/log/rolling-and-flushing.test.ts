@@ -1,6 +1,5 @@
-// Goal: segments are closed by the time of their records, earlier by the jitter and by
-// max.compaction.lag.ms, and many records are flushed without being asked. Method: records with
-// chosen timestamps; the bases of the segments and the recovery point tell.
+// Segments roll by record timestamp, and earlier with jitter or max.compaction.lag.ms. The log
+// flushes automatically after enough records.
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { SimRandom } from '../../../../src/sim/sim-random.ts'

@@ -1,4 +1,4 @@
-// Goal: the index files have Kafka's bytes, by its rule for when an entry is due.
+// Index files must match Kafka's byte for byte, including when entries are added.
 import { describe, expect, it } from 'vitest'
 import type { DiskFile } from '../../../../src/ports/disk.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
@@ -119,7 +119,7 @@ describe('a truncation', () => {
     const log = openLog(node.ports.disk)
     appendOk(log, batch())
     appendOk(log, batch())
-    // A reader stands at the end, so that the cut needs no search for its place.
+    // Reads to the end first, so that the truncation finds its position without a search.
     log.read({ offset: 1, maxBytes: 1_000, minOneBatch: true, endOffset: Infinity })
     node.disk.loseNextAppend()
     appendOk(log, batch({ count: 2 }))

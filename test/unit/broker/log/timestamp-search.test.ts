@@ -24,7 +24,7 @@ function timed(timestamps: readonly number[], codec: 0 | 1 = 0): Buffer {
   })
 }
 
-/** The answer by looking at every record. */
+/** The expected result, from a linear scan. */
 function naive(
   records: readonly { readonly offset: number; readonly timestampMs: number }[],
   timestampMs: number,
@@ -82,7 +82,7 @@ describe('search by timestamp', () => {
     const seen = records.filter((record) => record.offset >= log.logStartOffset)
     const newest = seen.toSorted((a, b) => b.timestampMs - a.timestampMs || a.offset - b.offset)[0]
     const found = log.maxTimestamp()
-    // The newest of a batch may lie before the log start; nothing is found then.
+    // Nothing is found if the batch's newest record is below the log start offset.
     const isRight = found === null || found.timestampMs === newest?.timestampMs
     expect(isRight).toBe(true)
   }
@@ -134,7 +134,7 @@ describe('search by timestamp', () => {
     const garbage = batch({ count: 2, valueBytes: 50, timestampMs: 70 })
     garbage.fill(0xff, 61)
     garbage.writeUInt32BE(crc32c(garbage.subarray(21)), 17)
-    // No client can write such a batch, but a disk may have it.
+    // A client cannot write such a batch, but one may exist on disk.
     expect(appendMarker(log, garbage).error).toBe(ErrorCode.NONE)
     expect(log.findOffsetByTimestamp(60, 3)).toMatchObject({ offset: 1, timestampMs: 70 })
   })

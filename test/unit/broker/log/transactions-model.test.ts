@@ -1,6 +1,6 @@
-// Goal: whatever transactional producers do, and whenever the log is opened again, a reader of committed records sees
-// exactly those in order, and the last stable offset is that of the definition and never goes back. Method: random
-// interleavings on the log and on an array; the reader is our own consumer's.
+// Runs random transactions and restarts against a log and a model. A read_committed reader must see
+// exactly the committed records in order, and the last stable offset must match the model and never
+// decrease.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FetchedData } from '../../../../src/client/consumer/fetched-data.ts'
@@ -28,7 +28,7 @@ interface Transaction {
 interface Written {
   readonly offset: number
   readonly value: string
-  /** Null: written outside of any. */
+  /** Null for non-transactional records. */
   readonly transaction: Transaction | null
 }
 
@@ -169,7 +169,7 @@ class Pair {
     }
   }
 
-  /** The answer to the last batch was lost: the same bytes come again, and nothing is written twice. */
+  /** Resends the last batch, as if its response was lost. It must not be written twice. */
   #retry(who: number): void {
     const producer = this.#producers[who]!
     const records = this.#last.get(producer)
@@ -208,7 +208,7 @@ class Pair {
     this.#written.push({ offset: baseOffset, value: 'p0', transaction: null })
   }
 
-  /** The high watermark is known from its checkpoint. */
+  /** Reopens the log and restores the high watermark, as its checkpoint would. */
   #reopen(isClean: boolean): void {
     if (isClean) this.#log.close()
     this.#log = openLog(this.#disk, { config: CONFIG, isCleanShutdown: isClean })

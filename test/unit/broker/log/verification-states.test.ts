@@ -1,5 +1,5 @@
-// Goal: no batch begins a transaction that its coordinator does not know of (KIP-890), and a marker of protocol 2 ends
-// the transaction of its epoch only.
+// A batch may start a transaction only after the coordinator has verified it (KIP-890). With
+// transaction version 2, a marker ends only the transaction of its own epoch.
 import { describe, expect, it } from 'vitest'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'

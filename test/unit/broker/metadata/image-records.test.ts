@@ -29,7 +29,7 @@ function topicRecords(number: number, partitionEpoch = 0): readonly MetadataReco
   ]
 }
 
-/** One record at least of everything that an image keeps. */
+/** At least one record for each kind of state in an image. */
 const RECORDS: readonly MetadataRecord[] = [
   metadataRecord('FeatureLevelRecord', { name: 'metadata.version', featureLevel: 30 }),
   metadataRecord('RegisterBrokerRecord', {

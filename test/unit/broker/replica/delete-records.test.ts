@@ -1,5 +1,5 @@
-// Goal: DeleteRecords raises the log start on the leader, makes it durable, and answers when the followers that live
-// have it too. Method: real replica managers in simulation.
+// DeleteRecords must advance and persist the leader's log start offset, and respond once all live
+// followers have reached it.
 import { describe, expect, it } from 'vitest'
 import type { DeleteRecordsResult } from '../../../../broker/replica/delayed-delete-records.ts'
 import { ErrorCode } from '../../../../src/wire/error-codes.ts'

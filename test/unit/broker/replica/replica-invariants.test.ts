@@ -1,6 +1,6 @@
-// Goal: replication keeps R1, R2, R5, R7, R8, R10, R14, D1, D8 and D9 under crashes, leader moves, cut links and
-// lost AlterPartition answers. Method: a seeded cluster of three brokers with two partitions; every seed is
-// one test case's worth of chaos, then all is healed and must become equal.
+// Runs three brokers through seeded crashes, leader changes, network partitions and lost
+// AlterPartition responses. ReplicaChecks checks the replication and durability invariants, and the
+// replicas must converge after healing.
 import { describe, expect, it } from 'vitest'
 import { ReplicaChecks, type Evaluations } from '../../../support/broker/replica-checks.ts'
 import { ReplicaCluster, type Send } from '../../../support/broker/replica-cluster.ts'
@@ -78,7 +78,7 @@ function act(
   else cluster.world.network.healAll()
 }
 
-/** Sends a few records to a broker that leads or once led, with some acks. */
+/** Sends a few records with varying acks to a current or former leader. */
 function produce(
   cluster: ReplicaCluster,
   random: Random,

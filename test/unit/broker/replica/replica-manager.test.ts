@@ -221,7 +221,7 @@ describe('ReplicaManager, leader changes', () => {
     const checks = new ReplicaChecks(made)
     const first = made.produce(T, 'm1')
     made.until(() => first.result !== null, 'the first record')
-    // Broker 3 falls behind; 1 and 2 each write a tail in an epoch of their own that nobody else sees.
+    // Broker 3 falls behind. Brokers 1 and 2 each write an unreplicated tail in their own epoch.
     for (const id of [2, 3]) made.world.network.cut('broker-1', `broker-${id}`)
     for (const value of ['x1', 'x2', 'x3']) made.produce(T, value, { acks: 1, to: 1 })
     made.controller.moveLeader(T, 0, 2)

@@ -1,5 +1,5 @@
-// Goal: one connection's bytes become requests that are answered in order, one at a time, and nothing that a client
-// sends or leaves undone costs more than its own connection.
+// A connection handles requests in order, one at a time. A misbehaving client must affect only its
+// own connection.
 import { describe, expect, it } from 'vitest'
 import { connectionLimitOf } from '../../../../broker/server/connection-limit.ts'
 import { heartbeatFrame, ServerWorld } from '../../../support/broker/server-world.ts'
@@ -113,7 +113,7 @@ describe('ServerConnection, bounds', () => {
   it('stops reading while requests queue up behind one, and reads on when they are served', () => {
     const server = new ServerWorld({ highWaterBytes: 100 })
     const client = server.client()
-    // One frame in each turn, so that the server can stop in between.
+    // Sends one frame per turn, so that the server can stop reading in between.
     for (let id = 1; id <= 40; id += 1) {
       client.heartbeat(id)
       server.run(50)
@@ -307,7 +307,7 @@ describe('Acceptor', () => {
   })
 })
 
-/** Bytes behind the body are left unread, so a request may be of any size. */
+/** Trailing bytes after the body are ignored, so a request can be padded to any size. */
 function largeHeartbeat(correlationId: number): Buffer {
   const frame = Buffer.concat([...heartbeatFrame(correlationId), Buffer.alloc(500_000)])
   frame.writeInt32BE(frame.length - 4)

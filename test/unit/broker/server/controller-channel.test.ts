@@ -1,5 +1,5 @@
-// Goal: a request reaches the active controller whoever that is and becomes, or ends by its time-out; never twice,
-// never in a loop that takes no time.
+// A request must reach the active controller across leader changes, or time out. It must complete
+// only once and never retry in a busy loop.
 import { describe, expect, it } from 'vitest'
 import { ControllerChannel } from '../../../../broker/server/controller-channel.ts'
 import { ConnectionError, TimeoutError } from '../../../../src/base/errors.ts'

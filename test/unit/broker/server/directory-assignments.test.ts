@@ -28,7 +28,7 @@ function setUp() {
       },
     },
   })
-  /** Answers the newest request; every partition gets the error. */
+  /** Responds to the latest request with `errorCode` for every partition. */
   const answer = (errorCode: number, topError: number = ErrorCode.NONE): void => {
     const { request, done } = sent.at(-1)!
     const directories = (request.directories ?? []).map(({ id = '', topics = [] }) => ({

@@ -1,5 +1,5 @@
-// Goal: requests that are unfinished, or wait behind others, take bounded memory however many connections have them, and
-// no honest client is locked out by that. Method: an acceptor in a simulated network, frames sent in pieces as TCP does.
+// Partial and queued requests must use bounded memory across any number of connections, without
+// starving well-behaved clients.
 import { describe, expect, it } from 'vitest'
 import { FREE_BYTES } from '../../../../broker/server/request-budget.ts'
 import {
@@ -12,17 +12,17 @@ const MIB = 1024 * 1024
 const PIECE_BYTES = 64 * 1024
 const CLIENTS = 6
 const LIMITS = { maxFrameBytes: 8 * MIB, maxQueuedBytes: MIB }
-/** What the connections have read before they could be stopped. */
+/** The bytes that connections may read before they are paused. */
 const SLACK_BYTES = CLIENTS * (FREE_BYTES + PIECE_BYTES)
 
-/** A heartbeat with zeros behind it. */
+/** A heartbeat request padded with zeros. */
 function frameOf(sizeBytes: number): Buffer {
   const frame = Buffer.concat(heartbeatFrame(1), sizeBytes)
   frame.writeInt32BE(sizeBytes - 4)
   return frame
 }
 
-/** All send the same, side by side. */
+/** Sends the same bytes from all clients concurrently. */
 function send(server: ServerWorld, clients: readonly RawSimClient[], bytes: Buffer): void {
   for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
     for (const client of clients) client.send(bytes.subarray(at, at + PIECE_BYTES))

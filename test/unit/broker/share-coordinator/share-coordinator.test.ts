@@ -9,7 +9,7 @@ import {
   TOPIC_ID,
 } from '../../../support/broker/share-coordinator-world.ts'
 
-/** The records in the log, `snapshot 1` by its epoch, `update`, or `tombstone`. */
+/** The records in the log, each as `snapshot EPOCH`, `update` or `tombstone`. */
 function written(world: ShareCoordinatorWorld): readonly string[] {
   return world.log.records(0).map(({ key, value }) => {
     const record = decodeShareRecord({ key: present(key, 'a key'), value })

@@ -8,7 +8,7 @@ import { initialFeatures } from '../../../../broker/metadata/features.ts'
 import { MemoryDisk } from '../../../../src/real/memory-disk.ts'
 
 const FILE = 'bootstrap.checkpoint'
-/** What the storage tool of Apache Kafka 4.3.1 wrote with its defaults. */
+/** The file that Apache Kafka 4.3.1's storage tool wrote with its defaults. */
 const OF_KAFKA = [
   'AAAAAAAAAAAAAABHAAAAAAK2OsTsACAAAAAAAAABogA5wOAAAAGiADnA4P//////////////////AAAAASoAAAAIAAAAAxYAAAAA',
   'AAAAAAAAAAAAAAAAAAAAAQAAAPEAAAAAAh6cPaIAAAAAAAUAAAGiADnBEAAAAaIAOcEQ//////////////////8AAAAGOgAAAAEu',

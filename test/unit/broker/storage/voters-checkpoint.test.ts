@@ -53,7 +53,7 @@ describe('the initial voters checkpoint', () => {
   })
 })
 
-/** format --standalone of node 1 with CONTROLLER://127.0.0.1:41193. */
+/** The output of `format --standalone` for node 1 with CONTROLLER://127.0.0.1:41193. */
 const RECORDED =
   'AAAAAAAAAAAAAACaAAAAAAIEFjYKACAAAAACAAABof94COYAAAGh/3gI5v//////////////////AAAAAyoAAAAIAAAAAxYAAAAA' +
   'AaH/eAjIAAAeAAACCAAAAAUKAAAAAQAAggEAAAQIAAAABm4AAAIAAAABinX6JFLySPiFTUt0vbQiQAILQ09OVFJPTExFUgoxMjcu' +

@@ -43,7 +43,7 @@ class Bench {
     }
   }
 
-  /** After as long as any client has to wait. */
+  /** Advances time by one push interval, then requests the subscriptions. */
   get(id = ID) {
     this.nowMs += INTERVAL_MS
     return this.telemetry.subscribe(id, CLIENT)!

@@ -29,7 +29,7 @@ describe('records of __transaction_state', () => {
         '0000', // version
         '0000000000000007', // producer id
         '0003', // epoch
-        '0000ea60', // time-out
+        '0000ea60', // timeout
         '01', // Ongoing
         '00000002', // topics
         '0003626172',

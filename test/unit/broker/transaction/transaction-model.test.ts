@@ -40,7 +40,7 @@ const actions = fc.array(fc.tuple(fc.constantFrom(...names), fc.nat({ max: 11 })
   maxLength: 100,
 })
 
-/** An EndTxn with what its producer had in the transaction. */
+/** An EndTxn request and the partitions in its transaction. */
 interface AskedEnd {
   readonly told: Told[]
   readonly isCommit: boolean
@@ -49,7 +49,7 @@ interface AskedEnd {
   readonly partitions: readonly number[]
 }
 
-/** The producers of the two transactional ids as they see themselves. */
+/** The client-side state of the producers for the two transactional IDs. */
 class Producers {
   readonly world: TransactionWorld
   readonly answers: Told[][] = []
@@ -171,11 +171,11 @@ function perform(producers: Producers, name: ActionName, index: number): void {
   }
 }
 
-/** By `producer/epoch partition`, commit or abort. */
+/** The marker type, commit or abort, by `producer/epoch partition`. */
 function outcomes(world: TransactionWorld): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const [index, marker] of world.markers.entries()) {
-    // Without the bump of protocol 2 one epoch may stand for many transactions.
+    // Before transaction version 2, several transactions can share one epoch.
     if (world.protocols[index] !== 2) continue
     const [partition = '', result = '', producer = ''] = marker.split(' ')
     const key = `${producer} ${partition}`
@@ -194,7 +194,7 @@ function mend(world: TransactionWorld): void {
   world.run(1000)
 }
 
-/** Returns how many markers were promised. */
+/** Returns the number of markers that were checked against successful EndTxn responses. */
 function check(list: readonly (readonly [ActionName, number])[], seed: number): number {
   const world = new TransactionWorld({ seed, level: Math.min(2, seed % 5) })
   const producers = new Producers(world)

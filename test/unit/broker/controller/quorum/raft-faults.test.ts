@@ -1,6 +1,5 @@
-// Goal: the invariants Q1 to Q8, Q10 and Q11 hold under faults, and the quorum comes back when they end.
-// Method: seeded schedules of crashes, power cuts, one-way cuts and stops over the simulated world; the
-// checker of test/support/broker/raft-checker.ts looks at every answer, commit and log. A failure names its seed.
+// Runs seeded schedules of crashes, power cuts, network partitions and shutdowns. RaftChecker
+// checks the quorum invariants throughout, and the quorum must recover once the faults stop.
 import { describe, expect, it } from 'vitest'
 import { messageOf } from '../../../../../src/base/errors.ts'
 import type { Latency } from '../../../../../src/sim/latency.ts'
@@ -41,7 +40,7 @@ describe('a quorum under faults', () => {
         total.truncations += counts.truncations
         total.comparisons += counts.comparisons
       }
-      // Each invariant was really put to the test.
+      // Checks that each invariant was exercised.
       expect(total.elections).toBeGreaterThan(SEEDS_PER_TEST * 2)
       expect(total.votes).toBeGreaterThan(SEEDS_PER_TEST * 4)
       expect(total.commits).toBeGreaterThan(SEEDS_PER_TEST * 100)

@@ -39,7 +39,7 @@ function logOf(world: SimWorld, name: string, epochs: readonly number[]): RaftLo
   return raftLog
 }
 
-/** Copies a log as a follower does: fetch, truncate where the two part, append; returns the rounds it took. */
+/** Fetches, truncates and appends as a follower does. Returns the number of rounds. */
 function copy(leader: RaftLog, follower: RaftLog): number {
   for (let round = 1; round <= 50; round += 1) {
     const divergence = leader.divergenceFrom(follower.endOffset, follower.lastEpoch)
@@ -64,7 +64,7 @@ function rising(values: readonly number[]): number[] {
   return values.toSorted((a, b) => a - b)
 }
 
-/** All bytes of a log; one read may stop early. */
+/** Reads all bytes of a log, which may take several reads. */
 function whole(log: RaftLog): Buffer {
   const parts: Buffer[] = []
   for (let offset = 0; offset < log.endOffset;) {
@@ -159,7 +159,7 @@ describe('two metadata logs', () => {
   })
 
   it('become equal by truncation and fetching, whatever epochs they hold', () => {
-    // Epochs of one offset agree below the fork, as log matching has it; above it each goes its own way.
+    // The logs share a prefix, as log matching requires, and diverge after it.
     const tail = fc.array(fc.integer({ min: 1, max: 4 }), { maxLength: 8 })
     fc.assert(
       fc.property(tail, tail, tail, (shared, a, b) => {
@@ -290,7 +290,7 @@ describe('a metadata log that begins at a snapshot', () => {
     const world = new SimWorld({ seed: 1 })
     const raftLog = installed(world)
     keep(world, raftLog, { endOffset: 2, epoch: 1 })
-    // Five records of epoch 1 are another history than the one that ends in epoch 2.
+    // A log with five records of epoch 1 diverges from the snapshot, which ends in epoch 2.
     expect(raftLog.snapshotFor(5, 1)).toEqual(INSTALLED)
     expect([raftLog.snapshotFor(5, 2), raftLog.divergenceFrom(5, 2)]).toEqual([null, null])
   })

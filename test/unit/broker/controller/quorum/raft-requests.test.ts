@@ -44,7 +44,7 @@ function quorum() {
   return { cluster, leader, follower: cluster.node(2) }
 }
 
-/** Through the codec and back, as it would travel. */
+/** Encodes and decodes a message. */
 function travel<T>(schema: MessageSchema<T>, version: number, value: Input<T>): T {
   return decodeFromBuffer(
     schema,
@@ -468,7 +468,7 @@ describe('a DescribeQuorum request', () => {
       [3, 5],
     ])
     expect(partition.observers.map((observer) => observer.replicaId)).toEqual([101])
-    // Voters that the configuration names have no directory id, as in Kafka with kraft.version 0.
+    // Static voters have no directory ID, as in Kafka with kraft.version 0.
     const directories = partition.currentVoters.map((voter) => voter.replicaDirectoryId)
     expect(new Set(directories)).toEqual(new Set([ZERO_UUID]))
     expect(answer.nodes).toHaveLength(version < 2 ? 0 : 3)

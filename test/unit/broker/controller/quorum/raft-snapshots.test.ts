@@ -1,5 +1,5 @@
-// Goal: a replica that has fallen behind the start of the others' logs takes a snapshot in its place, whatever happens
-// meanwhile. Method: raft nodes on simulated machines, under the checker of the quorum's invariants (Q6, Q9 among them).
+// A replica that falls behind the leader's log start offset must catch up from a snapshot, even
+// under faults. RaftChecker checks the quorum invariants throughout.
 import { describe, expect, it } from 'vitest'
 import { RaftCluster } from '../../../../support/broker/raft-cluster.ts'
 import type { RaftNode } from '../../../../support/broker/raft-node.ts'
@@ -11,7 +11,7 @@ function started(seed: number, options: { readonly observers?: number } = {}) {
   return { cluster, leader }
 }
 
-/** Some records, then a snapshot, twice: the log begins at the first of the two. */
+/** Appends records and takes a snapshot, twice. The log then starts at the first snapshot. */
 function appendAndTrim(cluster: RaftCluster, nodes: readonly RaftNode[]): void {
   for (let round = 0; round < 2; round += 1) {
     for (let count = 0; count < 5; count += 1) cluster.propose()
@@ -77,7 +77,7 @@ describe('snapshots of the metadata log', () => {
       cluster.crash(behind)
       appendAndTrim(cluster, cluster.running)
       cluster.start(behind)
-      // Fetching takes some milliseconds of this world: later seeds cut later.
+      // The fetch takes a few milliseconds, so each seed crashes the node at a later point in it.
       cluster.world.runFor(seed)
       cluster.crash(behind, true)
       cluster.start(behind)

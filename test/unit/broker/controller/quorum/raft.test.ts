@@ -5,7 +5,6 @@ import { metadataRecord } from '../../../../../src/wire/metadata-record.ts'
 import { RaftCluster, nameOf } from '../../../../support/broker/raft-cluster.ts'
 import type { RaftNode } from '../../../../support/broker/raft-node.ts'
 
-/** Kafka's defaults. */
 const KAFKA_CONFIG = {
   electionTimeoutMs: 1000,
   electionBackoffMaxMs: 1000,
@@ -201,7 +200,7 @@ describe('losing the leader', () => {
     cluster.world.runFor(5000)
     expect(cluster.leader).toBeNull()
     const { epoch } = cluster.node(1).raft
-    // Epoch + 1 after the resignation; pre-votes raise it no further.
+    // The resignation bumps the epoch once. Pre-votes do not bump it.
     expect(epoch).toBe(2)
     cluster.start(2)
     cluster.runUntilConverged()

@@ -10,7 +10,7 @@ import { directoryOf, knownTopic } from '../../../../support/broker/group-world.
 type Subscriptions = readonly (readonly string[])[]
 type Target = ReadonlyMap<string, Assignment>
 
-/** Topics `a`, `b`, ... with these many partitions; members `m0`, `m1`, ... with these subscriptions. */
+/** Assigns topics `a`, `b`, ... to members `m0`, `m1`, ... */
 function assign(
   assignor: Assignor,
   counts: readonly number[],

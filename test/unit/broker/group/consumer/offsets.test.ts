@@ -34,7 +34,7 @@ function fetch(world: GroupWorld, memberId: string | null, memberEpoch: number):
   ).response.groups[0]!.errorCode
 }
 
-/** `a` got 0 to 4 at epoch 2 and is now at 3. */
+/** Member `a` was assigned partitions 0 to 4 at epoch 2 and is now at epoch 3. */
 function settledGroup(): GroupWorld {
   const world = new GroupWorld({ properties: { 'group.consumer.assignment.interval.ms': '0' } })
   const a = new ConsumerClient(world, 'a')

@@ -28,11 +28,11 @@ interface SetUp {
     options?: Partial<FetchInput>,
     topics?: readonly string[],
   ) => Answer
-  /** Appends and commits a record, and lets the service look. */
+  /** Appends and commits a record, and notifies the service. */
   readonly commit: () => void
 }
 
-/** Broker 1 leads and is alone in sync; topic `other` has the same partition behind it. */
+/** Broker 1 is the leader and only ISR member. Topic `other` maps to the same partition. */
 function setUp(maxBytes = 10_000_000): SetUp {
   const bench = new PartitionBench()
   bench.lead({ isr: [1] })

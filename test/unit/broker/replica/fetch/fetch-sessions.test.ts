@@ -41,7 +41,7 @@ class Bench {
     })
   }
 
-  /** Opens and answers; `told` by topic. */
+  /** Handles a request and builds its response. `told` holds the fetch results by topic. */
   ask(
     request: Partial<FetchSessionRequest>,
     told: Readonly<Record<string, Told>> = {},
@@ -54,7 +54,7 @@ class Bench {
     )
   }
 
-  /** A new session of `count` partitions; its id. */
+  /** Creates a session with `count` partitions and returns its ID. */
   create(count: number, isFollower = false): number {
     const wanted = Array.from({ length: count }, (_, partition) => want('t', { partition }))
     return this.ask({ isFollower, wanted }).sessionId
@@ -93,7 +93,7 @@ describe('FetchSessions', () => {
     const still = { b: { highWatermark: 6 }, c: { logStartOffset: 1 } }
     expect(step(4, { ...still, a: { preferredReadReplica: 2 } })).toEqual(['a'])
     expect(step(5, { ...still, a: { divergingEpoch: { epoch: 1, endOffset: 2 } } })).toEqual(['a'])
-    // After a divergence it is told again even without a change.
+    // After a diverging epoch, the next response includes the partition even if it is unchanged.
     expect(step(6, still)).toEqual(['a'])
     expect(step(7, still)).toEqual([])
   })

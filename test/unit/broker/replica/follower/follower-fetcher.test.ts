@@ -17,7 +17,7 @@ import { StepRunner } from '../../../../../broker/replica/step-runner.ts'
 const BACKOFF_MS = 40
 type PartitionAnswer = Input<FetchResponse['responses'][number]['partitions'][number]>
 
-/** The leader, broker 2, as a script: it keeps requests and answers when it is told to. */
+/** A stub for the leader, broker 2. It holds requests until the test responds. */
 class ScriptedLeader {
   readonly requests: FetchRequest[] = []
   connections = 0
@@ -99,7 +99,6 @@ function setUp(address: () => { host: string; port: number } | null = () => ADDR
 
 const ADDRESS = { host: 'leader', port: 9092 }
 
-/** A batch as the leader of this epoch has it at this offset. */
 function batchAt(offset: number, epoch: number): Buffer {
   const batch = batchOf(`v${offset}`)
   batch.writeBigInt64BE(BigInt(offset), 0)

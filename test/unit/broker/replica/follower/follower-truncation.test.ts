@@ -5,7 +5,7 @@ import {
   type TruncatedLog,
 } from '../../../../../broker/replica/follower/follower-truncation.ts'
 
-/** A log given by the epoch of each offset; a leader has begun `current` at its end. */
+/** A log modelled as the epoch of each offset. A leader's `current` epoch starts at its end. */
 class EpochLog implements TruncatedLog {
   epochs: number[]
   readonly #current: number | null
@@ -33,7 +33,7 @@ class EpochLog implements TruncatedLog {
   }
 }
 
-/** What a leader answers to a fetch at the end of `follower`; null when the logs agree. */
+/** The diverging epoch for a fetch at the end of `follower`, or null if the logs agree. */
 function divergence(
   leader: EpochLog,
   follower: EpochLog,
@@ -68,7 +68,7 @@ describe('truncationFor', () => {
     const tail = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 6 })
     fc.assert(
       fc.property(tail, tail, tail, (common, ofLeader, ofFollower) => {
-        // Epochs of the two tails differ, as one epoch has one leader: even on one side, odd on the other.
+        // An epoch has only one leader, so one tail uses even epochs and the other odd epochs.
         const base = rising([0], common)
         const leader = new EpochLog(rising(base, ofLeader, 2), 1000)
         const follower = new EpochLog(rising(base, ofFollower, 1))
@@ -89,7 +89,7 @@ describe('truncationFor', () => {
   })
 })
 
-/** Appends epochs that rise by the steps; with a parity, each new epoch has that parity (1 odd, 2 even). */
+/** Appends epochs that increase by `steps`. A `parity` of 1 makes them odd, and 2 even. */
 function rising(base: readonly number[], steps: readonly number[], parity = 0): number[] {
   const epochs = [...base]
   for (const step of steps) {

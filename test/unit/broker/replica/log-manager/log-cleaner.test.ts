@@ -1,5 +1,4 @@
-// Goal: the cleaner compacts what is dirty enough, leaves the rest, and goes on after a log that it
-// cannot read. Method: one broker in simulated time; the logs, files and events tell.
+// The cleaner must compact only logs that are dirty enough, and continue after an unreadable log.
 import { describe, expect, it } from 'vitest'
 import { ZERO_UUID } from '../../../../../src/base/uuid.ts'
 import { writeBatch } from '../../../../../src/wire/record-batch.ts'
@@ -26,7 +25,7 @@ function create(brokers: ReplicaCluster, topic: string): void {
   brokers.until(isThere, 'led')
 }
 
-/** Writes a record of each key and closes the segment. */
+/** Writes a record for each key and rolls the segment. */
 function write(
   brokers: ReplicaCluster,
   topic: string,
@@ -128,7 +127,7 @@ describe('the cleaner', () => {
     create(brokers, 'good')
     write(brokers, 'bad', many(20))
     write(brokers, 'good', many(20))
-    // In the second batch; ten of twenty keys have one byte more than the others.
+    // Corrupts the second batch. Ten of the twenty keys are one byte longer than the others.
     const batchBytes = (brokers.partition(1, 'bad').log.sizeBytes - 10) / 20
     brokers.broker(1).node.disk.flipBit('bad-0/00000000000000000000.log', batchBytes + byte, 3)
     const { log } = brokers.partition(1, 'good')

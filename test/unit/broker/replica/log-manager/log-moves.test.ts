@@ -1,5 +1,5 @@
-// Goal: a replica moves between log directories while it is used, and whenever the node ends meanwhile one good log is
-// left. Method: a broker alone on a simulated disk; the node is ended after each change of the disk.
+// Moves a replica between log directories while it is in use. A crash after any disk operation must
+// leave one valid log.
 import { describe, expect, it } from 'vitest'
 import { DirectoryId } from '../../../../../broker/metadata/directory-id.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
@@ -8,7 +8,7 @@ import { A, B, TOPIC_ID, TwoDirectories } from '../../../../support/fixture/two-
 
 const SMALL_STEPS = { 'replica.fetch.max.bytes': '200' }
 
-/** A replica of 20 records takes seconds. */
+/** Throttles moves, so that a replica of 20 records takes several seconds. */
 function limit(bench: TwoDirectories): void {
   const name = 'replica.alter.log.dirs.io.max.bytes.per.second'
   const config = { resourceType: 4, resourceName: '1', name, value: '1000' }
@@ -166,7 +166,7 @@ describe('a replica that is moved to another log directory', () => {
   })
 })
 
-/** False when the move was over before its `stopAt`-th change of the disk. */
+/** Returns false if the move finished before disk operation number `stopAt`. */
 function stopInMove(stopAt: number, isPowerCut: boolean): boolean {
   const bench = new TwoDirectories({ seed: stopAt + 1, properties: SMALL_STEPS })
   const values = fill(bench, 0, 12)
@@ -189,16 +189,16 @@ function stopInMove(stopAt: number, isPowerCut: boolean): boolean {
   }
   if (bench.node.isUp) return false
   bench.restart()
-  // Nothing is lost when only the process ends; of a power cut all that was flushed stays.
+  // A process crash loses nothing, and a power cut keeps everything that was flushed.
   const kept = bench.values()
   expect(kept).toEqual(values.slice(0, kept.length))
   expect(kept.length).toBeGreaterThanOrEqual(isPowerCut ? 12 : values.length - 1)
   expect(bench.whereIs()).not.toBeNull()
-  // The move goes on, and ends.
+  // The move resumes and completes.
   const { length } = kept
   bench.append(`v${length}`)
   bench.world.runFor(10_000)
-  // The power cut may have taken the names of the copy, and with them what was asked for.
+  // A power cut may lose the future replica's directory, which cancels the move.
   const where = bench.whereIs()
   expect(isPowerCut ? ['a', 'b'] : ['b']).toContain(where)
   expect(bench.values()).toHaveLength(length + 1)

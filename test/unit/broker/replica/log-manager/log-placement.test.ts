@@ -34,7 +34,7 @@ function stateOf(directory: string): PartitionState {
   }
 }
 
-/** Directories a, b and c of broker 1 with so many logs each. */
+/** Directories a, b and c of broker 1, with `counts` logs in each. */
 function setUp(counts: readonly number[] = [0, 0, 0], offline: readonly string[] = []) {
   const { store, events } = new SimWorld({ seed: 1 }).node('a').ports
   const disks = new Map([A, B, C].map((id) => [id, new MemoryDisk()]))
@@ -117,7 +117,7 @@ describe('LogPlacement', () => {
     expect(placeOf(DirectoryId.UNASSIGNED, false)).toBe(`${A} false`)
     expect(placeOf(B)).toBe(`${B} false`)
     put(A)
-    // An old copy: the metadata has it in the directory that is offline.
+    // The copy in A is stale, because the metadata assigns the replica to the offline directory.
     expect(placeOf(C)).toBeNull()
     expect(placeOf(DirectoryId.UNASSIGNED)).toBe(`${A} true`)
   })

@@ -1,5 +1,5 @@
-// Goal: a leader lets a transaction begin only when its coordinator says so, and tells each client what it understands.
-// Method: two brokers over the simulated network; the coordinator's answers are scripted.
+// A leader must verify a new transaction with its coordinator, and return errors that the client's
+// version supports. The tests use a stub coordinator on a simulated network.
 import { describe, expect, it } from 'vitest'
 import type { AppendResult } from '../../../../../broker/log/append-result.ts'
 import type { TransactionSupport } from '../../../../../broker/replica/produce/transaction-verifier.ts'
@@ -27,7 +27,7 @@ interface Sketch {
 class World {
   readonly cluster: ReplicaCluster
   readonly asked: AddPartitionsToTxnRequest[] = []
-  /** Error of every partition that is asked about; null: the connection ends. */
+  /** The coordinator's error for every partition in a request, or null to disconnect. */
   answer: (count: number) => ErrorCode | null = () => ErrorCode.NONE
 
   constructor(properties: Readonly<Record<string, string>> = {}) {
@@ -37,7 +37,7 @@ class World {
     this.cluster.world.runFor(50)
   }
 
-  /** Broker 9 coordinates; it is nothing but this. */
+  /** Starts broker 9, which serves only as the stub coordinator. */
   coordinate(): this {
     const { controller, world } = this.cluster
     const coordinator = new ScriptedBroker(world.node('broker-9').ports, {
@@ -83,7 +83,7 @@ class World {
     return holder
   }
 
-  /** The error of one Produce, and what the client reads beside it. */
+  /** The error code and message of one Produce request. */
   outcome(sketch: Sketch = {}): readonly [ErrorCode, string | null] {
     const holder = this.produce(sketch)
     this.cluster.until(() => holder.results !== null, 'an answer', 40_000)
