@@ -1,4 +1,4 @@
-// The scenario as a user runs it, with its output as data: real processes, real SIGKILL.
+// Runs the failover scenario with real processes and SIGKILL, and checks its output.
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'

@@ -1,4 +1,5 @@
-// The runner as a user calls it: the list, typos, a run in simulation, exit codes, twins.
+// Tests the scenario runner's command line: listing, typos, simulated runs, exit codes and negative
+// controls.
 import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +17,7 @@ interface Ended {
   readonly stderr: string
 }
 
-/** As in CI, where a pipe gets plain text all the same. */
+/** Piped output must be plain text even in CI. */
 const CI_ENV = { ...process.env, CI: 'true', FORCE_COLOR: undefined }
 
 function scenario(parameters: readonly string[], env: NodeJS.ProcessEnv = CI_ENV): Promise<Ended> {

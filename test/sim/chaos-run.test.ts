@@ -1,5 +1,5 @@
-// Goal: whole runs through the harness: usual faults pass every check, the same plan gives the same trace, and
-// every kind of fault fires and leaves a run that comes to a verdict.
+// Complete chaos runs: common faults pass every check, the same plan produces the same trace, and
+// every kind of fault fires in a run that reaches a verdict.
 import { describe, expect, it } from 'vitest'
 import { FAULT_KINDS, type Fault, type FaultKind } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
@@ -76,7 +76,7 @@ describe('a run', () => {
   })
 })
 
-/** What a kind needs besides a target to do anything. */
+/** The extra fields that a kind of fault needs to have an effect. */
 const ROWS: Partial<Record<FaultKind, Partial<Fault>>> = {
   'power-cut-all': { target: 'all' },
   'slow-node': { params: { factor: 100 } },

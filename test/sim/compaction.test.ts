@@ -1,6 +1,5 @@
-// Goal: clusters whose logs are compacted all the time lose nothing that is promised, through
-// crashes and power cuts, and the groups' own topic is compacted like any other. Method: whole runs
-// with tiny segments and an eager cleaner; every check of the harness looks.
+// Chaos runs with tiny segments and an aggressive log cleaner. Compacted topics, including
+// __consumer_offsets, must keep their guarantees through crashes and power failures.
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'

@@ -1,6 +1,5 @@
-// Goal: a sink uses every record or leaves it in its dead letter queue, whatever happens to its worker and to brokers: no
-// offset is committed before one of the two is safe. Method: a sink that refuses some records and cannot read others, in a
-// simulated world with faults.
+// Under worker and broker faults, a sink commits a record's offset only after it has processed the
+// record or written it to the dead letter queue.
 import { expect, it } from 'vitest'
 import type { SinkConnectorPlugin } from '../../connect/api/plugin-types.ts'
 import { ConnectFaults } from '../support/connect/connect-faults.ts'

@@ -1,5 +1,5 @@
-// Goal: an exactly-once source loses and doubles no record, whatever happens to its worker and to brokers (KIP-618).
-// Method: a source that counts, in a simulated world with faults. What readers of committed data see must be 1, 2, 3, ...
+// Under worker and broker faults, an exactly-once source neither loses nor duplicates records
+// (KIP-618). The source counts, so read_committed consumers must see 1, 2, 3, ...
 import { expect, it } from 'vitest'
 import type { SourceConnectorPlugin, SourceRecord } from '../../connect/api/plugin-types.ts'
 import { ConnectFaults } from '../support/connect/connect-faults.ts'

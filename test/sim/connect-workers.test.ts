@@ -1,5 +1,5 @@
-// Goal: a task has one owner in every generation of its group, and loses none for good, whatever happens to workers.
-// Method: three workers and a broker in a simulated world; one is killed, one stands still for longer than its session.
+// Each task has one owner per generation, and is reassigned when its worker is killed or pauses for
+// longer than the session timeout.
 import { describe, expect, it } from 'vitest'
 import type { SimNode } from '../../src/sim/sim-node.ts'
 import {
@@ -24,7 +24,7 @@ class World {
   readonly cluster: SimCluster
   readonly group: ConnectWorkers
   readonly nodes = new Map<string, SimNode>()
-  /** Tasks that two workers of one generation had at once. */
+  /** Tasks that two workers owned in the same generation. */
   readonly shared: string[] = []
 
   constructor(seed: number, settings: Readonly<Record<string, string>> = {}) {
@@ -65,7 +65,7 @@ class World {
     expect(isMet, `${what}; ${state}; ${events.join('; ')}`).toBe(true)
   }
 
-  /** Nine tasks, three a worker; gives the leader. */
+  /** Starts nine tasks, waits until each worker has three, and returns the leader. */
   async whenShared(): Promise<TestWorker> {
     const workers = [...this.group.workers.values()]
     await this.until('all are members', () =>
@@ -80,7 +80,7 @@ class World {
     return leader
   }
 
-  /** Every task runs once, on one of the workers. */
+  /** Whether every task runs on exactly one of `workers`. */
   isWhole(tasks: number, workers: readonly string[]): boolean {
     const { owners } = this.group
     return (

@@ -1,6 +1,5 @@
-// Goal: the broker that serves TCP clients also runs in the simulated world, survives its leader there,
-// and one seed gives one trace. Method: three whole brokers, a callback client that produces with
-// acks=all, a crash of the partition leader under load, its return; the run is made twice.
+// A simulated cluster survives a crash of the partition leader under acks=all load, and the same
+// seed produces the same trace.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { withForbiddenGlobals } from '../../src/sim/forbidden-globals.ts'

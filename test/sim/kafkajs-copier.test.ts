@@ -1,4 +1,4 @@
-// Goal: kafkajs copies each record once over a crash, and its next life begins when the plan says so.
+// A kafkajs copier restarts on schedule after a crash, and copies each record exactly once.
 import { describe, expect, it } from 'vitest'
 import { at, producers, topic } from '../../scenarios/lib/plan-builders.ts'
 import { copier, transactional } from '../../scenarios/lib/transaction-builders.ts'

@@ -1,6 +1,5 @@
-// Goal: log directories that fail under load lose nothing that was acknowledged with acks=all, the broker lives on with the
-// others, and it takes all of them up again once they are mended. Method: whole runs of three brokers with three log
-// directories each; every check of the harness looks. Without any of them left it ends.
+// Log directory failures under load lose no record acknowledged with acks=all. A broker keeps
+// running on its other directories, uses repaired ones again, and stops if none is left.
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../checker/plan/fault.ts'
 import type { Plan } from '../../checker/plan/plan.ts'
@@ -92,7 +91,7 @@ describe('a broker', () => {
     expect(cluster.view(2).image.brokers.get(1)).toMatchObject({ isFenced: false })
     expect(cluster.view(2).image.brokers.get(1)?.logDirs).toHaveLength(1)
     disk.failFolder('logs/2')
-    // The harness throws what a node dies of.
+    // The harness rethrows a node's fatal error.
     expect(() => cluster.world.runFor(30_000)).toThrow(/logs\/2\/.*\.log/)
     expect(eventsOf('log-directory.offline').map(({ fields }) => fields['path'])).toEqual([
       '/logs/1',

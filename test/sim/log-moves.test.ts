@@ -1,6 +1,5 @@
-// Goal: replicas move between log directories under load, while leaders change and nodes crash and lose power, and nothing
-// that was acked is lost; the metadata knows in the end where each of them lies. Method: three whole brokers with two log
-// directories in simulation, a client that produces with acks=all, and one that moves replicas back and forth.
+// Replicas move between log directories under load, leader changes, crashes and power failures. No
+// acknowledged record is lost, and the metadata ends up with each replica's directory.
 import { describe, expect, it } from 'vitest'
 import { assert } from '../../src/base/assert.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
@@ -40,7 +39,7 @@ class Moves {
     assert(this.cluster.world.runUntil(predicate, 60_000), `${what} within a minute`)
   }
 
-  /** What a broker says, or null when it does not. */
+  /** Returns a broker's response, or null if there is none. */
   ask<Req, Res>(id: number, api: Api<Req, Res>, body: Input<Req>): Res | null {
     const { network, clock } = this.cluster.world.node('client').ports
     const address = this.cluster.bootstrap()[id - 1]!
@@ -52,7 +51,7 @@ class Moves {
     return answers[0] ?? null
   }
 
-  /** Where the broker has the replica; the second is where it moves to. */
+  /** The replica's log directory, followed by that of its future replica during a move. */
   placesOf(id: number): readonly string[] {
     const topics = [{ topic: TOPIC, partitions: [0] }]
     const answer = this.ask<unknown, DescribeLogDirsResponse>(id, describeLogDirsApi, { topics })
@@ -65,7 +64,7 @@ class Moves {
     return [...found(false), ...found(true)]
   }
 
-  /** Asks for the directory in which the replica is not. */
+  /** Requests a move to the broker's other log directory. */
   move(id: number): void {
     const [current] = this.placesOf(id)
     const path = PATHS.find((each) => each !== current) ?? ''
@@ -74,7 +73,7 @@ class Moves {
     })
   }
 
-  /** All that was acked, read back from the leader of now. */
+  /** The acknowledged records that the current leader does not have. */
   missing(): readonly string[] {
     this.until('all records', () => this.client.acked.length === RECORDS)
     let values: readonly string[] | null = null
@@ -87,7 +86,7 @@ class Moves {
     return this.client.acked.filter((value) => values?.includes(value) !== true)
   }
 
-  /** The directory of each replica by the metadata, as the brokers registered them. */
+  /** Each replica's log directory according to the metadata. */
   assigned(): readonly string[] {
     const { image } = this.cluster.view(1)
     const { replicas = [], directories = [] } = image.partition(TOPIC, 0) ?? {}

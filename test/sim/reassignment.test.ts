@@ -1,6 +1,5 @@
-// Goal: a partition moves to other brokers under load, also when one of them crashes on the way and when it is moved
-// back, and loses nothing that was acked; who holds it no longer has no log of it. Method: four whole brokers in
-// simulation, a client that produces with acks=all, and one that reassigns.
+// A reassignment under load loses no acknowledged record, even if a broker crashes or the partition
+// is moved back. Removed replicas delete their logs.
 import { describe, expect, it } from 'vitest'
 import { ClientConnection } from '../../src/client/network/connection.ts'
 import { assert, present } from '../../src/base/assert.ts'
@@ -34,7 +33,7 @@ class Move {
     this.client.refresh(() => produce(0))
   }
 
-  /** As the first broker that runs knows it. */
+  /** The partition's metadata on the first running broker. */
   partition() {
     const id = [1, 2, 3, 4].find((each) => this.cluster.nodes[each - 1]!.isUp)!
     return this.cluster.view(id).image.partition(TOPIC, 0)
@@ -74,7 +73,7 @@ class Move {
     return topics.length > 0
   }
 
-  /** All that was acked, read back from the leader of now. */
+  /** The acknowledged records that the current leader does not have. */
   missing(): readonly string[] {
     this.until('all records', () => this.client.acked.length === RECORDS)
     let values: readonly string[] | null = null
@@ -88,7 +87,7 @@ class Move {
   }
 }
 
-/** The broker that does not hold the partition yet, and those that do, the leader first. */
+/** The broker without a replica, and the brokers with one, leader first. */
 function roles(move: Move): { readonly spare: number; readonly holders: readonly number[] } {
   const { leader = -1 } = move.partition() ?? {}
   const others = move.replicas.filter((id) => id !== leader)

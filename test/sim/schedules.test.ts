@@ -1,6 +1,5 @@
-// Goal: a shrunk schedule brings its failure back, as long as the bug is there. Method: schedule files are carried out
-// by the command line, with the planted bug that they were shrunk from and without it; and every schedule of a bug
-// that was really found (test/regressions) passes since its repair.
+// A shrunk schedule reproduces its failure with the mutant that it was shrunk from, and passes
+// without it. The schedules of fixed bugs, in test/regressions, must pass.
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,5 @@
-// Goal: brokers and controllers that are nodes of their own are a cluster like any other (KIP-500): it gets ready,
-// survives its active controller, a restart of everything and a controlled shutdown. Method: three brokers and three
-// controllers in a simulated world, a callback client that produces with acks=all, NodeView for what is inside.
+// A cluster with separate brokers and controllers (KIP-500) starts, and survives the loss of its
+// active controller, a full restart and a controlled shutdown.
 import { describe, expect, it } from 'vitest'
 import { dumpOfGroupLog, liveStateOf, rebuiltStateOf } from '../../broker/index.ts'
 import { ClientConnection } from '../../src/client/network/connection.ts'
@@ -60,7 +59,7 @@ class SeparateWorld {
     return values!
   }
 
-  /** The answer to one request, or the error that it ended with. */
+  /** Sends one request and returns its response or error. */
   ask<Req, Res>(host: string, port: number, api: Api<Req, Res>, version: number, body: Input<Req>) {
     const { network, clock } = this.cluster.world.node('asker').ports
     type Outcome = { readonly error: Error | null; readonly response: Res | null }
@@ -83,7 +82,7 @@ class SeparateWorld {
     expect(this.cluster.world.runUntil(predicate, 30_000)).toBe(true)
   }
 
-  /** The controllers that take themselves for active. */
+  /** The controllers that consider themselves active. */
   active(): readonly number[] {
     const { cluster } = this
     return cluster.controllerIds.filter(
@@ -195,10 +194,10 @@ describe('brokers and controllers as nodes of their own', () => {
     expect(
       partition!.observers.map(({ replicaId }) => replicaId).toSorted((a, b) => a - b),
     ).toEqual([1, 2, 3])
-    // A controller serves no Metadata, as Kafka's: the connection ends.
+    // As in Kafka, a controller closes the connection on a Metadata request.
     const refused = world.ask(leader, CONTROLLER_PORT, metadataApi, 12, { topics: null })
     expect(refused.response).toBeNull()
-    // A broker alone has no listener of the quorum.
+    // A broker-only node has no controller listener.
     const closed = world.ask('b1', CONTROLLER_PORT, apiVersionsApi, 0, {})
     expect(closed.response).toBeNull()
   })
@@ -224,7 +223,7 @@ describe('brokers and controllers as nodes of their own', () => {
     expect(shard.dump()).toContain('offset "billing" "orders" 0 2 epoch -1 "note"')
     const { log } = view.partition(`__consumer_offsets-${shard.partition}`)!
     expect(dumpOfGroupLog(log, log.logEndOffset)).toBe(shard.dump())
-    // Without the last record the replay must tell another story.
+    // A replay without the last record must produce a different state.
     expect(dumpOfGroupLog(log, log.logEndOffset - 1)).not.toBe(shard.dump())
     expect([...shard.groups()].map(({ groupId, offsets }) => [groupId, [...offsets]])).toEqual([
       ['billing', [[`${TOPIC}-0`, 2]]],

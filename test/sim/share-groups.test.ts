@@ -1,6 +1,5 @@
-// Goal: share groups of whole nodes in the simulated world: every record is delivered and acknowledged at least once, none is
-// held by two members at a time, none is delivered more often than the limit. Method: three brokers and three share consumers
-// of the client; consumers die, leaders and coordinators die.
+// While share consumers, leaders and coordinators crash, every record is acknowledged at least
+// once, is never acquired by two members at a time, and stays within the delivery limit.
 import { describe, expect, it } from 'vitest'
 import { dumpOfShareLog } from '../../broker/index.ts'
 import {
@@ -40,17 +39,17 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_RECORD_STATE,
 ])
 
-/** Who has a record, under which leader, and until when. */
+/** A member's acquisition lock on a record. */
 interface Hold {
   readonly member: string
   readonly leaderEpoch: number
   readonly untilMs: number
 }
 
-/** Three brokers, a topic, and share consumers that note what they see. */
+/** Three brokers, a topic, and share consumers that record their deliveries. */
 class ShareStage {
   readonly cluster: SimCluster
-  /** Values whose acknowledgement counts, or may count though its answer was lost. */
+  /** Values whose acknowledgement succeeded, or may have succeeded with a lost response. */
   readonly accepted = new Set<string>()
   readonly deliveries = new Map<string, number>()
   readonly problems: string[] = []
@@ -100,7 +99,7 @@ class ShareStage {
     await settle(world, producer.close())
   }
 
-  /** Reads until the stage is over or its machine dies. */
+  /** Consumes until the test ends or the consumer's node crashes. */
   async consume(
     name: string,
     verdict: (record: ShareRecord) => AcknowledgeType = () => 'accept',
@@ -140,13 +139,13 @@ class ShareStage {
     await consumer.close()
   }
 
-  /** The machine of a consumer dies: what it held is free when the broker has seen the connection end. */
+  /** Crashes a consumer. The broker releases its records when it sees the connection close. */
   kill(name: string): void {
     this.cluster.world.node(name).crash()
     for (const [key, hold] of this.#holds) if (hold.member === name) this.#holds.delete(key)
   }
 
-  /** Until the group is through with all records. */
+  /** Waits until the group has processed all records. */
   async untilDone(limitMs = 60_000): Promise<void> {
     const { world } = this.cluster
     const admin = this.#admin()
@@ -167,7 +166,7 @@ class ShareStage {
     expect(Math.max(...this.deliveries.values())).toBeLessThanOrEqual(DELIVERY_LIMIT)
   }
 
-  /** Memory of every share coordinator is the fold of its log. */
+  /** Checks that each share coordinator's state equals a replay of its log. */
   checkDumps(): number {
     let checked = 0
     for (const id of this.cluster.ids.filter((each) => this.cluster.isReady(each))) {
@@ -211,7 +210,7 @@ function isDone(lags: readonly (number | null)[]): boolean {
   return lags.length === PARTITIONS && lags.every((lag) => lag === 0)
 }
 
-/** The leader has refused it, or never seen it. */
+/** Whether the leader rejected the acknowledgement or never received it. */
 function isWithoutEffect(error: Error | null): boolean {
   return error instanceof KafkaError && REFUSALS.has(error.errorCode)
 }

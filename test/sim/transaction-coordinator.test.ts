@@ -1,6 +1,5 @@
-// Goal: transactions of whole nodes in the simulated world: what is committed is seen, what is aborted is not, also when the
-// coordinator dies between the decision and the markers. Method: three brokers, a transactional producer, a reader of
-// committed data, and crashes at chosen events.
+// A read_committed consumer sees committed transactions and no aborted ones, even if the
+// coordinator crashes between logging the decision and writing the markers.
 import { describe, expect, it } from 'vitest'
 import { dumpOfTransactionLog } from '../../broker/index.ts'
 import { Consumer, Producer } from '../../src/client/index.ts'
@@ -77,7 +76,7 @@ async function transact(
   )
 }
 
-/** Memory of every coordinator is the fold of its log. */
+/** Checks that each coordinator's state equals a replay of its log. */
 function checkDumps(cluster: SimCluster, ids: readonly number[]): number {
   let checked = 0
   for (const id of ids) {
@@ -102,7 +101,8 @@ describe('transactions in simulation', () => {
     expect(checkDumps(made.cluster, [1, 2, 3])).toBe(2)
   })
 
-  // Before the decision is replicated, while markers are under way, after the first of them.
+  // The crash comes before the decision is replicated, while markers are in flight, or after the
+  // first marker.
   it.each([3, 500, 1000, 2000, 4000])(
     'are completed by the next coordinator when one dies %i us after the decision',
     async (delayUs) => {

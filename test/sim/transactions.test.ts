@@ -1,6 +1,5 @@
-// Goal: exactly-once copying. A reader takes records, writes them to another topic and commits its offsets in the same
-// transaction; brokers are killed under it, it aborts at times, and is replaced by another with its id at others. Method:
-// whole brokers in the simulated world; at the end readers of committed records find every input once.
+// A consume-transform-produce loop copies every record exactly once, although brokers crash,
+// transactions abort and the producer is replaced by another with the same transactional ID.
 import { describe, expect, it } from 'vitest'
 import { createClient, type Client, type Consumer, type Producer } from '../../src/client/index.ts'
 import type { Random } from '../../src/ports/random.ts'
@@ -19,7 +18,7 @@ class Run {
   readonly cluster: SimCluster
   readonly #client: Client
   readonly #random: Random
-  /** How often each thing happened, so that a run that did nothing is noticed. */
+  /** These counts expose a run that exercised nothing. */
   readonly counts = { committed: 0, aborted: 0, fenced: 0, failed: 0, replaced: 0, crashes: 0 }
   /** Producers that were left with an open transaction. */
   #zombies: Producer[] = []
@@ -54,7 +53,7 @@ class Run {
     for (let copied = await this.#copied(); copied < INPUTS; copied = await this.#copied()) {
       const isUsable = await this.#copySome(copier)
       if (isUsable && this.#random.below(8) > 0) continue
-      // The old one is not closed: it may still have requests on their way.
+      // The old producer stays open, and may still have requests in flight.
       this.counts.replaced += 1
       copier = await this.#start()
     }
@@ -101,7 +100,7 @@ class Run {
     return { producer, consumer }
   }
 
-  /** Nothing of theirs counts any more, whatever they send. */
+  /** Resumes the replaced producers, whose requests must have no effect. */
   async #wakeZombies(): Promise<void> {
     for (const zombie of this.#zombies) {
       zombie.send({ topic: 'out', partition: 0, value: 'late' }).catch(() => undefined)
@@ -117,7 +116,10 @@ class Run {
     this.#zombies = []
   }
 
-  /** One transaction. False when the copier cannot go on: it has read what may not count as copied. */
+  /**
+   * Runs one transaction. Returns false if the copier has read records that it may not have
+   * committed, and so must be replaced.
+   */
   async #copySome({ producer, consumer }: Copier): Promise<boolean> {
     const records = await this.#run(consumer.poll(200))
     if (records.length === 0) return true
@@ -131,7 +133,7 @@ class Run {
       const sent = some.map(({ partition, value }) =>
         producer.send({ topic: 'out', partition, value: String(value) }),
       )
-      // What fails here is told by the commit too.
+      // The commit also reports these errors.
       for (const each of sent) each.catch(() => undefined)
       if (this.#random.below(4) > 0) await this.#run(Promise.allSettled(sent))
       if (this.#random.below(6) === 0) {

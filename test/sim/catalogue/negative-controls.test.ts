@@ -1,4 +1,4 @@
-// A twin is a scenario with a weaker setting or a planted bug. Each must fail in its expected way.
+// A negative control runs a scenario with a weaker setting or a mutant, and must fail as expected.
 import { expect, it } from 'vitest'
 import { runNegativeControl } from '../../../scenarios/lib/negative-controls.ts'
 import { CHOICE, SIMULATED } from './simulated.ts'
@@ -6,7 +6,7 @@ import { CHOICE, SIMULATED } from './simulated.ts'
 const TWINS = SIMULATED.flatMap((scenario) => scenario.twins.map((twin) => ({ scenario, twin })))
 
 for (const { scenario, twin } of TWINS) {
-  // A planted bug runs in its own process, so those twins can overlap.
+  // A mutant runs in its own process, so these tests can run concurrently.
   const options = { concurrent: twin.plant !== undefined }
   it(`${scenario.name} fails with the twin "${twin.name}"`, options, async () => {
     const { isAsItShould, detail } = await runNegativeControl(scenario, twin, CHOICE)
