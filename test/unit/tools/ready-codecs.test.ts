@@ -1,5 +1,5 @@
-// Goal: what the build makes of the tables ahead of time writes and reads as what is made at run time. Method: a process of its own, since the build
-// looks at what a cluster of this process has compiled.
+// Codecs generated at build time behave like those compiled at run time. The test uses a separate
+// process, because the build inspects the codecs that its process has compiled.
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 

@@ -1,4 +1,4 @@
-// Goal: every seed ends with an outcome, whatever its worker does. Method: workers that run nothing.
+// Every seed gets an outcome, however its worker behaves. The workers are stubs.
 import { describe, expect, it } from 'vitest'
 import {
   MAX_FAILURES,

@@ -1,4 +1,4 @@
-// Goal: a run that differs in one of the ways is found and explained. Method: processes that are functions.
+// The determinism check detects and explains each kind of divergence. The processes are stubs.
 import { describe, expect, it } from 'vitest'
 import {
   checkDeterminism,
@@ -17,7 +17,7 @@ import type { Environment } from '../../../../chaos/campaign/determinism.ts'
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7]
 
-/** The hash of a run: of its seed, what ran before it in its process, and the surroundings. */
+/** Computes a run's hash from its seed, the earlier seeds in its process, and its environment. */
 type HashOf = (seed: number, before: readonly number[], where: Environment) => string
 
 async function check(hashOf: HashOf, surroundings: readonly Environment[] = VARIANTS) {

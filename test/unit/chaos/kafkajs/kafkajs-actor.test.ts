@@ -1,5 +1,5 @@
-// Goal: unmodified kafkajs lives in the simulated world, and one seed gives one trace with it too. Method:
-// a producer and a group of two against three simulated brokers, a crash of a partition leader and of the client.
+// Unmodified kafkajs runs deterministically in the simulation, including through crashes of a
+// partition leader and of the client.
 import { describe, expect, it } from 'vitest'
 import {
   createKafkajsFactory,

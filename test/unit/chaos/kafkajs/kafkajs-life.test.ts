@@ -1,5 +1,5 @@
-// Goal: a program that kafkajs does not let end is killed. Method: a library that does what kafkajs 2.2.4 does when it
-// is stopped while it makes new fetchers (seeds 537 and 1269 of the swarm): it asks for nothing without a pause.
+// kafkajs 2.2.4 busy-loops if it is stopped while it creates new fetchers, so the simulation must
+// kill such a client. A stub library reproduces the loop.
 import type { Consumer, KafkaConfig, LogEntry, Producer } from 'kafkajs'
 import { describe, expect, it } from 'vitest'
 import { History } from '../../../../checker/history/history.ts'
@@ -20,7 +20,7 @@ const PLAN: KafkajsPlan = {
   everyMs: 50,
 }
 
-/** Its consumer fetches nothing `fetches` times when it is to go. */
+/** A stub kafkajs whose consumer runs `fetches` empty fetches during disconnect(). */
 function libraryThatSpins(fetches: number) {
   const state = { level: 0, fetched: 0 }
   class Kafka {

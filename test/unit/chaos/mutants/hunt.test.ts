@@ -1,4 +1,4 @@
-// Goal: a mutant is killed by the first seed that fails, survives without one, and a broken harness kills nothing.
+// The first failing seed kills a mutant. A harness error does not count as a kill.
 import { describe, expect, it } from 'vitest'
 import type { SeedOutcome } from '../../../../chaos/campaign/seed-outcome.ts'
 import { areAllKilled, huntLine, huntSummary } from '../../../../chaos/mutants/hunt-report.ts'

@@ -1,4 +1,4 @@
-// Goal: planted bugs cannot rot. Each patch applies exactly once and leaves source that compiles.
+// Each mutant's patch must apply exactly once and produce source that compiles.
 import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { fileURLToPath } from 'node:url'

@@ -1,4 +1,4 @@
-// Goal: a probe that can never be hit is no probe. Method: its kind of event must be emitted somewhere in the source.
+// A probe can be hit only if the source emits its event kind somewhere.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -10,7 +10,7 @@ import type { NodeEvent } from '../../../../src/ports/events.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const EMITTERS = ['broker', 'connect', 'src/client', 'src/sim', 'chaos/sim', 'chaos/workload']
-/** Made of a phase: `controller.broker-${phase}`. */
+/** These kinds are built at run time, as `controller.broker-${phase}`. */
 const COMPUTED = /^controller\.broker-(fenced|unfenced|shutting-down|left)$/
 
 function sourcesIn(folder: string): string {

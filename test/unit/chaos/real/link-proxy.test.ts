@@ -1,4 +1,4 @@
-// Real sockets on the loopback: a small server that answers each frame, a proxy before it, a client that says who it is.
+// Runs the proxy on loopback sockets, in front of a server that responds to each frame.
 import { createServer, Socket, type Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { LinkProxy } from '../../../../chaos/real/link-proxy.ts'
@@ -9,7 +9,7 @@ import { eventually } from '../../../support/eventually.ts'
 
 const HOST = '127.0.0.1'
 
-/** A request as far as a proxy reads it. */
+/** A request with only the header fields that the proxy reads. */
 function request(clientId: string, body = ''): Buffer {
   const id = Buffer.from(clientId)
   const bytes = Buffer.alloc(14 + id.length + body.length)

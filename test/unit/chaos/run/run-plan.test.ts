@@ -1,5 +1,4 @@
-// Goal: a run ends with the right verdict whatever goes wrong in it, by planting each kind of trouble in a world
-// that is otherwise fine.
+// Injects each kind of failure into an otherwise healthy run, and checks the verdict.
 import { describe, expect, it } from 'vitest'
 import { ConfigError } from '../../../../src/base/errors.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
@@ -11,7 +10,7 @@ import { chaosPlan } from '../../../support/chaos/chaos-plan.ts'
 const TROUBLE_AT_US = 4_000_000
 const short = chaosPlan({ chaosMs: 3000 })
 
-/** A run of the plan in which something happens after four seconds. */
+/** Runs the plan and calls `trouble` after four seconds. */
 function runWith(
   trouble: (run: SimRun) => void,
   plan = short,

@@ -1,5 +1,4 @@
-// Goal: a failing plan becomes as small as what makes it fail. Method: a runner that fails by a rule on the
-// plan alone, so that the smallest plan is known.
+// The stub runner fails by a rule on the plan alone, so the minimal failing plan is known.
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../../checker/plan/fault.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
@@ -29,7 +28,7 @@ const big = chaosPlan({
   ],
 })
 
-/** Fails when a leader crashes, two brokers stand and p1 is there; otherwise as `other` says. */
+/** Fails if the plan has a crash, at least two brokers and p1. Otherwise returns `other`. */
 function run(plan: Plan, other: 'pass' | 'fail' = 'pass'): RunResult {
   const hasCrash = plan.faults.some(({ kind }) => kind === 'crash')
   const hasActor = plan.workload.some(({ name }) => name === 'p1')

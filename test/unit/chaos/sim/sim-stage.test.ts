@@ -1,5 +1,5 @@
-// Goal: faults do to a simulated cluster what their rows say, rows that do not apply do nothing, and a heal leaves
-// it whole. Method: one small cluster in a world, looked at from outside.
+// Faults have their specified effect on a simulated cluster, inapplicable faults do nothing, and
+// healing restores the cluster.
 import { describe, expect, it } from 'vitest'
 import { History } from '../../../../checker/history/history.ts'
 import type { Fault } from '../../../../checker/plan/fault.ts'
@@ -59,7 +59,7 @@ describe('a simulated stage', () => {
     expect(active).toMatch(/^c[123]$/)
     expect(staged.inject('reset', 'other-controller(0)')).not.toBe(active)
     expect(staged.inject('reset', 'coordinator(g)')).toBe(' idle')
-    // Out of sync the first follower comes last.
+    // A follower that is out of the ISR is ordered last.
     staged.stage.cluster.crash(`b${others[0]}`)
     staged.world.runFor(4000)
     expect(staged.inject('reset', 'follower(t-0,0)')).toBe(`b${others[1]}`)
@@ -137,9 +137,8 @@ describe('a simulated stage', () => {
   it('never damages the last whole copy, unless it is told to', () => {
     const staged = new StageWorld()
     const damaged = (): number =>
-      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.corruptions().length > 0)
-        .length
-    // Something must be in the logs: the metadata of the consumers' offsets is not, so records are written by hand.
+      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.corruptions().length > 0).length
+    // A bit flip needs data to corrupt, so write to the segments directly.
     for (const name of ['b1', 'b2', 'b3']) {
       const path = 't-0/00000000000000000000.log'
       staged.world

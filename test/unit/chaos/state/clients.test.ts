@@ -1,5 +1,5 @@
-// Goal: what clients are told, producer sessions and groups are checked against the state. Method: as in
-// replicas.test.ts, with a history and with group shards that say what the test wants.
+// Tests the checks that compare responses, producer sessions and groups with broker state. The
+// setup is that of replicas.test.ts, plus a history and stub group shards.
 import { describe, expect, it } from 'vitest'
 import type { GroupShardView, GroupView } from '../../../../broker/index.ts'
 import type { Partition } from '../../../../broker/replica/partition.ts'
@@ -26,7 +26,7 @@ const SEND: SendOperation = {
   producerEpoch: -1,
 }
 
-/** The leader of `bench`, on which everything that is appended is committed at once. */
+/** Returns a function that appends a batch on the leader, where it commits immediately. */
 function lonely(bench: StateBench): (batch: Buffer) => void {
   const leader = bench.replicas()[0]!
   return (batch) => {
@@ -128,7 +128,7 @@ describe('producer sessions', () => {
       const batch = producedBatch(['a'], sequence, epochs[index])
       batch.writeBigInt64BE(BigInt(index), 0)
       batch.writeInt32BE(1, 12)
-      // As a leader would that does not look at sequences.
+      // Simulates a leader that does not validate sequence numbers.
       leader.log.appendAsFollower(batch, 1)
     }
     bench.look(1)
@@ -293,7 +293,7 @@ describe('groups', () => {
 })
 
 describe('at rest', () => {
-  /** Three equal replicas of a partition that the metadata know. */
+  /** Three identical replicas of a partition that is in the metadata. */
   function rest(bench: StateBench): readonly Partition[] {
     bench.elect(1, 1)
     bench.write(1, 1, clusterRecords())

@@ -1,5 +1,5 @@
-// Goal: each check of the controller quorum and of the metadata finds what breaks its invariant. Method: real
-// metadata logs on simulated disks; votes, roles and high watermarks are what the test says.
+// Each quorum and metadata check detects violations of its invariant. The metadata logs are real,
+// on simulated disks; the tests set the votes, roles and high watermarks.
 import { describe, expect, it } from 'vitest'
 import { ZERO_UUID } from '../../../../src/base/uuid.ts'
 import { metadataRecord } from '../../../../src/wire/metadata-record.ts'
@@ -175,7 +175,7 @@ describe('the metadata log', () => {
   describe('a node that ends because its leader lacks what is committed', () => {
     const LOST = { to: 0, highWatermark: 2, epoch: 2 }
 
-    /** The only one of the voters that counts comes back empty. */
+    /** Restarts node 1 with an empty disk, which exceeds the fault budget. */
     function wiped(): StateBench {
       const bench = quorum()
       bench.commit(2, 2)

@@ -1,5 +1,5 @@
-// Goal: each check of partition replicas finds what breaks its invariant, and nothing else. Method: real
-// partitions and logs on simulated disks, whose every move is the test's.
+// Each replica check detects violations of its invariant and nothing else. The tests drive real
+// partitions and logs step by step, on simulated disks.
 import { describe, expect, it } from 'vitest'
 import {
   clusterRecords,
@@ -15,7 +15,7 @@ import {
 import { appendAsFollower } from '../../../../broker/replica/follower/follower-append.ts'
 import { truncateReplica } from '../../../../broker/replica/follower/follower-truncation.ts'
 
-/** A batch on all replicas, committed. */
+/** Appends a batch to all replicas and commits it. */
 function committed(bench: StateBench, values = ['a', 'b']) {
   const replicas = bench.replicas()
   const [leader, second, third] = replicas
@@ -74,7 +74,7 @@ describe('logs', () => {
     produce(leader!, producedBatch(['a']))
     const records = produce(leader!, producedBatch(['b']))
     bench.look(1)
-    // Of epoch 0, and uncommitted when its leader went.
+    // This batch is from epoch 0, and was uncommitted when its leader failed.
     const older = producedBatch(['x'])
     older.writeInt32BE(0, 12)
     follow(second!, older)

@@ -1,4 +1,4 @@
-// Goal: every seed gives a plan that can be carried out, and together the seeds draw everything there is.
+// Every seed generates a valid plan, and together the seeds cover every option.
 import { describe, expect, it } from 'vitest'
 import { FAULT_KINDS } from '../../../../checker/plan/fault.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'

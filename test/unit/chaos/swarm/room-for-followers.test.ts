@@ -3,7 +3,6 @@ import type { ClusterPlan } from '../../../../checker/plan/plan.ts'
 import type { ProducerPlan } from '../../../../checker/plan/workload-plan.ts'
 import { withRoomForFollowers } from '../../../../chaos/swarm/room-for-followers.ts'
 
-/** As seed 1328 drew them. */
 const CLUSTER: ClusterPlan = {
   layout: 'separate',
   brokers: 3,

@@ -1,5 +1,5 @@
-// Goal: the admin client records what became of its topics, through crashes of the controller and of itself, and the
-// factory makes an actor of every kind of plan. Method: real brokers in a simulated world.
+// The admin actor records the outcome of its topic operations through controller and client
+// crashes, and the factory creates an actor for every kind of plan.
 import { describe, expect, it } from 'vitest'
 import type { KafkajsPlan, WorkloadPlan } from '../../../../checker/plan/workload-plan.ts'
 import { createAdminActor } from '../../../../chaos/workload/admin-actor.ts'

@@ -1,5 +1,5 @@
-// Goal: every error has the class that the invariants' vocabulary gives it. Method: the examples of that text by
-// number, and what follows from several attempts of one batch.
+// Classifies each error code as a definite failure or an unknown outcome, including over several
+// attempts to send one batch.
 import { describe, expect, it } from 'vitest'
 import { ConnectionError, TimeoutError, WireError } from '../../../../src/base/errors.ts'
 import { History } from '../../../../checker/history/history.ts'
@@ -14,10 +14,11 @@ import { KafkaError } from '../../../../src/client/kafka-error.ts'
 
 describe('outcomes', () => {
   it.each([
-    // 6, 3, 100: before or after the append. 7, 20: appended. 56, -1: unknown how far it came. 46: appended before.
+    // Errors 6, 3 and 100 can occur before or after the append, and 7 and 20 occur after it. With
+    // 56 and -1 the outcome is unknown. 46 means that an earlier attempt was appended.
     ['send', 'info', [6, 3, 100, 7, 20, 56, -1, 46, 5, 13, 74, 75, 12345]],
     ['send', 'fail', [19, 87, 90, 47, 45, 10, 18, 2, 32, 29, 76, 21]],
-    // 15 and 16 also stand for a write that was appended.
+    // Errors 15 and 16 can also be returned after the commit was appended.
     ['commit', 'info', [15, 16, 7, -1, 56, 12345]],
     ['commit', 'fail', [22, 25, 27, 82, 110, 113, 14, 12]],
     ['admin', 'info', [7, 41, -1, 12345]],

@@ -1,5 +1,5 @@
-// Goal: producers and readers do the right thing with every kind of answer: classes of outcomes, new epochs after a
-// lost batch, damaged bytes. Method: brokers that answer by script, one error at a time.
+// Scripted brokers return one error at a time, to test how producers and readers classify outcomes,
+// bump the epoch after a lost batch, and handle corrupt data.
 import { describe, expect, it } from 'vitest'
 import { History } from '../../../../checker/history/history.ts'
 import type { SendOperation } from '../../../../checker/history/operation.ts'
@@ -152,7 +152,7 @@ describe('an idempotent producer', () => {
     const outOfOrder = answer(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
     const handlers = [answer(ErrorCode.NOT_LEADER_OR_FOLLOWER), outOfOrder, outOfOrder, outOfOrder]
     script.cluster.broker(1).next(produceApi, ...handlers)
-    // All in one burst, so that they are under way together.
+    // Sends in one burst, so that the requests are in flight together.
     script.produce({ inFlight: 5, everyMs: 1 }, 1000)
     const ends = [...script.ends.values()]
     expect(ends.filter(([kind]) => kind === 'ok').length).toBeGreaterThan(20)

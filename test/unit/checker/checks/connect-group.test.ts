@@ -1,4 +1,6 @@
-// Goal: what a Connect group may do and what breaks a promise (C3, C5 to C10). Method: histories written by hand.
+// Tests these invariants on scripted histories: exactly-once-source, one-worker-per-task,
+// configs-converge, task-status-correct, dead-letters-exact, config-read-your-writes and
+// task-isolation.
 import { describe, expect, it } from 'vitest'
 import type { Operation } from '../../../../checker/history/operation.ts'
 import type { Plan } from '../../../../checker/plan/plan.ts'
@@ -32,7 +34,7 @@ class GroupScript extends HistoryScript {
     return this.note(process, { op: 'task-stopped', task: TASK, generation, edition: 1 })
   }
 
-  /** Lines in the topic; those without a star are committed. */
+  /** Sets the lines in the topic. A `*` marks a line that is not committed. */
   written(...lines: readonly string[]): this {
     const rows = lines.map((line, offset) => [offset, line.replace('*', '')] as const)
     const committed = rows.filter((_, offset) => !lines[offset]!.endsWith('*'))
@@ -143,7 +145,7 @@ describe('the tasks beside one that fails (C10)', () => {
   const failure: Operation = { op: 'task-misfortune', task: TASK, how: 'throw' }
   const other: Operation = { op: 'task-started', task: 'w-source-1', generation: 1, edition: 1 }
 
-  /** The other task has a line, one fails, and the next line comes after so many ms. */
+  /** The verdict when one task fails and another delivers its next line `ms` later. */
   function after(ms: number): string {
     const history = script().note('w-1', other).note('w-1', sunk).note('w-1', failure)
     return verdict('C10', history.idle(ms).note('w-1', sunk).idle(5000).note('w-1', sunk), { plan })

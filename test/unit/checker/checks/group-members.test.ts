@@ -1,4 +1,5 @@
-// Goal: the rules for members of groups (G1 and G3 under KIP-848, G7, G8) find what is wrong, and only that.
+// Tests cooperative-handover and static-membership, and the KIP-848 rules of single-owner and
+// stale-commits-rejected.
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../../checker/plan/fault.ts'
 import type { GroupPlan } from '../../../../checker/plan/workload-plan.ts'

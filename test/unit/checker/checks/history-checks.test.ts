@@ -29,7 +29,7 @@ test('at most twenty violations are reported', () => {
 })
 
 describe('performance', () => {
-  /** So many sends, each read by two readers. */
+  /** A history of `sends` sends, each read by two readers. */
   function entriesOf(sends: number): readonly HistoryEntry[] {
     const history = script()
     for (let from = 0; from < sends; from += 10) {

@@ -1,5 +1,5 @@
-// Goal: checks accept every history of a correct Kafka, and each kind of damage is found by the check that is meant
-// to find it. Method: histories of a small model, whole and damaged in one place.
+// The checks accept every history from a small model of a correct Kafka, and each kind of
+// corruption of such a history fails the intended check.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistory } from '../../../../checker/checks/index.ts'
@@ -15,7 +15,7 @@ import { ModelRun, MODEL_PLAN } from '../../../support/chaos/chaos-model.ts'
 
 type Entries = readonly HistoryEntry[]
 
-/** The numbers of a seed; a model needs no better ones. */
+/** A simple seeded random number generator. */
 function pickOf(seed: number): (limit: number) => number {
   let state = seed >>> 0
   return (limit) => {
@@ -57,7 +57,7 @@ function isAcked(entry: HistoryEntry): entry is HistoryEntry & { operation: Send
   )
 }
 
-/** Changes the records of one poll, the first that `change` does not answer with null. */
+/** Changes the records of the first poll for which `change` does not return null. */
 function damagePoll(
   purpose: PollOperation['purpose'],
   atLeast: number,
@@ -82,7 +82,7 @@ function damageOne(
   }
 }
 
-/** Adds an entry, an invocation of its own, at the end. */
+/** Appends an entry that is its own invocation. */
 function adding(
   make: (entries: Entries) => (Partial<HistoryEntry> & { readonly operation: Operation }) | null,
 ): (entries: Entries) => Entries | null {

@@ -1,4 +1,4 @@
-// Goal: only what lets records expire weakens the checks; how often retention looks does not.
+// Only settings that let records expire weaken the checks. The retention check interval does not.
 import { describe, expect, it } from 'vitest'
 import { PlanInfo } from '../../../../checker/checks/plan-info.ts'
 import { planOfSeed } from '../../../../chaos/swarm/plan-of-seed.ts'

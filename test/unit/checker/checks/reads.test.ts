@@ -218,7 +218,8 @@ describe('read order', () => {
       .poll('g-1', 0, [], first)
     expect(verdict('D5', history, overBudget)).not.toBe('invalid')
     expect(verdict('D5', history)).toBe('invalid')
-    // Answers from after the reset bind again, and so do those of a reader that was not refused.
+    // The committed offset applies again if it was fetched after the reset, or if the reader got no
+    // error.
     const again = history.committed('g-1', 3).poll('g-1', 0, [], first)
     expect(verdict('D5', again, overBudget)).toBe('invalid')
     const unasked = script().committed('g-1', 5).poll('g-1', 0, [], first)

@@ -1,4 +1,5 @@
-// Goal: the rules for transactions (T1 to T4, T8) find what is wrong in what clients saw, and only that.
+// Tests these invariants on scripted histories: atomic-transactions, no-aborted-reads,
+// no-dirty-reads, zombie-producers-fenced and exactly-once-processing.
 import { describe, expect, it } from 'vitest'
 import type { CopierPlan } from '../../../../checker/plan/workload-plan.ts'
 import {
@@ -15,7 +16,7 @@ type Kind = 'ok' | 'fail' | 'info'
 const COMMITTED = { isolation: 'read_committed' } as const
 const A1 = { transaction: 'a.1' } as const
 
-/** One transactional id, `x`: the part before the dot of a transaction is its session. */
+/** Uses the transactional ID `x`. A transaction's name starts with its session and a dot. */
 class Transactions extends HistoryScript {
   session(name: string): this {
     const operation = { op: 'begin-session', transactionalId: 'x', session: name } as const
@@ -38,7 +39,7 @@ class Transactions extends HistoryScript {
     return this
   }
 
-  /** The last complete read, of everything and of what is committed. */
+  /** Adds the final reads, with read_uncommitted and read_committed. */
   finals(rows: readonly Row[], committed: readonly Row[]): this {
     return this.final(rows).final(committed, 0, COMMITTED)
   }

@@ -1,4 +1,4 @@
-// Goal: a history keeps the order of what happened and ties ends to their invocations.
+// A history keeps operations in order, and links each completion to its invocation.
 import { describe, expect, it } from 'vitest'
 import { History, type HistoryEntry } from '../../../../checker/history/history.ts'
 import type { Operation } from '../../../../checker/history/operation.ts'

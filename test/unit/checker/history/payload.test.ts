@@ -1,4 +1,4 @@
-// Goal: a value survives its way through a record's bytes, and damaged filling is never taken for it.
+// A value round-trips through a record's bytes, and corrupt padding is detected.
 import { describe, expect, it } from 'vitest'
 import { decodeLine, encodeLine } from '../../../../chaos/workload/line.ts'
 import { decodePayload, encodePayload } from '../../../../checker/history/payload.ts'

@@ -1,4 +1,4 @@
-// Goal: a plan promises durability exactly as long as every partition keeps a replica that lost nothing.
+// A plan guarantees durability if and only if every partition keeps a replica that lost no data.
 import { describe, expect, it } from 'vitest'
 import { budgetOf } from '../../../../checker/plan/fault-budget.ts'
 import type { Fault } from '../../../../checker/plan/fault.ts'

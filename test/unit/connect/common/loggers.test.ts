@@ -1,4 +1,4 @@
-// Goal: logger levels filter events, and are inherited as in Kafka Connect.
+// Logger levels filter events, and are inherited as in Kafka Connect.
 import { describe, expect, it } from 'vitest'
 import { Loggers } from '../../../../connect/common/loggers.ts'
 import { createWorkerLogger } from '../../../../connect/common/worker-event.ts'

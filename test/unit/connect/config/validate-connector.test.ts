@@ -1,5 +1,5 @@
-// Goal: what only some workers refuse in a connector's settings. What every worker refuses is compared with Kafka Connect's
-// own answers in test/wire/connect-rest.test.ts.
+// Tests the connector validation that depends on the worker. test/wire/connect-rest.test.ts
+// compares the rest with Kafka Connect's responses.
 import { describe, expect, it } from 'vitest'
 import type {
   SourceConnector,

@@ -16,7 +16,7 @@ function newFile(): string {
   return join(directory, `file-${files}.txt`)
 }
 
-/** A task whose waits end at once and are counted. */
+/** Runs a task, and counts its waits instead of sleeping. */
 class Driver {
   readonly warnings: string[] = []
   readonly abort = new AbortController()
@@ -213,7 +213,7 @@ describe('LineSplitter', () => {
           const expected = whole.split(/\r\n|\r|\n/).slice(0, -1)
           if (whole.endsWith('\r')) expected.pop()
           expect(lines).toEqual(expected)
-          // Every position is one to go on from.
+          // The task must be able to resume from every position.
           const resumed = ends.map((end) => bytes.subarray(end - 10).toString())
           for (const [index, rest] of resumed.entries()) {
             expect(

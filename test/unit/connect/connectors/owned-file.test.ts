@@ -1,4 +1,5 @@
-// Goal: a worker that is killed in this process leaves no file open. Method: forget the owner and let Node collect it.
+// A killed in-process worker must not leak files, so they close when their owner is garbage
+// collected.
 import { fstatSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'

@@ -1,4 +1,4 @@
-// Goal: the connectors that Apache Kafka is tested with do the same here. Method: each on a worker in virtual time.
+// The test connectors behave like their Apache Kafka equivalents.
 import { describe, expect, it } from 'vitest'
 import {
   verifiableSink,

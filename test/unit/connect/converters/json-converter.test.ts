@@ -157,7 +157,7 @@ describe('JsonConverter without schemas', () => {
 
   it('round-trips any JSON', () => {
     fc.assert(
-      // Whole numbers beyond 64 bits wrap.
+      // Integers wider than 64 bits wrap around.
       fc.property(
         fc.json().filter((text) => !/\d{19}/.test(text)),
         (text) => {

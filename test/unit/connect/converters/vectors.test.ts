@@ -1,5 +1,4 @@
-// Goal: every converter writes the same bytes as Apache Kafka's and reads the same data from them. Method: the vectors
-// hold what Kafka's own converters did (tools/connect-vectors).
+// Compares every converter with vectors that tools/connect-vectors recorded from Apache Kafka's.
 import { describe, expect, it } from 'vitest'
 import type { HeaderConverter } from '../../../../connect/api/plugin-types.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'
@@ -29,15 +28,15 @@ interface Vectors {
   readonly schemas: ConstructorParameters<typeof VectorReader>[0]
 }
 
-/** Where ours does something else, by converter and data or text; each with the reason. */
+/** Known differences from Kafka, keyed by converter and input. */
 const OURS: Readonly<Record<string, string>> = {
-  // Java prints the address of an array, ours its text.
+  // Java prints an array's address, while our converter prints its contents.
   'storage.StringConverter bytes': 'any',
   'storage.StringConverter struct': 'any',
-  // Without a schema, 5 may have been a float: JavaScript does not tell.
+  // Without a schema, JavaScript cannot distinguish the integer 5 from a float.
   'converters.FloatConverter bare-i64': 'any',
   'converters.DoubleConverter bare-i64': 'any',
-  // Kafka's fails with a null pointer.
+  // Kafka's converter throws a NullPointerException.
   'storage.SimpleHeaderConverter null': 'null with none',
 }
 
@@ -88,7 +87,7 @@ describe('a converter reads what Kafka’s reads', () => {
 
 type Results = Readonly<Record<string, unknown>>
 
-/** What is expected: what Kafka does, but for the differences that were looked at. */
+/** The expected results: Kafka's, except for the known differences. */
 function reviewed({ className }: Converter, ours: Results, theirs: Results): Results {
   const entries = Object.entries(theirs).map(([name, result]) => {
     const known = OURS[`${className} ${name}`]

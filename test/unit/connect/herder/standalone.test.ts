@@ -1,5 +1,4 @@
-// Goal: a hanging connector does not block the other connectors of a standalone worker. Method:
-// scripted connectors, in-memory Kafka and simulated time.
+// A hanging connector does not block the other connectors of a standalone worker.
 import { expect, it } from 'vitest'
 import type { SourceConnectorPlugin } from '../../../../connect/api/plugin-types.ts'
 import { parseStandaloneConfig } from '../../../../connect/config/worker-config.ts'
@@ -23,7 +22,7 @@ const world = new SimWorld({ seed: 1 })
 
 const never = new Promise<never>(() => undefined)
 
-/** Its connectors never return from the method that their setting `hangs` names. */
+/** Creates a herder whose connectors hang in the method named by their `hangs` setting. */
 function createHerder(): StandaloneHerder {
   const { clock, random } = world.node('worker').ports
   const properties = {

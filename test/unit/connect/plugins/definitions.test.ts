@@ -1,5 +1,5 @@
-// Goal: forms that are made for Kafka Connect show the built-in plugins as they know them. Method: the vectors hold what a
-// Java worker tells of their settings (tools/connect-vectors), but for the documentation.
+// The built-in plugins have the same config definitions as Kafka's, apart from documentation, so
+// that Kafka Connect UIs can show them. tools/connect-vectors recorded the vectors.
 import { describe, expect, it } from 'vitest'
 import { definitionOf, ownSettings } from '../../../../connect/config/plugin-settings.ts'
 import { builtinPlugins } from '../../../../connect/main/builtin-plugins.ts'

@@ -1,6 +1,5 @@
-// Goal: the HTTP layer handles forwarding, timeouts, authentication, CORS and headers. Route
-// responses are compared with Kafka Connect's in test/wire/connect-rest.test.ts. Method: Fastify's
-// inject with a scripted herder, and real HTTP between workers.
+// Tests forwarding, timeouts, authentication, CORS and headers with a scripted herder.
+// test/wire/connect-rest.test.ts compares the routes' responses with Kafka Connect's.
 import type { AddressInfo } from 'node:net'
 import type { TlsOptions } from 'node:tls'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -45,7 +44,7 @@ async function app(answers: Partial<Herder>, more: Partial<RestAppOptions> = {})
   return created
 }
 
-/** A worker that listens; gives its address. */
+/** Starts a REST server and returns its URL. */
 async function listening(answers: Partial<Herder>, tls: TlsOptions | null = null): Promise<string> {
   const created = await app(answers, { tls })
   await created.listen({ port: 0, host: '127.0.0.1' })

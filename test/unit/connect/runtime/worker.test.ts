@@ -1,5 +1,4 @@
-// Goal: a worker follows its herder, and no plugin can block it. Method: scripted plugins,
-// in-memory Kafka and simulated time.
+// A worker carries out its herder's commands, and no plugin can block it.
 import { describe, expect, it } from 'vitest'
 import type { ConfigProviderPlugin, SourceTask } from '../../../../connect/api/plugin-types.ts'
 import { ConfigDef } from '../../../../src/base/config-def.ts'

@@ -1,4 +1,4 @@
-// Goal: all workers reach the same valid state, for any records and any degree of compaction.
+// All workers reach the same valid state, for any records and any degree of compaction.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -33,7 +33,7 @@ function stored(records: readonly ConfigRecord[]): readonly Stored[] {
   return records.map((record, offset) => ({ ...record, offset }))
 }
 
-/** What compaction may leave of the first `upTo` records. */
+/** Compacts the first `upTo` records. */
 function compacted(records: readonly Stored[], upTo: number): readonly Stored[] {
   const last = new Map(records.slice(0, upTo).map((record) => [record.key, record.offset]))
   return records.filter(({ key, offset }) => offset >= upTo || last.get(key) === offset)
@@ -46,7 +46,7 @@ const tasksOf = (connector: string, count: number, mark: number): readonly Confi
   ),
   configRecords.commit(connector, count),
 ]
-/** What the herder writes in one go. */
+/** The records of one write by the herder. */
 const written = fc.oneof(
   fc
     .tuple(name, fc.nat(9))

@@ -1,5 +1,4 @@
-// Goal: what the leader writes is in force at all workers, and only one leader can write. Method: stores over a topic in
-// memory; the fencing writer on a broker in this process.
+// The leader's writes take effect on all workers, and only one leader can write.
 import { describe, expect, it } from 'vitest'
 import type { ConfigListener } from '../../../../connect/store/config-store.ts'
 import { FencingWriter, LostClaimError } from '../../../../connect/store/config-writer.ts'

@@ -1,4 +1,4 @@
-// Goal: offsets survive the way through the topic in Kafka's format, and workers see each other's.
+// Offsets round-trip through the topic in Kafka's format, and are visible to other workers.
 import { describe, expect, it } from 'vitest'
 import { KafkaOffsetStore } from '../../../../connect/store/kafka-offset-store.ts'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'

@@ -1,4 +1,4 @@
-// Goal: all workers see the latest status of every connector and task, in any order of arrival.
+// All workers see the latest status of every connector and task, in any order of arrival.
 import { describe, expect, it } from 'vitest'
 import type { InstanceStatus } from '../../../../connect/store/status-store.ts'
 import { KafkaStatusStore } from '../../../../connect/store/kafka-status-store.ts'

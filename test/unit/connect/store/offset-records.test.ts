@@ -1,4 +1,4 @@
-// Goal: offsets are written as Apache Kafka's workers write them. The bytes are those of Kafka Connect 4.3.1.
+// The expected bytes were written by Kafka Connect 4.3.1.
 import { describe, expect, it } from 'vitest'
 import {
   offsetRecord,

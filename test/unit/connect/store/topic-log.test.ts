@@ -1,5 +1,4 @@
-// Goal: a worker holds exactly what its topic has, at every read to the end. Method: the real clients against a
-// broker in this process.
+// After each read to the end, a worker has seen exactly the records in the topic.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ensureInternalTopic } from '../../../../connect/store/internal-topic.ts'
 import {

@@ -1,5 +1,4 @@
-// Goal: what connector authors test with behaves as a worker does, also when it dies. Method: a source that counts and
-// a sink that keeps what it gets.
+// The test harness for connector authors behaves like a worker, including when it crashes.
 import { describe, expect, it } from 'vitest'
 import { ConfigDef } from '../../../../src/base/config-def.ts'
 import type {
@@ -10,7 +9,7 @@ import type {
 } from '../../../../connect/api/plugin-types.ts'
 import { startConnector } from '../../../../connect/testing/index.ts'
 
-/** One record a second, the next number each. */
+/** Emits the next number every second. */
 const counter: SourceConnectorPlugin = {
   kind: 'source',
   className: 'test.CounterConnector',

@@ -28,7 +28,7 @@ const CHAIN = {
   'predicates.dead.type': 'RecordIsTombstone',
 }
 
-/** Which of a tombstone and a living record come out. */
+/** Transforms a tombstone and a regular record, and returns those that are not dropped. */
 function left(properties: Properties): readonly string[] {
   const { transforms } = createTaskPlugins(
     worker,

@@ -1,5 +1,5 @@
-// Goal: every transform and predicate does what Apache Kafka's does. Method: the vectors hold what Kafka made of the
-// same records with the same settings (tools/connect-vectors); each line is one configuration.
+// Compares every transform and predicate with vectors that tools/connect-vectors recorded from
+// Apache Kafka's. Each line of the vectors is one configuration.
 import { describe, expect, it } from 'vitest'
 import type { Plugin, SinkRecord } from '../../../../connect/api/plugin-types.ts'
 import { transformPlugins } from '../../../../connect/transforms/builtin-transforms.ts'

@@ -1,4 +1,4 @@
-// What a scenario file is made of: times, plans, expectations on small histories, the story, seeds that move faults.
+// Tests the building blocks of a scenario: times, plans, expectations, the timeline and seeds.
 import { describe, expect, it } from 'vitest'
 import type { HistoryEntry } from '../../../../checker/history/history.ts'
 import type { SendOperation } from '../../../../checker/history/operation.ts'

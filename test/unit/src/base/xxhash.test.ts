@@ -1,4 +1,4 @@
-// The lengths straddle each boundary of the algorithm. The hashes come from Kafka's library, hash4j.
+// The lengths straddle each boundary of the algorithm. The hashes come from hash4j, as in Kafka.
 import { describe, expect, it } from 'vitest'
 import { xxh3 } from '../../../../src/base/xxhash.ts'
 

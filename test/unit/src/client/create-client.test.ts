@@ -1,4 +1,4 @@
-// Goal: the promises of the facade work over a network with real time, without the simulated scheduler.
+// The client's promise API works in real time, without the simulated scheduler.
 import { afterEach, describe, expect, it } from 'vitest'
 import { createClient, type Client } from '../../../../src/client/index.ts'
 import type { NodePorts } from '../../../../src/ports/ports.ts'

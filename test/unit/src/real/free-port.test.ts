@@ -22,7 +22,7 @@ describe('a free port', () => {
     listener.close(() => {})
   })
 
-  // A broker that is down does not listen: its port looked free to other processes, and it could not come back.
+  // A stopped broker's port is unbound, but the broker needs it again to restart.
   it('is not allocated to two processes, even while it is unbound', async () => {
     const COUNT = 400
     const other = spawn(process.execPath, [PORT_TAKER, String(COUNT)], {

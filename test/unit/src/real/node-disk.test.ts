@@ -110,7 +110,7 @@ function shortWrites(mostBytes: number): WriteCalls {
   }
 }
 
-/** A disk on which a file may have so many bytes; it writes what fits, then fails, as Linux does. */
+/** Simulates a full disk as on Linux: a write stores the bytes that fit, and the next one fails. */
 function fullAfter(roomBytes: () => number): WriteCalls {
   const fail = (): never => {
     throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' })

@@ -33,7 +33,7 @@ describe('a network of the machine', () => {
   })
 
   it('reports a host that does not exist as a failed connection', async () => {
-    // No label of a name may be so long, so no name server is asked.
+    // The label exceeds the DNS length limit, so no name server is queried.
     const host = `${'x'.repeat(70)}.invalid`
     const client = connectTo(tcp, { host, port: 9092 })
     await until(() => client.closes.length === 1)
@@ -80,7 +80,7 @@ describe('a network of the machine', () => {
     const { listener, accepted } = await listenOn(harness)
     const socket = connect({ ...listener.address, allowHalfOpen: true })
     open.push(socket)
-    // The end comes with a reset when it overtakes the last words.
+    // The socket may be reset if the destroy overtakes the last write.
     socket.on('error', () => undefined)
     await until(() => accepted.length === 1)
     const connection = accepted[0]!.connection!

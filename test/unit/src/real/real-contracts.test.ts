@@ -1,4 +1,4 @@
-// Goal: the real ports keep the contracts that the simulated ones keep (test/unit/src/sim). Method: the shared suites.
+// Runs the shared contract suites on the real ports. test/unit/src/sim runs the simulated ones.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

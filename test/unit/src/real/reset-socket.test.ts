@@ -17,7 +17,7 @@ afterEach(() => {
   server.close()
 })
 
-/** A connection with what each end was told of its end. */
+/** Opens a connection and records how each side sees it close. */
 async function open(): Promise<{ readonly own: Socket; readonly ends: string[] }> {
   const other = connect((server.address() as AddressInfo).port, '127.0.0.1')
   const own = await accepted.promise

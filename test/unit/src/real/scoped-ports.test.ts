@@ -1,4 +1,4 @@
-// Goal: kill() is the SIGKILL of a node inside a process. Method: have everything under way, kill, let all of it come due.
+// kill() acts like SIGKILL for an in-process node: none of its pending callbacks may run.
 import { describe, expect, it } from 'vitest'
 import type { NodePorts } from '../../../../src/ports/ports.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
@@ -194,7 +194,7 @@ describe('paused ports', () => {
     scope.pause()
     const chunk = Buffer.alloc(100_000, 'x')
     let sent = 0
-    // A receiver that goes on reading would take all of it.
+    // If the receiver kept reading, the sender would never see backpressure.
     await until(() => {
       sent += chunk.length
       return client.connection?.write([chunk]) === false

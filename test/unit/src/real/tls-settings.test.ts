@@ -1,4 +1,4 @@
-// Goal: https listeners take the key stores that people have. Method: real files, and a real request over TLS.
+// HTTPS listeners accept the common keystore formats.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { tmpdir } from 'node:os'
@@ -21,7 +21,7 @@ function file(name: string, content: string | Buffer): string {
   return path
 }
 
-/** What a client reads over https from a worker with these settings. */
+/** Starts a REST server with these settings and returns its response to an HTTPS request. */
 async function askedOver(properties: Properties): Promise<string> {
   const server = new RestServer()
   const worker = parseStandaloneConfig(

@@ -1,5 +1,5 @@
-// Goal: a simulated disk fails as real ones do, and keeps what it has promised. Method: seeded power cuts
-// against a model of what was synced, and each fault by hand.
+// A simulated disk fails like a real one, but keeps synced data. Seeded power failures are checked
+// against a model, and each fault also has its own test.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DiskErrorCode } from '../../../../src/base/errors.ts'
@@ -74,7 +74,8 @@ describe('a power cut', () => {
           node.crash({ losesUnsynced: true })
           node.restart()
           const found = Buffer.from(node.ports.disk.open('f').read(0, 1_000_000))
-          // A truncation that was not synced may have happened: what it cut was given up by its owner.
+          // An unsynced truncation may have taken effect, so the bytes beyond it are not
+          // guaranteed.
           const safe = Math.min(synced.length, firstCut)
           expect(found.subarray(0, safe).equals(synced.subarray(0, safe))).toBe(true)
           expect(found.length).toBeLessThanOrEqual(Math.max(largest, synced.length))
@@ -432,7 +433,7 @@ describe('every operation that changes a disk', () => {
       run.node.disk.crashAfterOperation(at, () => run.node.crash())
       run.node.ports.clock.after(1, 'work', () => work(run.node))
       run.world.runFor(1000)
-      // What the disk was asked for before it still finishes: the fsync after the crash at 4.
+      // An operation issued before the crash still completes: the fsync, for a crash at 4.
       expect([run.node.isUp, run.node.disk.operationsRun]).toEqual([false, at === 4 ? 5 : at])
       const [path] = run.node.restart().disk.list('d')
       states.push(path === undefined ? 'none' : `${path} ${textOf(run.node, `d/${path}`)}`)

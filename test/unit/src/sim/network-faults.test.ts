@@ -1,5 +1,4 @@
-// Goal: each fault of a link does what its name says, to the connections it names and no others. Method:
-// a client and a server that note what they hear; faults are set by hand.
+// Each network fault has its specified effect, and only on the selected connections.
 import { describe, expect, it } from 'vitest'
 import { SimWorld } from '../../../../src/sim/sim-world.ts'
 import { connectTo, RecordingEnd } from '../../../support/ports/network-contract.ts'

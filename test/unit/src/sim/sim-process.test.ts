@@ -1,5 +1,4 @@
-// Goal: pauses, slowness, drift and silent crashes look to a node as they would on a machine. Method: one
-// or two nodes that note what runs on them and when.
+// Pauses, slowdowns, clock drift and silent crashes affect a node as they would a real machine.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { SimNode } from '../../../../src/sim/sim-node.ts'

@@ -40,5 +40,5 @@ describe('simulated randomness', () => {
   })
 })
 
-/** Worked out apart from our code, by sfc32 in Python. */
+/** Computed independently, with a Python implementation of sfc32. */
 const EXPECTED_OF_SEED_7 = [1_787_155_412, 2_577_853_388, 579, '6f98a729d5bf']

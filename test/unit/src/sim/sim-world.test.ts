@@ -1,4 +1,4 @@
-// Goal: a world is a function of its seed, and a crash ends a life. Method: a small ring of chattering nodes, run twice.
+// A simulation is determined by its seed, and a crash ends the node's current incarnation.
 import { randomBytes, randomInt } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { SIM_EPOCH_MS } from '../../../../src/sim/sim-clock.ts'

@@ -19,7 +19,7 @@ function compressible(size: number): Buffer {
   return Buffer.alloc(size, 'kafkette and its brokers, ')
 }
 
-/** An LZ4 frame put together by hand; blocks are stored as they are. */
+/** Builds an LZ4 frame with uncompressed blocks. */
 function lz4Frame(
   blocks: readonly Buffer[],
   options: { flags?: number; descriptor?: number; extra?: Buffer; checksums?: boolean } = {},

@@ -1,5 +1,5 @@
-// Goal: any request of any API can be rejected with an error that its client finds where Kafka puts it. Method: random
-// requests of every version; then some APIs whose answers differ in shape, spelled out.
+// Any request can be rejected with an error in the same response field that Kafka uses. Random
+// requests cover every version, and APIs with unusual responses have their own tests.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { errorResponse, errorCodesIn } from '../../../../src/wire/error-response.ts'
@@ -19,7 +19,7 @@ import {
 } from '../../../../src/wire/schema.ts'
 import { arbitraryMessage, versionsOf } from '../../../support/client/wire-arbitraries.ts'
 
-/** What the client reads that asked this. */
+/** The error response that a client decodes for this request. */
 function refused<Req, Res>(
   api: Api<Req, Res>,
   version: number,

@@ -13,7 +13,7 @@ function framed(bodies: readonly Uint8Array[]): Buffer {
   )
 }
 
-/** Pushes `stream` cut at `cuts` and returns copies of the frames, made after the last push. */
+/** Pushes `stream` in chunks split at `cuts`, and copies the frames after the last push. */
 function cutAll(stream: Buffer, cuts: readonly number[], maxFrameBytes = 1000): string[] {
   const frames: Buffer[] = []
   const cutter = new FrameDecoder(maxFrameBytes, (frame) => frames.push(frame))

@@ -30,7 +30,7 @@ function checkRoundTrip(schema: AnySchema, version: number): void {
   fc.assert(property, { numRuns: RUNS })
 }
 
-/** Bytes that are random, a valid message cut short, or a valid message with one byte changed. */
+/** Decodes random bytes, truncated messages, and valid messages with one byte changed. */
 function checkHostile(schema: AnySchema, version: number): void {
   const encoded = arbitraryMessage(schema, version).map((message) =>
     encodeToBuffer(schema, version, message),

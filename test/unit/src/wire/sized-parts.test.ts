@@ -1,5 +1,5 @@
-// Goal: sizes that are filled in afterwards give the same bytes as sizes that are known before. Method: random trees of
-// parts, with big buffers kept by reference, written both ways from first chunks of any size.
+// Backfilled size prefixes produce the same bytes as sizes known in advance. Random trees, with
+// large buffers kept by reference, are written both ways for any initial chunk size.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decodeRequestHeader, encodeRequest } from '../../../../src/wire/request.ts'
@@ -9,7 +9,7 @@ import { shortText } from '../../../../src/wire/short-text.ts'
 import { readUuid, writeUuid } from '../../../../src/wire/uuid-bytes.ts'
 import { Writer } from '../../../../src/wire/writer.ts'
 
-/** Bytes, or parts in a part with its size before it. */
+/** A number of bytes, or a size-prefixed list of parts. */
 type Part = number | readonly Part[]
 
 const { part } = fc.letrec<{ part: Part }>((tie) => ({
@@ -83,7 +83,7 @@ describe('decoding caches', () => {
         }
       }),
     )
-    // Bytes that are no UTF-8 must not be taken for the text they turned into.
+    // Invalid UTF-8 must not be confused with the string that it decodes to.
     for (const bytes of [
       Buffer.from([0xc3]),
       Buffer.from([0x41, 0x80]),

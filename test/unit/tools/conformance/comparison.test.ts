@@ -1,5 +1,4 @@
-// Goal: what the comparison calls equal is equal, what it calls different is shown where it is, and the list of
-// tolerated differences covers no more than it says.
+// The comparison reports each difference with its path, and a tolerated difference hides no others.
 import { describe, expect, it } from 'vitest'
 import { metadataApi } from '../../../../src/wire/messages/03-metadata.ts'
 import { createTopicsApi } from '../../../../src/wire/messages/19-create-topics.ts'

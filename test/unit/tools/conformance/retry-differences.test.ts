@@ -1,8 +1,8 @@
-// Goal: a race inside Apache Kafka is told and fails nothing; a fault or a race of ours fails.
+// A race in Apache Kafka is reported without failing the run. A bug or race in Kafkette fails it.
 import { describe, expect, it } from 'vitest'
 import { judge } from '../../../../tools/conformance/retry-differences.ts'
 
-/** The judgement of a case that is answered with these codes, play after play, and how many plays were left over. */
+/** Judges a case whose attempts return these codes, and counts the unused attempts. */
 async function judged(...codes: readonly (readonly [kafka: number, ours: number])[]) {
   const plays = codes.map(([kafka, ours], caseNumber) => {
     const group = `g-${caseNumber}`

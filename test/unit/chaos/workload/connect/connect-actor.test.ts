@@ -1,5 +1,5 @@
-// Goal: a Connect worker in the world records what its source committed and what its sink got, also through crashes
-// of its node and of a leader. Method: the real worker and real brokers, driven with promises going on in between.
+// A simulated Connect worker records the lines that its source committed and its sink received,
+// through worker and leader crashes.
 import { describe, expect, it } from 'vitest'
 import type { ConnectPlan } from '../../../../../checker/plan/workload-plan.ts'
 import { createConnectActor } from '../../../../../chaos/workload/connect/connect-actor.ts'
@@ -17,7 +17,7 @@ function createWorld(): ChaosWorld {
   return world
 }
 
-/** Sequences by task, in the order of the history. */
+/** Sequence numbers by task, in history order. */
 function lines(
   world: ChaosWorld,
   op: 'line-committed' | 'line-sunk',
@@ -31,7 +31,7 @@ function lines(
   return found
 }
 
-/** Everything is stopped and read; what the source committed and the sink got must be there. */
+/** Stops the actor, reads the topic, and compares it with the source's and sink's history. */
 async function check(world: ChaosWorld, actor: WorkloadActor): Promise<void> {
   actor.stop()
   await settleFor(world.cluster.world, 10_000)

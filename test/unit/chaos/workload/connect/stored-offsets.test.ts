@@ -3,7 +3,7 @@ import type { SourceOffset } from '../../../../../connect/index.ts'
 import { StoredOffsets } from '../../../../../chaos/workload/connect/stored-offsets.ts'
 import type { Store } from '../../../../../src/ports/store.ts'
 
-/** A store whose syncs are answered when the test says so. */
+/** A store whose syncs complete only when the test releases them. */
 class HeldStore {
   readonly values = new Map<string, unknown>()
   readonly syncs: ((error: Error | null) => void)[] = []

@@ -1,5 +1,5 @@
-// Goal: readers, the offsets watcher, the final read and the verification record what they saw and go on after every
-// fault. Method: real brokers in a simulated world.
+// Readers, the offsets watcher, the final read and the verification record their observations, and
+// resume after every fault.
 import { describe, expect, it } from 'vitest'
 import type { ProducerPlan, ReaderPlan } from '../../../../../checker/plan/workload-plan.ts'
 import { FinalReader } from '../../../../../chaos/workload/consumer/final-reader.ts'
@@ -40,7 +40,7 @@ function createWorld(seed = 1, properties: Readonly<Record<string, string>> = {}
   return world
 }
 
-/** Polls of one life of one partition follow each other without a gap. */
+/** Finds gaps between one client incarnation's consecutive polls of a partition. */
 function gaps(world: ChaosWorld, process: string): readonly string[] {
   const next = new Map<number, number>()
   const problems: string[] = []

@@ -1,4 +1,4 @@
-// Goal: cooperative assignments are even and sticky, and a partition is never with two members in one round.
+// Cooperative assignments are balanced and sticky, and never give a partition two owners.
 import { describe, expect, it } from 'vitest'
 import { assignCooperatively } from '../../../../../chaos/workload/group/cooperative-assignor.ts'
 

@@ -1,5 +1,5 @@
-// Goal: group members own, read, commit and leave as a group must, and record it all, through churn, crashes of
-// the coordinator and of members. Method: real brokers in a simulated world; the promises are looked up in the history.
+// Group members follow the group protocol and record it in the history, through membership changes
+// and crashes of the coordinator and of members.
 import { describe, expect, it } from 'vitest'
 import { PROBE_OFFSET } from '../../../../../checker/history/operation.ts'
 import type { GroupPlan, ProducerPlan } from '../../../../../checker/plan/workload-plan.ts'
@@ -62,7 +62,7 @@ function begin(plan: Partial<GroupPlan>, seed = 1): GroupRun {
   return { world, actors: [producer, ...actors] }
 }
 
-/** Stops producing, reads everything, waits until the group has got there, stops. */
+/** Stops the producer, reads the topic, waits for the group to catch up, and stops it. */
 function finish({ world, actors }: GroupRun): ReadonlyMap<number, readonly string[]> {
   const [producer, member, ...others] = actors
   expect(world.stop(producer!)).toBeNull()
@@ -78,7 +78,7 @@ function finish({ world, actors }: GroupRun): ReadonlyMap<number, readonly strin
   return new Map([0, 1, 2, 3].map((partition) => [partition, world.read('final', partition)]))
 }
 
-/** Two members that were assigned one partition in one generation. */
+/** Finds partitions that were assigned to two members in one generation. */
 function doubleOwners(world: ChaosWorld): readonly string[] {
   const owners = new Map<string, string>()
   const problems: string[] = []
@@ -165,7 +165,8 @@ describe('group actors', () => {
   it('commits a lost membership on purpose, and is refused', () => {
     const run = begin({ members: 2 })
     const { world, actors } = run
-    // A machine that hangs for longer than its session: the others take over, and it finds out late.
+    // The member is unresponsive for longer than its session timeout, so the others take over
+    // before it notices.
     const node = world.cluster.world.node(actors[1]!.name)
     for (const { name } of world.cluster.nodes) {
       world.cluster.world.network.cut(node.name, name)

@@ -1,5 +1,5 @@
-// Goal: producers record exactly what they know of each record, through crashes of leaders and of themselves.
-// Method: real brokers in a simulated world, then a complete read, compared with the history.
+// Producers record the known outcome of each send, through leader and client crashes. The tests
+// compare the history with a full read of the log.
 import { describe, expect, it } from 'vitest'
 import type { ProducerPlan } from '../../../../../checker/plan/workload-plan.ts'
 import { FinalReader } from '../../../../../chaos/workload/consumer/final-reader.ts'
@@ -175,7 +175,7 @@ describe('producer actor', () => {
   })
 })
 
-/** Every probe ended as it must. How many of each kind were answered. */
+/** Checks each probe's outcome, and counts the responses by kind of probe. */
 function checkProbes(
   world: ChaosWorld,
   logs: readonly (readonly string[])[],

@@ -1,5 +1,5 @@
-// Goal: dates are written and read by the patterns of Java's SimpleDateFormat. Method: the vectors hold what Java did
-// (tools/connect-vectors).
+// Compares date formatting and parsing with vectors that tools/connect-vectors recorded from Java's
+// SimpleDateFormat.
 import { describe, expect, it } from 'vitest'
 import { DatePattern } from '../../../../../connect/api/data/date-pattern.ts'
 import { readVectors } from '../../../../support/connect/connect-vectors.ts'

@@ -1,4 +1,4 @@
-// What Apache Kafka 4.3.1's SchemaProjector answered to the same.
+// The expected results come from Apache Kafka 4.3.1's SchemaProjector.
 import { describe, expect, it } from 'vitest'
 import { Instant, timestampSchema } from '../../../../../connect/api/data/logical.ts'
 import { project } from '../../../../../connect/api/data/projector.ts'

@@ -1,4 +1,4 @@
-// Goal: workers share connectors and tasks, and agree. Method: several of them in this process with one broker.
+// In-process workers divide connectors and tasks among themselves, and agree on their state.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ForwardError, RequestError } from '../../../../../connect/api/errors.ts'
 import { createClient } from '../../../../../src/client/index.ts'
@@ -59,7 +59,7 @@ describe('a group of workers', () => {
     expect([isCreated, info.name, info.type, info.tasks]).toEqual([true, 'a', 'source', []])
     await whenTasks('tasks of a', 3, ['w1'])
     await until({ what: 'RUNNING', timeoutMs: 5000, state }, () => {
-      // Statuses are seen once they have come back from their topic.
+      // A status is visible only after it has been read back from the status topic.
       const connector = first.stores.statuses.connector('a')
       const tasks = [...first.stores.statuses.tasks('a').values()]
       return tasks.length === 3 && [connector, ...tasks].every((each) => each?.state === 'RUNNING')

@@ -1,5 +1,5 @@
-// Goal: workers that support exactly-once sources fence old tasks before new ones write, and old leaders before new
-// ones change anything (KIP-618). Method: two of them in this process with one broker.
+// With exactly-once source support, workers fence old tasks before new ones write, and fence old
+// leaders before a new one makes changes (KIP-618).
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient, type Client } from '../../../../../src/client/index.ts'
 import { startCluster, type Cluster } from '../../../../../fixture/index.ts'

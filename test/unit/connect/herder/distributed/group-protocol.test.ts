@@ -1,5 +1,4 @@
-// Goal: the group protocol is compatible with Java workers. Method: bytes written by Kafka's
-// classes.
+// Checks compatibility with Java workers, using bytes that Kafka's classes serialized.
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import {

@@ -1,5 +1,5 @@
-// Goal: assignments match a Java leader's. Method: replay histories recorded from Kafka's assignor.
-// The choice of task may differ, but the number of moves and their timing may not.
+// Replays histories recorded from Kafka's assignor. The choice of task may differ, but the number
+// of moves and their timing must match.
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -11,7 +11,7 @@ import {
   type Work,
 } from '../../../../../connect/herder/distributed/work.ts'
 
-/** One of `join`, `leave`, `create`, `advance` and `round`, with what belongs to it. */
+/** One of `join`, `leave`, `create`, `advance` and `round`, with its arguments. */
 interface Step {
   readonly join?: string
   readonly leave?: string
@@ -53,7 +53,7 @@ class Group {
     }
   }
 
-  /** Null for a step that is no round. */
+  /** Returns null unless the step is a rebalance round. */
   play(step: Step): Decided | null {
     if (step.join !== undefined) this.members.set(step.join, NO_WORK)
     if (step.leave !== undefined) this.members.delete(step.leave)
@@ -62,7 +62,7 @@ class Group {
     return step.round === undefined ? null : this.round(step.deaf)
   }
 
-  /** Numbers of connectors and tasks that each member, by name, gets and gives up. */
+  /** Rebalances, and counts the connectors and tasks assigned to and revoked from each member. */
   round(deaf?: string): Decided {
     const lastGeneration = this.#generation === 0 ? -1 : this.#generation
     this.#generation += 1
@@ -103,7 +103,7 @@ describe('the incremental assignor', () => {
   )
 })
 
-/** Rounds until nobody has to give up anything. */
+/** Rebalances until nothing more is revoked. */
 function settle(group: Group, deaf?: string): number {
   const given = group.round(deaf)
   let { delay } = given
@@ -186,7 +186,7 @@ describe('work across repeated rebalances', () => {
           const joined = mergeWork(...all)
           expect(joined.connectors.length + joined.tasks.length).toBe(count)
         }
-        // Time passes until nothing waits any more.
+        // Advances time until no delayed rebalance is pending.
         for (let at = 0; at < 8; at += 1) {
           group.nowMs += settle(group) + 1
         }

@@ -1,4 +1,4 @@
-// Goal: only requests signed by group members are accepted, and keys are rotated in time (KIP-507).
+// Only requests signed by group members are accepted, and keys are rotated in time (KIP-507).
 import { describe, expect, it } from 'vitest'
 import { parseDistributedConfig } from '../../../../../connect/config/worker-config.ts'
 import type { RequestError } from '../../../../../connect/api/errors.ts'

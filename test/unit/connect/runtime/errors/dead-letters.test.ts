@@ -1,5 +1,5 @@
-// Goal: records that a sink cannot use are in its dead letter queue, as they were read, before their offsets are
-// committed (KIP-298, KIP-610).
+// Records that a sink cannot process reach the dead letter queue unchanged, before their offsets
+// are committed (KIP-298, KIP-610).
 import { describe, expect, it } from 'vitest'
 import {
   batches,
@@ -126,7 +126,7 @@ describe('a dead letter queue', () => {
         try {
           void context.errantRecords!.report(record, new Error('no'))
         } catch {
-          // A task that goes on regardless.
+          // The task ignores the error and continues.
         }
       }
     })

@@ -9,7 +9,7 @@ it('aggregates the recent windows and keeps an overall total', () => {
   stat.record(60, 1000)
   expect([stat.total, stat.average(1500), stat.max(1500)]).toEqual([90, 30, 60])
   expect(stat.perSecond(1500)).toBe(60)
-  // The first window is over.
+  // The first window has expired.
   expect([stat.average(2000), stat.max(2000), stat.perSecond(2000)]).toEqual([60, 60, 60])
   expect([stat.total, stat.max(3000)]).toEqual([90, NaN])
 })

@@ -1,4 +1,4 @@
-// Goal: reading, altering and resetting offsets behaves as in Kafka Connect (KIP-875).
+// Offsets are read, altered and reset as in Kafka Connect (KIP-875).
 import { describe, expect, it } from 'vitest'
 import {
   readOffsetRecord,

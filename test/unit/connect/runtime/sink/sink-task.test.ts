@@ -1,5 +1,4 @@
-// Goal: a sink task puts every record, in order, and commits nothing before it was put. Method: scripted tasks
-// over a Kafka in memory and simulated time.
+// A sink task receives every record in order, and no offset is committed before its put().
 import { describe, expect, it } from 'vitest'
 import type {
   SinkRecord,

@@ -1,5 +1,5 @@
-// Goal: records and offsets of an exactly-once source are in the same transactions, and only its newest task writes
-// (KIP-618). Method: scripted tasks over a Kafka in memory that shows what was committed.
+// An exactly-once source writes records and their offsets in the same transaction, and only its
+// newest task can write (KIP-618).
 import { describe, expect, it } from 'vitest'
 import type { SourceRecord, SourceTaskContext } from '../../../../../connect/api/plugin-types.ts'
 import { readOffsetRecord } from '../../../../../connect/store/offset-records.ts'

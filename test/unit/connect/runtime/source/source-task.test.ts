@@ -1,5 +1,4 @@
-// Goal: a source task loses nothing and stores no offset too early. Method: scripted tasks over a Kafka in memory
-// and simulated time.
+// A source task loses no records, and never stores an offset before its record is written.
 import { describe, expect, it } from 'vitest'
 import type {
   SourceRecord,
@@ -67,7 +66,7 @@ class MemoryOffsets implements OffsetStore {
   }
 }
 
-/** Gives the batches one after the other, then nothing. */
+/** Returns the batches in order, then no more records. */
 class ScriptedTask implements SourceTask {
   readonly batches: (readonly SourceRecord[] | Error)[]
   readonly committed: (readonly [number, number | null])[] = []
@@ -175,7 +174,7 @@ class Fixture {
     this.task = new RunningSourceTask({ ...options, ...shared, delivery, topics: null })
   }
 
-  /** Runs the task for a while, then stops it; the outcome is what `run` gave. */
+  /** Runs the task for `ms`, stops it, and returns its error, if any. */
   async runFor(ms: number): Promise<Error | null> {
     const over = this.task.run().then(
       () => null,

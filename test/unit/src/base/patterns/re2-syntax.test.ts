@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { re2Problem } from '../../../../../src/base/patterns/re2.ts'
 
-// What RE2/J says of them was asked of kafka-consumer-groups.sh --validate-regex.
+// The expected results come from RE2/J, through kafka-consumer-groups.sh --validate-regex.
 describe('RE2 syntax', () => {
   it.each([
     'a.*',

@@ -1,5 +1,5 @@
-// Goal: a pattern means what it means to Kafka. Method: each was given to RE2/J 1.8, which Kafka uses, with all the texts; it
-// said which of them match as a whole, or why it does not take the pattern.
+// The expected results come from RE2/J 1.8, which Kafka uses: for each pattern, the strings that
+// match in full, or the syntax error.
 import { describe, expect, it } from 'vitest'
 import { PatternError } from '../../../../../src/base/patterns/pattern-error.ts'
 import { compileRe2 } from '../../../../../src/base/patterns/re2.ts'

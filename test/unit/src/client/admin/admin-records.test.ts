@@ -33,7 +33,8 @@ describe('Admin.records', () => {
       code: 'TIMEOUT',
       message: expect.stringContaining(`none-0: timed out after ${ADMIN_TIMEOUT_MS} ms`),
     })
-    // What was answered is not asked again while the topic that is not there is looked for.
+    // The completed request is not repeated while the client retries the lookup of the missing
+    // topic.
     expect(broker.requests(deleteRecordsApi)).toHaveLength(1)
   })
 

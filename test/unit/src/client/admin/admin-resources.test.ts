@@ -1,4 +1,4 @@
-// The parts of the admin client that Kafka's tools stand on: what they send where, and what they make of the answers.
+// Tests request routing and response handling in the admin APIs that the CLI tools use.
 import { describe, expect, it } from 'vitest'
 import {
   AlterOperation,

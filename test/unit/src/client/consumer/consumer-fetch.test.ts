@@ -45,7 +45,7 @@ function setUp(properties: Properties = {}) {
     const partitions = [{ partitionIndex: 0, highWatermark: 1, records, ...partition }]
     return (_request, reply) => reply({ responses: [{ topicId, partitions }] })
   }
-  /** The follower gives what the leader has, once, and then waits in vain. */
+  /** The follower returns the leader's records once, then only delayed empty responses. */
   const followerServes = (): void => {
     const records = Buffer.concat(scripted.partition('t', 0).batches)
     scripted.broker(FOLLOWER).on(fetchApi, (request, reply) => {
@@ -78,7 +78,8 @@ describe('Consumer in a fetch session', () => {
     ])
     expect(seen.slice(0, 4)).toEqual([
       [0, 0, 1],
-      // The first answer left out what a full one must have, so the partition was delayed and is told again.
+      // The first response omitted a partition that a full fetch response must include, so the
+      // partition is delayed and requested again.
       [9, 1, 0],
       [9, 2, 0],
       [0, 0, 1],

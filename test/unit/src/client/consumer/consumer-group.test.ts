@@ -50,7 +50,7 @@ function setUp(options: { brokers?: number; partitions?: number } = {}) {
     consumer.subscribe(['t'], listener ?? listenerOf(name))
     return consumer
   }
-  /** Polls all in turn for a while. */
+  /** Polls the consumers in turn. */
   const pollAll = async (
     consumers: readonly Consumer[],
     ms: number,

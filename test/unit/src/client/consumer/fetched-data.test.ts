@@ -147,7 +147,7 @@ describe('FetchedData', () => {
 
   it('reports a corrupt, out-of-range header field as a CRC error', () => {
     const bad = batch({ at: 0, values: ['a'], producerId: 0 })
-    // The highest byte but sign of the producer id.
+    // Flips a bit in the most significant byte of the producer ID.
     bad[43] = bad[43]! ^ 4
     expect(() => dataOf([bad]).take(1)).toThrow('the batch at offset 0 of t-1 has a wrong CRC')
   })

@@ -14,7 +14,7 @@ import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 import { ScriptedCluster } from '../../../../support/client/scripted-cluster.ts'
 import { ScriptedGroup } from '../../../../support/client/scripted-group.ts'
 
-/** Members of a group that is not of consumers: the leader gives everyone the text `NAME of COUNT`. */
+/** A group with a custom protocol, whose leader assigns each member the string `NAME of COUNT`. */
 function setUp() {
   const scripted = new ScriptedCluster({ brokers: 1 })
   const group = new ScriptedGroup(scripted)

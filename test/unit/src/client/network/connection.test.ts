@@ -21,7 +21,7 @@ interface Setup {
   readonly ports: NodePorts
   readonly connection: ClientConnection
   readonly closed: (Error | null)[]
-  /** `ok` or the error's code, by request number, in order of ending. */
+  /** Each request's result, `ok` or an error code, in order of completion. */
   readonly ended: string[]
   readonly send: (name: string, timeoutMs?: number) => void
 }

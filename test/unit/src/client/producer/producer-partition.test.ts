@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
 
 const NOW = 1000
 
-/** The arithmetic of the real identity without a cluster to ask. */
+/** A stub ProducerIdentity that bumps the epoch locally. */
 function identity() {
   let current = { producerId: 7, epoch: 0 }
   const self = {

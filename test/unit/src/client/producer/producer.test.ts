@@ -50,7 +50,7 @@ function setUp(
       const header = readBatchHeader(body.topicData[0]!.partitionData[0]!.records!, 0)
       return [header.producerId, header.producerEpoch, header.baseSequence]
     })
-  /** An answer to one partition of a Produce request. */
+  /** A Produce response for one partition. */
   const answer = (errorCode: number, baseOffset = -1, more = {}) => ({
     responses: [
       {
@@ -75,13 +75,13 @@ describe('Producer', () => {
     expect(ended).toEqual(['a@0', 'b@1', 'c@2'])
   })
 
-  // A difference of times may be a rounding error less than linger.ms when it is over; nobody looked again then.
+  // When the timer fires, rounding can make the elapsed time slightly less than linger.ms.
   it('sends a batch after linger.ms despite clock rounding', () => {
     const { scripted, world, ended, send } = setUp({ 'linger.ms': '5' })
     const { clock } = scripted.clientNode.ports
     send('first')
     world.runFor(10)
-    // The error comes where the bits of a number get coarser: at the powers of two.
+    // The rounding error occurs at powers of two, where floating-point precision drops.
     for (let power = 5; power <= 14; power += 1) {
       const times = Array.from({ length: 4000 }, (_, us) => (2 ** power * 1000 - 500 - us) / 1000)
       const atMs = times.find((each) => each + 5 - each < 5)!

@@ -1,5 +1,6 @@
-// Goal: whatever a coordinator or a leader answers, every call of a transactional producer ends, no step is illegal, and
-// a producer that is not finished can go on after an abort. Method: random calls, random errors of Kafka in the answers.
+// Makes random calls on a transactional producer and injects random errors. Every call must
+// complete, every state transition must be valid, and an abort must recover from any non-fatal
+// error.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Producer } from '../../../../../src/client/producer/producer.ts'
@@ -13,7 +14,7 @@ import { txnOffsetCommitApi } from '../../../../../src/wire/messages/28-txn-offs
 import { ScriptedCluster } from '../../../../support/client/scripted-cluster.ts'
 import { settle } from '../../../../support/sim/sim-promise.ts'
 
-/** Errors that pass come most often, those that are the end of a producer seldom. */
+/** Retriable errors are common, and fatal errors are rare. */
 const ANSWERS: readonly ErrorCode[] = [
   ...Array.from({ length: 14 }, () => ErrorCode.NONE),
   ErrorCode.CONCURRENT_TRANSACTIONS,
@@ -29,7 +30,7 @@ const ANSWERS: readonly ErrorCode[] = [
   ErrorCode.PRODUCER_FENCED,
 ]
 const CALLS = ['begin', 'send', 'send-unawaited', 'offsets', 'commit', 'abort', 'init'] as const
-/** More than there are errors in a run. */
+/** Exceeds the number of errors in a run. */
 const MOST_ABORTS = 70
 const GROUP = { groupId: 'g', generation: -1, memberId: '', groupInstanceId: null }
 
@@ -54,7 +55,7 @@ class Fuzzed {
     )
   }
 
-  /** The code of the error that a call ended with, or null. */
+  /** Returns the call's error code, or null if it succeeds. */
   async call(name: (typeof CALLS)[number], index: number): Promise<string | null> {
     try {
       await settle(this.#scripted.world, this.#start(name, index))
@@ -64,7 +65,7 @@ class Fuzzed {
     }
   }
 
-  /** What a user does with a transaction that is open or has failed. */
+  /** Aborts an open or failed transaction, as an application would. */
   async abortUntilReady(): Promise<void> {
     const { transactions } = this.producer
     for (let tries = 0; tries < MOST_ABORTS; tries += 1) {
@@ -73,7 +74,7 @@ class Fuzzed {
     }
   }
 
-  /** All that was sent has ended one way or the other. */
+  /** Closes the producer and waits for every send to settle. */
   async end(): Promise<void> {
     await settle(this.#scripted.world, this.producer.close({ timeoutMs: 60_000 }))
     await settle(this.#scripted.world, Promise.all(this.#unawaited))

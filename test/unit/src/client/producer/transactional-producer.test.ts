@@ -1,4 +1,4 @@
-// Goal: a transactional producer does what Java's does, request by request, with both protocols.
+// A transactional producer sends the same requests as Java's, under both transaction protocols.
 import { describe, expect, it } from 'vitest'
 import type { Properties } from '../../../../../src/client/client-config.ts'
 import { Producer } from '../../../../../src/client/producer/producer.ts'
@@ -16,7 +16,7 @@ import { settle } from '../../../../support/sim/sim-promise.ts'
 const GROUP = { groupId: 'g', generation: 3, memberId: 'm', groupInstanceId: null }
 const OFFSETS = [{ topic: 'in', partition: 1, offset: 42 }]
 
-/** One broker that leads and coordinates everything, and what it was asked. */
+/** Sets up one broker that is both leader and coordinator, and records its requests. */
 function setUp(level: 0 | 2, properties: Properties = {}) {
   const scripted = new ScriptedCluster({ brokers: 1, seed: 5 })
   scripted.createTopic('t', 2)
@@ -60,7 +60,7 @@ function setUp(level: 0 | 2, properties: Properties = {}) {
     await run(producer.initTransactions())
     producer.beginTransaction()
   }
-  /** The names and versions of all requests that have to do with transactions, in order. */
+  /** The names and versions of all transaction requests, in order. */
   const log = () =>
     broker.seen
       .filter(({ api }) => !['ApiVersions', 'Metadata', 'FindCoordinator'].includes(api))

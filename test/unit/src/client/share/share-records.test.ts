@@ -1,4 +1,4 @@
-// Goal: a share consumer gets the records that were acquired for it, and one that cannot be read harms nobody but itself.
+// A share consumer receives its acquired records, and an unreadable one does not affect the rest.
 import { describe, expect, it } from 'vitest'
 import { ShareAcknowledgements } from '../../../../../src/client/share/share-acknowledgements.ts'
 import { acquiredRecords } from '../../../../../src/client/share/share-records.ts'
