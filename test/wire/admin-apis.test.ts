@@ -1,5 +1,4 @@
-// Goal: the admin APIs work over sockets, from whichever broker they are asked, and what they change takes effect.
-// Method: three brokers with their data on disk; requests as a client would send them.
+// The admin APIs work through any broker, and their changes take effect.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -258,7 +257,7 @@ describe('other resources', () => {
     expect(await alter(2, GROUP, 'g', ['consumer.session.timeout.ms', SET, '50000'])).toBeNull()
     expect(await alter(2, CLIENT_METRICS, 'm', ['interval.ms', SET, '1000'])).toBeNull()
     expect(await alter(3, LOGGER, '3', ['root', SET, 'ERROR'])).toBeNull()
-    // The last change: whoever knows it knows those before.
+    // A broker that has applied the last metadata change has also applied the earlier ones.
     await until({ what: 'the settings of the metrics', timeoutMs: 5000 }, async () => {
       return (await described(3, CLIENT_METRICS, 'm', 'interval.ms'))?.[1] === 7
     })

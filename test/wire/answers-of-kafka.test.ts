@@ -1,5 +1,5 @@
-// Goal: answers that `npm run conformance` once found to differ from Apache Kafka's stay as Kafka's are. Each is what
-// Apache Kafka 4.3.1 answered to the same request.
+// Regression tests for differences found by `npm run conformance`. The expected responses are those
+// of Apache Kafka 4.3.1.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Broker, type Cluster } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'

@@ -1,5 +1,5 @@
-// Goal: whatever bytes arrive, the broker answers with the protocol's error or closes that one
-// connection, goes on serving the others, and keeps what it has stored.
+// On malformed input, the broker returns a protocol error or closes that connection. It keeps its
+// data and continues to serve other clients.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../fixture/index.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
@@ -58,7 +58,7 @@ function frame(bytes: Buffer, claimedSize = bytes.length): Buffer {
   return Buffer.concat([size, bytes])
 }
 
-/** The broker still serves others, and the record that was stored first is still there. */
+/** Checks that the broker still serves other clients and still has the first record. */
 async function expectUnharmed(): Promise<void> {
   const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }]
   const body = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 't', partitions }] }

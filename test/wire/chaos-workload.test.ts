@@ -1,5 +1,4 @@
-// Goal: the clients of the chaos workload are the same over real TCP as in simulation. Method: inline brokers, real
-// sockets and timers; producers, readers, a group, an admin and a Connect worker, then the complete read.
+// The chaos workload's clients behave the same over real TCP as in simulation.
 import { describe, expect, it } from 'vitest'
 import { History } from '../../checker/history/history.ts'
 import type { WorkloadPlan } from '../../checker/plan/workload-plan.ts'

@@ -1,5 +1,5 @@
-// Goal: workers started from Kafka's properties files share connectors and take over from a dead
-// worker. Method: CLI processes, controlled through the REST API of any worker.
+// Worker processes started from Kafka's properties files divide connectors among themselves, and
+// take over from a dead worker.
 import {
   appendFileSync,
   existsSync,
@@ -72,7 +72,7 @@ describe('kafkette connect-distributed', () => {
       },
     }
     appendFileSync(input, 'one\n')
-    // Each at another worker: one of them has to ask the other.
+    // Each request goes to a different worker, so one must be forwarded to the leader.
     for (const [at, [name, config]] of Object.entries(connectors).entries()) {
       const response = await fetch(`${urls[at]}/connectors/${name}/config`, {
         method: 'PUT',
@@ -115,7 +115,7 @@ describe('kafkette connect-distributed', () => {
     const topic = propertiesFile('topic', bootstrapServers, [
       'status.storage.topic=kept-for-a-week',
     ])
-    // The config topic waits for more brokers while the offset topic is refused for good.
+    // The config topic waits for more brokers, while the offset topic is rejected permanently.
     const refused = propertiesFile('refused', bootstrapServers, [
       'config.storage.topic=waiting',
       'config.storage.replication.factor=3',

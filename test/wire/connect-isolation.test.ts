@@ -1,5 +1,5 @@
-// Goal: a task with task.isolation=thread works like any other, and the worker survives whatever it
-// does to its thread. Method: a misbehaving sink and the built-in connectors on an inline cluster.
+// A task with task.isolation=thread works like any other, and the worker survives whatever the task
+// does to its thread.
 import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -23,7 +23,7 @@ import {
 
 const MODULE = fileURLToPath(new URL('../support/connect/isolated-plugins.ts', import.meta.url))
 const isolation = new PluginThreads([`file://${MODULE}`])
-/** A task's thread loads the runtime from its sources, some 300 files: a second of work, and many on a machine that is busy. */
+/** A task thread loads the runtime from source, which can take many seconds on a busy machine. */
 const START_MS = 60_000
 vi.setConfig({ testTimeout: 2 * START_MS })
 const THREAD = { 'task.isolation': 'thread' }
@@ -63,7 +63,7 @@ it.each([
     worker.states.includes('c-0 FAILED'),
   )
   expect(worker.traces[0]).toContain(why)
-  // Others need not wait for the end of its session.
+  // The consumer has left its group, so others need not wait for its session timeout.
   expect(await membersOf(cluster, 'connect-c')).toEqual([])
   await worker.stop()
 })

@@ -1,6 +1,5 @@
-// Goal: the REST API returns the same responses as Apache Kafka's. Method: send the comparison
-// suite's requests over HTTP and compare with recorded responses (test/vectors/connect-rest-*.json,
-// written by `KAFKETTE_RECORD=1 npm run compare:connect`).
+// Compares the REST API's responses with Apache Kafka's, which are recorded in
+// test/vectors/connect-rest-*.json by `KAFKETTE_RECORD=1 npm run compare:connect`.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,7 +16,6 @@ import { startOurWorker } from '../comparison/connect/transcript.ts'
 const directory = mkdtempSync(join(tmpdir(), 'kafkette-connect-rest-'))
 const clusters: Cluster[] = []
 
-/** A worker that can be asked. */
 interface Asked {
   readonly url: string | null
   readonly herder?: DistributedWorker['herder']
@@ -65,7 +63,7 @@ function start(
 describe.each([
   ['a worker that is alone', 'standalone', 1],
   ['a worker of a group', 'distributed', 1],
-  // It passes on what only the leader may do, or what runs there.
+  // A follower forwards requests that need the leader, or that concern work running there.
   ['a worker that another one leads', 'distributed', 2],
 ] as const)('the REST API of %s', (what, kind, workers) => {
   const vectors = JSON.parse(

@@ -1,6 +1,5 @@
-// Goal: runtime behaviour that needs a real cluster: transactions across crashes, dead letter
-// queues and topic creation. Method: inline brokers, and a worker whose ports fail as under
-// SIGKILL.
+// Tests runtime behaviour that needs a real cluster: transactions across worker crashes, dead
+// letter queues and topic creation.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { SourceRecord } from '../../connect/api/plugin-types.ts'

@@ -1,5 +1,4 @@
-// Goal: the Connect worker moves files through a real cluster and loses no line. Method: inline brokers over real
-// TCP, real files; the command itself runs as a process of its own.
+// A standalone worker copies files through a real cluster without losing a line.
 import {
   appendFileSync,
   existsSync,
@@ -26,7 +25,7 @@ const ports = { clock: new NodeClock(), network: new NodeNetwork(), random: new 
 const root = mkdtempSync(join(tmpdir(), 'kafkette-connect-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
-/** A pipeline of two connectors with files of its own. */
+/** A source and a sink connector, with their own files. */
 class Pipeline {
   readonly #directory = mkdtempSync(join(root, 'pipeline-'))
   readonly source = join(this.#directory, 'test.txt')
@@ -84,7 +83,7 @@ class Pipeline {
     })
   }
 
-  /** The sink file once it has the last line of the source file. */
+  /** Returns the sink file's contents once it has the source file's last line. */
   async copied(): Promise<string> {
     const last = `line ${this.#lines} grün\n`
     const sunk = (): string => (existsSync(this.sink) ? readFileSync(this.sink, 'utf8') : '')
@@ -193,7 +192,8 @@ describe('kafkette connect-standalone', () => {
     const client = await withTopic(cluster)
     const pipeline = new Pipeline(cluster.bootstrapServers)
     pipeline.append(3000)
-    // Kafka waits for the session of a killed member too; six seconds is the least that a broker takes.
+    // As in Kafka, the group waits for a killed member's session timeout. Six seconds is the
+    // broker's minimum.
     const files = pipeline.files({
       'consumer.session.timeout.ms': '6000',
       'ofset.flush.interval.ms': '1',
@@ -213,7 +213,7 @@ describe('kafkette connect-standalone', () => {
     await second.text(/connector file-source: 1 task running/)
     const lines = (await pipeline.copied()).split('\n')
     const source = readFileSync(pipeline.source, 'utf8').split('\n')
-    // At least once: what was copied after the last commit may be there twice, but nothing is missing.
+    // Delivery is at-least-once, so lines copied after the last commit may be duplicated.
     expect([...new Set(lines)]).toEqual([...new Set(source)])
     await second.stop('SIGTERM')
     expect((await second.exited).code).toBe(0)

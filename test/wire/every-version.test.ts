@@ -1,5 +1,5 @@
-// Goal: every API in every version it serves gets an answer that can be encoded. Method: an empty request of
-// each over a real socket, then named topics, groups and partitions that do not exist.
+// Every supported version of every API returns a response that can be encoded, both for an empty
+// request and for topics, groups and partitions that do not exist.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { API_HANDLERS } from '../../broker/api/index.ts'
 import { startCluster, type Cluster, type NodeEvent } from '../../fixture/index.ts'
@@ -49,7 +49,7 @@ describe('every served version', () => {
   })
 })
 
-/** Codes of ACLs, of which 0 stands for the unknown: it ends the connection. */
+/** The default ACL code, 0, means UNKNOWN and makes the broker close the connection. */
 const ANY_ACL = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 }
 const ACL_CODES: ReadonlySet<string> = new Set([
   ...Object.keys(ANY_ACL),
@@ -57,14 +57,14 @@ const ACL_CODES: ReadonlySet<string> = new Set([
   'resourcePatternType',
 ])
 
-/** ApiVersions demands the client's name, others take their defaults. */
+/** ApiVersions requires the client software name. Most other fields keep their defaults. */
 function emptyBody(api: Api<unknown, unknown>, version: number): Input<unknown> {
   return api.key === 18 && version >= 3
     ? { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
     : { timeoutMs: 100, rebalanceTimeoutMs: 100, acks: 1, ...ANY_ACL }
 }
 
-/** One element in every array, a name in every string, nothing optional. */
+/** Builds a request with one element per array, a name in each string and no tagged fields. */
 function bodyOf(
   fields: readonly Field[],
   version: number,

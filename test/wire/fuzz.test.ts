@@ -1,6 +1,6 @@
-// Goal: whatever a client sends, expands, holds open or leaves unread, the broker lives, others are served and its
-// memory is bounded. Method: seeded broken requests and bad clients over real sockets; `npm run conformance -- --fuzz
-// SECONDS` does the same for longer, with ten thousand connections, against a broker in a process of its own.
+// Under seeded malformed requests and misbehaving clients, the broker keeps serving others with
+// bounded memory. `npm run conformance -- --fuzz SECONDS` runs a longer version, with 10,000
+// connections to a broker process.
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Broker, type Cluster, type NodeEvent } from '../../fixture/index.ts'
@@ -51,7 +51,7 @@ async function produce(topic: string, records: Buffer): Promise<number> {
   return answer.responses[0]!.partitionResponses[0]!.errorCode
 }
 
-/** Another client stores a record; `ask` ends with an error when that takes longer than its time. */
+/** Checks that another client can produce a record before its request times out. */
 async function expectServed(): Promise<void> {
   const records = writeBatch({
     records: [{ key: Buffer.from('k'), value: null }],

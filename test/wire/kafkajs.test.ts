@@ -25,7 +25,7 @@ async function createTopic(kafka: Kafka, topic: string, numPartitions: number): 
   await admin.disconnect()
 }
 
-/** The coordinator of a group as any running broker tells it; null while there is none. */
+/** The group's coordinator according to a running broker, or null if there is none. */
 async function coordinatorOf(cluster: Cluster, group: string): Promise<number | null> {
   const broker = cluster.brokers.find(({ isRunning }) => isRunning)!
   const found = await ask(broker, findCoordinatorApi, 2, { key: group, keyType: 0 })
@@ -53,8 +53,8 @@ describe('kafkajs', () => {
         return Promise.resolve()
       },
     })
-    // One key, so one partition, a send: kafkajs 2.2.4 remembers answers by broker, and when the leader of one
-    // partition moves to a broker that has answered for another, it never sends that partition again.
+    // Each send has one key, and so one partition. kafkajs 2.2.4 tracks responses by broker, so it
+    // never retries a partition whose leader moves to a broker that has already responded.
     const send = async (from: number, to: number): Promise<void> => {
       for (let key = 0; key < KEYS; key += 1) {
         const messages: { key: string; value: string }[] = []

@@ -1,5 +1,5 @@
-// Goal: clients that log in are told what Apache Kafka tells them, word for word. Method: the conversations that
-// `test/comparison/sasl` had with it, on a real socket.
+// Replays the SASL exchanges that test/comparison/sasl recorded from Apache Kafka, and expects
+// identical responses.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../fixture/index.ts'

@@ -1,5 +1,5 @@
-// Goal: transactions as users of a cluster see them, over real TCP: those of unmodified kafkajs (old versions of all
-// requests, protocol 1) and of our own client (protocol 2).
+// Runs transactions over real TCP with unmodified kafkajs (older API versions, transaction protocol
+// 1) and with our own client (protocol 2).
 import type { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { until } from '../../scenarios/lib/until.ts'
@@ -42,7 +42,7 @@ describe('transactions', () => {
     await cluster.stop()
   })
 
-  /** What readers of committed or of all records find, sorted, once `count` are there. */
+  /** Reads `count` values at this isolation level, and sorts them. */
   async function values(topic: string, level: 'committed' | 'uncommitted', count: number) {
     const consumer = client.consumer({ 'isolation.level': `read_${level}` })
     const partitions = [0, 1].map((partition) => ({ topic, partition }))

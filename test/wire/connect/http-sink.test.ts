@@ -1,5 +1,5 @@
-// Goal: every record reaches the server, also when it is busy for a while; those that it refuses end in the dead letter
-// queue. Method: a real server on a socket, the worker in virtual time.
+// Every record reaches the HTTP server, even if it is temporarily busy. Records that it rejects go
+// to the dead letter queue.
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -17,7 +17,7 @@ interface Request {
 
 let server: Server
 let requests: Request[]
-/** Status and headers of the answer; 200 without it. */
+/** Returns the response's status and headers, or null for 200. */
 let answer: (request: Request) => readonly [number, Readonly<Record<string, string>>] | null
 let url: string
 
