@@ -55,7 +55,7 @@ const CONNECT = [...CORE, 'src/client', 'src/real/properties-file.ts', 'connect'
 const CONNECT_ENTRIES = ['connect/index.ts', 'connect/rest/index.ts']
 const CHAOS = ['src', 'checker', 'fixture', 'broker/index.ts', 'connect/index.ts', 'chaos']
 
-/** Further limits on what a folder or file imports besides itself. The longest matching key applies. */
+/** Further limits on a folder's or file's external imports. The longest matching key applies. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'src/base': [],
   'src/ports': ['src/base'],

@@ -114,7 +114,7 @@ describe('console-producer and console-consumer', () => {
   })
 })
 
-/** The topic has so many records. */
+/** Waits until the topic has `count` records. */
 async function until(client: Client, count: number): Promise<void> {
   const consumer = client.consumer()
   const partition = { topic: 't', partition: 0 }

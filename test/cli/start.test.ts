@@ -1,4 +1,4 @@
-// The command line as its users run it: a process of its own, straight from the sources.
+// Runs the CLI from source in a child process.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'

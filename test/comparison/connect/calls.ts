@@ -167,8 +167,8 @@ export const CASES: Readonly<Record<string, readonly Call[]>> = {
     post('/connectors/src/tasks/x/restart'),
     post('/connectors/src/tasks/0/restart'),
     settled('src', 'RUNNING', ['RUNNING']),
-    // A distributed worker restarts tasks after it responds, so the next calls must not observe
-    // that.
+    // A distributed worker restarts tasks after it responds, so the next calls must not depend on
+    // the restart's timing.
     post('/connectors/src/restart?includeTasks=true'),
     put('/connectors/src/pause'),
     settled('src', 'PAUSED', ['PAUSED']),
