@@ -5,7 +5,10 @@ export default class CountReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     const counts = { passed: 0, failed: unhandledErrors.length, skipped: 0 }
     for (const module of modules) {
-      if (module.errors().length > 0) counts.failed += 1
+      // An import or a hook can fail without failing any test.
+      for (const suite of [module, ...module.children.allSuites()]) {
+        if (suite.errors().length > 0) counts.failed += 1
+      }
       for (const test of module.children.allTests()) {
         const state = test.result().state
         if (state === 'passed') counts.passed += 1

@@ -137,7 +137,8 @@ describe('a simulated stage', () => {
   it('never damages the last whole copy, unless it is told to', () => {
     const staged = new StageWorld()
     const damaged = (): number =>
-      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.corruptions().length > 0).length
+      ['b1', 'b2', 'b3'].filter((name) => staged.world.node(name).disk.corruptions().length > 0)
+        .length
     // A bit flip needs data to corrupt, so write to the segments directly.
     for (const name of ['b1', 'b2', 'b3']) {
       const path = 't-0/00000000000000000000.log'
