@@ -104,14 +104,14 @@ function metadataUnion(records: readonly MessageDefinition[]): string {
   const types = records.map((record) => `  ${record.name}: ${record.name}`)
   const schemas = records.map((record) => `  ${record.name}: ${camelCase(record.name)},`)
   return `
-/** Object type of every record of the metadata log, by its name. */
+/** The type of each metadata record, by name. */
 export interface MetadataRecordTypes {
 ${types.join('\n')}
 }
 
 export type MetadataRecordType = keyof MetadataRecordTypes
 
-/** One record of the metadata log; \`type\` tells which. */
+/** A metadata record, discriminated by \`type\`. */
 export type MetadataRecord = {
   [Type in MetadataRecordType]: { type: Type; version: number; data: MetadataRecordTypes[Type] }
 }[MetadataRecordType]
@@ -128,12 +128,12 @@ function indexText(rows: readonly ApiKeyRow[]): string {
   const types = rows.map((row) => `  readonly ${row.name}: typeof ${camelCase(row.name)}Api`)
   return `${head('api-keys.json')}${importLine('type { Api }')}${imports.join('\n')}
 
-/** Every api key that has a valid version, ascending. */
+/** The API keys that have a valid version, in ascending order. */
 export const apis: readonly Api<unknown, unknown>[] = [
 ${list.join('\n')}
 ]
 
-/** The type of each api, by its name. */
+/** The type of each API, by name. */
 export interface ApiTypes {
 ${types.join('\n')}
 }
@@ -153,7 +153,7 @@ function flexibleText(rows: readonly ApiKeyRow[], messages: readonly MessageDefi
     return `  [${row.key}, ${flexibleFrom(messages.find(isMine))}],`
   })
   return `${head('messages.json')}
-/** First flexible request version by api key: what a request header's layout depends on. */
+/** The first flexible version of each API, which determines the request header format. */
 export const requestFlexibleFrom: ReadonlyMap<number, number> = new Map([
 ${entries.join('\n')}
 ])
@@ -171,7 +171,7 @@ ${codes.join('\n')}
 
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode]
 
-/** Code, name, whether a client may try again, and the default message. */
+/** Each row has the code, name, retriable flag and default message. */
 type ErrorRow = readonly [code: number, name: string, isRetriable: boolean, message: string]
 
 const ROWS: readonly ErrorRow[] = [
@@ -185,12 +185,10 @@ export function errorName(code: number): string {
   return byCode.get(code)?.[1] ?? \`UNKNOWN(\${code})\`
 }
 
-/** May a client that got this code send the same request again? */
 export function isRetriable(code: number): boolean {
   return byCode.get(code)?.[2] ?? false
 }
 
-/** The default text of a code. */
 export function errorMessage(code: number): string {
   return byCode.get(code)?.[3] ?? \`Unknown error code \${code}.\`
 }

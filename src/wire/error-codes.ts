@@ -144,7 +144,7 @@ export const ErrorCode = {
 
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode]
 
-/** Code, name, whether a client may try again, and the default message. */
+/** Each row has the code, name, retriable flag and default message. */
 type ErrorRow = readonly [code: number, name: string, isRetriable: boolean, message: string]
 
 const ROWS: readonly ErrorRow[] = [
@@ -620,12 +620,10 @@ export function errorName(code: number): string {
   return byCode.get(code)?.[1] ?? `UNKNOWN(${code})`
 }
 
-/** May a client that got this code send the same request again? */
 export function isRetriable(code: number): boolean {
   return byCode.get(code)?.[2] ?? false
 }
 
-/** The default text of a code. */
 export function errorMessage(code: number): string {
   return byCode.get(code)?.[3] ?? `Unknown error code ${code}.`
 }

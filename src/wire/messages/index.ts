@@ -92,7 +92,7 @@ import { deleteShareGroupOffsetsApi } from './92-delete-share-group-offsets.ts'
 import { streamsGroupTopologyDescriptionUpdateApi } from './93-streams-group-topology-description-update.ts'
 import { unregisterControllerApi } from './94-unregister-controller.ts'
 
-/** Every api key that has a valid version, ascending. */
+/** The API keys that have a valid version, in ascending order. */
 export const apis: readonly Api<unknown, unknown>[] = [
   produceApi,
   fetchApi,
@@ -187,7 +187,7 @@ export const apis: readonly Api<unknown, unknown>[] = [
   unregisterControllerApi,
 ]
 
-/** The type of each api, by its name. */
+/** The type of each API, by name. */
 export interface ApiTypes {
   readonly Produce: typeof produceApi
   readonly Fetch: typeof fetchApi

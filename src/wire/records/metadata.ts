@@ -569,7 +569,7 @@ export const unregisterControllerRecord = defineMessage<UnregisterControllerReco
   ],
 })
 
-/** Object type of every record of the metadata log, by its name. */
+/** The type of each metadata record, by name. */
 export interface MetadataRecordTypes {
   RegisterBrokerRecord: RegisterBrokerRecord
   UnregisterBrokerRecord: UnregisterBrokerRecord
@@ -602,7 +602,7 @@ export interface MetadataRecordTypes {
 
 export type MetadataRecordType = keyof MetadataRecordTypes
 
-/** One record of the metadata log; `type` tells which. */
+/** A metadata record, discriminated by `type`. */
 export type MetadataRecord = {
   [Type in MetadataRecordType]: { type: Type; version: number; data: MetadataRecordTypes[Type] }
 }[MetadataRecordType]
