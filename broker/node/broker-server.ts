@@ -113,6 +113,11 @@ export class BrokerServer {
     this.#attachCoordinator(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
   }
 
+  /** Logs are opened, and recovered after a crash, only when the broker starts serving. */
+  get hasUnrecoveredLogs(): boolean {
+    return !this.#isServing && this.directories.online.some(({ isCleanStart }) => !isCleanStart)
+  }
+
   start(): void {
     this.lifecycle.start()
   }

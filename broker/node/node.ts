@@ -232,14 +232,15 @@ export class BrokerNode {
     })
   }
 
-  /** Writes the clean shutdown files only if every log closed cleanly. */
+  /** Writes the clean shutdown files only if every log closed cleanly and none needs recovery. */
   #closeMetadata(brokerError: Error | null): void {
     let failure = brokerError
     try {
       this.#quorum.close()
       const brokerEpoch = this.#broker?.lifecycle.brokerEpoch ?? -1
       const online = this.#broker?.directories.online ?? []
-      if (failure === null) writeCleanShutdownFiles(this.#ports, online, brokerEpoch)
+      const isClean = failure === null && this.#broker?.hasUnrecoveredLogs !== true
+      if (isClean) writeCleanShutdownFiles(this.#ports, online, brokerEpoch)
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       failure ??= error
