@@ -15,8 +15,12 @@ import {
   type BatchHeader,
 } from '../../src/wire/record-batch.ts'
 import type { LogConfig } from './log-config.ts'
+import { scanRecords, type RecordScan } from './record-scan.ts'
 
 const NO_TIMESTAMP = -1
+const NO_ERRORS: readonly RecordError[] = []
+/** Below this, adding a timestamp delta from `scanRecords` cannot round. */
+const EXACT_BASE_TIMESTAMP_MAX = 2 ** 52
 const VARINT_BYTES_MAX = 5
 const OVERLONG_SIZE = 'a record whose size is an overlong varint'
 
@@ -62,27 +66,65 @@ interface RecordFields {
   readonly valueBytes: number
 }
 
-/** Validates every record of a batch without copying it, like Kafka's LogValidator. */
+/** Validates every record of `batch`, which is exactly one batch, like Kafka's LogValidator. */
 export function summarizeRecords(
   batch: Buffer,
   header: BatchHeader,
   rules: RecordRules,
 ): RecordSummary | InvalidRecords {
-  const bytes = batch.subarray(BATCH_HEADER_BYTES, header.sizeBytes)
-  let records: Buffer
+  let records = batch
+  const start = header.codec === 0 ? BATCH_HEADER_BYTES : 0
   try {
-    records = decompress(header.codec, bytes)
+    if (header.codec !== 0) records = decompress(header.codec, batch.subarray(BATCH_HEADER_BYTES))
   } catch (error) {
     // Kafka has no output limit. It rejects typical decompression bombs as invalid records.
     return broken(error, !(error instanceof OutputTooLargeError))
   }
+  const scan = scanRecords(records, start, header.recordCount)
+  const summary = scan === null ? null : summarizeValid(scan, header, rules)
+  if (summary !== null) return summary
   try {
-    return readAll(new Reader(records), header, exactBaseTimestamp(batch, 0), rules)
+    return readAll(new Reader(records, start), header, exactBaseTimestamp(batch, 0), rules)
   } catch (error) {
     return broken(error, error instanceof WireError && error.message === OVERLONG_SIZE)
   }
 }
 
+/** Returns null unless the scan proves that every record is valid. */
+function summarizeValid(
+  scan: RecordScan,
+  header: BatchHeader,
+  rules: RecordRules,
+): RecordSummary | null {
+  const { config, nowMs, clientNowMs = nowMs } = rules
+  const minMs = header.baseTimestamp + scan.minTimestampDelta
+  const maxMs = header.baseTimestamp + scan.maxTimestampDelta
+  const isExact = Math.abs(header.baseTimestamp) < EXACT_BASE_TIMESTAMP_MAX
+  if (!isExact || header.timestampType !== 0) return null
+  if (rules.isTopicCompacted && scan.hasNullKey) return null
+  if (header.codec !== 0 && scan.maxRecordBytes > config.maxDecompressedMessageBytes) return null
+  const isInRange =
+    config.messageTimestampType !== 'CreateTime' ||
+    isWithinLimits(minMs - nowMs, maxMs - nowMs, config) ||
+    isWithinLimits(minMs - clientNowMs, maxMs - clientNowMs, config)
+  if (!isInRange) return null
+  return {
+    kind: 'read',
+    maxTimestamp: Math.max(NO_TIMESTAMP, maxMs),
+    hasConsecutiveOffsets: true,
+    errors: NO_ERRORS,
+    hasInvalidTimestamp: false,
+  }
+}
+
+function isWithinLimits(minAheadMs: number, maxAheadMs: number, config: LogConfig): boolean {
+  return (
+    -minAheadMs <= config.messageTimestampBeforeMaxMs &&
+    maxAheadMs <= config.messageTimestampAfterMaxMs
+  )
+}
+
+/** Examines each record, to report the same errors as Kafka. */
 function readAll(
   reader: Reader,
   header: BatchHeader,
@@ -168,9 +210,9 @@ function timeProblem(
   const { messageTimestampBeforeMaxMs: beforeMs, messageTimestampAfterMaxMs: afterMs } = config
   if (config.messageTimestampType === 'CreateTime' && timestampMs !== NO_TIMESTAMP) {
     const aheadMs = roundInt64(timestampMs) - nowMs
-    if (-aheadMs <= beforeMs && aheadMs <= afterMs) return null
+    if (isWithinLimits(aheadMs, aheadMs, config)) return null
     const skewMs = roundInt64(timestampMs) - (rules.clientNowMs ?? nowMs)
-    if (-skewMs <= beforeMs && skewMs <= afterMs) return null
+    if (isWithinLimits(skewMs, skewMs, config)) return null
     const range = `[${subtractInt64(nowMs, beforeMs)}, ${addInt64(nowMs, afterMs)}]`
     return `Timestamp ${toBigInt64(timestampMs)} of message with offset ${record.offsetDelta} is out of range. The timestamp should be within ${range}`
   }
