@@ -46,6 +46,8 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
   minVersion: 3,
   maxVersion: 13,
   listeners: ['broker'],
+  // A transactional append may wait for its verification.
+  allowsPipelining: ({ transactionalId }) => transactionalId === null,
   handle(context, request, respond) {
     const { acks, timeoutMs, transactionalId } = request
     const topics = dedupePartitions(request.topicData)
@@ -54,7 +56,7 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
       requiredAcks: acks,
       timeoutMs,
       origin: 'client',
-      entries: topics.flatMap((topic) => toEntries(context, topic, requestError)),
+      entries: toEntries(context, topics, requestError),
       transaction:
         transactionalId === null
           ? undefined
@@ -69,7 +71,8 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse> = {
 }
 
 /** If a request lists a partition twice, the last entry wins, as in Kafka. */
-function dedupePartitions(topics: readonly TopicData[]): TopicData[] {
+function dedupePartitions(topics: readonly TopicData[]): readonly TopicData[] {
+  if (topics.length === 1 && topics[0]?.partitionData.length === 1) return topics
   return mergedTopics(topics, {
     key: ({ name, topicId }) => (name === '' ? topicId : name),
     partitions: ({ partitionData }) => partitionData,
@@ -110,18 +113,26 @@ function attributesOf(records: Buffer | null): number {
 /** Returns one entry per partition, including the partitions that fail validation. */
 function toEntries(
   context: RequestContext,
-  data: TopicData,
+  topics: readonly TopicData[],
   requestError: ErrorCode,
 ): AppendEntry[] {
-  const { name, id, isKnown } = resolveTopic(context, { name: data.name, id: data.topicId })
-  const topicError =
-    requestError === ErrorCode.NONE ? validateTopic(context, name, isKnown) : requestError
-  return data.partitionData.map(({ index, records }) => {
-    const entry = { topic: name, topicId: id, partition: index, records: records ?? NO_RECORDS }
-    const error =
-      topicError === ErrorCode.NONE ? validatePartition(context, name, index, records) : topicError
-    return error === ErrorCode.NONE ? entry : { ...entry, rejection: rejectedAppend(entry, error) }
-  })
+  const entries: AppendEntry[] = []
+  for (const data of topics) {
+    const { name, id, isKnown } = resolveTopic(context, { name: data.name, id: data.topicId })
+    const topicError =
+      requestError === ErrorCode.NONE ? validateTopic(context, name, isKnown) : requestError
+    for (const { index, records } of data.partitionData) {
+      const entry = { topic: name, topicId: id, partition: index, records: records ?? NO_RECORDS }
+      const error =
+        topicError === ErrorCode.NONE
+          ? validatePartition(context, name, index, records)
+          : topicError
+      entries.push(
+        error === ErrorCode.NONE ? entry : { ...entry, rejection: rejectedAppend(entry, error) },
+      )
+    }
+  }
+  return entries
 }
 
 function validateTopic(context: RequestContext, topic: string, isKnown: boolean): ErrorCode {
@@ -156,13 +167,13 @@ function toResponse(
   topics: readonly TopicData[],
   results: readonly AppendResult[],
 ): Input<ProduceResponse> {
-  const leaderIds = new Set<number>()
+  const leaderIds: number[] = []
   const partitions = results.map((result) => {
     const response = toPartitionResponse(result)
     const { error, currentLeader = UNKNOWN_LEADER } = result
     const hasNewLeader = error === ErrorCode.NOT_LEADER_OR_FOLLOWER && currentLeader.leaderId !== -1
     if (!hasNewLeader || context.apiVersion < CURRENT_LEADER_VERSION) return response
-    leaderIds.add(currentLeader.leaderId)
+    leaderIds.push(currentLeader.leaderId)
     return { ...response, currentLeader }
   })
   let end = 0
@@ -171,7 +182,8 @@ function toResponse(
     end += partitionData.length
     return { name, topicId, partitionResponses: partitions.slice(start, end) }
   })
-  return { responses, nodeEndpoints: leaderEndpoints(context, leaderIds) }
+  const nodeEndpoints = leaderIds.length === 0 ? [] : leaderEndpoints(context, new Set(leaderIds))
+  return { responses, nodeEndpoints }
 }
 
 function toPartitionResponse(result: AppendResult): PartitionResponse {

@@ -114,6 +114,8 @@ export interface ApiHandler<Req, Res> {
   readonly listeners: readonly ListenerKind[]
   /** If true, the API is served but omitted from ApiVersions. */
   readonly isHidden?: boolean
+  /** Whether the request takes effect in order even if the next one starts before its response. */
+  allowsPipelining?(request: Req): boolean
   handle(context: RequestContext, request: Req, respond: Respond<Res>): void
 }
 

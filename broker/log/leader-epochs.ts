@@ -119,7 +119,7 @@ export class LeaderEpochs {
 
   /** Returns null if the epoch is already the latest. */
   #with(epoch: LeaderEpoch, startOffset: Offset): EpochStart[] | null {
-    assert(epoch >= 0 && startOffset >= 0, `epoch ${epoch} cannot start at ${startOffset}`)
+    if (epoch < 0 || startOffset < 0) assert(false, `epoch ${epoch} cannot start at ${startOffset}`)
     const last = this.#starts.at(-1)
     if (last !== undefined && last.epoch === epoch && last.startOffset <= startOffset) return null
     const kept = this.#starts.filter(

@@ -54,7 +54,11 @@ export class LogWriter {
     this.#nowMs = nowMs
   }
 
-  appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
+  appendAsLeader(
+    records: Buffer,
+    options: LeaderAppendOptions,
+    mode: 'write' | 'stage',
+  ): AppendResult {
     const log = this.#log
     const { producers, segments, logStartOffset } = log
     this.#throwIfFailed()
@@ -68,10 +72,14 @@ export class LogWriter {
       })
     }
     const markers = endMarkers(checked)
-    const rules = this.#producerRules(options)
-    for (const [index, header] of checked.headers.entries()) {
+    for (let index = 0; index < checked.headers.length; index += 1) {
+      const header = checked.headers[index] as BatchHeader
       if (header.producerId < 0) continue
-      const outcome = producers.check(header, markers?.[index] ?? null, rules)
+      const outcome = producers.check(
+        header,
+        markers?.[index] ?? null,
+        this.#producerRules(options),
+      )
       if (outcome === null) continue
       if (outcome.kind === 'duplicate') return this.#duplicateResult(outcome.batch)
       return rejectedAppend(log, outcome.error, { message: outcome.message, logStartOffset })
@@ -80,14 +88,15 @@ export class LogWriter {
     let headers: readonly BatchHeader[]
     try {
       headers = this.#placeBatches(checked, options)
-      segments.active.append(checked.records)
+      if (mode === 'stage') segments.active.stage(checked.records)
+      else segments.active.append(checked.records)
     } catch (error) {
       throw log.reportFailure(error)
     }
-    for (const [index, header] of headers.entries()) {
-      this.#applyProducer(header, markers?.[index] ?? null)
+    for (let index = 0; index < headers.length; index += 1) {
+      this.#applyProducer(headers[index] as BatchHeader, markers?.[index] ?? null)
     }
-    this.#maybeFlush()
+    if (mode === 'write') this.#maybeFlush()
     return {
       topic: log.topic,
       partition: log.partition,
@@ -100,6 +109,17 @@ export class LogWriter {
       logStartOffset,
       isDuplicate: false,
     }
+  }
+
+  writeStaged(): void {
+    const { active } = this.#log.segments
+    if (!active.hasStaged) return
+    try {
+      active.writeStaged()
+    } catch (error) {
+      throw this.#log.reportFailure(error)
+    }
+    this.#maybeFlush()
   }
 
   appendAsFollower(
@@ -157,10 +177,9 @@ export class LogWriter {
     })
     this.#rollFor(headers, records.length, options.nowMs)
     const { epochs } = this.#log
-    assert(
-      options.leaderEpoch >= epochs.latest,
-      `cannot append in epoch ${options.leaderEpoch} after epoch ${epochs.latest}`,
-    )
+    if (options.leaderEpoch < epochs.latest) {
+      assert(false, `cannot append in epoch ${options.leaderEpoch} after epoch ${epochs.latest}`)
+    }
     epochs.assign(options.leaderEpoch, this.#log.logEndOffset)
     let at = 0
     for (const header of headers) {
@@ -228,7 +247,8 @@ export class LogWriter {
 
   #rollFor(headers: readonly BatchHeader[], batchBytes: number, nowMs: TimestampMs): void {
     this.#nowMs = nowMs
-    const [first, last] = [headers[0], headers.at(-1)]
+    const first = headers[0]
+    const last = headers.at(-1)
     if (first === undefined || last === undefined) return
     const shouldRoll = this.#log.segments.active.shouldRoll({
       config: this.#log.config,
@@ -251,6 +271,7 @@ export class LogWriter {
   roll(baseOffset: Offset, nowMs: TimestampMs): void {
     const { segments, epochs, flusher } = this.#log
     if (segments.active.baseOffset === baseOffset) return
+    segments.active.writeStaged()
     segments.active.finish()
     this.takeSnapshot()
     this.startSegment(baseOffset, nowMs)

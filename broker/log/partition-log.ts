@@ -29,6 +29,8 @@ export interface ReadRequest {
   readonly minOneBatch: boolean
   /** After one or more complete batches, fill `maxBytes` with part of the next batch. */
   readonly allowsPartialBatch?: boolean
+  /** The records may be in a buffer from `bufferPool`, which the caller may then release. */
+  readonly isPooled?: boolean
   /** Only batches that end before this offset are returned. */
   readonly endOffset: Offset
 }
@@ -192,7 +194,21 @@ export class PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
     this.#log.assertOpen()
-    return this.#writer.appendAsLeader(records, options)
+    return this.#writer.appendAsLeader(records, options, 'write')
+  }
+
+  /**
+   * Like `appendAsLeader`, but leaves the write to `writeStaged`, so that several appends share one
+   * system call. Until then `records` must stay intact, and the log may only stage more.
+   */
+  stageAsLeader(records: Buffer, options: LeaderAppendOptions): AppendResult {
+    this.#log.assertOpen()
+    return this.#writer.appendAsLeader(records, options, 'stage')
+  }
+
+  /** After a `DiskError`, the log's state is ahead of its files, and it must be abandoned. */
+  writeStaged(): void {
+    this.#writer.writeStaged()
   }
 
   /**

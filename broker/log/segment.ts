@@ -1,4 +1,5 @@
 import { present } from '../../src/base/assert.ts'
+import { bufferPool, POOLED_BYTES_MIN } from '../../src/base/buffer-pool.ts'
 import {
   CorruptionError,
   DiskError,
@@ -58,6 +59,7 @@ export interface SegmentRead {
   readonly maxBytes: number
   readonly minOneBatch: boolean
   readonly allowsPartialBatch?: boolean
+  readonly isPooled?: boolean
   /** Batches that reach this offset are excluded. */
   readonly endOffset: Offset
 }
@@ -94,6 +96,7 @@ export class Segment {
   isClosed = false
   #firstTimestampMs: TimestampMs = -1
   #bytesSinceIndexEntry = 0
+  #staged: Buffer[] = []
 
   constructor(options: SegmentOptions) {
     const { disk, directory, baseOffset, suffix = '' } = options
@@ -149,11 +152,25 @@ export class Segment {
 
   /** Appends validated batches in one write. After a `DiskError` the segment is unchanged. */
   append(records: Buffer): void {
-    const start = this.log.append([records])
-    this.isDirty = true
-    for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
-      this.#indexBatch(records, at, start + at)
-    }
+    this.#indexBatches(records, this.log.append([records]))
+    this.#persistSoon()
+  }
+
+  /** Like `append`, but the batches are not in the file until `writeStaged`. */
+  stage(records: Buffer): void {
+    this.#indexBatches(records, this.sizeBytes)
+    this.#staged.push(records)
+  }
+
+  get hasStaged(): boolean {
+    return this.#staged.length > 0
+  }
+
+  /** After a `DiskError`, the batches stay staged. */
+  writeStaged(): void {
+    if (this.#staged.length === 0) return
+    this.log.append(this.#staged)
+    this.#staged = []
     this.#persistSoon()
   }
 
@@ -238,7 +255,8 @@ export class Segment {
     const start = this.positionOf(request.offset)
     const available = this.sizeBytes - start
     if (available <= 0 || request.offset >= request.endOffset) return EMPTY
-    let bytes = this.#readAt(start, Math.min(available, Math.max(0, request.maxBytes)))
+    const length = Math.min(available, Math.max(0, request.maxBytes))
+    let bytes = request.isPooled ? this.#readPooled(start, length) : this.#readAt(start, length)
     if (request.minOneBatch) bytes = this.#withFirstBatch(bytes, start, available)
     const complete = this.#completeBatches(bytes, start, request)
     const hasPartial = complete.length > 0 && complete.length < bytes.length
@@ -355,6 +373,13 @@ export class Segment {
     this.offsetIndex.file.remove()
     this.timeIndex.file.remove()
     this.aborted.file.remove()
+  }
+
+  #indexBatches(records: Buffer, start: number): void {
+    this.isDirty = true
+    for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
+      this.#indexBatch(records, at, start + at)
+    }
   }
 
   /** As in Kafka, a batch is indexed if more than the interval was written since the last entry. */
@@ -488,8 +513,17 @@ export class Segment {
     )
   }
 
-  #readAt(position: number, length: number): Buffer {
-    const bytes = this.log.read(position, length)
+  #readPooled(position: number, length: number): Buffer {
+    if (length < POOLED_BYTES_MIN) return this.#readAt(position, length)
+    const block = bufferPool.take(length)
+    const bytes = this.#readAt(position, length, block)
+    // A disk in memory returns its own buffer.
+    if (bytes.buffer !== block.buffer) bufferPool.release(block)
+    return bytes
+  }
+
+  #readAt(position: number, length: number, used?: Buffer): Buffer {
+    const bytes = this.log.read(position, length, used)
     if (bytes.length < length) throw this.#corrupt(position, 'unexpected end of file')
     return bytes
   }

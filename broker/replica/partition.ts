@@ -75,6 +75,7 @@ export class Partition {
   #leaderId: BrokerId = -1
   #leaderEpoch: LeaderEpoch = -1
   #partitionEpoch = -1
+  #hasStaged = false
   #assignment: Assignment = NO_ASSIGNMENT
 
   constructor(options: PartitionOptions) {
@@ -204,36 +205,61 @@ export class Partition {
     return needsLeader && !this.isLeader ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE
   }
 
-  /**
-   * Appends to the leader's log. With acks=all, nothing is appended while the committed ISR is
-   * below the effective min.insync.replicas. Throws `StorageFailure`.
-   */
+  /** Stages the records and writes them. Throws `StorageFailure`. */
   appendAsLeader(
     records: Buffer,
     requiredAcks: number,
     origin: AppendOrigin,
     transaction: AppendedTransaction = {},
   ): AppendResult {
+    const result = this.stageAsLeader(records, requiredAcks, origin, transaction)
+    if (this.#hasStaged) this.writeStaged()
+    return result
+  }
+
+  /** Whether `writeStaged` must be called before the end of the step. */
+  get hasStaged(): boolean {
+    return this.#hasStaged
+  }
+
+  /** Writes the staged records and makes them visible. Throws `StorageFailure`. */
+  writeStaged(): void {
+    this.#hasStaged = false
+    this.log.writeStaged()
+    this.advanceHighWatermark()
+    this.markChanged()
+  }
+
+  /**
+   * Appends to the leader's log, except for the write. With acks=all, nothing is appended while the
+   * committed ISR is below the effective min.insync.replicas. Throws `StorageFailure`.
+   */
+  stageAsLeader(
+    records: Buffer,
+    requiredAcks: number,
+    origin: AppendOrigin,
+    transaction: AppendedTransaction,
+  ): AppendResult {
     const role = this.#role
     if (role === null) return rejectedAppend(this, ErrorCode.NOT_LEADER_OR_FOLLOWER)
     const { clock } = this.context
     const isUnderMinIsr = role.inSync.committed.size < this.effectiveMinInsyncReplicas
     if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
-    const result = this.log.appendAsLeader(records, {
+    const result = this.log.stageAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: clock.wallMs(),
       clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
-      ...transaction,
+      guard: transaction.guard,
+      transactionVersion: transaction.transactionVersion,
     })
     if (result.error !== ErrorCode.NONE) {
       this.emit('partition.append-refused', { errorCode: result.error })
       return result
     }
     if (result.isDuplicate) this.emit('partition.repeat-answered', { offset: result.baseOffset })
-    this.advanceHighWatermark()
-    this.markChanged()
+    this.#hasStaged = true
     return result
   }
 

@@ -207,6 +207,11 @@ export class ReplicaManager {
     })
   }
 
+  /** Performs the appends that `action` requests when it returns, with one write per partition. */
+  combineAppends(action: () => void): void {
+    this.#steps.run(() => this.#produces.combine(action))
+  }
+
   verifyTransaction(...args: Parameters<TransactionalAppends['verifyOne']>): void {
     this.#steps.run(() => this.#transactions.verifyOne(...args))
   }

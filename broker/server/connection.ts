@@ -1,9 +1,11 @@
+import { present } from '../../src/base/assert.ts'
+import { bufferPool, type BufferPool } from '../../src/base/buffer-pool.ts'
 import { WireError, messageOf } from '../../src/base/errors.ts'
 import type { Clock, Timer } from '../../src/ports/clock.ts'
 import type { EventSink } from '../../src/ports/events.ts'
 import type { Connection, ConnectionHandler } from '../../src/ports/network.ts'
 import { FrameDecoder } from '../../src/wire/frame.ts'
-import type { FrameRoute, RouteOutcome } from './frame-route.ts'
+import type { FrameRoute, RequestOrigin, RouteOutcome } from './frame-route.ts'
 import { FREE_BYTES, type BudgetUser, type RequestBudget } from './request-budget.ts'
 
 export interface ServerConnectionOptions {
@@ -25,20 +27,34 @@ export interface ServerConnectionOptions {
 /** Reading pauses when more than this many requests or bytes are queued. */
 const MAX_QUEUED_FRAMES = 16
 const MAX_QUEUED_BYTES = 1024 * 1024
+const MAX_PIPELINED_REQUESTS = 64
 const MIN_IDLE_CHECK_MS = 1000
 
+interface InFlightRequest {
+  /** Null until the request is complete. */
+  outcome: RouteOutcome | WireError | null
+  allowsPipelining: boolean
+}
+
 /**
- * A client connection. Like Kafka, it processes requests strictly one at a time, which pipelined
- * idempotent producers rely on. A malformed frame closes the connection and emits one event.
+ * A client connection. Requests take effect in order and get their responses in order, which
+ * idempotent producers rely on. Like Kafka, it processes one request at a time, except that
+ * consecutive Produce requests need not wait for each other's replication. A malformed frame closes
+ * the connection and emits one event.
  */
 export class ServerConnection implements ConnectionHandler, BudgetUser {
   readonly #options: ServerConnectionOptions
   readonly #decoder: FrameDecoder
   readonly #queue: Buffer[] = []
   #queuedBytes = 0
+  readonly #origin: RequestOrigin
+  /** The memory that the network has lent for the current call. Queued frames may point into it. */
+  #lent: ArrayBufferLike | null = null
   #isHeld: boolean
-  /** Whether a request is being handled. */
-  #isBusy = false
+  /** The requests that have been dispatched and whose responses have not been sent, in order. */
+  readonly #inFlight: InFlightRequest[] = []
+  /** Pooled frames to release once their requests have been routed. */
+  readonly #spent: Buffer[] = []
   /** Prevents a synchronous response from re-entering `#next`. */
   #isDispatching = false
   #isWriteBlocked = false
@@ -50,13 +66,21 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   #idleTimer: Timer | null = null
   /** The most recently registered disconnect callback. */
   #onDisconnect: (() => void) | null = null
-  readonly #whenDisconnected = (end: () => void): void => {
-    this.#onDisconnect = end
-  }
 
   constructor(options: ServerConnectionOptions) {
     this.#options = options
     this.#isHeld = options.isHeld
+    this.#origin = {
+      listenerName: options.listenerName,
+      client: options.connection.remote,
+      whenDisconnected: (end) => {
+        this.#onDisconnect = end
+      },
+      queuedFrames: this.#queue,
+      allowPipelining: () => {
+        present(this.#inFlight.at(-1), 'the current request').allowsPipelining = true
+      },
+    }
     this.#decoder = new FrameDecoder(options.maxFrameBytes, (frame) => {
       this.#queue.push(frame)
       this.#queuedBytes += frame.length
@@ -66,15 +90,23 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   }
 
   onData(bytes: Buffer): void {
-    if (this.#isClosed) return
-    this.#lastActivityMs = this.#options.clock.monoMs()
-    try {
-      this.#decoder.push(bytes)
-    } catch (error) {
-      this.fail(error)
-      return
+    this.#receive(bytes, null)
+  }
+
+  /** Serves requests straight from the network's buffer, and copies only those that must wait. */
+  onBorrowedData(bytes: Buffer): void {
+    this.#lent = bufferPool.isLeased(bytes) ? null : bytes.buffer
+    this.#receive(bytes, bufferPool)
+    const queue = this.#queue
+    for (let index = 0; index < queue.length; index += 1) {
+      const frame = queue[index] as Buffer
+      if (frame.buffer === this.#lent) queue[index] = bufferPool.copy(frame)
     }
-    this.#next()
+    this.#lent = null
+  }
+
+  readTarget(): Buffer | null {
+    return this.#decoder.readTarget()
   }
 
   onDrain(): void {
@@ -94,6 +126,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
   /** Starts processing requests, beginning with those already queued. */
   serve(): void {
     this.#isHeld = false
+    this.#lastActivityMs = this.#options.clock.monoMs()
     this.#next()
   }
 
@@ -118,59 +151,107 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     this.#end()
   }
 
+  #receive(bytes: Buffer, pool: BufferPool | null): void {
+    if (this.#isClosed) return
+    this.#lastActivityMs = this.#options.clock.monoMs()
+    try {
+      this.#decoder.push(bytes, pool)
+    } catch (error) {
+      this.fail(error)
+      return
+    }
+    this.#next()
+  }
+
   #next(): void {
     if (this.#isDispatching) return
     if (this.#isHeld) return this.#throttleReading()
+    const { route } = this.#options
     this.#isDispatching = true
-    while (!this.#isBusy && !this.#isWriteBlocked && !this.#isClosed) {
-      const frame = this.#queue.shift()
-      if (frame === undefined) break
-      this.#queuedBytes -= frame.length
-      if (this.#isCounted) this.#options.budget.release(this)
-      this.#dispatch(frame)
+    while (this.#canDispatch()) {
+      const isRun = this.#queue.length > 1 && route.produces?.accepts(this.#queue[0] as Buffer)
+      if (isRun === true) route.produces?.combine(this.#dispatchProduces)
+      else this.#dispatch()
+      while (this.#spent.length > 0) bufferPool.release(this.#spent.pop() as Buffer)
     }
     this.#isDispatching = false
     this.#throttleReading()
   }
 
-  #dispatch(frame: Buffer): void {
-    const { connection, route, listenerName } = this.#options
-    this.#isBusy = true
-    let hasResponded = false
+  #canDispatch(): boolean {
+    const frame = this.#queue[0]
+    if (frame === undefined || this.#isWriteBlocked || this.#isClosed) return false
+    const last = this.#inFlight.at(-1)
+    if (last === undefined) return true
+    const hasRoom = last.allowsPipelining && this.#inFlight.length < MAX_PIPELINED_REQUESTS
+    return hasRoom && this.#options.route.produces?.accepts(frame) === true
+  }
+
+  readonly #dispatchProduces = (): void => {
+    const { produces } = this.#options.route
+    do this.#dispatch()
+    while (this.#canDispatch() && produces?.accepts(this.#queue[0] as Buffer) === true)
+  }
+
+  #dispatch(): void {
+    const { route, budget } = this.#options
+    const frame = this.#queue.shift() as Buffer
+    this.#queuedBytes -= frame.length
+    if (this.#isCounted) budget.release(this)
+    const memory = frame.buffer
+    const isPooled = memory !== this.#lent && bufferPool.isLeased(frame)
+    const needsCopy = (isPooled || memory === this.#lent) && route.produces?.accepts(frame) !== true
+    if (isPooled) this.#spent.push(frame)
+    const request: InFlightRequest = { outcome: null, allowsPipelining: false }
+    this.#inFlight.push(request)
     try {
-      const whenDisconnected = this.#whenDisconnected
-      const origin = {
-        listenerName,
-        client: connection.remote,
-        whenDisconnected,
-        queuedFrames: this.#queue,
-      }
-      route.route(frame, origin, (outcome) => {
-        if (hasResponded) return
-        hasResponded = true
-        this.#finish(outcome)
+      route.route(needsCopy ? Buffer.from(frame) : frame, this.#origin, (outcome) => {
+        this.#finish(request, outcome)
       })
     } catch (error) {
       if (!(error instanceof WireError)) throw error
-      this.fail(error)
+      request.allowsPipelining = false
+      this.#finish(request, error)
     }
   }
 
-  #finish(outcome: RouteOutcome): void {
+  #finish(request: InFlightRequest, outcome: RouteOutcome | WireError): void {
+    if (request.outcome !== null) return
+    request.outcome = outcome
     if (this.#isClosed) {
       const { events, listenerName } = this.#options
       events.emit('connection.answer-dropped', { listener: listenerName })
       return
     }
-    this.#isBusy = false
-    this.#lastActivityMs = this.#options.clock.monoMs()
-    if (outcome === 'close' || (typeof outcome === 'object' && 'last' in outcome)) {
-      if (outcome !== 'close') this.#options.connection.write(outcome.last)
-      this.close()
-      return
+    // Within `#next`, the time has just been recorded.
+    if (!this.#isDispatching) this.#lastActivityMs = this.#options.clock.monoMs()
+    let ready = this.#inFlight[0]?.outcome ?? null
+    while (ready !== null && !this.#isClosed) {
+      this.#inFlight.shift()
+      this.#send(ready)
+      ready = this.#inFlight[0]?.outcome ?? null
     }
-    if (outcome !== 'none') this.#isWriteBlocked = !this.#options.connection.write(outcome)
     this.#next()
+  }
+
+  #send(outcome: RouteOutcome | WireError): void {
+    if (outcome === 'none') return
+    if (outcome === 'close') return this.close()
+    if (outcome instanceof WireError) return this.fail(outcome)
+    if ('last' in outcome) {
+      this.#options.connection.write(outcome.last)
+      return this.close()
+    }
+    if (!this.#write(outcome)) this.#isWriteBlocked = true
+  }
+
+  /** The records of a Fetch response are in pooled buffers, which are free once they are sent. */
+  #write(chunks: readonly Buffer[]): boolean {
+    const { connection } = this.#options
+    if (chunks.length === 1) return connection.write(chunks)
+    return connection.write(chunks, () => {
+      for (const chunk of chunks) bufferPool.release(chunk)
+    })
   }
 
   #throttleReading(): void {
@@ -179,7 +260,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     const wasCounted = this.#isCounted
     const heldBytes = this.#queuedBytes + this.#decoder.heldBytes
     this.#isCounted = heldBytes > FREE_BYTES
-    const isReady = !this.#isBusy && !this.#isWriteBlocked && !this.#isHeld
+    const isReady = this.#inFlight.length === 0 && !this.#isWriteBlocked && !this.#isHeld
     const hasRoom =
       !this.#isCounted || budget.hold(this, heldBytes, isReady ? this.#decoder.frameBytes : null)
     this.#setPaused(
@@ -201,7 +282,7 @@ export class ServerConnection implements ConnectionHandler, BudgetUser {
     if (maxIdleMs < 0) return
     this.#idleTimer = clock.after(Math.max(delayMs, MIN_IDLE_CHECK_MS), 'connection.idle', () => {
       const restMs = this.#lastActivityMs + maxIdleMs - clock.monoMs()
-      if (restMs > 0 || this.#isBusy) return this.#watchIdle(restMs)
+      if (restMs > 0 || this.#inFlight.length > 0) return this.#watchIdle(restMs)
       // A normal close would wait forever for a client that has stopped reading.
       if (this.#isWriteBlocked) this.fail(new Error(`The client read nothing for ${maxIdleMs} ms`))
       else this.close()

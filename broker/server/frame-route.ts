@@ -8,6 +8,8 @@ export interface RequestOrigin {
   readonly whenDisconnected?: RequestContext['whenDisconnected']
   /** A live view of the requests that wait behind this one on its connection. */
   readonly queuedFrames?: readonly Buffer[]
+  /** Call before handling a request to let the next Produce request start before its response. */
+  readonly allowPipelining?: () => void
 }
 
 /** Frames to send before closing the connection. */
@@ -23,4 +25,17 @@ export type RouteOutcome = RoutedResponse | FinalResponse
 export interface FrameRoute {
   /** Throws `WireError`, which closes the connection, or calls `done` exactly once. */
   route(frame: Buffer, origin: RequestOrigin, done: (outcome: RouteOutcome) => void): void
+  /** Absent or null if Produce requests get no special treatment. */
+  readonly produces?: ProducePipeline | null
+}
+
+/** Lets a connection process consecutive Produce requests together, and without copying them. */
+export interface ProducePipeline {
+  /**
+   * Whether the frame is a Produce request. Its memory may be reused when `route` returns, or when
+   * an enclosing `combine` returns.
+   */
+  accepts(frame: Buffer): boolean
+  /** Appends the records of the requests that `dispatch` routes with one write per partition. */
+  combine(dispatch: () => void): void
 }

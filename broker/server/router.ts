@@ -1,9 +1,10 @@
 import { WireError, messageOf } from '../../src/base/errors.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { produceApi } from '../../src/wire/messages/00-produce.ts'
 import { apiVersionsApi } from '../../src/wire/messages/18-api-versions.ts'
 import { decodeRequestHeader, encodeResponse } from '../../src/wire/request.ts'
 import { decodeMessage, type Input } from '../../src/wire/schema.ts'
-import type { FrameRoute, RequestOrigin, RoutedResponse } from './frame-route.ts'
+import type { FrameRoute, ProducePipeline, RequestOrigin, RoutedResponse } from './frame-route.ts'
 import type { ProtocolCap, VersionRange } from './protocol-cap.ts'
 import { emitRequestOutcome } from './request-events.ts'
 import { RequestExchange, type RequestInterceptor } from './request-exchange.ts'
@@ -23,6 +24,7 @@ export type AnyHandler = ApiHandler<unknown, unknown>
  * version 0 UNSUPPORTED_VERSION response so that the client can retry (KIP-511).
  */
 export class Router implements FrameRoute {
+  readonly produces: ProducePipeline | null
   readonly #handlers: ReadonlyMap<number, AnyHandler>
   readonly #listener: ListenerKind
   readonly #services: NodeServices
@@ -46,6 +48,11 @@ export class Router implements FrameRoute {
     this.#services = services
     this.#cap = cap
     this.#interceptor = interceptor
+    // An interceptor may hold a request, so it gets one at a time and in memory of its own.
+    const isPipelined = interceptor === null && this.#handlers.has(produceApi.key)
+    this.produces = isPipelined
+      ? { accepts: isProduce, combine: (dispatch) => services.replicas.combineAppends(dispatch) }
+      : null
   }
 
   /** Throws `WireError`, or calls `done` exactly once, possibly synchronously. */
@@ -86,6 +93,7 @@ export class Router implements FrameRoute {
       emitRequestOutcome(exchange, context, outcome === 'close' ? outcome : response)
       done(outcome)
     }
+    if (handler.allowsPipelining?.(request) === true) origin.allowPipelining?.()
     if (this.#interceptor === null) handler.handle(context, request, respond)
     else this.#interceptor.intercept(exchange, respond)
   }
@@ -135,6 +143,10 @@ export function servedApis(
       return [{ apiKey: handler.api.key, minVersion, maxVersion }]
     })
     .sort((a, b) => a.apiKey - b.apiKey)
+}
+
+function isProduce(frame: Buffer): boolean {
+  return frame[0] === 0 && frame[1] === produceApi.key
 }
 
 function unsupportedVersion(

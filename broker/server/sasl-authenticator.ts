@@ -63,6 +63,10 @@ export class SaslAuthenticator implements FrameRoute {
     throw new WireError(`Expected SaslHandshake on a SASL listener, but received ${nameOf(header)}`)
   }
 
+  get produces(): FrameRoute['produces'] {
+    return this.#state === 'authenticated' ? this.#options.next.produces : null
+  }
+
   #handleHandshake(header: DecodedRequestHeader, origin: RequestOrigin, done: Done): void {
     const { apiVersion, correlationId, reader } = header
     apiOf(header)

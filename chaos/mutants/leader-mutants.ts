@@ -19,25 +19,27 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     profile: 'data',
     file: 'broker/replica/partition.ts',
     find: `    if (requiredAcks === -1 && isUnderMinIsr) return this.#rejectUnderMinIsr()
-    const result = this.log.appendAsLeader(records, {
+    const result = this.log.stageAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: clock.wallMs(),
       clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
-      ...transaction,
+      guard: transaction.guard,
+      transactionVersion: transaction.transactionVersion,
     })
 `,
-    replace: `    const result = this.log.appendAsLeader(records, {
+    replace: `    const result = this.log.stageAsLeader(records, {
       leaderEpoch: this.#leaderEpoch,
       nowMs: clock.wallMs(),
       clientNowMs: clock.clientWallMs?.(),
       origin,
       isTopicCompacted: this.#config.log.cleanupPolicy.includes('compact'),
-      ...transaction,
+      guard: transaction.guard,
+      transactionVersion: transaction.transactionVersion,
     })
     if (requiredAcks === -1 && isUnderMinIsr) {
-      this.markChanged()
+      this.#hasStaged = true
       return this.#rejectUnderMinIsr()
     }
 `,

@@ -35,8 +35,8 @@ export interface DiskFile {
   append(chunks: readonly Uint8Array[]): number
   /**
    * Reads `length` bytes, or fewer at the end of the file. The result may share memory with the
-   * disk; do not modify it. To save allocations during a scan, pass the result of an earlier read
-   * of this file as `used`, which may then be overwritten.
+   * disk; do not modify it. To save an allocation, pass a spare buffer or the result of an earlier
+   * read of this file as `used`, which may then be overwritten.
    */
   read(position: number, length: number, used?: Buffer): Buffer
   /** `size` must not exceed the current size. */

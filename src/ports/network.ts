@@ -16,6 +16,16 @@ export interface ConnectionHandler {
   onOpen?(): void
   /** Delivers bytes in order, split at arbitrary points. The receiver owns the buffer. */
   onData(bytes: Buffer): void
+  /**
+   * A network may call this instead of `onData` to avoid allocating a buffer. The receiver may
+   * modify `bytes`, but must copy whatever it needs after the call.
+   */
+  onBorrowedData?(bytes: Buffer): void
+  /**
+   * A network may call this after `onBorrowedData`, and deliver the next bytes at the start of the
+   * returned buffer. Null means no preference.
+   */
+  readTarget?(): Buffer | null
   /** The write buffer has emptied after `write` returned false. */
   onDrain?(): void
   /**
@@ -31,9 +41,10 @@ export interface Connection {
   readonly remote: Address
   /**
    * Queues the chunks, which must not be modified afterwards. Returns false if the caller should
-   * wait for `onDrain`, or if the connection is closed.
+   * wait for `onDrain`, or if the connection is closed. A network that is finished with the chunks
+   * may call `onSent` later, after which their memory can be reused. It is not required to.
    */
-  write(chunks: readonly Uint8Array[]): boolean
+  write(chunks: readonly Uint8Array[], onSent?: () => void): boolean
   /** Suspends `onData`, which eventually applies backpressure to the sender. */
   pauseReading(): void
   resumeReading(): void

@@ -1,18 +1,26 @@
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import { ConnectionError } from '../base/errors.ts'
 import type { Address, Connection, ConnectionHandler } from '../ports/network.ts'
 import { resetSocket } from './reset-socket.ts'
-import { clearTimeout, nextTick, setTimeout } from './system-timers.ts'
+import { readOptions, reopenWithReader, type SocketReader } from './socket-reader.ts'
+import { clearTimeout, nextTick, setImmediate, setTimeout } from './system-timers.ts'
 
 /** How long `close` waits for the peer to close its side. */
 const LINGER_MS = 250
+/**
+ * After reading this much without emptying the socket, a connection lets the others have a turn.
+ * libuv would otherwise read one busy socket up to 32 times in a row.
+ */
+const TURN_BYTES = 512 * 1024
+/** Up to this size, copying the chunks into one buffer is cheaper than a vectored write. */
+const JOINED_BYTES_MAX = 4000
 
 /**
  * A connection over a socket. Writes in the same tick are sent in one system call. After `close`,
  * it reads and discards data until the peer closes too: closing a socket with unread data would
  * reset the connection, and the peer could lose the last response.
  */
-export class NodeConnection implements Connection {
+export class NodeConnection implements Connection, SocketReader {
   handler: ConnectionHandler | null = null
   readonly #socket: Socket
   readonly #highWaterBytes: number
@@ -21,16 +29,28 @@ export class NodeConnection implements Connection {
   #error: Error | null = null
   #isEnding = false
   #isEndedByPeer = false
-  #isCorked = false
   #wantsDrain = false
+  #isPaused = false
+  #isYielding = false
+  #turnBytes = 0
+  /** The writes of the current tick. */
+  #chunks: Uint8Array[] = []
+  #chunksBytes = 0
+  #onSent: (() => void)[] = []
 
-  constructor(socket: Socket, remote: Address | null, highWaterBytes: number) {
+  /** `peer` is an accepted socket, which may be paused, or the address to connect to. */
+  constructor(peer: Socket | Address, highWaterBytes: number) {
+    const isOutgoing = !(peer instanceof Socket)
+    const socket = isOutgoing ? new Socket({ onread: readOptions(this) }) : this.#adopt(peer)
     this.#socket = socket
-    // The socket emits `drain` only after it has exceeded its own high water mark.
-    this.#highWaterBytes = Math.max(highWaterBytes, socket.writableHighWaterMark)
+    this.#highWaterBytes = highWaterBytes
     this.#local = localOf(socket)
-    this.#remote = remote ?? { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
-    this.#attachListeners(remote !== null)
+    this.#remote = isOutgoing ? peer : remoteOf(socket)
+    this.#attachListeners(isOutgoing)
+  }
+
+  get socket(): Socket {
+    return this.#socket
   }
 
   /** Host `''` and port 0 until an outgoing connection is open. */
@@ -42,31 +62,48 @@ export class NodeConnection implements Connection {
     return this.#remote
   }
 
-  write(chunks: readonly Uint8Array[]): boolean {
+  write(chunks: readonly Uint8Array[], onSent?: () => void): boolean {
     if (this.#isEnding || this.#socket.destroyed) return false
-    if (!this.#isCorked) {
-      this.#isCorked = true
-      this.#socket.cork()
-      nextTick(() => this.#uncork())
+    if (this.#chunks.length === 0) nextTick(this.#flush)
+    for (const chunk of chunks) {
+      this.#chunks.push(chunk)
+      this.#chunksBytes += chunk.length
     }
-    for (const chunk of chunks) this.#socket.write(chunk)
-    if (this.#socket.writableLength <= this.#highWaterBytes) return true
+    if (onSent !== undefined) this.#onSent.push(onSent)
+    if (this.#socket.writableLength + this.#chunksBytes <= this.#highWaterBytes) return true
     this.#wantsDrain = true
     return false
   }
 
   pauseReading(): void {
-    if (!this.#isEnding) this.#socket.pause()
+    if (this.#isEnding) return
+    this.#isPaused = true
+    this.#socket.pause()
   }
 
   resumeReading(): void {
-    this.#socket.resume()
+    this.#isPaused = false
+    if (!this.#isYielding) this.#socket.resume()
+  }
+
+  onRead(bytes: Buffer, isFull: boolean): void {
+    const { handler } = this
+    if (this.#isEnding || handler === null) return
+    this.#turnBytes = isFull ? this.#turnBytes + bytes.length : 0
+    if (this.#turnBytes >= TURN_BYTES) this.#yieldTurn()
+    if (handler.onBorrowedData === undefined) handler.onData(Buffer.from(bytes))
+    else handler.onBorrowedData(bytes)
+  }
+
+  readTarget(): Buffer | null {
+    return this.#isEnding ? null : (this.handler?.readTarget?.() ?? null)
   }
 
   close(): void {
     if (this.#isEnding || this.#socket.destroyed) return
     this.#isEnding = true
-    this.#uncork()
+    this.#isPaused = false
+    this.#flush()
     this.#socket.once('finish', () => this.#linger())
     this.#socket.end()
     this.#socket.resume()
@@ -77,6 +114,25 @@ export class NodeConnection implements Connection {
     if (!this.#socket.destroyed) resetSocket(this.#socket)
   }
 
+  #adopt(accepted: Socket): Socket {
+    const reopened = reopenWithReader(accepted, this)
+    if (reopened !== null) return reopened
+    accepted.on('data', (bytes: Buffer) => {
+      if (!this.#isEnding) this.handler?.onData(bytes)
+    })
+    return accepted.resume()
+  }
+
+  #yieldTurn(): void {
+    this.#turnBytes = 0
+    this.#isYielding = true
+    this.#socket.pause()
+    setImmediate(() => {
+      this.#isYielding = false
+      if (!this.#isPaused) this.#socket.resume()
+    })
+  }
+
   #attachListeners(isOutgoing: boolean): void {
     const socket = this.#socket
     if (isOutgoing) {
@@ -85,14 +141,6 @@ export class NodeConnection implements Connection {
         if (!this.#isEnding) this.handler?.onOpen?.()
       })
     }
-    socket.on('data', (bytes: Buffer) => {
-      if (!this.#isEnding) this.handler?.onData(bytes)
-    })
-    socket.on('drain', () => {
-      if (!this.#wantsDrain || this.#isEnding) return
-      this.#wantsDrain = false
-      this.handler?.onDrain?.()
-    })
     socket.once('end', () => {
       this.#isEndedByPeer = true
     })
@@ -105,10 +153,33 @@ export class NodeConnection implements Connection {
     })
   }
 
-  #uncork(): void {
-    if (!this.#isCorked) return
-    this.#isCorked = false
-    this.#socket.uncork()
+  readonly #flush = (): void => {
+    const socket = this.#socket
+    if (this.#chunks.length === 0 || socket.destroyed) return
+    const isJoined = this.#chunks.length > 1 && this.#chunksBytes <= JOINED_BYTES_MAX
+    const chunks = isJoined ? [Buffer.concat(this.#chunks, this.#chunksBytes)] : this.#chunks
+    const callbacks = this.#onSent
+    this.#chunks = []
+    this.#chunksBytes = 0
+    this.#onSent = []
+    const written = (error?: Error | null): void => {
+      // After an error, the operating system may still be reading the chunks.
+      if (error || socket.destroyed) return
+      for (const callback of callbacks) callback()
+      this.#checkDrain()
+    }
+    const last = chunks.pop() as Uint8Array
+    if (chunks.length > 0) socket.cork()
+    for (const chunk of chunks) socket.write(chunk)
+    socket.write(last, written)
+    if (chunks.length > 0) socket.uncork()
+  }
+
+  #checkDrain(): void {
+    if (!this.#wantsDrain || this.#isEnding) return
+    if (this.#socket.writableLength + this.#chunksBytes > 0) return
+    this.#wantsDrain = false
+    this.handler?.onDrain?.()
   }
 
   #linger(): void {
@@ -122,6 +193,10 @@ export class NodeConnection implements Connection {
     const reason = cause?.message ?? 'lost'
     return new ConnectionError(`connection with ${host}:${port}: ${reason}`, { cause })
   }
+}
+
+function remoteOf(socket: Socket): Address {
+  return { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
 }
 
 function localOf(socket: Socket): Address {

@@ -1,4 +1,4 @@
-import { createServer, type Server, Socket } from 'node:net'
+import { createServer, type Server, type Socket } from 'node:net'
 import { ConnectionError, messageOf } from '../base/errors.ts'
 import type {
   Address,
@@ -41,7 +41,7 @@ export class NodeNetwork implements Network {
     const { host, port, tls } = address
     const fail = (error: Error): void => done(listenError(error, address), null)
     const onSocket = (socket: Socket): void => {
-      const connection = this.#adopt(socket, null)
+      const connection = this.#connection(socket)
       connection.handler = accept(connection)
     }
     let created: TlsServer
@@ -49,7 +49,10 @@ export class NodeNetwork implements Network {
       const options = { noDelay: true, keepAlive: true }
       created =
         tls === undefined
-          ? { server: createServer(options, onSocket), abortHandshakes: () => undefined }
+          ? {
+              server: createServer({ ...options, pauseOnConnect: true }, onSocket),
+              abortHandshakes: () => undefined,
+            }
           : createTlsServer(tls, options, onSocket, address.onHandshakeFailure)
     } catch (error) {
       setImmediate(fail, error instanceof Error ? error : new Error(messageOf(error)))
@@ -69,8 +72,8 @@ export class NodeNetwork implements Network {
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
-    const socket = new Socket()
-    const connection = this.#adopt(socket, address)
+    const connection = this.#connection(address)
+    const { socket } = connection
     connection.handler = handler
     if (isPort(address.port, 1)) {
       socket.setNoDelay(true).setKeepAlive(true)
@@ -81,9 +84,10 @@ export class NodeNetwork implements Network {
     return connection
   }
 
-  #adopt(socket: Socket, remote: Address | null): NodeConnection {
-    if (this.#unref) socket.unref()
-    return new NodeConnection(socket, remote, this.#highWaterBytes)
+  #connection(peer: Socket | Address): NodeConnection {
+    const connection = new NodeConnection(peer, this.#highWaterBytes)
+    if (this.#unref) connection.socket.unref()
+    return connection
   }
 }
 

@@ -6,6 +6,9 @@ import type { Scheduler } from './scheduler.ts'
 import { type DataItem, type PipeItem, type SimPipe, sizeOf } from './sim-pipe.ts'
 import type { SimCpu } from './sim-cpu.ts'
 
+/** Deliveries are never nested, so all connections lend the same memory, as real sockets do. */
+const LENT = Buffer.allocUnsafeSlow(64 * 1024)
+
 /** Settings shared by all connections. */
 export interface ConnectionSettings {
   readonly scheduler: Scheduler
@@ -224,11 +227,21 @@ export class SimConnection implements Connection {
 
   #takeData({ bytes, rest }: DataItem): void {
     this.#markRead(bytes.length)
-    if (this.#state === 'open') this.handler?.onData(bytes)
+    if (this.#state === 'open') this.#deliver(bytes)
     if (rest === null) return
     const item: DataItem = { kind: 'data', bytes: rest, rest: null }
     if (this.#isPaused) this.#inbox.unshift(item)
     else this.#takeData(item)
+  }
+
+  /** Overwrites borrowed bytes afterwards, so that a handler that keeps them fails visibly. */
+  #deliver(bytes: Buffer): void {
+    const { handler } = this
+    if (handler?.onBorrowedData === undefined) return handler?.onData(bytes)
+    const lent = bytes.length <= LENT.length ? LENT.subarray(0, bytes.length) : bytes
+    lent.set(bytes)
+    handler.onBorrowedData(lent)
+    lent.fill(0xee)
   }
 
   #markRead(bytes: number): void {

@@ -126,6 +126,7 @@ function readRecords(partition: Partition, request: PartitionRead): Buffer {
     maxBytes,
     minOneBatch,
     allowsPartialBatch: true,
+    isPooled: true,
     endOffset,
   })
   if (failure !== undefined) throw failure

@@ -371,6 +371,7 @@ export class FollowerFetcher {
       clock,
       address,
       clientId: `broker-${brokerId}-fetcher-0`,
+      borrowsResponses: true,
     })
     return this.#connection
   }

@@ -1,3 +1,4 @@
+import { assert } from '../../../src/base/assert.ts'
 import type { LeaderEpoch, Offset } from '../../../src/base/ids.ts'
 import type { Uuid } from '../../../src/base/uuid.ts'
 import { ErrorCode } from '../../../src/wire/error-codes.ts'
@@ -42,6 +43,7 @@ export interface AppendEntry {
   /** `ZERO_UUID` if the request identifies topics by name. */
   readonly topicId: Uuid
   readonly partition: number
+  /** Modified in place, and not used after `append` or an enclosing `combine` has returned. */
   readonly records: Buffer
   /** Proof that the transaction was verified. */
   readonly guard?: VerificationGuard
@@ -58,16 +60,29 @@ export interface ProduceServiceOptions {
 /** Appends to leader replicas and delays acks=all responses until the records are committed. */
 export class ProduceService {
   readonly #options: ProduceServiceOptions
+  /** Null except during `combine`. */
+  #combined: AppendInput[] | null = null
 
   constructor(options: ProduceServiceOptions) {
     this.#options = options
   }
 
   append(input: AppendInput): void {
-    const results = input.entries.map((entry) => entry.rejection ?? this.#appendEntry(entry, input))
-    if (input.requiredAcks !== -1) return input.respond(results)
-    const operation = new DelayedProduce(this.#options.hosted, results, input.respond)
-    this.#options.purgatory.watch(operation, operation.keys, input.timeoutMs)
+    if (this.#combined === null) this.#appendAll([input])
+    else this.#combined.push(input)
+  }
+
+  /** Collects the appends that `action` requests, and then performs them in order. */
+  combine(action: () => void): void {
+    assert(this.#combined === null, 'appends are already being combined')
+    const inputs: AppendInput[] = []
+    this.#combined = inputs
+    try {
+      action()
+    } finally {
+      this.#combined = null
+    }
+    this.#appendAll(inputs)
   }
 
   /** Applies the checks of acks=all but does not wait for replication. */
@@ -76,7 +91,11 @@ export class ProduceService {
     batch: Buffer,
     transaction: AppendedTransaction = {},
   ): AppendResult {
-    return this.#appendToLeader(partition, batch, -1, 'coordinator', transaction)
+    try {
+      return partition.appendAsLeader(batch, -1, 'coordinator', transaction)
+    } catch (error) {
+      return this.#storageError(partition, error)
+    }
   }
 
   whenCommitted(
@@ -90,7 +109,35 @@ export class ProduceService {
     this.#options.purgatory.watch(operation, [partition.key], timeoutMs)
   }
 
-  #appendEntry(entry: AppendEntry, input: AppendInput): AppendResult {
+  #appendAll(inputs: readonly AppendInput[]): void {
+    const staged: Partition[] = []
+    const results = inputs.map((input) =>
+      input.entries.map((entry) => entry.rejection ?? this.#stage(entry, input, staged)),
+    )
+    for (const partition of staged) {
+      try {
+        partition.writeStaged()
+      } catch (error) {
+        const failure = withKafkaFields(this.#storageError(partition, error), partition)
+        for (const each of results) replaceSuccesses(each, failure)
+      }
+    }
+    inputs.forEach((input, index) => this.#complete(input, results[index] ?? []))
+  }
+
+  #complete(input: AppendInput, results: AppendResult[]): void {
+    const { hosted, purgatory } = this.#options
+    if (input.requiredAcks !== -1 || results.every(this.#isCommitted)) return input.respond(results)
+    const operation = new DelayedProduce(hosted, results, input.respond)
+    purgatory.watch(operation, operation.keys, input.timeoutMs)
+  }
+
+  readonly #isCommitted = ({ topic, partition, lastOffset }: AppendResult): boolean =>
+    this.#options.hosted.find(topic, partition).partition?.commitOutcome(lastOffset + 1) ===
+    ErrorCode.NONE
+
+  /** Adds the partition to `staged` if it now has records to write. */
+  #stage(entry: AppendEntry, input: AppendInput, staged: Partition[]): AppendResult {
     const { partition, error } = this.#options.hosted.find(
       entry.topic,
       entry.partition,
@@ -102,30 +149,39 @@ export class ProduceService {
     }
     const { requiredAcks, origin, transactionVersion } = input
     const transaction = { guard: entry.guard, transactionVersion }
-    const result = this.#appendToLeader(partition, entry.records, requiredAcks, origin, transaction)
-    if (result.error === ErrorCode.NONE) return result
-    return {
-      ...result,
-      // Kafka includes a message only together with record errors.
-      message: result.recordErrors.length > 0 ? result.message : null,
-      logStartOffset: ERRORS_WITHOUT_LOG_START.has(result.error) ? -1 : result.logStartOffset,
-      currentLeader: partition.currentLeader,
+    const wasStaged = partition.hasStaged
+    try {
+      const result = partition.stageAsLeader(entry.records, requiredAcks, origin, transaction)
+      if (partition.hasStaged && !wasStaged) staged.push(partition)
+      return result.error === ErrorCode.NONE ? result : withKafkaFields(result, partition)
+    } catch (failure) {
+      return withKafkaFields(this.#storageError(partition, failure), partition)
     }
   }
 
-  #appendToLeader(
-    partition: Partition,
-    records: Buffer,
-    requiredAcks: number,
-    origin: AppendOrigin,
-    transaction: AppendedTransaction,
-  ): AppendResult {
-    try {
-      return partition.appendAsLeader(records, requiredAcks, origin, transaction)
-    } catch (error) {
-      if (!isStorageFailure(error)) throw error
-      this.#options.lifecycle.onStorageFailure(partition, error)
-      return rejectedAppend(partition, ErrorCode.KAFKA_STORAGE_ERROR)
-    }
+  /** Takes the log directory offline. Rethrows any error that is not a storage failure. */
+  #storageError(partition: Partition, error: unknown): AppendResult {
+    if (!isStorageFailure(error)) throw error
+    this.#options.lifecycle.onStorageFailure(partition, error)
+    return rejectedAppend(partition, ErrorCode.KAFKA_STORAGE_ERROR)
+  }
+}
+
+/** Gives a failed append the fields that Kafka reports with its error. */
+function withKafkaFields(result: AppendResult, partition: Partition): AppendResult {
+  return {
+    ...result,
+    // Kafka includes a message only together with record errors.
+    message: result.recordErrors.length > 0 ? result.message : null,
+    logStartOffset: ERRORS_WITHOUT_LOG_START.has(result.error) ? -1 : result.logStartOffset,
+    currentLeader: partition.currentLeader,
+  }
+}
+
+/** After a failed write, none of the partition's staged records may be acknowledged. */
+function replaceSuccesses(results: AppendResult[], failure: AppendResult): void {
+  for (const [index, { topic, partition, error }] of results.entries()) {
+    const isAffected = topic === failure.topic && partition === failure.partition
+    if (isAffected && error === ErrorCode.NONE) results[index] = failure
   }
 }

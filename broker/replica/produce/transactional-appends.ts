@@ -1,3 +1,4 @@
+import { present } from '../../../src/base/assert.ts'
 import type { Config } from '../../../src/base/config-def.ts'
 import type { ProducerId } from '../../../src/base/ids.ts'
 import { topicPartitionKey } from '../../../src/base/topic-partition.ts'
@@ -76,9 +77,13 @@ export class TransactionalAppends {
         input.entries.map((each) => each.rejection ?? rejectedAppend(each, error)),
       )
     }
+    let waiting: AppendInput | null = input
     this.#verify(entries, transaction, (results) => {
-      this.#appendVerified(input, results, transaction.support)
+      const verified = present(waiting, 'the append that was verified')
+      waiting = null
+      this.#appendVerified(verified, results, transaction.support)
     })
+    if (waiting !== null) waiting = withCopiedRecords(input)
   }
 
   /**
@@ -196,6 +201,12 @@ export class TransactionalAppends {
     const message = isUnknown ? 'Partition was not added to the transaction' : null
     return rejectedAppend(entry, error, { message, currentLeader: partition?.currentLeader })
   }
+}
+
+/** The records belong to the caller, who may reuse their memory while the verification waits. */
+function withCopiedRecords(input: AppendInput): AppendInput {
+  const entries = input.entries.map((entry) => ({ ...entry, records: Buffer.from(entry.records) }))
+  return { ...input, entries }
 }
 
 function transactionalEntries(entries: readonly AppendEntry[]): readonly TransactionalEntry[] {

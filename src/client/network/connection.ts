@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.ts'
+import { bufferPool } from '../../base/buffer-pool.ts'
 import { ConnectionError, messageOf, TimeoutError, WireError } from '../../base/errors.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { Address, Connection, Network } from '../../ports/network.ts'
@@ -10,6 +11,8 @@ const API_VERSIONS_KEY = 18
 const UNSUPPORTED_VERSION = 35
 const CORRELATION_ID_BYTES = 4
 const DEFAULT_MAX_FRAME_BYTES = 104_857_600
+/** Covers the default replica.fetch.response.max.bytes. */
+const PREALLOCATE_MAX_BYTES = 16 * 1024 * 1024
 const DEFAULT_MAX_IN_FLIGHT = 100
 const DEFAULT_MAX_QUEUED = 10_000
 const DEFAULT_SETUP_TIMEOUT_MS = 10_000
@@ -33,6 +36,8 @@ export interface ClientConnectionOptions {
   readonly maxQueued?: number
   /** The connection setup timeout. Default: 10 s. */
   readonly setupTimeoutMs?: number
+  /** If true, the buffers in a response are valid only until its callback returns. */
+  readonly borrowsResponses?: boolean
   /** Called once. The error is null after `close` or the peer's clean close while idle. */
   readonly onClosed?: (error: Error | null) => void
 }
@@ -70,6 +75,8 @@ export class ClientConnection {
   /** When the timer fires, or `Infinity` if it is not set. */
   #wakeAtMs = Infinity
   #isBlocked = false
+  /** Whether the chunk being decoded still belongs to the network. */
+  #isChunkBorrowed = false
   #lastCorrelationId = -1
   #queued: Pending[] = []
   #inFlight: Pending[] = []
@@ -82,9 +89,13 @@ export class ClientConnection {
     this.#maxQueued = options.maxQueued ?? DEFAULT_MAX_QUEUED
     assert(this.#maxInFlight >= 1, 'maxInFlight must be at least 1')
     assert(this.#maxQueued >= 1, 'maxQueued must be at least 1')
-    this.#decoder = new FrameDecoder(options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES, (frame) =>
-      this.#onFrame(frame),
-    )
+    const onFrame = (frame: Buffer, isInChunk: boolean): void => {
+      const needsCopy = isInChunk && this.#isChunkBorrowed && options.borrowsResponses !== true
+      this.#onFrame(needsCopy ? Buffer.from(frame) : frame)
+      if (!isInChunk && options.borrowsResponses === true) bufferPool.release(frame)
+    }
+    const maxFrameBytes = options.maxFrameBytes ?? DEFAULT_MAX_FRAME_BYTES
+    this.#decoder = new FrameDecoder(maxFrameBytes, onFrame, PREALLOCATE_MAX_BYTES)
   }
 
   get state(): ConnectionState {
@@ -161,7 +172,9 @@ export class ClientConnection {
     )
     this.#connection = this.#options.network.connect(this.address, {
       onOpen: () => this.#onOpen(),
-      onData: (bytes) => this.#onData(bytes),
+      onData: (bytes) => this.#onData(bytes, false),
+      onBorrowedData: (bytes) => this.#onData(bytes, true),
+      readTarget: () => this.#decoder.readTarget(),
       onDrain: () => this.#onDrain(),
       onClose: (error) => this.#onClose(error),
     })
@@ -190,10 +203,11 @@ export class ClientConnection {
     this.#end(isClean ? null : failure, failure)
   }
 
-  #onData(bytes: Buffer): void {
+  #onData(bytes: Buffer, isBorrowed: boolean): void {
     if (this.#state === 'closed') return
+    this.#isChunkBorrowed = isBorrowed
     try {
-      this.#decoder.push(bytes)
+      this.#decoder.push(bytes, this.#options.borrowsResponses === true ? bufferPool : null)
     } catch (error) {
       if (!(error instanceof WireError)) throw error
       this.#fail(invalidResponseError(this.#name(), error))
