@@ -15,8 +15,9 @@ RUN --mount=type=bind,from=build,source=/build/kafkette.tgz,target=/tmp/kafkette
 COPY --chmod=755 docker/*.sh /opt/kafkette/
 RUN mkdir -p /opt/kafka/bin \
     && for tool in broker-api-versions client-metrics cluster configs console-consumer \
-        console-producer consumer-groups delete-records dump-log features get-offsets groups \
-        leader-election log-dirs metadata-quorum reassign-partitions share-groups storage topics \
+        console-producer consumer-groups consumer-perf-test delete-records dump-log e2e-latency \
+        features get-offsets groups leader-election log-dirs metadata-quorum producer-perf-test \
+        reassign-partitions share-groups storage topics \
         transactions; do ln -s /opt/kafkette/kafka-tool.sh "/opt/kafka/bin/kafka-$tool.sh"; done
 USER node
 WORKDIR /home/node

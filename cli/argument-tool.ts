@@ -14,7 +14,7 @@ import { executionMessage } from './tool-errors.ts'
 const FAILED = 1
 
 /**
- * Runs a tool that has subcommands and returns its exit code. `helpCode` is the exit code of
+ * Runs a tool with argparse4j syntax and returns its exit code. `helpCode` is the exit code of
  * `--help`, which is 1 in some of Kafka's tools.
  */
 export async function runArgumentTool(

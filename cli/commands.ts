@@ -49,6 +49,13 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> 
     'broker-api-versions': async () =>
       (await import('./commands/broker-api-versions.ts')).brokerApiVersionsCommand(),
   },
+  'Performance tests:': {
+    'producer-perf-test': async () =>
+      (await import('./commands/producer-perf-test.ts')).producerPerfTestCommand(),
+    'consumer-perf-test': async () =>
+      (await import('./commands/consumer-perf-test.ts')).consumerPerfTestCommand(),
+    'e2e-latency': async () => (await import('./commands/e2e-latency.ts')).e2eLatencyCommand(),
+  },
   'Shell integration:': {
     completion: async () => (await import('./commands/completion.ts')).completionCommand(),
   },

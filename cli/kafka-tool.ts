@@ -24,6 +24,10 @@ interface ToolDefinition {
   readonly options: readonly OptionSpec[]
   /** Some of Kafka's tools print their help after an option error. */
   readonly isHelpAfterWrongOption?: boolean
+  /** Others print it for an unknown option or a missing value, but not for an invalid value. */
+  readonly isHelpAfterSyntaxError?: boolean
+  /** Converts a deprecated command line syntax to options, before they are parsed. */
+  readonly rewriteArguments?: (args: readonly string[], io: ToolIo) => readonly string[]
 }
 
 /** A tool that creates its own clients, or needs none. */
@@ -141,9 +145,11 @@ async function execute(
   report: (error: Error) => void,
 ): Promise<number> {
   const specs = [...tool.options, ...COMMON]
+  let isParsed = false
   try {
     if (args.length === 0) throw new UsageError(tool.aboutWithoutArguments ?? tool.about)
-    const options = parseOptions(specs, args)
+    const options = parseOptions(specs, tool.rewriteArguments?.(args, io) ?? args)
+    isParsed = true
     // Kafka's tools treat --help as a usage error: they print to standard error and exit with 1.
     if (options.has('help')) throw new UsageError(tool.about)
     if (options.has('version')) {
@@ -152,7 +158,9 @@ async function execute(
     }
     return await tool.run(options, io)
   } catch (error) {
-    const isWrongOption = error instanceof OptionError && tool.isHelpAfterWrongOption === true
+    const isWrongOption =
+      error instanceof OptionError &&
+      (tool.isHelpAfterWrongOption === true || (tool.isHelpAfterSyntaxError === true && !isParsed))
     if (error instanceof UsageError || isWrongOption) {
       io.err(error.message)
       if (isWrongOption) explain(error, io)

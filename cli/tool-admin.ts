@@ -1,9 +1,6 @@
 import { ConfigError } from '../src/base/errors.ts'
 import type { Admin, Properties } from '../src/client/index.ts'
-import { NodeClock } from '../src/real/node-clock.ts'
-import { NodeNetwork } from '../src/real/node-network.ts'
-import { NodeRandom } from '../src/real/node-random.ts'
-import { connectionWarnings } from './connection-warnings.ts'
+import { toolPorts } from './tool-ports.ts'
 import { withCallName, ToolError } from './tool-errors.ts'
 
 export interface Connection {
@@ -23,12 +20,7 @@ export async function openAdmin(
 ): Promise<Admin> {
   // Imported lazily to keep --help and usage errors fast.
   const client = await import('../src/client/index.ts')
-  const ports = {
-    clock: new NodeClock(),
-    network: new NodeNetwork(),
-    random: new NodeRandom(),
-    events: connectionWarnings(warn),
-  }
+  const ports = toolPorts(warn)
   try {
     return new client.Admin({ ...properties, 'bootstrap.servers': servers }, ports)
   } catch (error) {

@@ -71,3 +71,17 @@ export function checkBootstrap(servers: string | null): string {
   if (!isValid) throw new ToolError('Please provide valid host:port like host1:9091,host2:9092\n')
   return servers
 }
+
+/** Applies the configs that a tool sets itself, and warns about each value that they replace. */
+export function overrideSettings(
+  configured: Properties,
+  fixed: Properties,
+  io: ToolIo,
+): Properties {
+  for (const [name, value] of Object.entries(fixed)) {
+    const replaced = configured[name]?.trim() ?? value
+    if (replaced === value) continue
+    io.err(`warning: ${name}=${replaced} is ignored, because this tool sets it to ${value}`)
+  }
+  return { ...configured, ...fixed }
+}

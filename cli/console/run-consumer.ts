@@ -5,10 +5,7 @@ import {
   type Consumer,
   type ConsumerRecord,
 } from '../../src/client/index.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
-import { connectionWarnings } from '../connection-warnings.ts'
+import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
@@ -22,12 +19,7 @@ const FAILED = 1
 export async function runConsumer(plan: ConsumerPlan, io: ToolIo): Promise<number> {
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
-    ports: {
-      clock: new NodeClock(),
-      network: new NodeNetwork(),
-      random: new NodeRandom(),
-      events: connectionWarnings(io.err),
-    },
+    ports: toolPorts(io.err),
   })
   const consumer = client.consumer(plan.properties)
   warnUnknownSettings(consumer.unknownProperties, io)

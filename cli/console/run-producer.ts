@@ -1,9 +1,6 @@
 import { messageOf } from '../../src/base/errors.ts'
 import { createClient, type Producer, type ProducerRecord } from '../../src/client/index.ts'
-import { NodeClock } from '../../src/real/node-clock.ts'
-import { NodeNetwork } from '../../src/real/node-network.ts'
-import { NodeRandom } from '../../src/real/node-random.ts'
-import { connectionWarnings } from '../connection-warnings.ts'
+import { toolPorts } from '../tool-ports.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { listenForShutdown } from '../shutdown.ts'
 import { warnUnknownSettings } from './client-settings.ts'
@@ -19,12 +16,7 @@ const INTERRUPTED = 130
 export async function runProducer(plan: ProducerPlan, io: ToolIo): Promise<number> {
   const client = createClient({
     bootstrapServers: plan.bootstrapServers,
-    ports: {
-      clock: new NodeClock(),
-      network: new NodeNetwork(),
-      random: new NodeRandom(),
-      events: connectionWarnings(io.err),
-    },
+    ports: toolPorts(io.err),
   })
   const stop = listenForShutdown({ stopsOnStdinEnd: false })
   try {

@@ -7,7 +7,9 @@ export interface ArgumentSpec {
   readonly names: readonly [string, ...string[]]
   readonly description: string
   /** Omitted for a flag that takes no value. */
-  readonly type?: 'String' | keyof typeof RANGES
+  readonly type?: 'String' | 'Double' | keyof typeof RANGES
+  /** Takes every value up to the next option. Read them from `ParsedArguments.repeated`. */
+  readonly isVariadic?: boolean
   readonly isRequired?: boolean
 }
 
@@ -31,6 +33,7 @@ export interface ArgumentTool extends ArgumentGroup {
 }
 
 export interface ParsedArguments {
+  /** Empty if the tool has no subcommands. */
   readonly command: string
   /** Keyed by the long name without dashes. */
   readonly values: ReadonlyMap<string, string | true>
@@ -57,11 +60,18 @@ export class HelpRequested extends KafketteError {}
 /** The exclusive limit on the magnitude of each Java integer type. */
 const RANGES = { Short: 0x8000, Integer: 0x8000_0000, Long: 2 ** 63 } as const
 
-/** Parses options, a subcommand and its options. Throws `ArgumentError` or `HelpRequested`. */
+/** Parses options, any subcommand and its options. Throws `ArgumentError` or `HelpRequested`. */
 export function parseArguments(tool: ArgumentTool, args: readonly string[]): ParsedArguments {
   const values = new ArgumentValues()
   const rest = [...args]
   const word = takeOptions(tool, usageOf(tool, null), () => toolHelp(tool), rest, values)
+  if (tool.subcommands.length === 0) {
+    if (word !== null) {
+      throw new ArgumentError(`unrecognized arguments: '${word}'`, usageOf(tool, null))
+    }
+    checkRequired(tool, usageOf(tool, null), values)
+    return { command: '', values, repeated: values.repeated }
+  }
   if (word === null) throw new ArgumentError('too few arguments', usageOf(tool, null))
   const command = tool.subcommands.find(({ name }) => name === word)
   if (command === undefined) {
@@ -104,6 +114,8 @@ function takeOptions(
     const value = valueOf(spec, at < 0 ? null : word.slice(at + 1), usage, rest)
     forbidOthers(group, spec, usage, values)
     values.set(keyOf(spec), value)
+    if (spec.isVariadic !== true || at >= 0) continue
+    while (isValue(rest[0])) values.set(keyOf(spec), valueOf(spec, null, usage, rest))
   }
   return null
 }
@@ -136,21 +148,29 @@ function valueOf(
   rest: string[],
 ): string | true {
   if (spec.type === undefined) return true
-  const next = rest[0]
-  const isMissing = next === undefined || (next.startsWith('-') && !/^-\d+$/.test(next))
-  if (inlineValue === null && isMissing) {
-    throw new ArgumentError(`argument ${shownNames(spec)}: expected one argument`, usage)
+  if (inlineValue === null && !isValue(rest[0])) {
+    const expected = spec.isVariadic === true ? '1 argument(s)' : 'one argument'
+    throw new ArgumentError(`argument ${shownNames(spec)}: expected ${expected}`, usage)
   }
   const value = inlineValue ?? rest.shift() ?? ''
   if (spec.type === 'String') return value
   const isNumber = /^[+-]?\d+$/.test(value)
-  if (isNumber && Math.abs(Number(value)) < RANGES[spec.type]) return value
+  const isValid =
+    spec.type === 'Double'
+      ? /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(value)
+      : isNumber && Math.abs(Number(value)) < RANGES[spec.type]
+  if (isValid) return value
   const isShort = isNumber && spec.type === 'Short'
   const why = isShort
     ? `Value out of range. Value:"${value}" Radix:10`
     : `For input string: "${value}"`
   const problem = `could not convert '${value}' to ${spec.type} (${why})`
   throw new ArgumentError(`argument ${shownNames(spec)}: ${problem}`, usage)
+}
+
+/** A negative integer is a value, although it starts with a dash. */
+function isValue(word: string | undefined): boolean {
+  return word !== undefined && (!word.startsWith('-') || /^-\d+$/.test(word))
 }
 
 function forbidOthers(
@@ -183,12 +203,14 @@ function checkRequired(
   throw new ArgumentError(`one of the arguments ${names} is required`, usage)
 }
 
-function usageOf(tool: ArgumentTool, command: Subcommand | null): string {
+export function usageOf(tool: ArgumentTool, command: Subcommand | null): string {
   const words = ['usage: kafkette', tool.name]
   if (command !== null) words.push(...oneOfUsage(tool), command.name)
   const group = command ?? tool
   words.push('[-h]', ...group.options.map(optionUsage), ...oneOfUsage(group))
-  if (command === null) words.push(`{${tool.subcommands.map(({ name }) => name).join(',')}}`, '...')
+  if (command === null && tool.subcommands.length > 0) {
+    words.push(`{${tool.subcommands.map(({ name }) => name).join(',')}}`, '...')
+  }
   return words.join(' ')
 }
 
@@ -206,7 +228,9 @@ function bareUsage(spec: ArgumentSpec): string {
 
 /** ` BOOTSTRAP_SERVER` for an option that takes a value. */
 function placeholder(spec: ArgumentSpec): string {
-  return spec.type === undefined ? '' : ` ${keyOf(spec).replaceAll('-', '_').toUpperCase()}`
+  if (spec.type === undefined) return ''
+  const name = keyOf(spec).replaceAll(/[-.]/g, '_').toUpperCase()
+  return spec.isVariadic === true ? ` ${name} [...]` : ` ${name}`
 }
 
 /** The subcommands and all options, for shell completion. */
@@ -229,9 +253,7 @@ export function toolHelp(tool: ArgumentTool): string {
     '',
     tool.about,
     '',
-    'positional arguments:',
-    ...commands,
-    '',
+    ...(commands.length === 0 ? [] : ['positional arguments:', ...commands, '']),
     'optional arguments:',
     row('-h, --help', 'show this help message and exit'),
     ...options,

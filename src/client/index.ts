@@ -37,6 +37,7 @@ export type { ShareGroupDescription, SharePartitionOffset } from './admin/admin-
 export type { PartitionDescription, TopicDescription } from './admin/admin-topics.ts'
 export type { ProducerDescription, TransactionToAbort } from './admin/admin-transactions.ts'
 export { clientConfigDefs, parseClientConfig, type Properties } from './client-config.ts'
+export type { Summary } from './client-metrics.ts'
 export type { ClientPorts } from './client-ports.ts'
 export { ClientConnection } from './network/connection.ts'
 export { Cluster } from './network/cluster.ts'

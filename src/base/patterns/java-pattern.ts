@@ -41,8 +41,8 @@ export class JavaPattern {
     return matcher.slice(0, match.start) + expanded + matcher.slice(match.end)
   }
 
-  /** As `Pattern.split`: groups are not included, and trailing empty parts are dropped. */
-  split(text: string): string[] {
+  /** As `Pattern.split`: groups are not included, and by default trailing empty parts are dropped. */
+  split(text: string, { keepsTrailingEmpty = false } = {}): string[] {
     const matcher = new JavaMatcher(this.#program, text)
     const parts: string[] = []
     let start = 0
@@ -52,6 +52,7 @@ export class JavaPattern {
     }
     if (start === 0) return [text]
     parts.push(matcher.slice(start))
+    if (keepsTrailingEmpty) return parts
     while (parts.at(-1) === '') parts.pop()
     return parts
   }

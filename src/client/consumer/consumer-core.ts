@@ -5,6 +5,7 @@ import type { Offset } from '../../base/ids.ts'
 import type { TopicPartition } from '../../base/topic-partition.ts'
 import type { Timer } from '../../ports/clock.ts'
 import { assignorsOf } from './assignors.ts'
+import { FetchMetrics } from '../client-metrics.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { Cluster } from '../network/cluster.ts'
 import { ClassicConsumerGroup } from './classic-consumer-group.ts'
@@ -49,6 +50,7 @@ export class ConsumerCore {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly subscription = new SubscriptionState()
+  readonly metrics = new FetchMetrics()
   readonly group: ConsumerGroup | null
   readonly #ports: ClientPorts
   readonly #positions: ConsumerPositions
@@ -390,6 +392,7 @@ export class ConsumerCore {
       cluster,
       updater,
       subscription,
+      metrics: this.metrics,
       settings: {
         isolation: this.#isolation(),
         minBytes: config.int('fetch.min.bytes'),

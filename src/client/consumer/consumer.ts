@@ -4,6 +4,7 @@ import type { Offset, TimestampMs } from '../../base/ids.ts'
 import { catchPatternError } from '../../base/patterns/pattern-error.ts'
 import { topicPartitionKey, type TopicPartition } from '../../base/topic-partition.ts'
 import { parseClientConfig, type Properties } from '../client-config.ts'
+import type { FetchMetrics } from '../client-metrics.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { ConsumerCore } from './consumer-core.ts'
 import type { RebalanceHooks } from './consumer-group.ts'
@@ -51,6 +52,10 @@ export class Consumer {
     this.unknownProperties = unknownNames
     this.#core = new ConsumerCore(config, ports)
     this.#ports = this.#core.cluster.ports
+  }
+
+  get metrics(): FetchMetrics {
+    return this.#core.metrics
   }
 
   /** Joins the group at the next poll. Throws without `group.id` or after `assign`. */

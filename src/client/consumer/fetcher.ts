@@ -10,6 +10,7 @@ import {
   type PartitionData,
 } from '../../wire/messages/01-fetch.ts'
 import type { Input } from '../../wire/schema.ts'
+import type { FetchMetrics } from '../client-metrics.ts'
 import type { Cluster } from '../network/cluster.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { FetchSessionClient, isSessionError } from './fetch-session.ts'
@@ -41,6 +42,7 @@ export interface FetcherOptions {
   readonly updater: MetadataUpdater
   readonly subscription: SubscriptionState
   readonly settings: FetcherSettings
+  readonly metrics: FetchMetrics
   /** Called when a response arrives or a retry is due. The owner then calls `take` and `send`. */
   readonly onProgress: () => void
   readonly onOutOfRange: (state: AssignedPartition, error: KafkaError) => void
@@ -151,6 +153,7 @@ export class Fetcher {
 
   #fetch(leader: BrokerId, positions: readonly FetchPosition[]): void {
     const { cluster, settings } = this.#options
+    const sentAtMs = this.#nowMs()
     this.#busy.add(leader)
     const session = this.#sessionOf(leader)
     const hasIds = positions.every(({ state }) => this.#topicId(state.topic) !== ZERO_UUID)
@@ -166,7 +169,11 @@ export class Fetcher {
       if (error !== null || response === null) {
         session.onLost()
         this.#onRequestFailed(positions, error)
-      } else this.#onResponse(leader, session, positions, response)
+      } else {
+        this.#options.metrics.onResponse(this.#nowMs() - sentAtMs, response.throttleTimeMs)
+        this.#options.metrics.fetchBytes.add(recordBytesOf(response))
+        this.#onResponse(leader, session, positions, response)
+      }
       this.#options.onProgress()
     })
   }
@@ -355,4 +362,12 @@ export class Fetcher {
   #nowMs(): number {
     return this.#options.cluster.ports.clock.monoMs()
   }
+}
+
+function recordBytesOf(response: FetchResponse): number {
+  let bytes = 0
+  for (const { partitions } of response.responses) {
+    for (const { records } of partitions) bytes += records?.length ?? 0
+  }
+  return bytes
 }

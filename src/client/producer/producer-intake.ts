@@ -45,6 +45,10 @@ export class ProducerIntake {
     return this.#spaceQueue.length > 0
   }
 
+  get hasWaitingRecords(): boolean {
+    return this.#waitingBytes > 0
+  }
+
   get bufferedBytes(): number {
     return this.#bufferedBytes
   }

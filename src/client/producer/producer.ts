@@ -10,6 +10,7 @@ import {
   requiredAcks,
   type Properties,
 } from '../client-config.ts'
+import { ProducerMetrics } from '../client-metrics.ts'
 import type { ClientPorts } from '../client-ports.ts'
 import { Cluster } from '../network/cluster.ts'
 import type { ConsumerGroupMetadata, OffsetAndMetadata } from '../consumer/group-offsets.ts'
@@ -46,6 +47,7 @@ export class Producer {
   readonly config: Config
   /** The supplied properties that are not producer configs. */
   readonly unknownProperties: readonly UnknownName[]
+  readonly metrics = new ProducerMetrics()
   readonly #ports: ClientPorts
   readonly #cluster: Cluster
   readonly #updater: MetadataUpdater
@@ -107,6 +109,14 @@ export class Producer {
     if (failure === null) this.#intake.add(prepared)
     else this.#ports.clock.after(0, 'client.refused', () => prepared.done(failure, null))
     if (this.#intake.isFull) this.#sender.wake()
+  }
+
+  /**
+   * Whether a record is waiting for metadata or buffer space, where Java's `send` would block. A
+   * caller that sends as fast as it can should wait for a send to complete.
+   */
+  get isBlocked(): boolean {
+    return this.#intake.hasWaitingRecords
   }
 
   /**
@@ -241,6 +251,7 @@ export class Producer {
       updater: this.#updater,
       identity: this.#identity,
       transactions: this.#transactions,
+      metrics: this.metrics,
       shouldSkipLinger: () => this.#flushWaiters.length > 0 || this.#intake.isFull,
       onFreed: (bytes) => this.#intake.release(bytes),
       settings: {

@@ -12,6 +12,7 @@ import {
 } from '../../wire/messages/00-produce.ts'
 import { partitionOfKey } from '../../wire/murmur2.ts'
 import type { Input } from '../../wire/schema.ts'
+import type { ProducerMetrics } from '../client-metrics.ts'
 import type { Call } from '../network/broker-channel.ts'
 import type { Cluster } from '../network/cluster.ts'
 import { isRetriableError, KafkaError, needsMetadata } from '../kafka-error.ts'
@@ -47,6 +48,7 @@ export interface SenderOptions {
   readonly cluster: Cluster
   readonly updater: MetadataUpdater
   readonly settings: SenderSettings
+  readonly metrics: ProducerMetrics
   /** Null if the producer is not idempotent. */
   readonly identity: ProducerIds | null
   readonly transactions: TransactionManager | null
@@ -242,7 +244,8 @@ export class Sender {
   }
 
   #send(leader: BrokerId, batches: readonly ProducerBatch[]): void {
-    const { cluster, settings } = this.#options
+    const { cluster, settings, metrics } = this.#options
+    const sentAtMs = this.#nowMs()
     const load = this.#load(leader)
     load.inFlight += 1
     const hasIds = batches.every(({ topic }) => this.#topicId(topic) !== ZERO_UUID)
@@ -255,6 +258,7 @@ export class Sender {
     const onComplete = (error: Error | null, response: ProduceResponse | null): void => {
       load.inFlight -= 1
       if (this.#isClosed) return
+      if (response !== null) metrics.onResponse(this.#nowMs() - sentAtMs, response.throttleTimeMs)
       this.#onResponse(leader, batches, error, response)
       this.wake()
     }
@@ -270,11 +274,19 @@ export class Sender {
 
   #body(batches: readonly ProducerBatch[]): Input<ProduceRequest> {
     const byTopic = new Map<string, { index: number; records: Buffer }[]>()
+    const { metrics } = this.#options
+    const nowMs = this.#nowMs()
+    let recordCount = 0
     for (const batch of batches) {
+      const records = batch.encode()
+      recordCount += batch.recordCount
+      metrics.batchBytes.add(records.length)
+      metrics.queueTimeMs.add(nowMs - batch.createdAtMs)
       const partitions = byTopic.get(batch.topic) ?? []
-      partitions.push({ index: batch.partition, records: batch.encode() })
+      partitions.push({ index: batch.partition, records })
       byTopic.set(batch.topic, partitions)
     }
+    metrics.recordsPerRequest.add(recordCount)
     return {
       transactionalId: this.#options.settings.transactionalId,
       acks: this.#options.settings.acks,
@@ -371,6 +383,7 @@ export class Sender {
     batch.lastError = error
     const decision = partition.decideRetry(batch, code, mayRetry)
     if (decision === 'retry' && batch.attempts <= settings.maxRetries) {
+      this.#options.metrics.retriedRecords += batch.recordCount
       const delayMs = backoffMs(batch.attempts, cluster.retryBackoff, cluster.ports.random)
       partition.retryAt(batch, this.#nowMs() + (skipBackoff ? 0 : delayMs))
       return

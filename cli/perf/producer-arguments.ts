@@ -1,0 +1,167 @@
+import { randomBytes } from 'node:crypto'
+import { randomUuid } from '../../src/base/uuid.ts'
+import type { Properties } from '../../src/client/index.ts'
+import { textOf } from '../argument-tool.ts'
+import { readProperties } from '../command-config.ts'
+import { withoutJavaOnly } from '../console/client-settings.ts'
+import type { ToolIo } from '../kafka-tool.ts'
+import {
+  ArgumentError,
+  usageOf,
+  type ArgumentSpec,
+  type ArgumentTool,
+  type ParsedArguments,
+} from '../options/argument-parser.ts'
+import { ToolError } from '../tool-errors.ts'
+import { filePayloads, monotonicPayloads, randomPayloads, type Payloads } from './payloads.ts'
+
+const DEFAULT_TRANSACTION_DURATION_MS = 3000
+const DEFAULT_REPORTING_INTERVAL_MS = 5000
+const DEPRECATED = [
+  ['producer-props', 'command-property'],
+  ['producer.config', 'command-config'],
+] as const
+
+function argument(
+  name: string,
+  type: ArgumentSpec['type'],
+  description: string,
+  more: Pick<ArgumentSpec, 'isRequired' | 'isVariadic'> = {},
+): ArgumentSpec {
+  return { names: [`--${name}`], type, description, ...more }
+}
+
+export const PRODUCER_PERF_TOOL: ArgumentTool = {
+  name: 'producer-perf-test',
+  about: 'This tool is used to verify the producer performance.',
+  subcommands: [],
+  oneOf: [
+    argument('record-size', 'Integer', 'Send random letters of this size in bytes.'),
+    argument('payload-file', 'String', 'Send random payloads from this UTF-8 file.'),
+    { names: ['--payload-monotonic'], description: 'Send the numbers 0, 1, 2 and so on.' },
+  ],
+  options: [
+    argument('bootstrap-server', 'String', 'The brokers. Overrides bootstrap.servers.'),
+    argument('topic', 'String', 'The topic to produce to.', { isRequired: true }),
+    argument('num-records', 'Long', 'The number of records to send.', { isRequired: true }),
+    argument('payload-delimiter', 'String', 'A Java pattern. Default: a line ending.'),
+    argument('throughput', 'Double', 'Records per second, or -1 for no limit.', {
+      isRequired: true,
+    }),
+    argument('producer-props', 'String', 'Deprecated: use --command-property.', {
+      isVariadic: true,
+    }),
+    argument('command-property', 'String', 'Configs as NAME=VALUE. Overrides the file.', {
+      isVariadic: true,
+    }),
+    argument('producer.config', 'String', 'Deprecated: use --command-config.'),
+    argument('command-config', 'String', 'A properties file with producer configs.'),
+    { names: ['--print-metrics'], description: 'Print the producer metrics at the end.' },
+    argument('transactional-id', 'String', 'Use transactions. Overrides transactional.id.'),
+    argument('transaction-duration-ms', 'Long', 'Use transactions of this length. Default: 3000.'),
+    argument('warmup-records', 'Long', 'Add a summary without the first N records.'),
+    argument('reporting-interval', 'Long', 'Milliseconds between reports. Default: 5000.'),
+  ],
+}
+
+export interface ProducerPerfPlan {
+  readonly topic: string
+  readonly recordCount: number
+  readonly warmupRecords: number
+  /** `Infinity` if there is no limit. */
+  readonly recordsPerSecond: number
+  readonly payloads: Payloads
+  readonly properties: Properties
+  /** Null without transactions. */
+  readonly transactionDurationMs: number | null
+  readonly reportingIntervalMs: number
+  readonly printsMetrics: boolean
+}
+
+/** Validates the arguments and reads the files. Throws `ArgumentError` or `ToolError`. */
+export function producerPerfPlan(parsed: ParsedArguments, io: ToolIo): ProducerPerfPlan {
+  const problem = findProblem(parsed)
+  if (problem !== null) throw new ArgumentError(problem, usageOf(PRODUCER_PERF_TOOL, null))
+  const { values } = parsed
+  const payloads = payloadsOf(parsed, io)
+  for (const [old, now] of DEPRECATED.filter(([name]) => values.has(name))) {
+    io.out(
+      `Option --${old} has been deprecated and will be removed in a future version. Use --${now} instead.`,
+    )
+  }
+  const properties = propertiesOf(parsed)
+  const throughput = Number(values.get('throughput'))
+  const durationMs = Number(
+    values.get('transaction-duration-ms') ?? DEFAULT_TRANSACTION_DURATION_MS,
+  )
+  return {
+    topic: textOf(values, 'topic') ?? '',
+    recordCount: Number(values.get('num-records')),
+    warmupRecords: Math.max(0, Number(values.get('warmup-records') ?? 0)),
+    recordsPerSecond: throughput < 0 ? Infinity : throughput,
+    payloads,
+    properties,
+    transactionDurationMs: 'transactional.id' in properties ? durationMs : null,
+    reportingIntervalMs: Number(values.get('reporting-interval') ?? DEFAULT_REPORTING_INTERVAL_MS),
+    printsMetrics: values.has('print-metrics'),
+  }
+}
+
+/** Kafka's checks, in Kafka's order. */
+function findProblem({ values }: ParsedArguments): string | null {
+  const checkPositive = (name: string): string | null =>
+    Number(values.get(name) ?? 1) > 0 ? null : `--${name} should be greater than zero.`
+  const hasConfigs = ['bootstrap-server', ...DEPRECATED.flat()].some((name) => values.has(name))
+  const problems = [
+    checkPositive('num-records'),
+    Number(values.get('warmup-records') ?? 0) < Number(values.get('num-records'))
+      ? null
+      : 'The value for --warmup-records must be strictly fewer than the number of records in the test, --num-records.',
+    checkPositive('record-size'),
+    hasConfigs
+      ? null
+      : 'At least one of --bootstrap-server, --command-property, --producer-props, --producer.config or --command-config must be specified.',
+    ...DEPRECATED.map(([old, now]) =>
+      values.has(old) && values.has(now)
+        ? `--${now} and --${old} cannot be specified together.`
+        : null,
+    ),
+    checkPositive('transaction-duration-ms'),
+    checkPositive('reporting-interval'),
+    // Kafka's tool blocks forever.
+    Number(values.get('throughput')) === 0
+      ? '--throughput should be greater than zero, or -1 for no limit.'
+      : null,
+  ]
+  return problems.find((problem) => problem !== null) ?? null
+}
+
+function payloadsOf({ values }: ParsedArguments, io: ToolIo): Payloads {
+  const file = textOf(values, 'payload-file')
+  const delimiter = textOf(values, 'payload-delimiter')
+  if (file !== null) return filePayloads(file, delimiter, io)
+  if (delimiter !== null) io.err('warning: --payload-delimiter is ignored without --payload-file')
+  if (values.has('payload-monotonic')) return monotonicPayloads
+  return randomPayloads(Number(values.get('record-size')), Number(values.get('num-records')))
+}
+
+function propertiesOf({ values, repeated }: ParsedArguments): Properties {
+  const file = textOf(values, 'command-config') ?? textOf(values, 'producer.config')
+  const properties: Record<string, string> = {
+    'client.id': 'perf-producer-client',
+    ...(file === null ? {} : readProperties(file)),
+  }
+  for (const entry of repeated.get('command-property') ?? repeated.get('producer-props') ?? []) {
+    const [, name, value] = /^([^=]+)=([^=]+)$/.exec(entry) ?? []
+    if (name === undefined || value === undefined) throw new ToolError(`Invalid property: ${entry}`)
+    properties[name] = value
+  }
+  const servers = textOf(values, 'bootstrap-server')
+  if (servers !== null) properties['bootstrap.servers'] = servers
+  const transactionalId = textOf(values, 'transactional-id')
+  if (transactionalId !== null) properties['transactional.id'] = transactionalId
+  else if (values.has('transaction-duration-ms')) {
+    properties['transactional.id'] ??= `performance-producer-${randomUuid(randomBytes)}`
+  }
+  return withoutJavaOnly(properties)
+}
