@@ -101,23 +101,23 @@ export class BrokerChannel {
     })
   }
 
-  /** Sends a request that has no response (Produce with acks=0). Succeeds once it is queued. */
+  /** Sends a request that has no response (Produce with acks=0). Succeeds once it is written. */
   requestOneWay<Req, Res>(call: Call<Req, Res>, done: (error: Error | null) => void): void {
-    this.#whenReady(call.api.name, call.timeoutMs, (error, versions) => {
+    this.#whenReady(call.api.name, call.timeoutMs, (error, versions, remainingMs) => {
       if (error !== null || versions === null) return done(error)
+      const finish = (failure: Error | null): void => {
+        this.#options.clock.after(0, 'client.one-way', () => done(failure))
+      }
       const version = versions.choose(call.api, call.limits)
-      const failure = version instanceof KafkaError ? version : this.#sendOneWay(call, version)
-      this.#options.clock.after(0, 'client.one-way', () => done(failure))
+      if (version instanceof KafkaError) return finish(version)
+      const body = call.body(version)
+      const isQueued = this.#connection.requestOneWay(call.api, version, body, remainingMs, finish)
+      if (!isQueued) finish(new ConnectionError(`${call.api.name} was not sent`))
     })
   }
 
   close(): void {
     this.#connection.close()
-  }
-
-  #sendOneWay<Req, Res>(call: Call<Req, Res>, version: number): Error | null {
-    const isQueued = this.#connection.requestOneWay(call.api, version, call.body(version))
-    return isQueued ? null : new ConnectionError(`${call.api.name} was not sent`)
   }
 
   #whenReady(

@@ -47,8 +47,9 @@ interface Pending {
   readonly chunks: readonly Buffer[]
   readonly api: Api<unknown, unknown>
   readonly version: number
-  /** Null for a one-way request, which completes when it is written. */
-  readonly finish: ((error: Error | null, response: unknown) => void) | null
+  /** A one-way request has no response, and finishes when it is written. */
+  readonly isOneWay: boolean
+  readonly finish: (error: Error | null, response: unknown) => void
   readonly timeoutMs: number
   /** In monotonic time. */
   readonly deadlineMs: number
@@ -131,20 +132,46 @@ export class ClientConnection {
     }
     const deadlineMs = this.#clock.monoMs() + Math.max(0, timeoutMs)
     const finish = done as (error: Error | null, response: unknown) => void
-    this.#enqueue({ correlationId, api, version, chunks, finish, timeoutMs, deadlineMs })
+    this.#enqueue({
+      correlationId,
+      api,
+      version,
+      chunks,
+      isOneWay: false,
+      finish,
+      timeoutMs,
+      deadlineMs,
+    })
     this.#wakeAt(deadlineMs)
   }
 
   /**
    * Sends a request that has no response (Produce with acks=0). Returns false if the connection is
-   * closed or the queue is full. Throws `WireError` if the request cannot be encoded.
+   * closed or the queue is full. Otherwise `done` is called, possibly synchronously, when the
+   * request is written or has failed. Throws `WireError` if the request cannot be encoded.
    */
-  requestOneWay<Req, Res>(api: Api<Req, Res>, version: number, body: Input<Req>): boolean {
+  requestOneWay<Req, Res>(
+    api: Api<Req, Res>,
+    version: number,
+    body: Input<Req>,
+    timeoutMs: number,
+    done: (error: Error | null) => void,
+  ): boolean {
     if (this.#checkCanSend(api.name) !== null) return false
     const correlationId = this.#nextCorrelationId()
     const chunks = encodeRequest(api, version, correlationId, this.#options.clientId, body)
-    const never = { timeoutMs: Infinity, deadlineMs: Infinity }
-    this.#enqueue({ correlationId, api, version, chunks, finish: null, ...never })
+    const deadlineMs = this.#clock.monoMs() + timeoutMs
+    this.#enqueue({
+      correlationId,
+      api,
+      version,
+      chunks,
+      isOneWay: true,
+      finish: done,
+      timeoutMs,
+      deadlineMs,
+    })
+    if (this.#queued.length > 0) this.#wakeAt(deadlineMs)
     return true
   }
 
@@ -234,10 +261,10 @@ export class ClientConnection {
         `cannot decode the ${pending.api.name} response: ${error.message}`,
       )
       this.#fail(invalidResponseError(this.#name(), failure))
-      pending.finish?.(failure, null)
+      pending.finish(failure, null)
       return
     }
-    pending.finish?.(null, response)
+    pending.finish(null, response)
     this.#writeQueued()
   }
 
@@ -288,7 +315,7 @@ export class ClientConnection {
       this.#inFlight.splice(this.#inFlight.indexOf(pending), 1)
       this.#fail(new ConnectionError(`connection dropped: ${failure.message}`))
     }
-    pending.finish?.(failure, null)
+    pending.finish(failure, null)
   }
 
   #writeQueued(): void {
@@ -300,8 +327,9 @@ export class ClientConnection {
     ) {
       const pending = this.#queued.shift()
       if (pending === undefined || connection === null) return
-      if (pending.finish !== null) this.#inFlight.push(pending)
+      if (!pending.isOneWay) this.#inFlight.push(pending)
       this.#isBlocked = !connection.write(pending.chunks)
+      if (pending.isOneWay) pending.finish(null, null)
     }
   }
 
@@ -320,7 +348,7 @@ export class ClientConnection {
     this.#inFlight = []
     this.#queued = []
     this.#options.onClosed?.(error)
-    for (const each of pending) each.finish?.(pendingError, null)
+    for (const each of pending) each.finish(pendingError, null)
   }
 
   #checkCanSend(name: string): ConnectionError | null {

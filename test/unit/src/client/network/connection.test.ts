@@ -281,13 +281,28 @@ describe('ClientConnection', () => {
     const { world, broker, connection, ended, send } = setUp()
     broker.on(produceApi, (_request, reply) => reply.skip())
     send('a')
-    expect(connection.requestOneWay(produceApi, 9, { acks: 0, timeoutMs: 1 })).toBe(true)
+    const done = (error: Error | null): void => void ended.push(`one-way ${error?.message ?? 'ok'}`)
+    expect(connection.requestOneWay(produceApi, 9, { acks: 0, timeoutMs: 1 }, 1000, done)).toBe(
+      true,
+    )
     send('b')
     world.runFor(50)
     expect(broker.seen.map(({ api }) => api)).toEqual(['Heartbeat', 'Produce', 'Heartbeat'])
-    expect(ended).toEqual(['a ok', 'b ok'])
+    expect(ended).toEqual(['one-way ok', 'a ok', 'b ok'])
     connection.close()
-    expect(connection.requestOneWay(produceApi, 9, { acks: 0 })).toBe(false)
+    expect(connection.requestOneWay(produceApi, 9, { acks: 0 }, 1000, done)).toBe(false)
+  })
+
+  it('fails a one-way request that times out or is still queued at close', () => {
+    const { world, connection, send } = setUp({ maxInFlight: 1 })
+    const errors: (Error | null)[] = []
+    send('a')
+    for (const timeoutMs of [0, 1000]) {
+      connection.requestOneWay(produceApi, 9, { acks: 0 }, timeoutMs, (error) => errors.push(error))
+    }
+    world.runFor(0)
+    connection.close()
+    expect(errors).toEqual([expect.any(TimeoutError), expect.any(ConnectionError)])
   })
 
   it('waits for the network to drain before it writes more', () => {

@@ -213,6 +213,15 @@ describe('Producer', () => {
     expect(scripted.values('t', 0)).toEqual(['a', 'b'])
   })
 
+  it('writes every acks=0 record before closing, even if the socket is congested', () => {
+    const { scripted, world, producer, ended, send } = setUp({ acks: '0' })
+    for (let index = 0; index < 100; index += 1) send('x'.repeat(100_000))
+    void producer.close()
+    world.runFor(10_000)
+    expect(ended.filter((each) => each.endsWith('@-1')).length).toBe(100)
+    expect(scripted.values('t', 0).length).toBe(100)
+  })
+
   it('preserves order when a request in the middle is rejected', () => {
     const { scripted, world, ended, send, stamps, answer } = setUp({ 'batch.size': '0' })
     scripted.broker(1).next(
