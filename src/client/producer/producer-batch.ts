@@ -1,7 +1,14 @@
 import { assert } from '../../base/assert.ts'
 import type { BrokerId, Offset, ProducerId, TimestampMs } from '../../base/ids.ts'
-import { BATCH_HEADER_BYTES, writeBatch } from '../../wire/record-batch.ts'
-import type { PreparedRecord } from './producer-record.ts'
+import { assembleBatch } from '../../wire/batch-header.ts'
+import {
+  BATCH_HEADER_BYTES,
+  readBatchHeader,
+  TRANSACTIONAL_BIT,
+  writeBatch,
+  type RecordInput,
+} from '../../wire/record-batch.ts'
+import type { PreparedRecord, SendDone } from './producer-record.ts'
 
 export type Codec = 0 | 1 | 2 | 3 | 4
 
@@ -23,7 +30,10 @@ export class ProducerBatch {
   readonly deadlineMs: number
   readonly #codec: Codec
   readonly #isTransactional: boolean
-  readonly #records: PreparedRecord[] = []
+  readonly #callbacks: SendDone[] = []
+  readonly #timestampsMs: TimestampMs[] = []
+  /** The records, or after `serializeEarly` a batch that has no producer state yet. */
+  #content: RecordInput[] | Buffer = []
   #sizeBytes = BATCH_HEADER_BYTES
   #isOpen = true
   #isDone = false
@@ -55,7 +65,7 @@ export class ProducerBatch {
   }
 
   get recordCount(): number {
-    return this.#records.length
+    return this.#callbacks.length
   }
 
   /** An upper bound on the uncompressed size. */
@@ -82,15 +92,26 @@ export class ProducerBatch {
 
   /** Returns false if the batch is closed, or is not empty and would exceed `limitBytes`. */
   tryAppend(record: PreparedRecord, limitBytes: number): boolean {
-    if (!this.#isOpen) return false
-    if (this.#records.length > 0 && this.#sizeBytes + record.sizeBytes > limitBytes) return false
-    this.#records.push(record)
+    if (!this.#isOpen || !Array.isArray(this.#content)) return false
+    if (this.recordCount > 0 && this.#sizeBytes + record.sizeBytes > limitBytes) return false
+    this.#content.push(record.input)
+    this.#callbacks.push(record.done)
+    this.#timestampsMs.push(record.input.timestampMs)
     this.#sizeBytes += record.sizeBytes
     return true
   }
 
   close(): void {
     this.#isOpen = false
+  }
+
+  /**
+   * Replaces the record objects with their bytes. This costs an extra copy, but the garbage
+   * collector spends far more on the objects of a batch that waits in a long queue.
+   */
+  serializeEarly(): void {
+    assert(!this.#isOpen && this.#producerState === null, 'expected a closed, unsent batch')
+    this.#content = this.#serialize()
   }
 
   /** After the state changes, the broker no longer recognizes the batch as a retry. */
@@ -103,19 +124,7 @@ export class ProducerBatch {
   /** Serializes the batch. Retries reuse the bytes unless the producer state changes. */
   encode(): Buffer {
     assert(!this.#isOpen, 'a batch must be closed before it is sent')
-    this.#bytes ??= writeBatch({
-      records: this.#records.map((record) => record.input),
-      timestampMs: this.#records[0]?.input.timestampMs ?? 0,
-      codec: this.#codec,
-      ...(this.#producerState === null
-        ? {}
-        : {
-            producerId: this.#producerState.producerId,
-            producerEpoch: this.#producerState.epoch,
-            baseSequence: this.#producerState.baseSequence,
-            isTransactional: this.#isTransactional,
-          }),
-    })
+    this.#bytes ??= this.#serialize()
     return this.#bytes
   }
 
@@ -123,17 +132,44 @@ export class ProducerBatch {
   complete(baseOffset: Offset, logAppendTimeMs: TimestampMs): void {
     this.#markDone()
     const { topic, partition } = this
-    for (const [index, record] of this.#records.entries()) {
+    this.#callbacks.forEach((done, index) => {
       const offset = baseOffset < 0 ? -1 : baseOffset + index
-      const timestampMs = logAppendTimeMs < 0 ? record.input.timestampMs : logAppendTimeMs
-      record.done(null, { topic, partition, offset, timestampMs })
-    }
+      const timestampMs = logAppendTimeMs < 0 ? (this.#timestampsMs[index] ?? -1) : logAppendTimeMs
+      done(null, { topic, partition, offset, timestampMs })
+    })
   }
 
   /** `errorOf` can return a different error for each record (KIP-467). */
   fail(errorOf: (index: number) => Error): void {
     this.#markDone()
-    for (const [index, record] of this.#records.entries()) record.done(errorOf(index), null)
+    for (const [index, done] of this.#callbacks.entries()) done(errorOf(index), null)
+  }
+
+  #serialize(): Buffer {
+    const content = this.#content
+    const state = this.#producerState
+    const producer = {
+      producerId: state?.producerId ?? -1,
+      producerEpoch: state?.epoch ?? -1,
+      baseSequence: state?.baseSequence ?? -1,
+    }
+    const isTransactional = state !== null && this.#isTransactional
+    if (Array.isArray(content)) {
+      const timestampMs = this.#timestampsMs[0] ?? 0
+      return writeBatch({
+        records: content,
+        timestampMs,
+        codec: this.#codec,
+        isTransactional,
+        ...producer,
+      })
+    }
+    if (state === null) return content
+    const header = readBatchHeader(content, 0)
+    const attributes = header.attributes | (isTransactional ? TRANSACTIONAL_BIT : 0)
+    return assembleBatch({ ...header, ...producer, attributes }, [
+      content.subarray(BATCH_HEADER_BYTES),
+    ])
   }
 
   #markDone(): void {

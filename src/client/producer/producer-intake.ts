@@ -55,7 +55,6 @@ export class ProducerIntake {
 
   add(record: PreparedRecord): void {
     const { bufferBytes, maxBlockMs } = this.#options
-    const waiting = { record, deadlineMs: this.#nowMs() + maxBlockMs }
     const queue = this.#byTopic.get(record.topic)
     const topic = queue === undefined ? this.#topicOf(record) : null
     if (topic !== null && this.#spaceQueue.length === 0 && this.#hasSpace(record)) {
@@ -65,6 +64,7 @@ export class ProducerIntake {
       const message = `${this.#waitingBytes} bytes are already waiting for buffer space (buffer.memory is ${bufferBytes})`
       return this.#later(record, new KafketteError('BUFFER_EXHAUSTED', message))
     }
+    const waiting = { record, deadlineMs: this.#nowMs() + maxBlockMs }
     this.#waitingBytes += record.sizeBytes
     if (topic !== null) return this.#waitForSpace(waiting)
     if (queue !== undefined) {
@@ -113,10 +113,12 @@ export class ProducerIntake {
     const queue = this.#byTopic.get(topic) ?? []
     if (error !== null) {
       const isForAll = !(error instanceof TimeoutError)
-      const failed = queue.filter((each) => isForAll || each.deadlineMs <= this.#nowMs())
+      const nowMs = this.#nowMs()
+      const hasFailed = (each: Waiting): boolean => isForAll || each.deadlineMs <= nowMs
+      const failed = queue.filter(hasFailed)
       this.#byTopic.set(
         topic,
-        queue.filter((each) => !failed.includes(each)),
+        queue.filter((each) => !hasFailed(each)),
       )
       for (const waiting of failed) this.#fail(waiting, error)
     }

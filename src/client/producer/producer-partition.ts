@@ -8,6 +8,10 @@ import type { PreparedRecord } from './producer-record.ts'
 const SEQUENCE_LIMIT = 2 ** 31
 /** A broker retains the last five batches of each producer in a partition. */
 const MAX_IDEMPOTENT_IN_FLIGHT = 5
+/** A batch behind this many others waits for several round trips. */
+const LONG_QUEUE_BATCHES = 16
+/** With fewer records in a batch, serializing it early saves less than the copy costs. */
+const MANY_RECORDS = 32
 
 export type RetryDecision = 'retry' | 'fail'
 
@@ -46,21 +50,22 @@ export class ProducerPartition {
     return this.#queue.length + this.#retry.length + this.#inFlight.length === 0
   }
 
-  /** Appends to the open batch and returns null, or else creates and returns a new batch. */
-  append(
-    record: PreparedRecord,
-    limitBytes: number,
-    newBatch: (ordinal: number) => ProducerBatch,
-  ): ProducerBatch | null {
+  /** Returns false if there is no open batch with room for the record. */
+  tryAppend(record: PreparedRecord, limitBytes: number): boolean {
+    return this.#queue.at(-1)?.tryAppend(record, limitBytes) === true
+  }
+
+  /** Closes the open batch and starts a new one with the record. */
+  startBatch(record: PreparedRecord, newBatch: (ordinal: number) => ProducerBatch): void {
     const last = this.#queue.at(-1)
-    if (last?.tryAppend(record, limitBytes) === true) return null
     last?.close()
+    const isLongQueue = this.#queue.length > LONG_QUEUE_BATCHES
+    if (isLongQueue && last !== undefined && last.recordCount >= MANY_RECORDS) last.serializeEarly()
     const batch = newBatch(this.#nextOrdinal)
     this.#nextOrdinal += 1
-    const isAppended = batch.tryAppend(record, limitBytes)
+    const isAppended = batch.tryAppend(record, Infinity)
     assert(isAppended, 'an empty batch must accept any record')
     this.#queue.push(batch)
-    return batch
   }
 
   /** Returns the batch that can be sent now. `isDue` decides whether an open batch is ready. */
@@ -163,14 +168,11 @@ export class ProducerPartition {
     const isExpired = (batch: ProducerBatch): boolean => batch.deadlineMs <= nowMs && !batch.isDone
     const retries = this.#retry.filter(isExpired)
     for (const batch of retries) this.#noteGap(batch)
-    const expired = [
-      ...this.#inFlight.filter(isExpired),
-      ...retries,
-      ...this.#queue.filter(isExpired),
-    ]
     this.#retry = this.#retry.filter((batch) => !isExpired(batch))
-    this.#queue = this.#queue.filter((batch) => !isExpired(batch))
-    return expired
+    // The queue can hold thousands of batches. It is in deadline order, so only its head is checked.
+    const firstLive = this.#queue.findIndex((batch) => !isExpired(batch))
+    const unsent = this.#queue.splice(0, firstLive < 0 ? this.#queue.length : firstLive)
+    return [...this.#inFlight.filter(isExpired), ...retries, ...unsent]
   }
 
   takeUnsent(): readonly ProducerBatch[] {

@@ -4,6 +4,7 @@ import type { RecordHeader, RecordInput } from '../../wire/record-batch.ts'
 /** Java's DefaultRecord.MAX_RECORD_OVERHEAD. */
 const MAX_RECORD_OVERHEAD = 21
 const MAX_HEADER_OVERHEAD = 10
+const NO_HEADERS: readonly RecordHeader[] = []
 
 /** Strings are encoded as UTF-8. */
 export type RecordBytes = Buffer | string | null
@@ -55,12 +56,10 @@ export function prepareRecord(
 ): PreparedRecord {
   const key = bytesOf(record.key ?? null)
   const value = bytesOf(record.value)
-  const headers: RecordHeader[] = []
+  const headers = record.headers?.map(prepareHeader) ?? NO_HEADERS
   let sizeBytes = MAX_RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0)
-  for (const header of record.headers ?? []) {
-    const headerValue = bytesOf(header.value)
-    headers.push({ key: header.key, value: headerValue })
-    sizeBytes += MAX_HEADER_OVERHEAD + Buffer.byteLength(header.key) + (headerValue?.length ?? 0)
+  for (const header of headers) {
+    sizeBytes += MAX_HEADER_OVERHEAD + Buffer.byteLength(header.key) + (header.value?.length ?? 0)
   }
   return {
     topic: record.topic,
@@ -70,6 +69,10 @@ export function prepareRecord(
     maxBatchBytes: record.maxBatchBytes,
     done,
   }
+}
+
+function prepareHeader({ key, value }: ProducerHeader): RecordHeader {
+  return { key, value: bytesOf(value) }
 }
 
 function bytesOf(bytes: RecordBytes): Buffer | null {

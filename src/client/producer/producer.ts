@@ -55,6 +55,8 @@ export class Producer {
   readonly #transactions: TransactionManager | null
   readonly #intake: ProducerIntake
   readonly #sender: Sender
+  readonly #maxRequestBytes: number
+  readonly #bufferBytes: number
   /** The number of incomplete sends in each generation. Every flush starts a new generation. */
   readonly #incompleteByGeneration = new Map<number, number>()
   #generation = 0
@@ -67,6 +69,8 @@ export class Producer {
     const { config, unknownNames } = parseClientConfig('producer', properties)
     this.config = config
     this.unknownProperties = unknownNames
+    this.#maxRequestBytes = config.int('max.request.size')
+    this.#bufferBytes = config.long('buffer.memory')
     this.#cluster = new Cluster(config, ports)
     this.#ports = this.#cluster.ports
     this.#updater = new MetadataUpdater(this.#cluster, { allowAutoTopicCreation: true })
@@ -77,7 +81,7 @@ export class Producer {
     this.#intake = new ProducerIntake({
       cluster: this.#cluster,
       updater: this.#updater,
-      bufferBytes: config.long('buffer.memory'),
+      bufferBytes: this.#bufferBytes,
       maxBlockMs: config.long('max.block.ms'),
       accept: (record, topic) => this.#sender.append(record, topic),
     })
@@ -101,7 +105,8 @@ export class Producer {
       generation,
       (this.#incompleteByGeneration.get(generation) ?? 0) + 1,
     )
-    const prepared = prepareRecord(record, this.#ports.clock.wallMs(), (error, metadata) => {
+    const timestampMs = record.timestampMs ?? this.#ports.clock.wallMs()
+    const prepared = prepareRecord(record, timestampMs, (error, metadata) => {
       this.#onSendComplete(generation)
       done(error, metadata)
     })
@@ -259,7 +264,7 @@ export class Producer {
         codec: present(CODECS[config.string('compression.type')], 'the codec'),
         batchBytes: config.int('batch.size'),
         lingerMs: config.long('linger.ms'),
-        maxRequestBytes: config.int('max.request.size'),
+        maxRequestBytes: this.#maxRequestBytes,
         maxInFlightPerBroker: config.int('max.in.flight.requests.per.connection'),
         maxRetries: config.int('retries'),
         deliveryTimeoutMs: deliveryTimeoutMs(config),
@@ -275,8 +280,8 @@ export class Producer {
     const transactionError = this.#transactions?.checkCanSend() ?? null
     if (transactionError !== null) return transactionError
     const sizeBytes = BATCH_HEADER_BYTES + record.sizeBytes
-    const maxBytes = this.config.int('max.request.size')
-    const bufferBytes = this.config.long('buffer.memory')
+    const maxBytes = this.#maxRequestBytes
+    const bufferBytes = this.#bufferBytes
     if (sizeBytes > maxBytes || sizeBytes > bufferBytes) {
       const limit =
         sizeBytes > maxBytes ? `max.request.size ${maxBytes}` : `buffer.memory ${bufferBytes}`

@@ -84,10 +84,11 @@ export class Sender {
     const { settings } = this.#options
     const partition = this.#partition(topic.name, this.#choose(record, topic))
     this.#options.transactions?.maybeAddPartition(partition.topic, partition.partition)
+    const limitBytes = Math.min(settings.batchBytes, record.maxBatchBytes ?? Infinity)
+    if (partition.tryAppend(record, limitBytes)) return
     const nowMs = this.#nowMs()
-    const added = partition.append(
+    partition.startBatch(
       record,
-      Math.min(settings.batchBytes, record.maxBatchBytes ?? Infinity),
       (ordinal) =>
         new ProducerBatch({
           topic: partition.topic,
@@ -99,7 +100,7 @@ export class Sender {
           isTransactional: settings.transactionalId !== null,
         }),
     )
-    if (added !== null) this.wake()
+    this.wake()
   }
 
   /** Schedules a check for ready batches. */

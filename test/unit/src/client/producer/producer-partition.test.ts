@@ -4,6 +4,7 @@ import type { ProducerIdentity } from '../../../../../src/client/producer/produc
 import { ProducerPartition } from '../../../../../src/client/producer/producer-partition.ts'
 import type { PreparedRecord } from '../../../../../src/client/producer/producer-record.ts'
 import { ErrorCode } from '../../../../../src/wire/error-codes.ts'
+import { writeBatch } from '../../../../../src/wire/record-batch.ts'
 
 const NOW = 1000
 
@@ -22,7 +23,7 @@ function identity() {
   return self as unknown as ProducerIdentity
 }
 
-function setUp(isIdempotent = true) {
+function setUp(isIdempotent = true, isTransactional = false) {
   const partition = new ProducerPartition('t', 0, isIdempotent ? identity() : null)
   const ended: string[] = []
   const add = (name: string, records = 2): void => {
@@ -34,9 +35,9 @@ function setUp(isIdempotent = true) {
         sizeBytes: 10,
         done: (error) => ended.push(`${name} ${error === null ? 'ok' : error.message}`),
       }
-      partition.append(
+      if (partition.tryAppend(record, index === 0 ? 1 : 1000)) continue
+      partition.startBatch(
         record,
-        index === 0 ? 1 : 1000,
         (ordinal) =>
           new ProducerBatch({
             topic: 't',
@@ -45,6 +46,7 @@ function setUp(isIdempotent = true) {
             createdAtMs: NOW,
             deadlineMs: NOW + 100 + ordinal,
             codec: 0,
+            isTransactional,
           }),
       )
     }
@@ -208,5 +210,49 @@ describe('advances the sequence by the record count of each batch', () => {
     refuse(a, ErrorCode.NETWORK_EXCEPTION)
     expect(send()).toBe(a)
     expect(send()).toBeNull()
+  })
+})
+
+describe('a long queue', () => {
+  const BATCHES = 30
+  const RECORDS = 40
+
+  it.each([
+    [false, false],
+    [true, false],
+    [true, true],
+  ])(
+    'encodes and completes every batch (idempotent %s, transactional %s)',
+    (isIdempotent, isTransactional) => {
+      const { partition, add, send, ended } = setUp(isIdempotent, isTransactional)
+      for (let index = 0; index < BATCHES; index += 1) add(`b${index}`, RECORDS)
+      for (let index = 0; index < BATCHES; index += 1) {
+        const batch = send()!
+        const records = Array.from({ length: RECORDS }, () => ({
+          key: null,
+          value: Buffer.from(`b${index}`),
+        }))
+        const state = {
+          producerId: 7,
+          producerEpoch: 0,
+          baseSequence: index * RECORDS,
+          isTransactional,
+        }
+        const expected = writeBatch({ records, timestampMs: NOW, ...(isIdempotent ? state : {}) })
+        expect(batch.encode().toString('hex')).toBe(expected.toString('hex'))
+        partition.onWritten(batch)
+        batch.complete(index * RECORDS, -1)
+      }
+      expect(ended).toHaveLength(BATCHES * RECORDS)
+    },
+  )
+
+  it('expires only the batches whose deadline has passed', () => {
+    const { partition, add, send } = setUp()
+    for (let index = 0; index < BATCHES; index += 1) add(`b${index}`)
+    expect(partition.expire(NOW + 99)).toEqual([])
+    expect(partition.expire(NOW + 102).map(({ ordinal }) => ordinal)).toEqual([0, 1, 2])
+    expect(send()?.ordinal).toBe(3)
+    expect(partition.expire(NOW + 1000)).toHaveLength(BATCHES - 3)
   })
 })
