@@ -90,7 +90,7 @@ export class ParsedOptions {
 
 /**
  * Parses like jopt-simple without abbreviations: `--name value`, `--name=value` or `-name`. A
- * required value may start with a dash. Throws `OptionError`.
+ * required value may start with a dash, and an optional number may be negative. Throws `OptionError`.
  */
 export function parseOptions(specs: readonly OptionSpec[], args: readonly string[]): ParsedOptions {
   const byName = new Map(specs.map((spec) => [spec.name, spec]))
@@ -122,7 +122,9 @@ function argumentOf(spec: OptionSpec, inlineValue: string | null, rest: string[]
   if (spec.argument === undefined) return null
   if (inlineValue !== null) return inlineValue
   const next = rest[0]
-  if (spec.argument.kind === 'optional' && (next === undefined || next.startsWith('-'))) return null
+  const isNumber = spec.argument.type !== 'String' && /^-\d+$/.test(next ?? '')
+  const isAbsent = next === undefined || (next.startsWith('-') && !isNumber)
+  if (spec.argument.kind === 'optional' && isAbsent) return null
   if (next === undefined) throw new OptionError(`Option ${spec.name} requires an argument`)
   rest.shift()
   return next

@@ -1,5 +1,5 @@
 import { Producer } from '../../src/client/index.ts'
-import { monotonicMs, nextTurn, sleep } from '../../src/real/system-timers.ts'
+import { monotonicMs, nextTurn, sleep, wallClockMs } from '../../src/real/system-timers.ts'
 import { warnUnknownSettings } from '../console/client-settings.ts'
 import type { ToolIo } from '../kafka-tool.ts'
 import { executionMessage } from '../tool-errors.ts'
@@ -83,6 +83,7 @@ export class ProducerPerfTest implements PerfTest {
     const { recordCount, warmupRecords, transactionDurationMs, payloads } = this.#plan
     const end = Math.min(recordCount, this.#sentCount + RECORDS_PER_TURN)
     const startMs = nowMs()
+    const wallMs = wallClockMs()
     let bytes = 0
     while (this.#sentCount < end && bytes < BYTES_PER_TURN && !this.#producer.isBlocked) {
       if (this.#nextDueMs() > startMs) return
@@ -95,16 +96,16 @@ export class ProducerPerfTest implements PerfTest {
         stats.printsProgress = false
       }
       const value = payloads(this.#sentCount)
-      this.#send(value, startMs)
+      this.#send(value, startMs, wallMs)
       bytes += value.length
     }
   }
 
-  #send(value: Buffer, startMs: number): void {
+  #send(value: Buffer, startMs: number, timestampMs: number): void {
     const bytes = value.length
     const steadyStats = this.#steadyStats
     this.#sentCount += 1
-    this.#producer.produce({ topic: this.#plan.topic, value }, (error) => {
+    this.#producer.produce({ topic: this.#plan.topic, value, timestampMs }, (error) => {
       this.#onSendComplete?.()
       this.#onSendComplete = null
       if (this.#isOver) return

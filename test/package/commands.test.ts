@@ -41,6 +41,17 @@ const STEPS: [command: string, args: string, output: RegExp][] = [
   ['metadata-quorum', '$B describe --status', /LeaderId: +1/],
   ['features', '$B describe', /metadata\.version/],
   ['broker-api-versions', '$B', /Produce\(0\)/],
+  [
+    'producer-perf-test',
+    '$B --topic perf --num-records 100 --record-size 10 --throughput -1',
+    /^100 records sent/m,
+  ],
+  ['consumer-perf-test', '$B --topic perf --num-records 100', /, 0\.0010, [\d.]+, 100, /],
+  [
+    'e2e-latency',
+    '$B --topic perf --num-records 5 --producer-acks 1 --record-size 10',
+    /^Avg latency/m,
+  ],
   ['completion', 'bash', /console-consumer/],
   [
     'start',

@@ -35,9 +35,17 @@ const DATA_TOOLS = {
   'dump-log': `${TOOLS}.DumpLogSegments`,
   storage: 'kafka.tools.StorageTool',
 } as const
-const MAIN_CLASSES = { ...KAFKA_TOOLS, ...DATA_TOOLS }
+
+/** The tools of perf-tools.test.ts. */
+const PERF_TOOLS = {
+  'producer-perf-test': `${TOOLS}.ProducerPerformance`,
+  'consumer-perf-test': `${TOOLS}.ConsumerPerformance`,
+  'e2e-latency': `${TOOLS}.EndToEndLatency`,
+} as const
+const MAIN_CLASSES = { ...KAFKA_TOOLS, ...DATA_TOOLS, ...PERF_TOOLS }
 
 export type DataToolName = keyof typeof DATA_TOOLS
+export type PerfToolName = keyof typeof PERF_TOOLS
 
 const RUNNER = fileURLToPath(new URL('ToolRunner.java', import.meta.url))
 
@@ -61,7 +69,7 @@ export class KafkaTools implements Disposable {
   }
 
   /** Runs a tool with space-separated arguments. The code is -1 if the JVM died. */
-  async run(tool: ToolName | DataToolName, line: string): Promise<ToolOutcome> {
+  async run(tool: keyof typeof MAIN_CLASSES, line: string): Promise<ToolOutcome> {
     const words = line.split(' ').filter((word) => word !== '')
     const { promise, resolve } = Promise.withResolvers<string>()
     const runner = this.#next()

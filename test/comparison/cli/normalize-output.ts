@@ -31,7 +31,7 @@ export function normalizeOutput(
   return { code: outcome.code, out: tidy(outcome.out), err: tidy(outcome.err) }
 }
 
-function withoutHelp(text: string): string {
+export function withoutHelp(text: string): string {
   return text.replace(/(^|\n)Option(?: \(\* = required\))? {2,}[\s\S]*$/, '$1HELP')
 }
 
@@ -44,7 +44,7 @@ function inOrder(text: string): string {
 }
 
 /** `configs` prints only the exception. The other tools print its message first. */
-function withoutTraces(text: string, isException: boolean): string {
+export function withoutTraces(text: string, isException: boolean): string {
   const trace = /^(?:\tat |\t\.\.\. |\tSuppressed: |Caused by: | at \[Source)/
   const exception =
     /^(?:Exception in thread "main" )?(?:java|org|com|joptsimple|net)[\w.$]*(?:Exception|Error)\b/
