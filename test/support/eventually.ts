@@ -4,6 +4,6 @@ import { vi } from 'vitest'
 export const PATIENCE_MS = 30_000
 
 /** Resolves when the check no longer throws; rejects with its last error. */
-export function eventually(check: () => void): Promise<void> {
+export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
   return vi.waitFor(check, PATIENCE_MS)
 }

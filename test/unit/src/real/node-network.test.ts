@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
+import type { Listener } from '../../../../src/ports/network.ts'
 import { LoopbackNetwork } from '../../../../src/real/loopback-network.ts'
 import { NodeNetwork } from '../../../../src/real/node-network.ts'
 import { connectTo, listenOn } from '../../../support/ports/network-contract.ts'
@@ -49,6 +50,51 @@ describe('a network of the machine', () => {
     socket.resetAndDestroy()
     await until(() => accepted[0]!.closes.length === 1)
     expect(accepted[0]!.closes[0]).toBeInstanceOf(Error)
+  })
+
+  it('lends its read buffer, and returns to the event loop while a sender keeps it busy', async () => {
+    const totalBytes = 32 * 1024 * 1024
+    const memories = new Set<ArrayBufferLike>()
+    const bytesByTurn = [0]
+    let received = 0
+    const handler = {
+      onData: () => expect.unreachable('an accepted plaintext socket lends its buffer'),
+      onBorrowedData: (bytes: Buffer) => {
+        memories.add(bytes.buffer)
+        if (bytesByTurn.at(-1) === 0) setImmediate(() => bytesByTurn.push(0))
+        bytesByTurn[bytesByTurn.length - 1]! += bytes.length
+        received += bytes.length
+      },
+      onClose: () => {},
+    }
+    const listener = await new Promise<Listener | null>((resolve) => {
+      tcp.listen(
+        { host: '127.0.0.1', port: 0 },
+        () => handler,
+        (_, bound) => resolve(bound),
+      )
+    })
+    const socket = connect(listener!.address)
+    open.push(socket)
+    socket.write(Buffer.alloc(totalBytes))
+    await until(() => received === totalBytes)
+    listener!.close(() => {})
+    expect(memories.size).toBe(1)
+    expect(Math.max(...bytesByTurn)).toBeLessThanOrEqual(1024 * 1024)
+  })
+
+  it('reports chunks as sent only when their memory can be reused', async () => {
+    const { listener, accepted } = await listenOn(harness)
+    const socket = connect(listener.address)
+    open.push(socket)
+    const pieces: Buffer[] = []
+    socket.on('data', (bytes: Buffer) => pieces.push(bytes))
+    await until(() => accepted.length === 1)
+    const chunk = Buffer.alloc(32 * 1024 * 1024, 1)
+    accepted[0]!.connection!.write([chunk], () => chunk.fill(2))
+    await until(() => pieces.reduce((sum, { length }) => sum + length, 0) === chunk.length)
+    await until(() => chunk[0] === 2)
+    expect(pieces.some((piece) => piece.includes(2))).toBe(false)
   })
 
   it('coalesces the writes of one turn', async () => {

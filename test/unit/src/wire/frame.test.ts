@@ -1,5 +1,7 @@
+import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { BufferPool } from '../../../../src/base/buffer-pool.ts'
 import { WireError } from '../../../../src/base/errors.ts'
 import { FrameDecoder } from '../../../../src/wire/frame.ts'
 
@@ -33,6 +35,36 @@ describe('a frame decoder', () => {
       expect(cutAll(framed(list), cuts)).toEqual(expected)
     })
     fc.assert(property, { numRuns: 300 })
+  })
+
+  it('returns the same frames when reads go to its target and buffers are reused', () => {
+    const sizes = fc.array(fc.constantFrom(0, 9, 5000, 140_000, 266_236, 2_500_000), {
+      maxLength: 5,
+    })
+    const reads = fc.array(fc.constantFrom(1, 3, 70_000, 600_000), { maxLength: 6 })
+    let directReads = 0
+    const property = fc.property(sizes, reads, (list, readSizes) => {
+      const bodies = list.map((size) => randomBytes(size))
+      const stream = framed(bodies)
+      const pool = new BufferPool()
+      const matches: boolean[] = []
+      const decoder = new FrameDecoder(3_000_000, (frame) => {
+        matches.push(frame.equals(bodies[matches.length]!))
+        if (pool.isLeased(frame)) Buffer.from(frame.buffer).fill(0xee)
+        pool.release(frame)
+      })
+      const shared = Buffer.alloc(600_000)
+      for (let at = 0, read = 0; at < stream.length; read += 1) {
+        const target = decoder.readTarget() ?? shared
+        if (target !== shared) directReads += 1
+        const count = stream.copy(target, 0, at, at + (readSizes[read] ?? 300_000))
+        decoder.push(target.subarray(0, count), pool)
+        at += count
+      }
+      expect(matches).toEqual(bodies.map(() => true))
+    })
+    fc.assert(property, { numRuns: 60 })
+    expect(directReads).toBeGreaterThan(0)
   })
 
   it('reassembles a frame that arrives byte by byte', () => {

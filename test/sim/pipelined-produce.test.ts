@@ -1,0 +1,146 @@
+// Consecutive Produce requests on one connection share a write and a round of replication. Clients
+// must see the same order and the same guarantees as if the requests ran one at a time.
+import { describe, expect, it, vi } from 'vitest'
+import { DiskError } from '../../src/base/errors.ts'
+import { ErrorCode } from '../../src/wire/error-codes.ts'
+import { FrameDecoder } from '../../src/wire/frame.ts'
+import { produceApi } from '../../src/wire/messages/00-produce.ts'
+import { listOffsetsApi } from '../../src/wire/messages/02-list-offsets.ts'
+import { writeBatch, type BatchInput } from '../../src/wire/record-batch.ts'
+import { correlationIdOf, decodeResponse, encodeRequest } from '../../src/wire/request.ts'
+import { SimClient } from '../support/sim/sim-client.ts'
+import { SimCluster } from '../support/sim/sim-cluster.ts'
+
+function setUp(properties: Record<string, string> = {}) {
+  const cluster = new SimCluster({ seed: 1, brokers: 3, controllers: 1, properties })
+  const { world } = cluster
+  const call = <T>(action: (done: (value: T) => void) => void): T => {
+    const results: T[] = []
+    action((value) => results.push(value))
+    expect(world.runUntil(() => results.length > 0, 20_000)).toBe(true)
+    return results[0]!
+  }
+  expect(cluster.waitReady()).toBe(true)
+  const { ports } = world.node('client')
+  const client = new SimClient(ports, cluster.bootstrap())
+  call<void>((done) => client.createTopic('t', 1, done))
+  world.runFor(500)
+  call<void>((done) => client.refresh(done))
+  const leaderIndex = client.partition('t', 0)!.leaderId - 1
+  const frames: Buffer[] = []
+  const closes: unknown[] = []
+  const decoder = new FrameDecoder(1_000_000, (frame) => frames.push(frame))
+  const connection = ports.network.connect(cluster.bootstrap()[leaderIndex]!, {
+    onData: (bytes) => decoder.push(bytes),
+    onClose: (error) => closes.push(error),
+  })
+  const produce = (id: number, acks = -1, batch: Partial<BatchInput> = {}): Buffer[] => {
+    const record = { key: null, value: Buffer.from(`v${id}`) }
+    const records = writeBatch({ records: [record], timestampMs: ports.clock.wallMs(), ...batch })
+    const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }]
+    return encodeRequest(produceApi, 9, id, 'raw', { acks, timeoutMs: 5000, topicData })
+  }
+  return {
+    world,
+    frames,
+    closes,
+    produce,
+    leader: cluster.nodes[leaderIndex]!,
+    followers: cluster.nodes.filter((_, index) => index !== leaderIndex),
+    send: (...requests: Buffer[][]) => {
+      connection.write(requests.flat())
+      world.runFor(200)
+    },
+    values: () => call<readonly string[]>((done) => client.readAll('t', 0, done)),
+  }
+}
+
+/** The correlation ID, error code and base offset of each Produce response. */
+function outcomes(frames: readonly Buffer[]): number[][] {
+  return frames.map((frame) => {
+    const { correlationId, body } = decodeResponse(produceApi, 9, frame)
+    const { errorCode, baseOffset } = body.responses[0]!.partitionResponses[0]!
+    return [correlationId, errorCode, baseOffset]
+  })
+}
+
+describe('pipelined Produce requests', () => {
+  it('are appended with one write', () => {
+    const { leader, produce, send, frames, values } = setUp()
+    const append = vi.spyOn(leader.disk, 'append')
+    send(produce(1), produce(2), produce(3))
+    const writes = append.mock.calls.filter(([path]) => /t-0\/\d+\.log$/.test(path))
+    expect(writes.map(([, , chunks]) => chunks.length)).toEqual([3])
+    expect(outcomes(frames)).toEqual([
+      [1, 0, 0],
+      [2, 0, 1],
+      [3, 0, 2],
+    ])
+    expect(values()).toEqual(['v1', 'v2', 'v3'])
+  })
+
+  it('get their responses in order, and other requests wait for them', () => {
+    const { world, followers, produce, send, frames } = setUp()
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1 }] }]
+    const listOffsets = encodeRequest(listOffsetsApi, 5, 3, 'raw', { replicaId: -1, topics })
+    followers[0]!.pause()
+    send(produce(1), produce(2, 1), listOffsets, produce(4, 1))
+    expect(frames).toEqual([])
+    followers[0]!.resume()
+    world.runFor(200)
+    expect(frames.map(correlationIdOf)).toEqual([1, 2, 3, 4])
+    const { body } = decodeResponse(listOffsetsApi, 5, frames[2]!)
+    expect(body.topics[0]?.partitions[0]?.offset).toBe(2)
+  })
+
+  it('are checked for duplicates and gaps against each other', () => {
+    const { produce, send, frames, values } = setUp()
+    const numbered = (id: number, baseSequence: number) =>
+      produce(id, -1, { producerId: 7, producerEpoch: 0, baseSequence })
+    send(numbered(1, 0), numbered(2, 0), numbered(3, 2), numbered(4, 1))
+    const gap = ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+    expect(outcomes(frames)).toEqual([
+      [1, 0, 0],
+      [2, 0, 0],
+      [3, gap, -1],
+      [4, 0, 1],
+    ])
+    expect(values()).toEqual(['v1', 'v4'])
+  })
+
+  it('can span a segment roll', () => {
+    const { produce, send, frames, values } = setUp({ 'log.roll.ms': '1000' })
+    const at = (id: number, timestampMs: number) => produce(id, -1, { timestampMs })
+    send(at(1, 1000), at(2, 1001), at(3, 9000), at(4, 9001))
+    expect(outcomes(frames).map(([, , offset]) => offset)).toEqual([0, 1, 2, 3])
+    expect(values()).toEqual(['v1', 'v2', 'v3', 'v4'])
+  })
+
+  it('all fail if their write fails', () => {
+    const { leader, produce, send, frames, values } = setUp({
+      'log.dirs': '/logs/1,/logs/2',
+      'metadata.log.dir': '/meta',
+    })
+    const original = leader.disk.append.bind(leader.disk)
+    vi.spyOn(leader.disk, 'append').mockImplementation((path, ...rest) => {
+      if (/t-0\/\d+\.log$/.test(path)) throw new DiskError('ENOSPC', 'the disk is full')
+      return original(path, ...rest)
+    })
+    send(produce(1, 1), produce(2))
+    const error = ErrorCode.KAFKA_STORAGE_ERROR
+    expect(outcomes(frames)).toEqual([
+      [1, error, -1],
+      [2, error, -1],
+    ])
+    expect(values()).toEqual([])
+  })
+
+  it('get their responses before a malformed request closes the connection', () => {
+    const { produce, send, frames, closes, values } = setUp()
+    const malformed = [Buffer.from('0000000400000009', 'hex')]
+    send(produce(1), malformed, produce(2))
+    expect(outcomes(frames)).toEqual([[1, 0, 0]])
+    expect(closes).toHaveLength(1)
+    expect(values()).toEqual(['v1'])
+  })
+})
