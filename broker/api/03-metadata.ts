@@ -1,7 +1,8 @@
 // Versions: 0-13.
 // Behaviour: returns the live brokers, and topics by name or ID; null (in v0, an empty list)
 //   selects every topic. As in KRaft, the controller ID is that of a live broker. Missing topics
-//   are created if both the request and the broker allow it.
+//   are created if both the request and the broker allow it. The response waits while this broker
+//   is still creating or deleting the logs of a requested topic.
 // Added: v1 controller ID, rack, internal flag; v2 cluster ID; v4 auto-creation flag; v5 offline
 //   replicas; v7 leader epoch; v8 authorized operations; v10 topic IDs; v12 lookup by ID; v13
 //   top-level error.
@@ -39,18 +40,29 @@ export const metadataHandler: ApiHandler<MetadataRequest, MetadataResponse> = {
       respond(rejection)
       return
     }
-    const image = context.services.image()
-    const alive = aliveBrokers(image, context.listenerName)
-    respond({
-      brokers: alive,
-      clusterId: context.services.clusterId,
-      controllerId: alive[0]?.nodeId ?? -1,
-      topics: describeTopics(context, request, image),
-      ...(request.includeClusterAuthorizedOperations
-        ? { clusterAuthorizedOperations: CLUSTER_OPERATIONS }
-        : {}),
+    const { topicsById } = context.services.image()
+    const names = (request.topics ?? []).map(
+      ({ name, topicId }) => topicsById.get(topicId)?.name ?? name ?? '',
+    )
+    // Clients, and the fixture, take a leader in the response to mean that the topic is usable.
+    context.services.replicas.whenLogsMatchMetadata(names, () => {
+      respond(describeCluster(context, request))
     })
   },
+}
+
+function describeCluster(context: RequestContext, request: MetadataRequest): Response {
+  const image = context.services.image()
+  const alive = aliveBrokers(image, context.listenerName)
+  return {
+    brokers: alive,
+    clusterId: context.services.clusterId,
+    controllerId: alive[0]?.nodeId ?? -1,
+    topics: describeTopics(context, request, image),
+    ...(request.includeClusterAuthorizedOperations
+      ? { clusterAuthorizedOperations: CLUSTER_OPERATIONS }
+      : {}),
+  }
 }
 
 /** v10 and v11 have a topic ID field but allow only names. Later versions require either one. */

@@ -10,6 +10,7 @@ import {
   readBatchHeader,
   type BatchHeader,
 } from '../../src/wire/record-batch.ts'
+import { BATCH_COST_BYTES, type Sliced, type WorkBudget } from './work-budget.ts'
 
 const TWO_32 = 0x1_0000_0000
 const LOG_OVERHEAD_BYTES = 12
@@ -77,6 +78,29 @@ export function scanBatches(file: DiskFile, options: ScanOptions): ScanEnd {
     position += sizeBytes
   }
   return { position, problem: null }
+}
+
+/** Like `scanBatches`, but pauses between two batches whenever the budget is spent. */
+export function* scanBatchesSliced(
+  file: DiskFile,
+  options: ScanOptions,
+  budget: WorkBudget,
+): Sliced<ScanEnd> {
+  const readBytesMax = options.load === 'all' ? Infinity : HEADER_CHUNK_BYTES
+  let { from } = options
+  for (;;) {
+    let isPaused = false
+    const onBatch = (buffer: Buffer, at: number, position: number): boolean => {
+      isPaused = budget.isSpent
+      if (isPaused) return false
+      budget.spend(BATCH_COST_BYTES + Math.min(batchSizeBytes(buffer, at), readBytesMax))
+      return options.onBatch(buffer, at, position)
+    }
+    const end = scanBatches(file, { ...options, from, onBatch })
+    if (!isPaused) return end
+    from = end.position
+    yield
+  }
 }
 
 /** Checks the size, magic and offsets in a v2 batch header. Returns the problem, or null. */

@@ -21,6 +21,7 @@ import { recoverLog, type RecoveredLog } from './recovery.ts'
 import { EMPTY, type Segment } from './segment.ts'
 import { findByTimestamp, findLargestTimestamp, type FoundRecord } from './timestamp-search.ts'
 import type { VerificationGuard, VerificationRequest } from './verification-states.ts'
+import { runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
 
 export interface ReadRequest {
   readonly offset: Offset
@@ -78,6 +79,11 @@ export class PartitionLog {
    * `CorruptionError` if synced data is corrupt or the directory has a different topic ID.
    */
   static open(options: PartitionLogOptions): PartitionLog {
+    return runUnsliced((budget) => PartitionLog.load(options, budget))
+  }
+
+  /** Like `open`, but pauses whenever the budget is spent. */
+  static *load(options: PartitionLogOptions, budget: WorkBudget): Sliced<PartitionLog> {
     const { disk, directory, topicId } = options
     disk.makeDirectory(directory)
     const stored = readPartitionMetadata(disk, directory)
@@ -86,7 +92,7 @@ export class PartitionLog {
     }
     const written = stored === null ? writePartitionMetadata(disk, directory, topicId) : null
     const { logStartOffset = 0, compactedTo = 0 } = options
-    const recovered = recoverLog({ ...options, logStartOffset, compactedTo })
+    const recovered = yield* recoverLog({ ...options, logStartOffset, compactedTo }, budget)
     const log = new PartitionLog(options, recovered)
     if (written !== null) log.#log.flusher.fileReplaced(written)
     return log

@@ -4,7 +4,7 @@ import type { Disk } from '../../src/ports/disk.ts'
 import type { EventSink, ScopedFields, ScopedKind, SinkEvents } from '../../src/ports/events.ts'
 import { batchBaseOffset, batchLeaderEpoch, readBatchHeader } from '../../src/wire/record-batch.ts'
 import { readEndMarker } from './end-marker.ts'
-import { LeaderEpochs } from './leader-epochs.ts'
+import { LeaderEpochs, type EpochStart } from './leader-epochs.ts'
 import type { LogConfig } from './log-config.ts'
 import { isLeftOver, parseSegmentFileName } from './log-file-names.ts'
 import { ProducerSnapshots } from './producer-snapshot.ts'
@@ -12,9 +12,12 @@ import { ProducerState } from './producer-state.ts'
 import { SegmentList } from './segment-list.ts'
 import { REACHES_LIMIT, Segment } from './segment.ts'
 import { finishSwaps } from './swap-recovery.ts'
+import { LOG_COST_BYTES, runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
 
 /** After an unclean shutdown, CRCs are verified in at least this many of a log's newest bytes. */
 const VERIFIED_TAIL_BYTES = 64 * 1024 * 1024
+/** The cost of reading and checking one entry of both the offset index and the time index. */
+const INDEX_ENTRY_COST_BYTES = 32
 
 export interface RecoveryOptions {
   readonly disk: Disk
@@ -47,23 +50,28 @@ export interface RecoveredLog {
  * on is scanned, the log is truncated at the first invalid batch, and indexes, epochs and aborted
  * transactions are rebuilt. In other segments, only missing or corrupt indexes are rebuilt. Throws
  * `CorruptionError` for an invalid or missing batch below the recovery point, because truncating
- * there would lose durable data.
+ * there would lose durable data. After a crash or cancellation during a pause, the log must be
+ * loaded as after an unclean shutdown.
  */
-export function recoverLog(options: RecoveryOptions): RecoveredLog {
-  return new Recovery(options).run()
+export function recoverLog(options: RecoveryOptions, budget: WorkBudget): Sliced<RecoveredLog> {
+  return new Recovery(options, budget).run()
 }
 
-/** Applies the batches in [from, to) to `state`. Both offsets must be batch boundaries. */
-function replayProducers(
+/** Restores the latest valid snapshot and applies the batches between it and `to`. */
+function* replayProducers(
   segments: readonly Segment[],
-  from: Offset,
+  snapshots: ProducerSnapshots,
   to: Offset,
   state: ProducerState,
-): void {
+  budget: WorkBudget,
+): Sliced<void> {
+  const snapshot = snapshots.newest(to)
+  state.restore(snapshot?.entries ?? [])
+  const from = snapshot?.offset ?? 0
   for (const segment of segments) {
     if (segment.endOffset <= from) continue
     if (segment.baseOffset >= to) return
-    segment.forEachBatch(from, (buffer, at) => {
+    yield* segment.replay(from, budget, (buffer, at) => {
       if (batchBaseOffset(buffer, at) >= to) return false
       const header = readBatchHeader(buffer, at)
       if (header.producerId >= 0) state.apply(header, readEndMarker(buffer, at, header))
@@ -79,9 +87,7 @@ export function loadProducers(
   offset: Offset,
   state: ProducerState,
 ): void {
-  const snapshot = snapshots.newest(offset)
-  state.restore(snapshot?.entries ?? [])
-  replayProducers(segments, snapshot?.offset ?? 0, offset, state)
+  runUnsliced((budget) => replayProducers(segments, snapshots, offset, state, budget))
 }
 
 function loadProblem(segment: Segment, next: Offset | undefined): string | null {
@@ -98,6 +104,7 @@ interface ProducerReplay {
 
 class Recovery {
   readonly #options: RecoveryOptions
+  readonly #budget: WorkBudget
   readonly #segments = new SegmentList()
   readonly #snapshots: ProducerSnapshots
   readonly #epochs: LeaderEpochs
@@ -108,9 +115,10 @@ class Recovery {
   #isFirstRecovered = true
   #isUnchanged: boolean
 
-  constructor(options: RecoveryOptions) {
+  constructor(options: RecoveryOptions, budget: WorkBudget) {
     const { disk, directory } = options
     this.#options = options
+    this.#budget = budget
     const names = this.#withoutLeftOvers()
     this.#baseOffsets = names
       .map(parseSegmentFileName)
@@ -123,14 +131,15 @@ class Recovery {
     this.#epochs = epochs ?? new LeaderEpochs(disk, directory, [])
   }
 
-  run(): RecoveredLog {
+  *run(): Sliced<RecoveredLog> {
+    let recovered: RecoveredLog | null = null
     try {
-      this.#openSegments(this.#baseOffsets)
-      if (!this.#options.isCleanShutdown) this.#verifyRecentSegments()
-      return this.#finish()
-    } catch (error) {
-      for (const segment of this.#segments.all) segment.closeFiles()
-      throw error
+      yield* this.#openSegments(this.#baseOffsets)
+      if (!this.#options.isCleanShutdown) yield* this.#verifyRecentSegments()
+      recovered = yield* this.#finish()
+      return recovered
+    } finally {
+      if (recovered === null) for (const segment of this.#segments.all) segment.closeFiles()
     }
   }
 
@@ -159,7 +168,7 @@ class Recovery {
     })
   }
 
-  #openSegments(baseOffsets: readonly Offset[]): void {
+  *#openSegments(baseOffsets: readonly Offset[]): Sliced<void> {
     const { isCleanShutdown, recoveryPoint } = this.#options
     for (const [index, baseOffset] of baseOffsets.entries()) {
       const next = baseOffsets[index + 1]
@@ -173,13 +182,17 @@ class Recovery {
       if (mustRecover) this.#discardDerivedState(baseOffset)
       if (problem !== null) this.#isUnchanged = false
       const isTruncated =
-        (mustRecover || problem !== null) && this.#rebuild(segment, next, mustRecover)
+        (mustRecover || problem !== null) && (yield* this.#rebuild(segment, next, mustRecover))
       const isBroken = next !== undefined && this.#isGap(segment, next)
       if (isTruncated || isBroken) {
         this.#dropAfter(segment, baseOffsets.slice(index + 1))
         return
       }
-      if (next !== undefined) segment.finish()
+      if (next === undefined) return
+      const indexBytes = segment.offsetIndex.count * INDEX_ENTRY_COST_BYTES
+      segment.finish()
+      this.#budget.spend(LOG_COST_BYTES + indexBytes)
+      if (this.#budget.isSpent) yield
     }
   }
 
@@ -188,14 +201,14 @@ class Recovery {
    * while file sizes and batch headers stay valid. Such a replica must not rejoin the ISR: as
    * leader it would serve a batch that no follower or consumer can get past.
    */
-  #verifyRecentSegments(): void {
+  *#verifyRecentSegments(): Sliced<void> {
     const { recoveryPoint } = this.#options
     let verifiedBytes = 0
     for (const segment of this.#segments.all.toReversed()) {
       if (verifiedBytes >= VERIFIED_TAIL_BYTES) return
       verifiedBytes += segment.sizeBytes
       if (this.#rebuilt.has(segment)) continue
-      const { position, problem } = segment.verifyChecksums()
+      const { position, problem } = yield* segment.verifyChecksums(this.#budget)
       if (problem === null) continue
       segment.invalidateIndexes()
       throw new CorruptionError(
@@ -219,9 +232,15 @@ class Recovery {
   }
 
   /** Rescans the segment. Returns true if its tail was truncated, so that none may follow it. */
-  #rebuild(segment: Segment, next: Offset | undefined, rebuildsEpochs: boolean): boolean {
+  *#rebuild(segment: Segment, next: Offset | undefined, rebuildsEpochs: boolean): Sliced<boolean> {
     const { recoveryPoint } = this.#options
-    const replay = this.#replayAt(segment.baseOffset)
+    const replay = yield* this.#replayAt(segment.baseOffset)
+    if (!rebuildsEpochs) {
+      // This segment may be below the recovery point. If the scan is interrupted, its emptied
+      // indexes would look valid, and its aborted transactions would be lost.
+      segment.timeIndex.file.truncate(0)
+      segment.invalidateIndexes()
+    }
     segment.aborted.file.truncate(0)
     // If a power loss undid a segment's removal, it can follow records from a newer epoch.
     const fromEpoch = rebuildsEpochs ? this.#epochs.latest : -1
@@ -232,7 +251,7 @@ class Recovery {
       const aborted = replay.state.apply(header, readEndMarker(buffer, at, header))
       if (aborted !== null) segment.aborted.append(aborted)
     }
-    const { position, problem } = segment.rebuild(onBatch, next, fromEpoch)
+    const { position, problem } = yield* segment.rebuild(this.#budget, onBatch, next, fromEpoch)
     this.#rebuilt.add(segment)
     replay.endOffset = segment.endOffset
     if (problem === null) return false
@@ -281,7 +300,7 @@ class Recovery {
     }
   }
 
-  #finish(): RecoveredLog {
+  *#finish(): Sliced<RecoveredLog> {
     const { disk, directory, config, nowMs, recoveryPoint } = this.#options
     if (this.#segments.all.length === 0) {
       this.#segments.push(this.#openSegment(this.#options.logStartOffset))
@@ -303,22 +322,22 @@ class Recovery {
     }
     if (endOffset < recoveryPoint)
       this.#emit('log.behind-recovery-point', { endOffset, recoveryPoint })
-    if (!this.#hasEpochs || this.#hasEarlierRecords(logStartOffset)) this.#restoreEpochs()
+    if (!this.#hasEpochs || this.#hasEarlierRecords(logStartOffset)) yield* this.#restoreEpochs()
     this.#epochs.truncateFromEnd(endOffset)
     this.#epochs.truncateFromStart(logStartOffset)
     return {
       segments: this.#segments,
       epochs: this.#epochs,
       snapshots: this.#snapshots,
-      producers: this.#producersAt(endOffset),
+      producers: yield* this.#producersAt(endOffset),
       logStartOffset,
       isUnchanged: this.#isUnchanged,
     }
   }
 
-  #producersAt(endOffset: Offset): ProducerState {
+  *#producersAt(endOffset: Offset): Sliced<ProducerState> {
     const { state } =
-      this.#replay?.endOffset === endOffset ? this.#replay : this.#replayAt(endOffset)
+      this.#replay?.endOffset === endOffset ? this.#replay : yield* this.#replayAt(endOffset)
     this.#snapshots.removeAbove(endOffset)
     this.#snapshots.keepOnly(this.#segments.baseOffsets)
     state.expire(this.#options.nowMs, this.#options.config.producerIdExpirationMs)
@@ -326,10 +345,10 @@ class Recovery {
   }
 
   /** Reuses the producer state of the previous segment if it ends at `offset`. */
-  #replayAt(offset: Offset): ProducerReplay {
+  *#replayAt(offset: Offset): Sliced<ProducerReplay> {
     if (this.#replay?.endOffset === offset) return this.#replay
     const state = new ProducerState()
-    loadProducers(this.#segments.all, this.#snapshots, offset, state)
+    yield* replayProducers(this.#segments.all, this.#snapshots, offset, state, this.#budget)
     this.#replay = { state, endOffset: offset }
     return this.#replay
   }
@@ -345,15 +364,22 @@ class Recovery {
     return oldest !== undefined && oldest.startOffset > logStartOffset
   }
 
-  /** Rebuilds the epoch cache from the batch headers. */
-  #restoreEpochs(): void {
-    this.#epochs.clear()
+  /**
+   * Rebuilds the epoch cache from the batch headers. The checkpoint is written after the scan,
+   * because an interrupted scan would leave one that looks valid but lacks the later epochs.
+   */
+  *#restoreEpochs(): Sliced<void> {
+    const starts: EpochStart[] = []
     for (const segment of this.#segments.all) {
-      segment.forEachBatch(segment.baseOffset, (buffer, at) => {
-        this.#noteEpoch(buffer, at)
+      yield* segment.replay(segment.baseOffset, this.#budget, (buffer, at) => {
+        const epoch = batchLeaderEpoch(buffer, at)
+        const isNew = epoch > (starts.at(-1)?.epoch ?? -1)
+        if (isNew) starts.push({ epoch, startOffset: batchBaseOffset(buffer, at) })
         return true
       })
     }
+    this.#epochs.clear()
+    for (const { epoch, startOffset } of starts) this.#epochs.assign(epoch, startOffset)
   }
 
   #emit<Kind extends ScopedKind>(kind: Kind, fields: ScopedFields<Kind>): void {

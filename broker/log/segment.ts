@@ -19,15 +19,18 @@ import { AbortedTransactions } from './aborted-transactions.ts'
 import {
   headerProblem,
   scanBatches,
+  scanBatchesSliced,
   tryReadBatchHeader,
   measureCompleteBatches,
   type ScanEnd,
+  type ScanOptions,
 } from './batch-scan.ts'
 import type { LogConfig } from './log-config.ts'
 import { segmentFileName } from './log-file-names.ts'
 import { OFFSET_ENTRY_BYTES, OffsetIndex } from './offset-index.ts'
 import { PositionHints } from './position-hints.ts'
 import { TIME_ENTRY_BYTES, TimeIndex, type TimestampOffset } from './time-index.ts'
+import { runUnsliced, type Sliced, type WorkBudget } from './work-budget.ts'
 
 const INT32_MAX = 0x7fff_ffff
 export const EMPTY = Buffer.alloc(0)
@@ -194,18 +197,19 @@ export class Segment {
    * `onBatch`. Stops at a batch that is invalid, reaches `limit`, or has an older epoch than
    * `fromEpoch` or the previous batch. It does not truncate the file.
    */
-  rebuild(
+  *rebuild(
+    budget: WorkBudget,
     onBatch: (buffer: Buffer, at: number) => void,
     limit: Offset = Infinity,
     fromEpoch: LeaderEpoch = -1,
-  ): ScanEnd {
+  ): Sliced<ScanEnd> {
     this.offsetIndex.file.truncate(0)
     this.timeIndex.file.truncate(0)
     this.#reset()
     this.isDirty = true
     let leaderEpoch = fromEpoch
     let problem: string | null = null
-    const end = scanBatches(this.log, {
+    const options: ScanOptions = {
       from: 0,
       end: this.log.size(),
       load: 'all',
@@ -223,19 +227,23 @@ export class Segment {
         onBatch(buffer, at)
         return true
       },
-    })
+    }
+    const end = yield* scanBatchesSliced(this.log, options, budget)
     return { position: end.position, problem: problem ?? end.problem }
   }
 
   /** Reads every batch and stops at the first corrupt one. Changes nothing. */
-  verifyChecksums(): ScanEnd {
-    return scanBatches(this.log, {
-      from: 0,
-      end: this.sizeBytes,
-      load: 'all',
-      checksCrc: true,
-      onBatch: () => true,
-    })
+  verifyChecksums(budget: WorkBudget): Sliced<ScanEnd> {
+    const options = { from: 0, end: this.sizeBytes, load: 'all', checksCrc: true } as const
+    return scanBatchesSliced(this.log, { ...options, onBatch: () => true }, budget)
+  }
+
+  /** Like `forEachBatch`, but pauses whenever the budget is spent. */
+  *replay(from: Offset, budget: WorkBudget, onBatch: ScanOptions['onBatch']): Sliced<void> {
+    const start = this.positionOf(from)
+    const options = { from: start, end: this.sizeBytes, load: 'control' as const, onBatch }
+    const { position, problem } = yield* scanBatchesSliced(this.log, options, budget)
+    if (problem !== null) throw this.#corrupt(position, problem)
   }
 
   /** Removes the time index to force a rebuild on the next open. The segment must not be in use. */
@@ -480,7 +488,7 @@ export class Segment {
    */
   #repairIndexes(): void {
     const { endOffset, sizeBytes, largest } = this
-    const { position, problem } = this.rebuild(() => undefined)
+    const { position, problem } = runUnsliced((budget) => this.rebuild(budget, () => undefined))
     if (problem === null && this.endOffset === endOffset) return
     Object.assign(this, { endOffset, sizeBytes, largest })
     throw this.#corrupt(position, problem ?? `the end is not ${endOffset}`)

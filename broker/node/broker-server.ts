@@ -43,7 +43,7 @@ export interface BrokerServerOptions {
   readonly plan: ListenerPlan
   readonly ports: NodePorts
   readonly quorum: RaftManager
-  /** Called once, when the broker has caught up with the metadata and can serve clients. */
+  /** Called once, when the broker has caught up with the metadata and loaded its logs. */
   readonly onServing: () => void
   /** Called each time the controller unfences the broker. */
   readonly onUnfenced: () => void
@@ -70,7 +70,7 @@ export class BrokerServer {
   readonly topicCreation: AutoTopicCreation
   readonly #options: BrokerServerOptions
   readonly #assignments: DirectoryAssignments
-  #isServing = false
+  #isCaughtUp = false
   #onShutdownAllowed: () => void = () => undefined
 
   constructor(options: BrokerServerOptions) {
@@ -113,11 +113,6 @@ export class BrokerServer {
     this.#attachCoordinator(SHARE_GROUP_STATE_TOPIC, this.shares.coordinator)
   }
 
-  /** Logs are opened, and recovered after a crash, only when the broker starts serving. */
-  get hasUnrecoveredLogs(): boolean {
-    return !this.#isServing && this.directories.online.some(({ isCleanStart }) => !isCleanStart)
-  }
-
   start(): void {
     this.lifecycle.start()
   }
@@ -127,6 +122,7 @@ export class BrokerServer {
   }
 
   onPublished(): void {
+    this.replicas.onPublished()
     this.#serveWhenCaughtUp()
   }
 
@@ -303,23 +299,27 @@ export class BrokerServer {
     })
   }
 
-  /** Starts serving once the image has this incarnation's registration. Older state is stale. */
+  /**
+   * Loads the logs once the image has this incarnation's registration, because older state is
+   * stale. Heartbeats ask the controller to keep the broker fenced until the logs are recovered.
+   */
   #serveWhenCaughtUp(): void {
     const epoch = this.lifecycle.brokerEpoch
-    if (this.#isServing || epoch === -1) return
+    if (this.#isCaughtUp || epoch === -1) return
     const { nodeId, quorum } = this.#options
     const { publisher } = quorum
     if (publisher.image.brokers.get(nodeId)?.epoch !== epoch) return
-    this.#isServing = true
+    this.#isCaughtUp = true
     publisher.subscribe((delta, image) => {
       this.replicas.applyDelta(delta, image)
       this.groups.onTopicsChanged(topicChanges(delta))
       this.transactions.onMetadataChanged()
       this.shares.onMetadataChanged(delta)
     })
-    this.replicas.start(publisher.image)
-    this.#options.onServing()
-    this.lifecycle.ready()
+    this.replicas.start(publisher.image, () => {
+      this.#options.onServing()
+      this.lifecycle.ready()
+    })
   }
 }
 

@@ -239,7 +239,7 @@ export class BrokerNode {
       this.#quorum.close()
       const brokerEpoch = this.#broker?.lifecycle.brokerEpoch ?? -1
       const online = this.#broker?.directories.online ?? []
-      const isClean = failure === null && this.#broker?.hasUnrecoveredLogs !== true
+      const isClean = failure === null && this.#broker?.replicas.hasUnrecoveredLogs !== true
       if (isClean) writeCleanShutdownFiles(this.#ports, online, brokerEpoch)
     } catch (error) {
       if (!(error instanceof DiskError)) throw error

@@ -1,11 +1,13 @@
 import { present } from '../../src/base/assert.ts'
 import type { Config } from '../../src/base/config-def.ts'
+import { DiskError } from '../../src/base/errors.ts'
 import type { Offset } from '../../src/base/ids.ts'
 import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
 import { PartitionLog } from '../log/partition-log.ts'
+import { LOG_COST_BYTES, runUnsliced, type Sliced, type WorkBudget } from '../log/work-budget.ts'
 import { DirectoryId } from '../metadata/directory-id.ts'
 import type { MetadataImage, PartitionState } from '../metadata/image.ts'
 import type { Checkpoints } from './log-manager/checkpoints.ts'
@@ -100,7 +102,9 @@ export class HostedPartitions {
   /** Reopens a log that was moved to `directory`. Throws `StorageFailure`. */
   relocate(partition: Partition, directory: LogDirectory): void {
     const place = { directory, exists: false }
-    partition.replaceLog(this.#openLog(partition.key, partition, place, true))
+    partition.replaceLog(
+      runUnsliced((budget) => this.#openLog(partition.key, partition, place, true, budget)),
+    )
     this.place(partition, directory)
   }
 
@@ -150,7 +154,7 @@ export class HostedPartitions {
    * Returns the partition, opening its log if necessary, or null if the log is offline. `mayBeHere`
    * is false if the replica was assigned after this broker started.
    */
-  open(state: PartitionState, mayBeHere = true): Partition | null {
+  *open(state: PartitionState, mayBeHere: boolean, budget: WorkBudget): Sliced<Partition | null> {
     const key = topicPartitionKey(state.topic, state.partition)
     const known = this.#partitions.get(key)
     if (known !== undefined) return known
@@ -169,8 +173,11 @@ export class HostedPartitions {
       at = place.directory
       const { topic, partition: index } = state
       const { context } = this.#options
-      const log = this.#openLog(key, state, place, at.isCleanStart)
+      const loading = this.#openLog(key, state, place, at.isCleanStart, budget)
+      const log = yield* whileOnline(at, loading)
+      // The configuration may have changed during a pause.
       const config = this.#configOf(topic)
+      log.updateConfig(config.log)
       const partition = new Partition({ topic, partition: index, log, config, context })
       this.#partitions.set(key, partition)
       this.#list = null
@@ -183,6 +190,8 @@ export class HostedPartitions {
       this.#emitOffline(state.topic, state.partition, error.message)
       if (at !== undefined) this.#options.onStorageFailure?.(at, error)
       return null
+    } finally {
+      budget.spend(LOG_COST_BYTES)
     }
   }
 
@@ -199,21 +208,35 @@ export class HostedPartitions {
     partition.retire()
   }
 
-  /** Stops hosting the partition and deletes its log and checkpoints. */
-  remove(partition: Partition): void {
-    const { key, log } = partition
-    const { checkpoints, removals, onStorageFailure } = this.#options
+  /** Stops hosting the partition. Returns its log directory, to be passed to `deleteLog`. */
+  release(partition: Partition): LogDirectory {
+    const { key } = partition
     const directory = this.directoryOf(partition)
     this.#partitions.delete(key)
     this.#list = null
     this.#directories.delete(key)
-    checkpoints.forget(key)
     partition.retire()
+    partition.log.compactor.abort()
+    return directory
+  }
+
+  /** Deletes the log and checkpoints of a released partition. */
+  deleteLog({ key, log }: Partition, directory: LogDirectory): void {
     log.abandon()
-    const failure = storageFailureOf(() => {
-      removals.removeLater(directory, removals.setAside(directory, key))
-    })
-    if (failure !== null) onStorageFailure?.(directory, failure)
+    this.deleteFolders(key, [directory])
+  }
+
+  /** Deletes the checkpoints of a log that is not open, and its folder in these directories. */
+  deleteFolders(key: string, directories = this.#options.directories.online): void {
+    const { checkpoints, removals, onStorageFailure } = this.#options
+    checkpoints.forget(key)
+    for (const directory of directories) {
+      const failure = storageFailureOf(() => {
+        if (!directory.isOnline || !directory.disk.exists(key)) return
+        removals.removeLater(directory, removals.setAside(directory, key))
+      })
+      if (failure !== null) onStorageFailure?.(directory, failure)
+    }
   }
 
   /** Reloads the topic configuration. */
@@ -226,18 +249,19 @@ export class HostedPartitions {
     return topicConfigOf(config, image().topicConfig(topic))
   }
 
-  #openLog(
+  *#openLog(
     key: string,
     state: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
     { directory, exists }: LogLocation,
     isCleanShutdown: boolean,
-  ): PartitionLog {
+    budget: WorkBudget,
+  ): Sliced<PartitionLog> {
     const { checkpoints, context, random, removals } = this.#options
     const { logStarts, cleanerOffsets } = directory
     // A new log starts at 0, even if the file has an entry for an older topic of the same name.
     const checkpointed = exists ? logStarts.offset(key) : 0
     const cleanedTo = checkpoints.cleanedTo(key) ?? (exists ? cleanerOffsets.offset(key) : 0)
-    const log = PartitionLog.open({
+    const options = {
       disk: removals.diskFor(directory, () => this.#configOf(state.topic).fileDeleteDelayMs),
       directory: key,
       topic: state.topic,
@@ -252,7 +276,8 @@ export class HostedPartitions {
       nowMs: context.clock.wallMs(),
       events: context.events,
       ...(random !== undefined && { random }),
-    })
+    }
+    const log = yield* PartitionLog.load(options, budget)
     log.updateHighWatermark(committedUpTo(log, checkpoints.highWatermark(key)))
     return log
   }
@@ -263,6 +288,23 @@ export class HostedPartitions {
       partition,
       error,
     })
+  }
+}
+
+/** Ends `loading` with a `DiskError` if the directory goes offline during a pause. */
+function* whileOnline<T>(directory: LogDirectory, loading: Sliced<T>): Sliced<T> {
+  try {
+    let step = loading.next()
+    while (step.done !== true) {
+      yield
+      step = directory.isOnline
+        ? loading.next()
+        : loading.throw(new DiskError('EIO', 'its log directory is offline'))
+    }
+    return step.value
+  } finally {
+    // Closes the files if this generator was cancelled.
+    loading.return(undefined as T)
   }
 }
 

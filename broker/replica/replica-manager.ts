@@ -44,7 +44,9 @@ export class ReplicaManager {
   readonly #fetches: FetchService
   readonly #deletions: DeleteRecordsService
   #isStarted = false
+  #isLoaded = false
   #isClosed = false
+  #wasRecoveryInterrupted = false
 
   constructor(options: ReplicaManagerOptions) {
     const { config, brokerId, image } = options
@@ -72,7 +74,7 @@ export class ReplicaManager {
         proposeIsr: (partition, proposal) => this.#isrUpdates.submit(partition, proposal),
       },
     })
-    const { hosted, moves } = logs
+    const { hosted, moves, work } = logs
     const fetchers = new FollowerFetchers({
       ...options,
       clock,
@@ -81,7 +83,7 @@ export class ReplicaManager {
       settings: fetcherSettingsOf(config),
       afterTruncation: (partition, done) => logs.syncRecoveryPoint(partition, done),
     })
-    const lifecycle = new PartitionLifecycle({ ...options, steps, hosted, fetchers, moves })
+    const lifecycle = new PartitionLifecycle({ ...options, steps, hosted, fetchers, moves, work })
     const produces = new ProduceService({ hosted, lifecycle, purgatory: steps.producePurgatory })
     this.#logs = logs
     this.#hosted = hosted
@@ -151,16 +153,50 @@ export class ReplicaManager {
   /**
    * Opens the partitions that `image` assigns to this broker. Call it once the image includes this
    * broker's latest registration, because older partition states must not be acted on. Until then
-   * `applyDelta` does nothing.
+   * `applyDelta` does nothing. Calls `onLoaded`, possibly synchronously, when the logs are open and
+   * recovered, unless the manager is closed first.
    */
-  start(image: MetadataImage): void {
+  start(image: MetadataImage, onLoaded: () => void = () => {}): void {
     if (this.#isStarted || this.#isClosed) return
     this.#isStarted = true
+    const { work } = this.#logs
     this.#steps.run(() => {
       this.#lifecycle.applyImage(image)
-      this.#logs.moves.resume()
-      this.#logs.removals.removeLeftOvers()
+      this.#afterQueuedWork(() => {
+        this.#isLoaded = true
+        this.#startBackgroundWork()
+        onLoaded()
+      })
     })
+    work.endTurn()
+  }
+
+  /** Whether the next start must recover the logs, even if `close` succeeds. */
+  get hasUnrecoveredLogs(): boolean {
+    if (this.#wasRecoveryInterrupted) return true
+    return !this.#isLoaded && this.directories.online.some(({ isCleanStart }) => !isCleanStart)
+  }
+
+  /**
+   * Calls `done`, synchronously if possible, when no log of these topics is waiting to be opened or
+   * deleted. It is not called if the manager is closed first.
+   */
+  whenLogsMatchMetadata(topics: readonly string[], done: () => void): void {
+    if (!topics.some((topic) => this.#lifecycle.hasQueuedWork(topic))) done()
+    else this.#afterQueuedWork(() => this.whenLogsMatchMetadata(topics, done))
+  }
+
+  #afterQueuedWork(action: () => void): void {
+    const { work } = this.#logs
+    work.add(() => {
+      if (!this.#isClosed) this.#steps.defer(action)
+    })
+    work.run()
+  }
+
+  #startBackgroundWork(): void {
+    this.#logs.moves.resume()
+    this.#logs.removals.removeLeftOvers()
     this.#logs.cleaner.start()
     this.#tasks.repeat({
       everyMs: this.#options.config.long('replica.lag.time.max.ms') / 2,
@@ -174,7 +210,15 @@ export class ReplicaManager {
 
   applyDelta(delta: MetadataDelta, image: MetadataImage): void {
     if (!this.#isStarted || this.#isClosed) return
-    this.#steps.run(() => this.#lifecycle.applyDelta(delta, image))
+    this.#steps.run(() => {
+      this.#lifecycle.applyDelta(delta, image)
+      this.#logs.work.run()
+    })
+  }
+
+  /** Call after the last of the deltas that were committed together, which share one slice. */
+  onPublished(): void {
+    this.#logs.work.endTurn()
   }
 
   /** Reloads topic configurations after a change to the broker defaults. */
@@ -311,17 +355,19 @@ export class ReplicaManager {
 
   /**
    * Shuts down cleanly: completes delayed operations, then flushes, checkpoints and closes the
-   * logs. If `done` receives no error, the caller may write its clean shutdown marker.
+   * logs. If `done` receives no error and `hasUnrecoveredLogs` is false, the caller may write its
+   * clean shutdown marker.
    */
   close(done: (error: Error | null) => void = () => {}): void {
     if (this.#isClosed) return done(null)
     this.#isClosed = true
+    this.#wasRecoveryInterrupted = this.#lifecycle.cancelOpenings()
     this.#logs.stopBackgroundWork()
     this.#tasks.close()
     this.#fetchers.close()
     this.#isrUpdates.close()
     this.#transactions.close()
     this.#steps.close()
-    this.#logs.close(done)
+    this.#logs.close(this.#isLoaded, done)
   }
 }

@@ -56,6 +56,8 @@ export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions
   #brokerEpoch = -1
   #isReady = false
+  /** A copied broker is unfenced from the start, and keeps its session while it opens its logs. */
+  #isResuming = false
   #isUnfenced = false
   #wantsShutdown = false
   #isStopped = false
@@ -84,8 +86,9 @@ export class BrokerLifecycle {
       this.#register()
       return
     }
-    // A heartbeat sent before the broker is ready would ask the controller to fence it.
     this.#brokerEpoch = resumedEpoch
+    this.#isResuming = true
+    this.#scheduleHeartbeat()
     onRegistered(resumedEpoch)
   }
 
@@ -160,7 +163,7 @@ export class BrokerLifecycle {
       brokerId,
       brokerEpoch: this.#brokerEpoch,
       currentMetadataOffset: metadataOffset(),
-      wantFence: !this.#isReady,
+      wantFence: !this.#isReady && !this.#isResuming,
       wantShutDown: this.#wantsShutdown,
       offlineLogDirs: reported,
       cordonedLogDirs: this.#options.cordonedDirectories(),
@@ -188,6 +191,7 @@ export class BrokerLifecycle {
     ) {
       this.#emitRejection('heartbeat', response.errorCode)
       this.#brokerEpoch = -1
+      this.#isResuming = false
       this.#isUnfenced = false
       this.#after(RETRY_MS, () => {
         this.#register()
@@ -202,7 +206,7 @@ export class BrokerLifecycle {
       return
     }
     const wasUnfenced = this.#isUnfenced
-    this.#isUnfenced = !response.isFenced
+    this.#isUnfenced = this.#isReady && !response.isFenced
     if (this.#isUnfenced && !wasUnfenced) this.#options.onUnfenced()
   }
 

@@ -12,6 +12,7 @@ import { KEYED_TOPIC } from './topics-of-seed.ts'
 const EAGER_CLEANER_PERMILLE = 200
 const SEVERAL_LOG_DIRS_PERMILLE = 120
 const SNAPSHOTS_PERMILLE = 150
+const SMALL_SLICES_PERMILLE = 300
 
 export const BYTES_BETWEEN_SNAPSHOTS = 'metadata.log.max.record.bytes.between.snapshots'
 
@@ -86,6 +87,7 @@ function propertiesOf(
     ...cleanerOf(draw.part('cleaner')),
     ...logDirsOf(draw),
     ...snapshotsOf(draw.part('snapshots')),
+    ...slicesOf(draw.part('slices')),
   }
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, String(value)]))
 }
@@ -115,6 +117,12 @@ function snapshotsOf(draw: Draw): Readonly<Record<string, number>> {
     'metadata.max.retention.bytes': draw.pick('retention', [1, 1, 10_000]),
     'internal.metadata.log.segment.bytes': draw.pick('segment', [4096, 1_048_576]),
   }
+}
+
+/** With the default size, every simulated log would be opened, recovered or closed in one slice. */
+function slicesOf(draw: Draw): Readonly<Record<string, number>> {
+  if (!draw.chance('small', SMALL_SLICES_PERMILLE)) return {}
+  return { 'kafkette.log.slice.bytes': draw.pick('bytes', [1, 4096, 600_000]) }
 }
 
 function logDirsOf(draw: Draw): Readonly<Record<string, string>> {

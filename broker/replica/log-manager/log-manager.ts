@@ -1,5 +1,6 @@
 import { DiskError } from '../../../src/base/errors.ts'
 import type { Offset } from '../../../src/base/ids.ts'
+import { LOG_COST_BYTES } from '../../log/work-budget.ts'
 import { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition, PartitionContext } from '../partition.ts'
 import type { PeriodicTask } from '../periodic-tasks.ts'
@@ -8,6 +9,9 @@ import { Checkpoints } from './checkpoints.ts'
 import { LogCleaner } from './log-cleaner.ts'
 import { LogMoves, type LogMovesOptions } from './log-moves.ts'
 import { LogRemovals } from './log-removals.ts'
+import { LogWorkQueue, SLICE_BYTES_CONFIG } from './log-work-queue.ts'
+
+const MAX_CONCURRENT_FLUSHES = 64
 
 export interface LogManagerOptions extends Omit<
   LogMovesOptions,
@@ -18,6 +22,7 @@ export interface LogManagerOptions extends Omit<
 
 /** Owns the broker's logs and their checkpoints, retention, flushing, compaction and moves. */
 export class LogManager {
+  readonly work: LogWorkQueue
   readonly removals: LogRemovals
   readonly hosted: HostedPartitions
   readonly cleaner: LogCleaner
@@ -28,7 +33,7 @@ export class LogManager {
   #isStopped = false
 
   constructor(options: LogManagerOptions) {
-    const { random, steps } = options
+    const { config, clock, random, steps } = options
     const checkpoints = new Checkpoints(options.store)
     const removals = new LogRemovals({ ...options, random: random.fork('log-removals') })
     const hosted = new HostedPartitions({
@@ -40,6 +45,8 @@ export class LogManager {
     })
     this.#options = options
     this.#checkpoints = checkpoints
+    const sliceBytes = config.int(SLICE_BYTES_CONFIG)
+    this.work = new LogWorkQueue({ clock: clock.steady, steps, sliceBytes })
     this.removals = removals
     this.hosted = hosted
     this.cleaner = new LogCleaner({ ...options, checkpoints, hosted })
@@ -131,31 +138,54 @@ export class LogManager {
     this.removals.close()
   }
 
-  /** Flushes, checkpoints and closes the logs. `done` receives the first disk or store error. */
-  close(done: (error: Error | null) => void): void {
+  /**
+   * Finishes the queued deletions, then flushes, checkpoints and closes the logs. `done` receives
+   * the first disk or store error. Unless all logs were loaded, Kafka's log start offset files stay
+   * as they are, because they would lose the entries of the other logs.
+   */
+  close(isLoaded: boolean, done: (error: Error | null) => void): void {
+    const { work } = this
     const partitions = this.hosted.values()
-    const unflushed = partitions.filter(({ log }) => !log.isDurable)
-    let remaining = unflushed.length
     let firstError: Error | null = null
     const attempt = (action: () => void): void => {
       const failure = storageFailureOf(action)
       firstError ??= failure
     }
-    const finish = (): void => {
-      this.#checkpoints.write(partitions)
-      attempt(() => this.#writeLogStartFiles())
-      for (const { log } of partitions) attempt(() => log.close())
-      this.#options.store.sync((error) => done(firstError ?? error))
-    }
-    if (remaining === 0) return finish()
-    for (const { log, key } of unflushed) {
+    this.#flushAll(partitions, (flushError) => {
+      firstError = flushError
+      work.endTurn()
+      for (const partition of partitions) {
+        work.add(() => {
+          work.budget.spend(LOG_COST_BYTES)
+          this.#checkpoints.write([partition])
+          attempt(() => partition.log.close())
+        })
+      }
+      work.add(() => {
+        if (isLoaded) attempt(() => this.#writeLogStartFiles())
+        this.#options.store.sync((error) => done(firstError ?? error))
+      })
+      work.run()
+    })
+  }
+
+  /** Flushes a limited number of logs at a time, because each flush opens further files. */
+  #flushAll(partitions: readonly Partition[], done: (error: Error | null) => void): void {
+    const unflushed = partitions.filter(({ log }) => !log.isDurable)
+    let remaining = unflushed.length
+    let firstError: Error | null = null
+    const flush = ({ log, key }: Partition): void => {
       log.flush((code) => {
         if (code !== null)
           firstError ??= new DiskError(code, `the log of ${key} could not be flushed`)
         remaining -= 1
-        if (remaining === 0) finish()
+        const next = unflushed.pop()
+        if (next !== undefined) flush(next)
+        else if (remaining === 0) done(firstError)
       })
     }
+    if (remaining === 0) done(null)
+    else for (const partition of unflushed.splice(0, MAX_CONCURRENT_FLUSHES)) flush(partition)
   }
 
   /** Enforces flush.ms. A change of the recovery point counts as a flush. */

@@ -61,7 +61,7 @@ export class LogPlacement {
     const isUnknown = isReservedDirectory(assigned)
     const isElsewhere = !isUnknown && directories.byId(assigned) === null
     if (directories.hasOffline && (isElsewhere || (mayBeHere && isUnknown))) return null
-    const adopted = this.#adopt(key, state.topicId)
+    const adopted = mayBeHere ? this.#adopt(key, state.topicId) : null
     if (adopted !== null) return { directory: adopted, exists: true }
     const directory =
       this.#usable(this.#preferred.get(key)) ?? directories.byId(assigned) ?? this.#emptiest()

@@ -2,11 +2,13 @@ import type { Config } from '../../../src/base/config-def.ts'
 import type { Clock, Timer } from '../../../src/ports/clock.ts'
 import type { Disk } from '../../../src/ports/disk.ts'
 import type { Random } from '../../../src/ports/random.ts'
+import { LOG_COST_BYTES } from '../../log/work-budget.ts'
 import type { StepRunner } from '../step-runner.ts'
 import { storageFailureOf, type StorageFailure } from '../storage-failure.ts'
 import { DeferredRemovalDisk } from './deferred-removal-disk.ts'
 import type { LogDirectories, LogDirectory } from './log-directories.ts'
 import { deletedFolder, isDeletedFolder } from './log-folders.ts'
+import { SLICE_BYTES_CONFIG } from './log-work-queue.ts'
 
 export interface LogRemovalsOptions {
   readonly config: Config
@@ -73,17 +75,18 @@ export class LogRemovals {
     if (directories.hasOffline) return
     for (const directory of directories.online) {
       const failure = storageFailureOf(() => {
-        const { disk } = directory
-        for (const folder of disk.list('')) if (isDeletedFolder(folder)) disk.remove(folder)
+        const folders = directory.disk.list('').filter(isDeletedFolder)
+        for (const folder of folders) this.removeLater(directory, folder, 0)
       })
       if (failure !== null) onDirectoryFailure(directory, failure)
     }
+    this.#removeSlice()
   }
 
   /** Removes everything that is waiting, without the delay. */
   removeAll(): void {
     this.#disarm()
-    this.#options.steps.run(() => this.#removeDue(Infinity))
+    this.#options.steps.run(() => this.#removeDue(Infinity, Infinity))
     this.#arm()
   }
 
@@ -98,21 +101,26 @@ export class LogRemovals {
   }
 
   #arm(): void {
-    const { clock, steps } = this.#options
+    const { clock } = this.#options
     const [next] = this.#waiting
     if (next === undefined || this.#timer !== null || this.#isClosed) return
     const delayMs = Math.max(0, next.dueMs - clock.monoMs())
-    this.#timer = clock.after(delayMs, 'replica.log-removal', () => {
-      this.#timer = null
-      steps.run(() => this.#removeDue(clock.monoMs()))
-      this.#arm()
-    })
+    this.#timer = clock.after(delayMs, 'replica.log-removal', () => this.#removeSlice())
   }
 
-  #removeDue(nowMs: number): void {
+  /** Removes as many due entries as fit into one slice. The others follow in later turns. */
+  #removeSlice(): void {
+    const { clock, config, steps } = this.#options
+    const limit = Math.ceil(config.int(SLICE_BYTES_CONFIG) / LOG_COST_BYTES)
+    this.#disarm()
+    steps.run(() => this.#removeDue(clock.monoMs(), limit))
+    this.#arm()
+  }
+
+  #removeDue(nowMs: number, limit: number): void {
     const { onDirectoryFailure } = this.#options
     const first = this.#waiting.findIndex(({ dueMs }) => dueMs > nowMs)
-    const due = this.#waiting.splice(0, first === -1 ? this.#waiting.length : first)
+    const due = this.#waiting.splice(0, Math.min(first === -1 ? Infinity : first, limit))
     for (const { directory, path } of due) {
       if (!directory.isOnline) continue
       const failure = storageFailureOf(() => directory.disk.remove(path))

@@ -41,6 +41,7 @@ export class ApiWorld {
       image: () => this.image,
       voters: [{ nodeId: 1, host: 'c1', port: 9093 }],
       raft: { leaderId: 1 },
+      replicas: { whenLogsMatchMetadata: (_topics: unknown, done: () => void) => done() },
       groups: { partitionFor: () => 0 },
       apiVersions: () => [{ apiKey: 0, minVersion: 3, maxVersion: 13 }],
       advertisesFeatures: () => true,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { MetadataImage } from '../../../../broker/metadata/image.ts'
+import { runUnsliced } from '../../../../broker/log/work-budget.ts'
+import { MetadataImage, type PartitionState } from '../../../../broker/metadata/image.ts'
 import { Checkpoints } from '../../../../broker/replica/log-manager/checkpoints.ts'
 import { HostedPartitions } from '../../../../broker/replica/hosted-partitions.ts'
 import { LogDirectories } from '../../../../broker/replica/log-manager/log-directories.ts'
@@ -67,14 +68,15 @@ function setUp(image = imageWith(ID), world = new SimWorld({ seed: 4 })) {
     },
   })
   const state = image.partition('t', 0)!
-  return { world, clock, disk, checkpoints, hosted, state, kinds, failures }
+  const open = (each: PartitionState) => runUnsliced((budget) => hosted.open(each, true, budget))
+  return { world, clock, disk, checkpoints, hosted, open, state, kinds, failures }
 }
 
 describe('HostedPartitions', () => {
   it('opens a partition once and finds it by name and by id', () => {
-    const { hosted, state, disk } = setUp()
-    const partition = hosted.open(state)
-    expect(hosted.open(state)).toBe(partition)
+    const { hosted, open, state, disk } = setUp()
+    const partition = open(state)
+    expect(open(state)).toBe(partition)
     expect(hosted.get('t-0')).toBe(partition)
     expect(hosted.find('t', 0).partition).toBe(partition)
     expect(hosted.find('t', 0, ID).partition).toBe(partition)
@@ -82,8 +84,8 @@ describe('HostedPartitions', () => {
   })
 
   it('says why a partition is not here', () => {
-    const { hosted, state } = setUp()
-    hosted.open(state)
+    const { hosted, open, state } = setUp()
+    open(state)
     expect(hosted.find('t', 0, OTHER_ID).error).toBe(ErrorCode.INCONSISTENT_TOPIC_ID)
     expect(hosted.find('t', 1).error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     expect(hosted.find('t', 1, ID).error).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
@@ -93,10 +95,10 @@ describe('HostedPartitions', () => {
   })
 
   it('removes the files and checkpoints with the partition', () => {
-    const { hosted, state, disk, checkpoints } = setUp()
-    const partition = hosted.open(state)!
+    const { hosted, open, state, disk, checkpoints } = setUp()
+    const partition = open(state)!
     checkpoints.write([partition])
-    hosted.remove(partition)
+    hosted.deleteLog(partition, hosted.release(partition))
     expect(hosted.get('t-0')).toBeNull()
     expect(disk.exists('t-0')).toBe(false)
     expect(partition.isLeader).toBe(false)
@@ -105,12 +107,12 @@ describe('HostedPartitions', () => {
 
   it('sets the directory of an older topic of the same name aside, with its checkpoints', () => {
     const before = setUp()
-    const old = before.hosted.open(before.state)!
+    const old = before.open(before.state)!
     old.makeLeader(before.state)
     old.log.close()
     before.world.node('a').ports.store.put('hw/t-0', 9)
     const after = setUp(imageWith(OTHER_ID), before.world)
-    const partition = after.hosted.open(after.state)!
+    const partition = after.open(after.state)!
     expect(partition.topicId).toBe(OTHER_ID)
     expect(partition.log.highWatermark).toBe(0)
     expect(after.checkpoints.highWatermark('t-0')).toBe(0)
@@ -119,20 +121,20 @@ describe('HostedPartitions', () => {
 
   it('sets a directory aside that a power loss has left without a topic id, before its first sync', () => {
     const before = setUp()
-    const old = before.hosted.open(before.state)!
+    const old = before.open(before.state)!
     old.makeLeader(before.state)
     old.appendAsLeader(batchOf('old'), before.clock.wallMs(), 'client')
     expect(old.log.logEndOffset).toBe(1)
     old.log.close()
     before.disk.remove('t-0/partition.metadata')
     const after = setUp(imageWith(OTHER_ID), before.world)
-    expect(after.hosted.open(after.state)!.log.logEndOffset).toBe(0)
+    expect(after.open(after.state)!.log.logEndOffset).toBe(0)
     expect(after.disk.list('')).toEqual(['t-0', `t-0.${ZERO_UUID}-stray`])
   })
 
   it('takes nothing unsynced for committed in a log that ends below its stored high watermark', () => {
     const before = setUp()
-    const old = before.hosted.open(before.state)!
+    const old = before.open(before.state)!
     old.makeLeader(before.state)
     for (const value of ['a', 'b', 'c']) {
       old.appendAsLeader(batchOf(value), before.clock.wallMs(), 'client')
@@ -148,33 +150,33 @@ describe('HostedPartitions', () => {
     ] as const) {
       store.put('hw/t-0', stored)
       store.put('recovery-point/t-0', recoveryPoint)
-      const { log } = setUp(undefined, before.world).hosted.open(before.state)!
+      const { log } = setUp(undefined, before.world).open(before.state)!
       expect([log.logEndOffset, log.highWatermark]).toEqual([3, highWatermark])
       log.close()
     }
   })
 
   it('keeps a partition offline when its log cannot be opened', () => {
-    const { hosted, state, disk, kinds } = setUp()
+    const { hosted, open, state, disk, kinds } = setUp()
     disk.open('t-0/partition.metadata').append([Buffer.from('version: 7\ntopic_id: x')])
-    expect(hosted.open(state)).toBeNull()
-    expect(hosted.open(state)).toBeNull()
+    expect(open(state)).toBeNull()
+    expect(open(state)).toBeNull()
     expect(hosted.find('t', 0).error).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     expect(kinds.filter((kind) => kind === 'partition.offline')).toHaveLength(1)
   })
 
   it('reports a log that cannot be opened, for the broker ends by it as by one that fails later', () => {
-    const { hosted, state, disk, failures } = setUp()
+    const { open, state, disk, failures } = setUp()
     disk.open('t-0/partition.metadata').append([Buffer.from('version: 7\ntopic_id: x')])
-    hosted.open(state)
-    hosted.open(state)
+    open(state)
+    open(state)
     expect(failures).toHaveLength(1)
     expect(failures[0]).toBeInstanceOf(CorruptionError)
   })
 
   it('takes a partition offline whose disk fails later', () => {
-    const { hosted, state } = setUp()
-    const partition = hosted.open(state)!
+    const { hosted, open, state } = setUp()
+    const partition = open(state)!
     partition.makeLeader(state)
     hosted.fail(partition, new CorruptionError('bad bytes'))
     expect(hosted.find('t', 0).error).toBe(ErrorCode.KAFKA_STORAGE_ERROR)

@@ -1,0 +1,45 @@
+/**
+ * An operation that pauses whenever its `WorkBudget` is spent. The caller resumes it in a later
+ * turn of the event loop, or cancels it with `return`.
+ */
+export type Sliced<T> = Generator<void, T, void>
+
+/** The cost of opening, flushing, closing or removing the files of one log. */
+export const LOG_COST_BYTES = 256 * 1024
+/** The cost of parsing and indexing one batch, in addition to its size. */
+export const BATCH_COST_BYTES = 512
+
+/**
+ * Limits the disk work of one turn of the event loop. Work is counted in bytes scanned, and other
+ * operations cost as many bytes as can be scanned in about the same time. Elapsed time plays no
+ * part, so a simulation stays deterministic.
+ */
+export class WorkBudget {
+  readonly #sliceBytes: number
+  #spentBytes = 0
+
+  constructor(sliceBytes: number) {
+    this.#sliceBytes = sliceBytes
+  }
+
+  get isSpent(): boolean {
+    return this.#spentBytes >= this.#sliceBytes
+  }
+
+  spend(bytes: number): void {
+    this.#spentBytes += bytes
+  }
+
+  refill(): void {
+    this.#spentBytes = 0
+  }
+}
+
+/** Runs an operation to its end without pausing. */
+export function runUnsliced<T>(operation: (budget: WorkBudget) => Sliced<T>): T {
+  const running = operation(new WorkBudget(Infinity))
+  for (;;) {
+    const step = running.next()
+    if (step.done === true) return step.value
+  }
+}
