@@ -10,7 +10,7 @@ const OWN_ROWS: readonly ConfigRow[] = [
   // The initial broker logger levels, such as "root=WARN,kafka.log=DEBUG".
   ['broker', 'kafkette.log.levels', 'list', null, null, 'low', true],
   // The disk work per turn of the event loop while logs are opened, recovered, removed or closed.
-  ['broker', 'kafkette.log.slice.bytes', 'int', 16_777_216, '[1,...]', 'low', true],
+  ['broker', 'kafkette.log.slice.bytes', 'int', 8_388_608, '[1,...]', 'low', true],
 ]
 
 /** Every broker config of Kafka 4.4, with its type, default and allowed values. */

@@ -34,6 +34,8 @@ export class LeaderEpochs {
   #starts: EpochStart[]
   /** The newest epoch is in memory only. */
   #hasUnwrittenEpoch = false
+  /** The entries of the file while writes are suspended, otherwise null. */
+  #suspendedAt: readonly EpochStart[] | null = null
 
   constructor(disk: Disk, directory: string, starts: readonly EpochStart[]) {
     this.#disk = disk
@@ -93,6 +95,18 @@ export class LeaderEpochs {
     this.#replace([{ epoch: holder.epoch, startOffset }, ...this.#starts.slice(below.length)])
   }
 
+  /** Keeps all changes in memory until `resumeWrites`. */
+  suspendWrites(): void {
+    this.#suspendedAt = this.#starts
+  }
+
+  /** Writes the file only if the entries differ, because replacing a file is slow. */
+  resumeWrites(): void {
+    const stored = linesOf(this.#suspendedAt ?? [])
+    this.#suspendedAt = null
+    if (stored.join() !== linesOf(this.#starts).join()) this.#replace(this.#starts)
+  }
+
   clear(): void {
     if (this.#starts.length > 0) this.#replace([])
   }
@@ -129,15 +143,15 @@ export class LeaderEpochs {
   }
 
   #replace(starts: EpochStart[]): void {
-    writeCheckpoint(
-      this.#disk,
-      this.path,
-      starts.map((entry) => `${entry.epoch} ${entry.startOffset}`),
-    )
+    if (this.#suspendedAt === null) writeCheckpoint(this.#disk, this.path, linesOf(starts))
     this.#starts = starts
     this.#hasUnwrittenEpoch = false
     this.isDirty = true
   }
+}
+
+function linesOf(starts: readonly EpochStart[]): readonly string[] {
+  return starts.map((entry) => `${entry.epoch} ${entry.startOffset}`)
 }
 
 function parseEntries(path: string, lines: readonly string[]): readonly EpochStart[] {

@@ -25,6 +25,8 @@ export interface PartitionLogOptions {
   /** The checkpointed recovery point; 0 if there is none. */
   readonly recoveryPoint: Offset
   readonly isCleanShutdown: boolean
+  /** The caller knows that the directory does not exist yet, which saves looking for files. */
+  readonly isNew?: boolean
   /** The checkpointed log start offset. The first segment's base offset applies if larger. */
   readonly logStartOffset?: Offset
   /** The checkpointed offsets of `LogCompactor`. Both default to 0. */

@@ -86,7 +86,7 @@ export class PartitionLog {
   static *load(options: PartitionLogOptions, budget: WorkBudget): Sliced<PartitionLog> {
     const { disk, directory, topicId } = options
     disk.makeDirectory(directory)
-    const stored = readPartitionMetadata(disk, directory)
+    const stored = options.isNew === true ? null : readPartitionMetadata(disk, directory)
     if (stored !== null && stored !== topicId) {
       throw new CorruptionError(`${directory}: expected topic id ${topicId}, found ${stored}`)
     }

@@ -4,9 +4,9 @@ import type { Disk } from '../../src/ports/disk.ts'
 import type { EventSink, ScopedFields, ScopedKind, SinkEvents } from '../../src/ports/events.ts'
 import { batchBaseOffset, batchLeaderEpoch, readBatchHeader } from '../../src/wire/record-batch.ts'
 import { readEndMarker } from './end-marker.ts'
-import { LeaderEpochs, type EpochStart } from './leader-epochs.ts'
+import { LeaderEpochs } from './leader-epochs.ts'
 import type { LogConfig } from './log-config.ts'
-import { isLeftOver, parseSegmentFileName } from './log-file-names.ts'
+import { EPOCH_CHECKPOINT_FILE, isLeftOver, parseSegmentFileName } from './log-file-names.ts'
 import { ProducerSnapshots } from './producer-snapshot.ts'
 import { ProducerState } from './producer-state.ts'
 import { SegmentList } from './segment-list.ts'
@@ -28,6 +28,8 @@ export interface RecoveryOptions {
   /** All offsets below this were synced. */
   readonly recoveryPoint: Offset
   readonly isCleanShutdown: boolean
+  /** The directory was just created, so it need not be listed. */
+  readonly isNew?: boolean
   readonly logStartOffset: Offset
   /** Compaction may have left gaps between segments below this offset. */
   readonly compactedTo: Offset
@@ -119,16 +121,18 @@ class Recovery {
     const { disk, directory } = options
     this.#options = options
     this.#budget = budget
-    const names = this.#withoutLeftOvers()
+    const names = options.isNew === true ? [] : this.#withoutLeftOvers()
     this.#baseOffsets = names
       .map(parseSegmentFileName)
       .flatMap((file) => (file?.kind === 'log' ? [file.offset] : []))
       .sort((a, b) => a - b)
     this.#isUnchanged = options.isCleanShutdown && this.#baseOffsets.length > 0
     this.#snapshots = new ProducerSnapshots(disk, directory, names)
-    const epochs = LeaderEpochs.load(disk, directory)
+    const epochs = names.includes(EPOCH_CHECKPOINT_FILE) ? LeaderEpochs.load(disk, directory) : null
     this.#hasEpochs = epochs !== null
     this.#epochs = epochs ?? new LeaderEpochs(disk, directory, [])
+    // An interrupted scan must not leave a checkpoint that looks valid but lacks the later epochs.
+    this.#epochs.suspendWrites()
   }
 
   *run(): Sliced<RecoveredLog> {
@@ -253,6 +257,7 @@ class Recovery {
     }
     const { position, problem } = yield* segment.rebuild(this.#budget, onBatch, next, fromEpoch)
     this.#rebuilt.add(segment)
+    this.#budget.spend(LOG_COST_BYTES)
     replay.endOffset = segment.endOffset
     if (problem === null) return false
     if (problem === REACHES_LIMIT || segment.endOffset === next) {
@@ -325,6 +330,7 @@ class Recovery {
     if (!this.#hasEpochs || this.#hasEarlierRecords(logStartOffset)) yield* this.#restoreEpochs()
     this.#epochs.truncateFromEnd(endOffset)
     this.#epochs.truncateFromStart(logStartOffset)
+    this.#epochs.resumeWrites()
     return {
       segments: this.#segments,
       epochs: this.#epochs,
@@ -364,22 +370,15 @@ class Recovery {
     return oldest !== undefined && oldest.startOffset > logStartOffset
   }
 
-  /**
-   * Rebuilds the epoch cache from the batch headers. The checkpoint is written after the scan,
-   * because an interrupted scan would leave one that looks valid but lacks the later epochs.
-   */
+  /** Rebuilds the epoch cache from the batch headers. */
   *#restoreEpochs(): Sliced<void> {
-    const starts: EpochStart[] = []
+    this.#epochs.clear()
     for (const segment of this.#segments.all) {
       yield* segment.replay(segment.baseOffset, this.#budget, (buffer, at) => {
-        const epoch = batchLeaderEpoch(buffer, at)
-        const isNew = epoch > (starts.at(-1)?.epoch ?? -1)
-        if (isNew) starts.push({ epoch, startOffset: batchBaseOffset(buffer, at) })
+        this.#noteEpoch(buffer, at)
         return true
       })
     }
-    this.#epochs.clear()
-    for (const { epoch, startOffset } of starts) this.#epochs.assign(epoch, startOffset)
   }
 
   #emit<Kind extends ScopedKind>(kind: Kind, fields: ScopedFields<Kind>): void {

@@ -15,23 +15,22 @@ export const BATCH_COST_BYTES = 512
  * part, so a simulation stays deterministic.
  */
 export class WorkBudget {
-  readonly #sliceBytes: number
-  #spentBytes = 0
+  #leftBytes: number
 
-  constructor(sliceBytes: number) {
-    this.#sliceBytes = sliceBytes
+  constructor(bytes: number) {
+    this.#leftBytes = bytes
   }
 
   get isSpent(): boolean {
-    return this.#spentBytes >= this.#sliceBytes
+    return this.#leftBytes <= 0
   }
 
   spend(bytes: number): void {
-    this.#spentBytes += bytes
+    this.#leftBytes -= bytes
   }
 
-  refill(): void {
-    this.#spentBytes = 0
+  refill(bytes: number): void {
+    this.#leftBytes = bytes
   }
 }
 

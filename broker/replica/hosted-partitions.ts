@@ -6,6 +6,7 @@ import { topicPartitionKey } from '../../src/base/topic-partition.ts'
 import { ZERO_UUID, type Uuid } from '../../src/base/uuid.ts'
 import type { Random } from '../../src/ports/random.ts'
 import { ErrorCode } from '../../src/wire/error-codes.ts'
+import type { PartitionLogOptions } from '../log/local-log.ts'
 import { PartitionLog } from '../log/partition-log.ts'
 import { LOG_COST_BYTES, runUnsliced, type Sliced, type WorkBudget } from '../log/work-budget.ts'
 import { DirectoryId } from '../metadata/directory-id.ts'
@@ -102,8 +103,9 @@ export class HostedPartitions {
   /** Reopens a log that was moved to `directory`. Throws `StorageFailure`. */
   relocate(partition: Partition, directory: LogDirectory): void {
     const place = { directory, exists: false }
+    const found = { isCleanShutdown: true, isNew: false }
     partition.replaceLog(
-      runUnsliced((budget) => this.#openLog(partition.key, partition, place, true, budget)),
+      runUnsliced((budget) => this.#openLog(partition.key, partition, place, found, budget)),
     )
     this.place(partition, directory)
   }
@@ -173,8 +175,8 @@ export class HostedPartitions {
       at = place.directory
       const { topic, partition: index } = state
       const { context } = this.#options
-      const loading = this.#openLog(key, state, place, at.isCleanStart, budget)
-      const log = yield* whileOnline(at, loading)
+      const found = { isCleanShutdown: at.isCleanStart, isNew: !place.exists }
+      const log = yield* whileOnline(at, this.#openLog(key, state, place, found, budget))
       // The configuration may have changed during a pause.
       const config = this.#configOf(topic)
       log.updateConfig(config.log)
@@ -253,7 +255,7 @@ export class HostedPartitions {
     key: string,
     state: Pick<PartitionState, 'topic' | 'partition' | 'topicId'>,
     { directory, exists }: LogLocation,
-    isCleanShutdown: boolean,
+    { isCleanShutdown, isNew }: Pick<PartitionLogOptions, 'isCleanShutdown' | 'isNew'>,
     budget: WorkBudget,
   ): Sliced<PartitionLog> {
     const { checkpoints, context, random, removals } = this.#options
@@ -270,6 +272,7 @@ export class HostedPartitions {
       config: this.#configOf(state.topic).log,
       recoveryPoint: checkpoints.recoveryPoint(key),
       isCleanShutdown,
+      isNew,
       logStartOffset: Math.max(checkpointed, checkpoints.logStartOffset(key)),
       cleanedTo,
       compactedTo: checkpoints.compactedTo(key),

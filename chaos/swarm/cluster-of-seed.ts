@@ -122,7 +122,7 @@ function snapshotsOf(draw: Draw): Readonly<Record<string, number>> {
 /** With the default size, every simulated log would be opened, recovered or closed in one slice. */
 function slicesOf(draw: Draw): Readonly<Record<string, number>> {
   if (!draw.chance('small', SMALL_SLICES_PERMILLE)) return {}
-  return { 'kafkette.log.slice.bytes': draw.pick('bytes', [1, 4096, 600_000]) }
+  return { 'kafkette.log.slice.bytes': draw.pick('bytes', [1, 4096, 300_000]) }
 }
 
 function logDirsOf(draw: Draw): Readonly<Record<string, string>> {

@@ -10,6 +10,9 @@ import type { LogDirectories, LogDirectory } from './log-directories.ts'
 import { deletedFolder, isDeletedFolder } from './log-folders.ts'
 import { SLICE_BYTES_CONFIG } from './log-work-queue.ts'
 
+/** Freeing the blocks of a folder's files takes longer than opening or renaming them. */
+const REMOVAL_COST_BYTES = 4 * LOG_COST_BYTES
+
 export interface LogRemovalsOptions {
   readonly config: Config
   readonly clock: Clock
@@ -111,7 +114,7 @@ export class LogRemovals {
   /** Removes as many due entries as fit into one slice. The others follow in later turns. */
   #removeSlice(): void {
     const { clock, config, steps } = this.#options
-    const limit = Math.ceil(config.int(SLICE_BYTES_CONFIG) / LOG_COST_BYTES)
+    const limit = Math.ceil(config.int(SLICE_BYTES_CONFIG) / REMOVAL_COST_BYTES)
     this.#disarm()
     steps.run(() => this.#removeDue(clock.monoMs(), limit))
     this.#arm()

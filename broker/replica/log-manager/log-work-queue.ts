@@ -4,6 +4,8 @@ import type { StepRunner } from '../step-runner.ts'
 
 /** The internal broker config for the size of a `WorkBudget`. */
 export const SLICE_BYTES_CONFIG = 'kafkette.log.slice.bytes'
+/** The first slice is larger, so that the 50 partitions of an internal topic need no second one. */
+const FIRST_SLICE_FACTOR = 2
 
 export interface LogWorkQueueOptions {
   readonly clock: Clock
@@ -28,7 +30,7 @@ export class LogWorkQueue {
 
   constructor(options: LogWorkQueueOptions) {
     this.#options = options
-    this.budget = new WorkBudget(options.sliceBytes)
+    this.budget = new WorkBudget(FIRST_SLICE_FACTOR * options.sliceBytes)
   }
 
   /** Queues a job without starting it. Call `run` afterwards. */
@@ -45,13 +47,13 @@ export class LogWorkQueue {
   /** Runs jobs until the budget is spent, and schedules the rest. */
   run(): void {
     if (this.#isRunning || this.#timer !== null) return
-    const { clock, steps } = this.#options
+    const { clock, steps, sliceBytes } = this.#options
     steps.run(() => {
       this.#runSlice()
       if (this.#jobs.size === 0) return
       this.#timer = clock.after(0, 'replica.log-work', () => {
         this.#timer = null
-        this.budget.refill()
+        this.budget.refill(sliceBytes)
         this.run()
       })
     })
@@ -59,7 +61,7 @@ export class LogWorkQueue {
 
   /** Gives the next jobs a full slice, unless jobs are already waiting for one. */
   endTurn(): void {
-    if (this.#jobs.size === 0) this.budget.refill()
+    if (this.#jobs.size === 0) this.budget.refill(FIRST_SLICE_FACTOR * this.#options.sliceBytes)
   }
 
   #runSlice(): void {
