@@ -1,6 +1,7 @@
 // Measures the cost of many partitions on one broker process: creating, listing, idling and
 // restarting. Each partition gets one record, so its files are in use. A start is complete when
 // ListOffsets succeeds for every partition. After SIGKILL, that includes a 2 s broker session.
+// A stall is the longest response time of ApiVersions requests that are sent during a step.
 //
 //   npm run bench partitions -- --help
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,88 +12,103 @@ import { metadataApi } from '../src/wire/messages/03-metadata.ts'
 import { writeBatch } from '../src/wire/record-batch.ts'
 import type { Distribution } from '../chaos/process/distribution.ts'
 import { contenders } from './support/contenders.ts'
-import { printFigures, rounded, type Figures } from './support/figures.ts'
-import { adminOf, createServer, untilServed } from './support/measured-server.ts'
+import { rounded, type Figures } from './support/figures.ts'
+import {
+  adminOf,
+  createServer,
+  untilServed,
+  type MeasuredTopic,
+} from './support/measured-server.ts'
+import { MeasuredSteps } from './support/measured-steps.ts'
 import { positiveInteger } from './support/options.ts'
 import { cpuMs, openFiles, residentMib } from './support/process-figures.ts'
 import { showProgress } from './support/progress.ts'
+import { printCurve, sizeList, type CurvePoint } from './support/scaling-curve.ts'
+import { StallProbe } from './support/stall-probe.ts'
 
 const IDLE_MS = 3000
 const LISTS = 5
-/** The number of topics in one CreateTopics request. */
-const TOPICS_PER_REQUEST = 100
+/** The number of partitions in one CreateTopics request, unless a topic has more. */
+const PARTITIONS_PER_REQUEST = 1000
+/** The controller accepts 10,000 records per request, and the topic itself takes one. */
+const MAX_PER_TOPIC = 9999
 /** The last Produce version that identifies topics by name. */
 const LAST_VERSION_WITH_NAMES = 12
 
 const program = new Command('npm run bench partitions --')
-  .description('Measure the time and memory that a broker needs for many partitions.')
-  .option('--partitions <number>', 'total number of partitions', positiveInteger, 10_000)
+  .description('Measure the time, memory and stalls of a broker as the partition count grows.')
+  .option('--partitions <list>', 'total numbers of partitions', sizeList, [100, 1000, 10_000])
   .option('--per-topic <number>', 'partitions per topic', positiveInteger, 10)
   .option('--no-kafka', 'measure Kafkette only')
+  .option('--json', 'print the figures as JSON', false)
   .parse(process.argv.slice(3), { from: 'user' })
-const options = program.opts<{ partitions: number; perTopic: number; kafka: boolean }>()
+const options = program.opts<{
+  partitions: readonly number[]
+  perTopic: number
+  kafka: boolean
+  json: boolean
+}>()
 
-const topics = Array.from(
-  { length: Math.ceil(options.partitions / options.perTopic) },
-  (_, index) => ({
-    name: `topic-${index}`,
-    partitions: Math.min(options.perTopic, options.partitions - index * options.perTopic),
-    replicationFactor: 1,
-  }),
-)
-const figures = new Map<string, Figures>()
+if (options.perTopic > MAX_PER_TOPIC) {
+  program.error(
+    `error: --per-topic must be at most ${MAX_PER_TOPIC}, the limit of one CreateTopics request.`,
+  )
+}
+const points: CurvePoint[] = []
 for (const contender of await contenders(options.kafka)) {
-  figures.set(contender.name, await measure(contender))
+  for (const size of options.partitions) {
+    points.push({ contender: contender.name, size, figures: await measure(contender, size) })
+  }
 }
 showProgress('')
-printFigures(figures)
+printCurve(points, 'partitions', options.json)
 
-async function measure(contender: Distribution): Promise<Figures> {
+async function measure(contender: Distribution, size: number): Promise<Figures> {
+  const { perTopic } = options
+  const topics = Array.from({ length: Math.ceil(size / perTopic) }, (_, index) => ({
+    name: `topic-${index}`,
+    partitions: Math.min(perTopic, size - index * perTopic),
+    replicationFactor: 1,
+  }))
   await using server = await createServer(contender)
-  const figures: Record<string, number> = {}
-  /** Records elapsed time and the broker's CPU time, which is more reliable on a busy machine. */
-  const step = async (what: string, action: () => Promise<unknown>): Promise<void> => {
-    showProgress(`${contender.name}: ${what}`)
-    const fromCpuMs = cpuMs(server.process().pid)
-    const fromMs = performance.now()
-    await action()
-    figures[`${what}, s`] = rounded((performance.now() - fromMs) / 1000)
-    const usedMs = cpuMs(server.process().pid) - (Number.isNaN(fromCpuMs) ? 0 : fromCpuMs)
-    if (!Number.isNaN(usedMs)) figures[`${what}, CPU s`] = rounded(usedMs / 1000)
-  }
-  const started = async (): Promise<void> => {
-    server.launch()
-    await untilServed(server, topics)
-  }
+  await using probe = new StallProbe()
+  const label = `${contender.name}, ${size} partitions`
+  const steps = new MeasuredSteps(label, server, probe)
+  const { figures } = steps
   server.launch()
   await untilServed(server, [])
   figures['memory without topics, MiB'] = Math.round(residentMib(server.process().pid))
   await using admin = adminOf(server)
-  await step('create', async () => {
-    for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST) {
-      await admin.createTopics(topics.slice(at, at + TOPICS_PER_REQUEST))
+  await steps.run('create', async () => {
+    const topicsPerRequest = Math.ceil(PARTITIONS_PER_REQUEST / perTopic)
+    let longestMs = 0
+    for (let at = 0; at < topics.length; at += topicsPerRequest) {
+      const sentMs = performance.now()
+      await admin.createTopics(topics.slice(at, at + topicsPerRequest))
+      longestMs = Math.max(longestMs, performance.now() - sentMs)
     }
+    figures['slowest CreateTopics response, ms'] = rounded(longestMs)
     await untilServed(server, topics)
   })
-  await step('produce to each partition', () => writeEverywhere(admin))
-  await step(`list ${LISTS} times`, async () => {
-    for (let round = 0; round < LISTS; round += 1) await list(admin)
+  await steps.run('produce to each partition', () => writeEverywhere(admin, topics))
+  await steps.run(`list ${LISTS} times`, async () => {
+    for (let round = 0; round < LISTS; round += 1) await list(admin, size)
   })
   figures['memory with topics, MiB'] = Math.round(residentMib(server.process().pid))
   figures['open files'] = openFiles(server.process().pid)
-  showProgress(`${contender.name}: idle`)
+  showProgress(`${label}: idle`)
   const idleFromMs = cpuMs(server.process().pid)
   await sleep(IDLE_MS)
   figures['idle, % CPU'] = rounded((100 * (cpuMs(server.process().pid) - idleFromMs)) / IDLE_MS)
-  await step('stop', () => server.process().stop('SIGTERM'))
-  await step('start after a clean shutdown', started)
+  await steps.run('stop', () => server.process().stop('SIGTERM'))
+  await steps.start('start after a clean shutdown', topics)
   figures['memory after restart, MiB'] = Math.round(residentMib(server.process().pid))
   await server.process().stop('SIGKILL')
-  await step('start after SIGKILL', started)
+  await steps.start('start after SIGKILL', topics)
   return figures
 }
 
-async function writeEverywhere(admin: Admin): Promise<void> {
+async function writeEverywhere(admin: Admin, topics: readonly MeasuredTopic[]): Promise<void> {
   const value = Buffer.from('one')
   const { body } = await admin.request(
     produceApi,
@@ -115,9 +131,9 @@ async function writeEverywhere(admin: Admin): Promise<void> {
   if (failed !== undefined) throw new Error(`Produce failed with error code ${failed.errorCode}`)
 }
 
-async function list(admin: Admin): Promise<void> {
+async function list(admin: Admin, size: number): Promise<void> {
   const { body } = await admin.request(metadataApi, { topics: null })
   const found = body.topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
-  if (found < options.partitions)
-    throw new Error(`Expected ${options.partitions} partitions in the metadata, but found ${found}`)
+  if (found < size)
+    throw new Error(`Expected ${size} partitions in the metadata, but found ${found}`)
 }
