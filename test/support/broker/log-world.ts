@@ -20,16 +20,19 @@ export const DIRECTORY = 'data/orders-0'
 /** The default current time. */
 export const NOW_MS = 1_700_000_000_000
 
+type LogOverrides = Partial<Omit<PartitionLogOptions, 'config'>> & {
+  readonly config?: Partial<LogConfig>
+  readonly seen?: NodeEvent[]
+}
+
 /** Opens a log on `disk`, by default as after an unclean shutdown. */
-export function openLog(
-  disk: Disk,
-  overrides: Partial<Omit<PartitionLogOptions, 'config'>> & {
-    readonly config?: Partial<LogConfig>
-    readonly seen?: NodeEvent[]
-  } = {},
-): PartitionLog {
+export function openLog(disk: Disk, overrides: LogOverrides = {}): PartitionLog {
+  return PartitionLog.open(logOptions(disk, overrides))
+}
+
+export function logOptions(disk: Disk, overrides: LogOverrides = {}): PartitionLogOptions {
   const { config, seen, ...rest } = overrides
-  return PartitionLog.open({
+  return {
     disk,
     directory: DIRECTORY,
     topic: 'orders',
@@ -42,7 +45,7 @@ export function openLog(
     ...rest,
     // These tests have no transaction coordinator to verify against.
     config: { ...DEFAULT_LOG_CONFIG, transactionVerificationEnabled: false, ...config },
-  })
+  }
 }
 
 export interface BatchSketch extends Partial<Omit<BatchInput, 'records'>> {

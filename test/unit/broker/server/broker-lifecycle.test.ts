@@ -21,7 +21,7 @@ class LifecycleWorld {
   metadataOffset = 12
   readonly lifecycle: BrokerLifecycle
 
-  constructor() {
+  constructor(resumedEpoch: number | null = null) {
     this.world.onEvent((event) => this.events.push(event))
     this.controller.listen()
     this.controller.on(brokerRegistrationApi, (_, reply) => reply({ brokerEpoch: this.epoch }))
@@ -38,7 +38,7 @@ class LifecycleWorld {
     })
     this.lifecycle = new BrokerLifecycle({
       brokerId: 7,
-      resumedEpoch: null,
+      resumedEpoch,
       incarnationId: 'IncarnationAAAAAAAAAAA',
       channel,
       clock,
@@ -92,6 +92,16 @@ describe('BrokerLifecycle', () => {
       wantShutDown: false,
     })
     expect(world.lifecycle.isUnfenced).toBe(false)
+  })
+
+  it('keeps the session of a copied broker while it opens its logs', () => {
+    const world = new LifecycleWorld(33).started()
+    world.run(INTERVAL_MS)
+    expect(world.heartbeats()).toMatchObject([{ brokerEpoch: 33, wantFence: false }])
+    expect(world.calls).toEqual(['registered 33'])
+    world.lifecycle.ready()
+    world.run(50)
+    expect(world.calls).toEqual(['registered 33', 'unfenced'])
   })
 
   it('asks to be unfenced immediately when it is ready, and says so once', () => {
